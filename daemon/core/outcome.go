@@ -31,6 +31,11 @@ const (
 	Ambiguous Result = "ambiguous"
 )
 
+// Results returns all results.
+func Results() []Result {
+	return []Result{Filled, Partial, Refused, Cancelled, Left, NotFound, Pending, Ambiguous}
+}
+
 // Final reports whether the result closes the intent.
 func (r Result) Final() bool { return r != Pending && r != Ambiguous }
 

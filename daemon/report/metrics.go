@@ -96,8 +96,15 @@ func newMetrics(s *Server, o *Options) *Metrics {
 	build.Set(1)
 	interval := prometheus.NewGauge(prometheus.GaugeOpts{Name: "taud_tick_interval_seconds", Help: "Configured time between two ticks."})
 	interval.Set(o.Interval.Seconds())
+	// Prometheus sees a counter's first step only if the counter begins at 0.
 	for _, code := range o.Anomalies {
-		m.anomalies.WithLabelValues(code) // an alert sees a counter's first step only if it begins at 0
+		m.anomalies.WithLabelValues(code)
+		m.quarantines.WithLabelValues(code)
+	}
+	for _, side := range o.Sides {
+		for _, result := range o.Results {
+			m.orders.WithLabelValues(side, result)
+		}
 	}
 	m.registry.MustRegister(interval, m.unhealthy, m.anomalies, m.ticks,
 		m.tickSeconds, m.commit, m.quarantines, m.orders, m.sources, build, (*gauges)(s),

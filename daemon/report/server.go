@@ -30,6 +30,8 @@ type Options struct {
 	Version string
 	// Anomalies are the codes that may be counted.
 	Anomalies []string
+	// Sides and Results are those that an order may have.
+	Sides, Results []string
 	// Log of the server's own errors. The zero Logger discards.
 	Log logr.Logger
 }

@@ -8,6 +8,7 @@ import (
 	"math"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -247,6 +248,21 @@ func TestMetricsGolden(t *testing.T) {
 	golden.Compare(t, "testdata/metrics.txt", got.String())
 	if problems, err := promlint.New(strings.NewReader(body)).Lint(); err != nil || len(problems) > 0 {
 		t.Errorf("expected metrics as Prometheus' guide wants them, found %v, %v", problems, err)
+	}
+}
+
+func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
+	m := newMetrics(start(t), &Options{Anomalies: []string{"OracleStale"}, Sides: []string{"sell"}, Results: []string{"refused"}})
+	answer := httptest.NewRecorder()
+	m.handler().ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	for _, line := range []string{
+		`taud_anomalies_total{code="OracleStale"} 0`,
+		`taud_quarantines_total{reason="OracleStale"} 0`,
+		`taud_orders_total{result="refused",side="sell"} 0`,
+	} {
+		if !strings.Contains(answer.Body.String(), line+"\n") {
+			t.Errorf("expected the line %s, found none", line)
+		}
 	}
 }
 

@@ -229,10 +229,19 @@ func run(ctx context.Context, file, levelFlag, listenFlag string) error {
 	return d.end(ctx, l, err)
 }
 
+// labels returns the values as labels of a metric.
+func labels[T ~string](values ...T) []string {
+	all := make([]string, len(values))
+	for i, v := range values {
+		all[i] = string(v)
+	}
+	return all
+}
+
 func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration) (err error) {
-	options := report.Options{Listen: addr, Interval: interval, Version: fullVersion(), Log: d.log.WithName("http")}
-	for _, code := range core.Codes() {
-		options.Anomalies = append(options.Anomalies, string(code))
+	options := report.Options{
+		Listen: addr, Interval: interval, Version: fullVersion(), Log: d.log.WithName("http"),
+		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
 	if errors.Is(err, syscall.EADDRINUSE) {
