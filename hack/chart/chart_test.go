@@ -319,3 +319,19 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 		t.Errorf("an operator for the team's namespace: %v", err)
 	}
 }
+
+// TestTheCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
+// kustomize above shows that config/ has the same mark for Flux.
+func TestTheCRDOutlivesTheOperator(t *testing.T) {
+	const crd = "CustomResourceDefinition /taudaemons.taudaemon.io"
+	kept := rendered(t, "taudaemon-system")[crd].GetAnnotations()
+	notKept := rendered(t, "taudaemon-system", "crds.keep=false")[crd].GetAnnotations()
+	for key, value := range map[string]string{"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled"} {
+		if kept[key] != value {
+			t.Errorf("expected the annotation %s=%s, found %q", key, value, kept[key])
+		}
+		if notKept[key] != "" {
+			t.Errorf("crds.keep=false: expected no annotation %s, found %q", key, notKept[key])
+		}
+	}
+}

@@ -4,6 +4,8 @@
 {{- $crd := .Files.Get "files/taudaemon.io_taudaemons.yaml" | fromYaml }}
 {{- if .Values.crds.keep }}
 {{- $_ := set $crd.metadata.annotations "helm.sh/resource-policy" "keep" }}
+{{- else }}
+{{- $_ := unset $crd.metadata.annotations "kustomize.toolkit.fluxcd.io/prune" }}
 {{- end }}
 {{- $_ := set $crd.metadata "labels" $labels }}
 {{ toYaml $crd }}
