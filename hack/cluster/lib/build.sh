@@ -26,6 +26,16 @@ kubernetes_ldflags() {
   echo "$flags"
 }
 
+# quick_flags compile the cluster's largest modules without inlining and debug data, which saves
+# minutes. Libraries that the operator uses too are not listed, so Go compiles them only once.
+quick_flags=()
+for packages in k8s.io/{kubernetes,kubectl,apiserver,kube-aggregator,cloud-provider,controller-manager,dynamic-resource-allocation}/... \
+  k8s.io/client-go/.../fake github.com/{containerd,coredns,google/cel-go}/... go.etcd.io/...; do
+  quick_flags+=("-gcflags=$packages=-l -dwarf=false")
+done
+# `make bench-scale` compares the operator with the StatefulSet controller, which keeps its speed.
+quick_flags+=("-gcflags=k8s.io/kubernetes/pkg/controller"{,/statefulset,/history}"=")
+
 # part_sources PART: the files in this folder that the part is built from. build.sh is one, because
 # it has the flags.
 part_sources() {
@@ -46,15 +56,15 @@ part_dir() {
   echo "$cache/$1-${key:0:16}"
 }
 
-# go_step NAME MODULE ARGS...: a go command in a module's folder. All use the same flags: with
+# go_step NAME MODULE VERB ARGS...: a go command in a module's folder. All use the same flags: with
 # others everything is compiled twice. With GOGC=400 the compiler collects its garbage less often,
 # which saves a fifth of its time.
 go_step() {
-  local name=$1 module=$2
-  shift 2
+  local name=$1 module=$2 verb=$3
+  shift 3
   step "$name" env GOWORK=off GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED="${cgo:-0}" \
     GOGC=400 GOMEMLIMIT=1GiB \
-    GOTMPDIR="$build_tmp/gotmp" go -C "$here/$module" "$@"
+    GOTMPDIR="$build_tmp/gotmp" go -C "$here/$module" "$verb" "${quick_flags[@]}" "$@"
 }
 
 # fetch_modules MODULE: downloads, on their own, so that the build's time is the build's.
