@@ -62,7 +62,7 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 // exitWithoutLedger sends the fallback exit, if a position is held and no other order of ours can
 // be live. It returns what it did, or "" if there was nothing to do.
 func (l *Loop) exitWithoutLedger() string {
-	if l.state.Open == nil && l.state.Position.Qty == 0 {
+	if !l.holds() {
 		return ""
 	}
 	if l.requests.halt != "" || l.Tenure.Commands().Halt != "" {

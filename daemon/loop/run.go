@@ -37,7 +37,7 @@ func (l *Loop) Run(ctx context.Context) error {
 			return err
 		}
 		pause := askPause
-		ask := time.After(pause)
+		ask, atRisk := time.After(pause), l.leaseAtRisk()
 		for waiting := true; waiting; {
 			select {
 			case <-ctx.Done():
@@ -50,6 +50,9 @@ func (l *Loop) Run(ctx context.Context) error {
 			case <-l.Tenure.Changed():
 				l.publish() // the operator may wait to hear that the daemon rests
 				waiting = l.Tenure.Err() == nil && !l.commandsWait()
+			case <-atRisk:
+				waiting = !l.holds() || l.leaseState() == core.LeaseHeld
+				atRisk = l.leaseAtRisk()
 			case <-ask:
 				exitWaits, err := l.askBetweenTicks(ctx)
 				if err != nil {
@@ -62,6 +65,19 @@ func (l *Loop) Run(ctx context.Context) error {
 		}
 	}
 }
+
+// leaseAtRisk returns a channel that fires when the Lease's margin gets thin, unless the Lease is
+// renewed. A position must be sold then, because the next tick may come after the Lease's end. The
+// channel is nil if nothing is held, or if the position is to be kept.
+func (l *Loop) leaseAtRisk() <-chan time.Time {
+	if !l.boot.Params.ExitOnLeaseRisk || !l.holds() {
+		return nil
+	}
+	return time.After(max(l.Tenure.Margin()-l.thinMargin(), sellPause))
+}
+
+// holds reports whether a position is held, or an order is open.
+func (l *Loop) holds() bool { return l.state.Position.Qty > 0 || l.state.Open != nil }
 
 // leaseLost ends the ticking after the loss of the Lease. Nothing may leave any more, so the venue
 // is not asked. The shutdown record says that no exit left without a record, which saves the next
@@ -87,8 +103,7 @@ func (l *Loop) stop(ctx context.Context) error {
 // sellIfDeleted sells the position if the resource is deleted too and says onStop: Flatten. It
 // tries until the Lease runs out: a deleted Lease can't be renewed.
 func (l *Loop) sellIfDeleted(ctx context.Context) error {
-	holds := func() bool { return l.state.Position.Qty > 0 || l.state.Open != nil }
-	if !l.Tenure.Commands().FlattenIfDeleted || !holds() {
+	if !l.Tenure.Commands().FlattenIfDeleted || !l.holds() {
 		return nil
 	}
 	watching, cancel := context.WithTimeout(ctx, deletionTime)
@@ -101,7 +116,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 		if err := l.once(ctx); err != nil {
 			return err
 		}
-		if !holds() {
+		if !l.holds() {
 			return nil
 		}
 		time.Sleep(sellPause)

@@ -188,3 +188,38 @@ func TestALostLeaseEndsTheTickingWithAShutdownRecord(t *testing.T) {
 		}
 	})
 }
+
+// TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks: the API server goes away, and the next
+// tick is an hour off.
+func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
+	for _, c := range []struct {
+		name       string
+		exit, sold bool
+		away       time.Duration
+	}{
+		{"the exchange answers", true, true, 0},
+		{"the exchange refuses the first tries", true, true, 25 * time.Second},
+		{"the position is to be kept", false, false, 0},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			e := &ending{Unfenced: lease.NewUnfenced(1)}
+			hourly(t, e, func(r *rig) {
+				r.loop.boot.Params.ExitOnLeaseRisk = c.exit
+				e.until = time.Now().Add(30 * time.Second)
+				r.loop.Venue = &away{r.loop.Venue, time.Now().Add(c.away)}
+				stop := r.run()
+				time.Sleep(15 * time.Second)
+				synctest.Wait()
+				if r.market.ours() == 0 {
+					t.Error("expected the position to be held while half of the Lease is left, found it sold")
+				}
+				time.Sleep(14 * time.Second)
+				r.must(stop())
+				if sold := r.market.ours() == 0; sold != c.sold {
+					t.Errorf("a second before the Lease ends: expected sold %t, found %t", c.sold, sold)
+				}
+				r.replayed()
+			})
+		})
+	}
+}

@@ -141,15 +141,19 @@ func (l *Loop) expires() int64 {
 	return l.Clock.Wall().Add(min(life, max(l.Tenure.Margin(), 0))).UnixMilli()
 }
 
-// leaseState reads the fence. The margin is thin when it leaves no time for two tries of an exit,
-// or less than a third of the lease's duration.
-func (l *Loop) leaseState() core.LeaseState {
+// thinMargin returns below which margin the Lease is at risk. Such a margin leaves no time for two
+// tries of an exit, or is less than a third of the lease's duration.
+func (l *Loop) thinMargin() time.Duration {
 	thin := max(l.Config.Report.LeaseDuration/3, 2*l.Config.Tick.Deadline)
-	thin = min(thin, l.Config.Report.LeaseDuration/2) // a renewal that is merely under way must not look thin
+	return min(thin, l.Config.Report.LeaseDuration/2) // a renewal that is merely under way must not look thin
+}
+
+// leaseState returns how sure the daemon is of its right to act.
+func (l *Loop) leaseState() core.LeaseState {
 	switch m := l.Tenure.Margin(); {
 	case m <= 0:
 		return core.LeaseLost
-	case m < thin:
+	case m < l.thinMargin():
 		return core.LeaseMarginThin
 	}
 	return core.LeaseHeld

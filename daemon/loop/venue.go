@@ -136,7 +136,7 @@ func (l *Loop) askVenue(ctx context.Context) (r venueReply) {
 // dead man's switch while an order could be left live.
 func (l *Loop) observeVenue(ctx context.Context) venueReply {
 	r := l.askVenue(ctx)
-	if v, ok := l.Venue.(venue.DeadMansSwitch); ok && (l.state.Open != nil || l.state.Position.Qty > 0) {
+	if v, ok := l.Venue.(venue.DeadMansSwitch); ok && l.holds() {
 		r.switchErr = v.Renew(ctx)
 	}
 	r.account = l.Venue.Account(ctx)
