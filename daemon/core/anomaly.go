@@ -39,6 +39,8 @@ const (
 	BeliefDiffers Code = "BeliefDiffers"
 	// BalanceLow: the venue holds less than the position.
 	BalanceLow Code = "BalanceLow"
+	// PositionGone: a position must be sold, and the venue still lacks it, or a part. Always Manual.
+	PositionGone Code = "PositionGone"
 	// VenueUnreachable: the venue's balances could not be read.
 	VenueUnreachable Code = "VenueUnreachable"
 	// ClockStep: the wall clock moved otherwise than the clock that counts.
@@ -59,10 +61,8 @@ const (
 func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement, InvariantBroken, Stalled,
-		ShieldRefused, OrderRefused, OrderAmbiguous,
-		SlippageExceeded, SettlementMismatch, ReplayAlert, BeliefDiffers, BalanceLow, VenueUnreachable, ClockStep, TickOverrun, LeaseThin,
-		DiskLow,
-		LedgerDamaged, RiskHalted,
+		ShieldRefused, OrderRefused, OrderAmbiguous, SlippageExceeded, SettlementMismatch, ReplayAlert, BeliefDiffers, BalanceLow,
+		PositionGone, VenueUnreachable, ClockStep, TickOverrun, LeaseThin, DiskLow, LedgerDamaged, RiskHalted,
 	}
 }
 
@@ -86,6 +86,7 @@ func (c Code) Meaning() string {
 		ReplayAlert:         "the venue saw an order of ours twice",
 		BeliefDiffers:       "an order was filled late or not at all",
 		BalanceLow:          "the account holds less than the agent bought",
+		PositionGone:        "the account lacks coins that must be sold, and a release writes them off",
 		VenueUnreachable:    "the venue did not say what the account has",
 		ClockStep:           "the clock was set",
 		TickOverrun:         "a tick took too long",

@@ -113,10 +113,15 @@ func ApplyOutcome(s State, out *Outcome) (State, error) {
 		exit := *out.Fallback
 		s.Fallback = &exit
 	}
+	s.closeIfFlat()
+	return s, nil
+}
+
+// closeIfFlat forgets a position of which nothing is left, and its exit.
+func (s *State) closeIfFlat() {
 	if s.Position.Qty == 0 {
 		s.Exit, s.Position, s.Fallback = "", Position{}, nil
 	}
-	return s, nil
 }
 
 // applyIntent books an outcome of the open intent. The intent stays open if the outcome is not

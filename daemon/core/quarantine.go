@@ -47,7 +47,7 @@ type Quarantine struct {
 // the configuration says.
 func (c Code) AlwaysManual() bool {
 	switch c {
-	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderAmbiguous, LedgerDamaged, RiskHalted:
+	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderAmbiguous, PositionGone, LedgerDamaged, RiskHalted:
 		return true
 	}
 	return false

@@ -148,6 +148,8 @@ type Command struct {
 	// Local: the command came from a person on the daemon's machine, not from the operator. Such a
 	// halt survives a restart.
 	Local bool `json:"local,omitempty"`
+	// WriteOff is the part of the position that the release gives up: see writeoff.go.
+	WriteOff Fill `json:"write_off,omitzero"`
 }
 
 // ApplyCommand returns the state after a command. Incident and Flatten take effect with the next
@@ -159,6 +161,9 @@ func ApplyCommand(s State, c *Command) State {
 	s.Selling = s.Selling || c.Sell
 	if c.Release {
 		s.Halted, s.Selling = "", false
+	}
+	if c.WriteOff.Qty != 0 {
+		return s.writeOff(c.WriteOff)
 	}
 	return s
 }

@@ -75,7 +75,7 @@ type State struct {
 	Specs  [contract.Count]string `json:"specs"`
 }
 
-// Position is the net of the ledger's own fills. It is never the account's balance.
+// Position is the net of the ledger's own fills and write-offs. It is never the account's balance.
 type Position struct {
 	// Qty is the quantity held, in base units.
 	Qty fixed.Value `json:"qty"`

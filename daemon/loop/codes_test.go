@@ -263,7 +263,7 @@ var orderFaults = []fault{
 func (l *lab) answers(a venue.Answer) { l.do = func(*market, venue.Order) venue.Answer { return a } }
 
 func TestEveryCodeHasItsFault(t *testing.T) {
-	known := map[core.Code]bool{core.ShieldRefused: true} // in a test of its own
+	known := map[core.Code]bool{core.ShieldRefused: true, core.PositionGone: true} // in tests of their own
 	for _, f := range slices.Concat(faults, orderFaults) {
 		known[f.code] = true
 	}

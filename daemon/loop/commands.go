@@ -140,6 +140,22 @@ func (l *Loop) answer(c *core.Command, before *core.State) (a answer) {
 	return a
 }
 
+// checkPosition notes coins that the account lacks, or writes them off if a person has released
+// that incident. core/writeoff.go has the rule.
+func (l *Loop) checkPosition(obs *core.Observation) error {
+	missing := core.Missing(&l.state, obs)
+	switch {
+	case missing.Qty == 0:
+	case l.state.Quarantine.WrittenOffBy(obs.Release) && l.requests.halt == "":
+		l.Log.Info("coins that the account lacks are written off", "qty", missing.Qty.String(), "price", missing.Price.String())
+		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: missing})
+	default:
+		l.event(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release the incident "+
+			"to write them off", missing.Qty, l.state.Position.Qty))
+	}
+	return nil
+}
+
 // command makes a command durable and takes it up.
 func (l *Loop) command(ms int64, c *core.Command) error {
 	if _, err := l.commit(ledger.KindCommand, ms, *c); err != nil {

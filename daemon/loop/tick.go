@@ -84,6 +84,9 @@ func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation,
 	if err := l.takeCommands(&obs); err != nil {
 		return obs, err
 	}
+	if err := l.checkPosition(&obs); err != nil {
+		return obs, err
+	}
 	l.checkSpace()
 	l.takeDamage()
 	obs.Events, l.events = l.events, nil
