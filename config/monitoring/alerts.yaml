@@ -25,7 +25,7 @@ spec:
         description: 'A stop, a timeout or a quarantine ordered the exit. It is tried at every tick.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitOwed.md
     - alert: TauDaemonNoExitPossible
-      expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) increase(taud_anomalies_total{code=~"VenueUnreachable|BalanceLow"}[3m]) > 0)'
+      expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
       for: 3m
       labels: {severity: critical}
       annotations:
@@ -40,8 +40,11 @@ spec:
         description: 'An anomaly began it. Most quarantines end by themselves after some clean ticks.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantined.md
     - alert: TauDaemonQuarantineLasts
-      # A scrape that fails must not begin the hour anew.
-      expr: 'last_over_time(taud_quarantine[5m]) == 1'
+      # A scrape that fails must not begin the hour anew. With long ticks, a quarantine needs more
+      # than an hour of clean ticks. That is no cause.
+      expr: >-
+        last_over_time(taud_quarantine[5m]) == 1 and (last_over_time(taud_quarantine_manual[5m]) == 1
+        or last_over_time(taud_health[5m]) == 0 or increase(taud_unhealthy_ticks_total[30m]) > 0)
       for: 1h
       labels: {severity: critical}
       annotations:
@@ -57,7 +60,10 @@ spec:
         description: 'Each tick had an anomaly, a stall or a broken invariant.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonUnhealthy.md
     - alert: TauDaemonAnomalies
-      expr: 'increase(taud_unhealthy_ticks_total[30m]) > 0.1 * increase(taud_ticks_total[30m]) and increase(taud_unhealthy_ticks_total[30m]) >= 3'
+      # Half an hour has too few ticks if they are five minutes apart, or more.
+      expr: >-
+        (increase(taud_unhealthy_ticks_total[30m]) >= 3) > 0.1 * increase(taud_ticks_total[30m])
+        or (increase(taud_unhealthy_ticks_total[6h]) >= 3) > 0.1 * increase(taud_ticks_total[6h]) and taud_tick_interval_seconds >= 300
       for: 10m
       labels: {severity: warning}
       annotations:
@@ -88,15 +94,17 @@ spec:
         description: 'It sold what it held, and buys nothing.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
-      expr: 'increase(taud_anomalies_total{code="LeaseThin"}[10m]) > 0'
+      expr: >-
+        sum without (code) (increase(taud_anomalies_total{code="LeaseThin"}[10m])) > 0
+        or taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} can hardly renew its Lease'
+        summary: 'The agent {{ $labels.pod }} can hardly renew its Lease, or has none'
         description: 'Without the Lease it may not act. With `lease.onRisk: Exit` it sells before that.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLeaseThin.md
     - alert: TauDaemonDiskLow
-      expr: 'increase(taud_anomalies_total{code="DiskLow"}[15m]) > 0'
+      expr: 'taud_disk_low == 1'
       labels: {severity: warning}
       annotations:
         summary: 'The ledger of the agent {{ $labels.pod }} is running out of disk'

@@ -31,10 +31,10 @@ func (l *Loop) checkSpace() {
 		l.event(core.DiskLow, "free space of the ledger's disk: "+err.Error())
 	case s.Stop:
 		l.event(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the stop mark", s.Free>>20))
-	case s.Warn && !l.diskWarned:
+	case s.Warn && !l.diskLow:
 		l.event(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning mark", s.Free>>20))
 	}
-	l.diskWarned = err == nil && s.Warn
+	l.diskLow = err == nil && s.Warn
 }
 
 // event notes an anomaly for the next tick.

@@ -108,19 +108,19 @@ type Loop struct {
 	ended    error  // why the ticking ended
 	body     []byte // room for the tick's record
 
-	events     []core.Anomaly  // found by the loop since the last tick
-	damage     chan error      // found by the scrubber
-	snapshots  chan int64      // Unix times in milliseconds of written snapshots, for the pruner
-	diskWarned bool            // the warning mark was reported
-	poor       bool            // the account can't pay for a buy, which was reported
-	sealError  error           // reported last
-	outcomes   map[string]bool // IDs of open intents that have an outcome record
-	flatten    bool            // as in the last command record
-	deleted    bool            // the resource is deleted, and its position must be sold first
-	asking     bool            // the last tick had to ask about orders of an earlier process
-	lastWall   time.Time
-	lastBoot   time.Duration
-	last       lastTick
+	events    []core.Anomaly  // found by the loop since the last tick
+	damage    chan error      // found by the scrubber
+	snapshots chan int64      // Unix times in milliseconds of written snapshots, for the pruner
+	diskLow   bool            // the disk was below the warning mark at the last tick, which was reported
+	poor      bool            // the account can't pay for a buy, which was reported
+	sealError error           // reported last
+	outcomes  map[string]bool // IDs of open intents that have an outcome record
+	flatten   bool            // as in the last command record
+	deleted   bool            // the resource is deleted, and its position must be sold first
+	asking    bool            // the last tick had to ask about orders of an earlier process
+	lastWall  time.Time
+	lastBoot  time.Duration
+	last      lastTick
 }
 
 // New makes the loop ready to tick where the recovered ledger ends. It writes the boot record, and

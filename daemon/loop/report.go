@@ -97,7 +97,11 @@ func (l *Loop) sources(obs *core.Observation) []report.Source {
 // due.
 func (l *Loop) publish() {
 	r := l.Report(v1alpha1.PhaseRunning)
-	s := report.Snapshot{Report: r, Equity: l.last.equity, Sources: l.last.sources, Solver: l.last.breakEven, Detail: &l.last.record}
+	s := report.Snapshot{Report: r, Equity: l.last.equity, Sources: l.last.sources, Solver: l.last.breakEven, Detail: &l.last.record,
+		DiskLow: l.diskLow}
+	for _, a := range l.last.record.Anomalies {
+		s.Anomalies = append(s.Anomalies, string(a.Code))
+	}
 	if l.last.record.Obs != nil { // there was a tick in this process
 		s.Why = l.last.record.Why()
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"net/http"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -122,6 +123,9 @@ var (
 	tickDesc       = desc("taud_tick", "Number of the last tick in this ledger.")
 	healthDesc     = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly.")
 	quarantineDesc = desc("taud_quarantine", "1 while no risk is taken on.")
+	manualDesc     = desc("taud_quarantine_manual", "1 while a quarantine waits for a person's release.")
+	anomalyDesc    = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
+	diskDesc       = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark.")
 	freshDesc      = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc     = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
 	priceDesc      = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
@@ -134,7 +138,7 @@ var (
 	realisedDesc = desc("taud_realised_quote", "Profit realised since the ledger's start, net of all costs, in quote units.")
 	equityDesc   = desc("taud_equity_quote", "Cash and position at the median, in quote units.")
 	recordsDesc  = desc("taud_ledger_records", "Records in the ledger.")
-	marginDesc   = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; +Inf without a Lease.")
+	marginDesc   = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
 	epochDesc    = desc("taud_epoch", "Epoch that this process took.")
 )
 
@@ -145,7 +149,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		tickedDesc, haltedDesc, exitOwedDesc,
+		tickedDesc, haltedDesc, exitOwedDesc, manualDesc, anomalyDesc, diskDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realisedDesc,
 		equityDesc, recordsDesc, marginDesc, epochDesc,
 	} {
@@ -177,6 +181,8 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		}
 		set(marginDesc, margin)
 		set(epochDesc, float64(f.Epoch()))
+	} else {
+		set(marginDesc, 0)
 	}
 	st := s.state.Load()
 	if st == nil {
@@ -194,6 +200,11 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	set(tickDesc, float64(r.Tick))
 	set(healthDesc, bit(r.Healthy))
 	set(quarantineDesc, bit(r.Quarantine.Active))
+	set(manualDesc, bit(r.Quarantine.Release == v1alpha1.ReleaseManual))
+	for _, code := range slices.Compact(slices.Sorted(slices.Values(st.Anomalies))) {
+		set(anomalyDesc, 1, code)
+	}
+	set(diskDesc, bit(st.DiskLow))
 	set(freshDesc, bit(r.OracleFresh))
 	for _, src := range st.Sources {
 		set(sourceDesc, bit(src.OK), src.Name)

@@ -218,7 +218,7 @@ func TestMetricsGolden(t *testing.T) {
 	n := running(5)
 	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", Realised: "-1.25"}
 	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
-	n.Equity = "10000.5"
+	n.Equity, n.DiskLow, n.Anomalies = "10000.5", true, []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
 		{Name: "a", OK: true, Price: "100.5", Confidence: "0.25", AgeMillis: new(int64(1250)), ClockAheadMillis: new(int64(-2000))},
 		{Name: "b", Why: "connect: connection refused"},
@@ -269,7 +269,7 @@ func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
 func TestMetricsLeaveOutWhatIsNotKnown(t *testing.T) {
 	s := start(t)
 	if _, body := get(t, s, "/metrics"); strings.Contains(body, "taud_epoch") || strings.Contains(body, "taud_tick ") ||
-		strings.Contains(body, "taud_health") {
+		strings.Contains(body, "taud_health") || !strings.Contains(body, "\ntaud_lease_margin_seconds 0\n") {
 		t.Errorf("a start says %s", body)
 	}
 	s.SetFence(lease.NewUnfenced(3))

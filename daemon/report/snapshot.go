@@ -17,6 +17,10 @@ type Snapshot struct {
 	Equity string
 	// Sources of prices at the last tick.
 	Sources []Source
+	// Anomalies are the codes of the last tick's anomalies. A code may stand more than once.
+	Anomalies []string
+	// DiskLow: the free space of the ledger's disk is below the warning mark.
+	DiskLow bool
 	// Why says in a sentence what was wanted at the last tick, and why nothing left.
 	Why string
 	// Solver is shown as JSON by /statusz: the break-even price under all costs. It is computed

@@ -56,22 +56,44 @@ var causes = map[string][]string{
 	"TauDaemonHalted":   {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
 	"TauDaemonExitOwed": {`taud_exit_owed{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
-		`taud_anomalies_total{code="VenueUnreachable",` + agent + `} 0+1x60`},
-	"TauDaemonQuarantined":       {`taud_quarantine{` + agent + `} 1x60`},
-	"TauDaemonQuarantineLasts":   {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`}, // a scrape failed
+		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
+	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
+	"TauDaemonQuarantineLasts": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
+		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonUnhealthy":         {`taud_health{` + agent + `} 0x60`},
 	"TauDaemonAnomalies":         {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
 	"TauDaemonTickLate":          {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
 	"TauDaemonTickSlow":          {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
 	"TauDaemonOracleStale":       {`taud_oracle_fresh{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":         {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
-	"TauDaemonDiskLow":           {`taud_anomalies_total{code="DiskLow",` + agent + `} 0+1x60`},
+	"TauDaemonDiskLow":           {`taud_disk_low{` + agent + `} 1x60`},
 	"TauDaemonLedgerRefused":     {`taudaemon_ledger_refused{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded": {`taudaemon_position_unguarded{` + operator + `} 1x60`},
 	"TauDaemonPending":           {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
 	"TauDaemonReportStale":       {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
 	"TauDaemonStalled":           {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
 	"TauDaemonOperatorDown":      {`leader_election_master_status{` + leader + `} 0x60`},
+}
+
+// slowly are the series of an agent that ticks every 15 minutes.
+var slowly = []string{`taud_tick_interval_seconds{` + agent + `} 900x60`, `taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`}
+
+// cases are further troubles. fires says whether the alert must fire for them.
+var cases = []struct {
+	name, alert string
+	fires       bool
+	series      []string
+}{
+	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
+	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
+	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
+		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
+	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
+		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
+	{"the cause of a quarantine lasts", "TauDaemonQuarantineLasts", true,
+		[]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x60`}},
+	{"a quarantine counts long clean ticks", "TauDaemonQuarantineLasts", false,
+		append([]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x14 1x45`}, slowly...)},
 }
 
 // series is one of promtool's input series.
@@ -123,6 +145,13 @@ func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
 	tests := []object{firing("a healthy hour", recorded(t), ".+")}
 	for name, cause := range causes {
 		tests = append(tests, firing(name, recorded(t, cause...), name, name))
+	}
+	for _, c := range cases {
+		var expected []string
+		if c.fires {
+			expected = []string{c.alert}
+		}
+		tests = append(tests, firing(c.name, recorded(t, c.series...), c.alert, expected...))
 	}
 	dir := t.TempDir()
 	for name, content := range map[string]object{
