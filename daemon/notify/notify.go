@@ -48,6 +48,7 @@ type Notifier struct {
 	queue   chan News
 	ended   chan struct{}
 	stop    context.CancelFunc
+	failed  error // of the last news; read it only after ended is closed
 }
 
 // New returns a notifier. url and headers may have a $(KEY) of the Secret, which is read at every
@@ -63,8 +64,8 @@ func start(n *Notifier) *Notifier {
 	go func() {
 		defer close(n.ended)
 		for news := range n.queue {
-			if err := n.deliver(ctx, &news); err != nil {
-				n.log.Info("news were not delivered", "event", news.Event, "why", err.Error())
+			if n.failed = n.deliver(ctx, &news); n.failed != nil {
+				n.log.Info("news were not delivered", "event", news.Event, "why", n.failed.Error())
 			}
 		}
 	}()
@@ -80,8 +81,9 @@ func (n *Notifier) Send(news News) {
 	}
 }
 
-// Close waits for at most d until all news are posted. Send must not be called afterwards.
-func (n *Notifier) Close(d time.Duration) {
+// Close waits for at most d until all news are posted, and reports whether the last of them arrived.
+// Send must not be called afterwards.
+func (n *Notifier) Close(d time.Duration) (arrived bool) {
 	close(n.queue)
 	select {
 	case <-n.ended:
@@ -89,6 +91,7 @@ func (n *Notifier) Close(d time.Duration) {
 	}
 	n.stop()
 	<-n.ended
+	return n.failed == nil
 }
 
 // deliver posts the news until the service has taken them, or refuses them for good.

@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -19,10 +21,14 @@ const lateExit = 10
 // newsroom tells a trader what happens to the agent. A nil newsroom tells nobody.
 type newsroom struct {
 	send  func(notify.News)
-	close func(time.Duration)
+	close func(time.Duration) (arrived bool)
 	agent string
-	last  core.State // at the end of the last tick, or before the first one
-	owed  int        // ticks in a row at whose end a sell was owed
+	last  core.State      // at the end of the last tick, or before the first one
+	owed  int             // ticks in a row at whose end a sell was owed
+	halt  loop.HaltReason // that this run has told
+	// haltFile has the reason of the halt that an earlier run has told. The first tick removes it.
+	haltFile string
+	ticked   bool
 }
 
 // newNewsroom returns nil if the configuration names no service.
@@ -31,7 +37,7 @@ func newNewsroom(c *config.Config, log logr.Logger) *newsroom {
 		return nil
 	}
 	n := notify.New(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
-	return &newsroom{send: n.Send, close: n.Close, agent: c.Name}
+	return &newsroom{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
 }
 
 func (n *newsroom) post(event, format string, args ...any) {
@@ -40,6 +46,10 @@ func (n *newsroom) post(event, format string, args ...any) {
 
 // tick tells what changed since the last tick. It serves as loop.Parts.OnTick.
 func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) {
+	if !n.ticked {
+		n.ticked = true
+		_ = os.Remove(n.haltFile) // it is mostly not there
+	}
 	before := n.last
 	n.last = *now
 	switch held, had := now.Position.Qty, before.Position.Qty; {
@@ -64,17 +74,23 @@ func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) 
 	}
 }
 
-// ended tells of a halt, if err is one. The text must have no credentials.
+// ended tells of a halt, if err is one. The text must have no credentials. A daemon that systemd
+// starts again and again tells the same halt once.
 func (n *newsroom) ended(err error, clean func(string) string) {
 	var halt *loop.HaltError
-	if n != nil && errors.As(err, &halt) {
-		n.post("halted", "halted, and does nothing until a person looks: %s", clean(halt.Error()))
+	if n == nil || !errors.As(err, &halt) {
+		return
 	}
+	if told, _ := os.ReadFile(n.haltFile); string(told) == string(halt.Reason) {
+		return
+	}
+	n.post("halted", "halted, and does nothing until a person looks: %s", clean(halt.Error()))
+	n.halt = halt.Reason
 }
 
 // leave ends the newsroom when all news are out, or after a few seconds.
 func (n *newsroom) leave() {
-	if n != nil {
-		n.close(5 * time.Second)
+	if n != nil && n.close(5*time.Second) && n.halt != "" {
+		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the halt is told again
 	}
 }
