@@ -13,7 +13,8 @@ import (
 //  1. The daemon runs, and is not halted. A person or the operator may halt it. It also halts if it
 //     can't use its configuration, ledger, engine or venue.
 //  2. The user's strategy wants a position. Or the built-in signal sees a low price, a rising trend
-//     and enough volume. After a stop was hit, a strategy must want something else first.
+//     and enough volume. After a stop was hit, a strategy that is asked must want something else
+//     first. A strategy that pushes needs only a proposal with a new ID.
 //  3. The kernel, the spec that decides, buys. All that keeps it from buying is listed below.
 //  4. The shield finds nothing against the buy in the daemon's own facts: see refuseBuy.
 //  5. The tick's record is durable.
@@ -22,19 +23,20 @@ import (
 //     for, or that the venue's Secret does not allow. Uniswap also needs gas and an allowance for
 //     the later sell.
 //
-// The kernel buys nothing while one of these is true. Spec 08 reports anomalies to the kernel.
-// Spec 07 reports the rest: see entryInputs.
+// The kernel buys nothing while one of these is true:
 //
 //	prices     they are not fresh
 //	health     a quarantine, or an anomaly now or in the last FailHoldTicks ticks
 //	position   one is held, or was sold at the tick before
-//	orders     the venue has not said what became of one, or a share of profit waits to be burned
+//	orders     the venue has not said what became of one
+//	burn       a share of the last profit waits to be destroyed on the chain: see BurnShareBps
 //	time       the cooldown after a sell, or outside the trading hours
 //	risk       a limit is breached, or the day's number of positions is reached
 //	commands   flatten is ordered, or the operator forbids buys before it replaces the pod
 //	money      the account can't pay for the buy, or the venue did not say what it has
-//	the Lease  it is lost, or its margin is thin
+//	the Lease  it is lost, or it expires soon: see Loop.thinMargin
 //
+// Anomalies reach the kernel through spec 08, and all else through spec 07: see entryInputs.
 // Nothing else keeps a buy from leaving.
 
 // refuseBuy is the shield, the last check before a buy leaves. It returns why the buy must not
@@ -68,8 +70,8 @@ func refuseBuy(c buyCheck) string {
 
 // buyCheck is what the shield judges a buy by. It has the facts themselves, not what the adapters
 // 07 and 08 made of them. So a wrong adapter or kernel lets no buy out that these facts forbid.
-// The failure echo is not among them. It outlasts a quarantine that ends early, and then only the
-// specs block a buy.
+// The failure echo is not among them. After an early release the echo may still be on. Then only
+// the specs block a buy.
 type buyCheck struct {
 	// SellToo: the same tick also wants to sell.
 	SellToo bool

@@ -9,16 +9,19 @@ import (
 // This file holds the whole rule of quarantine. In quarantine the agent takes on no risk, and sells
 // what it holds. Any anomaly begins one. A quarantine ends in one of two ways:
 //
-//   - By itself, after Params.ClearTicks clean ticks in a row. A manual one does not.
-//   - By a person, who releases its incident.
+//   - By itself, after Params.ClearTicks ticks in a row without an anomaly, unless it is manual.
+//   - By a person, who runs `kubectl tau release` or `taud release`. A release names the incident,
+//     which is the quarantine's ID. If the cause lasts, a new quarantine begins in the same tick.
 //
 // A quarantine is manual for the codes of Code.AlwaysManual. With Params.ManualRelease, every
-// quarantine is manual. A code of AlwaysManual that is new to the quarantine gives its incident a
-// new name. So no release covers a code that the person has not seen. The same code a second time
-// keeps the name.
+// quarantine begins as manual. Each further code of AlwaysManual renames the incident, so a release
+// of the old name no longer matches. So no release covers a code that the person has not seen.
 //
-// A quarantine survives a restart. For some ticks after its end, the failure echo may still block a
-// buy: see guard.Echo. Nothing else begins or ends a quarantine.
+// A quarantine survives a restart. But a daemon that starts without a position waits for its first
+// fresh prices. Until then stale prices are no anomaly, so these ticks count towards the end.
+//
+// For some ticks after the end, the failure echo may still block a buy: see guard.Echo. Nothing
+// else begins or ends a quarantine.
 
 // Quarantine is the state of quarantine.
 type Quarantine struct {

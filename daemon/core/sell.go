@@ -7,12 +7,13 @@ import (
 )
 
 // This file holds the whole rule of a sell. A sell is owed when the kernel sells. It is also owed
-// if the kernel gave no verdict or is wrong: see owe. If a kernel keeps a position above its
-// limit, the excess is sold. The kernel sells as soon as one of these is true:
+// if the kernel gave no verdict or is wrong: see owe. If the position exceeds its limit and
+// the kernel does not sell, the excess is sold. The kernel sells as soon as one of these is true:
 //
 //	prices    they are not fresh
-//	health    a quarantine, or an anomaly found by now or in the last FailHoldTicks ticks
-//	strategy  it wants no position or stays silent, or the built-in signal's target is reached
+//	health    a quarantine, or an anomaly at this tick or in the last FailHoldTicks ticks
+//	strategy  it wants no position, or the built-in signal's target is reached
+//	silence   the strategy gave no answer for SilentTicks ticks; by default there is no such limit
 //	risk      a limit is breached, or a stop is hit
 //	commands  flatten is ordered, or the trading hours end with onStop: Flatten
 //	time      the position was held for as long as the kernel allows
@@ -20,13 +21,14 @@ import (
 // Once a sell is owed, each tick tries it again until nothing is held. Only this can prevent it:
 //
 //   - The Lease is lost. It may also run out just before the order leaves.
-//   - The venue has not said yet what became of an earlier order. A live buy or an expired sell is
-//     cancelled first.
-//   - The venue says that it holds nothing to sell.
-//   - The venue refuses the order, such as one that its Secret does not allow. If the position is
-//     too small for the venue, it stays there and the ledger writes it off.
-//     Uniswap also needs an allowance, money for gas at no more than the configured price, and a
-//     tick that could read the account.
+//   - The venue has not said yet what became of an earlier order. A buy that is still open there is
+//     cancelled first, and so is an expired sell.
+//   - The venue says that it holds nothing to sell. A person can then write the position off: see
+//     writeoff.go.
+//   - The venue refuses the order, such as one that its Secret does not allow. If the whole
+//     position is too small for the venue, the coins stay there and are booked as sold for nothing.
+//     Uniswap also needs an allowance, and money for gas at no more than the configured price. It
+//     needs the account's nonce too, so this tick must have read the account.
 //   - The market is below the sell's limit. Then the order ends without a fill. The next tick's
 //     limit follows the market only as far as enough sources confirm the fall: see exitPrice.
 //   - The daemon has ended, or is halted. A person or the operator may halt it. It also halts if it

@@ -17,10 +17,10 @@ import (
 // The prices of a tick are fresh if enough of the sources that count agree. At least min_quorum of
 // them must be within tolerance_bps of their median.
 //
-// Ages are measured at the time when the tick began. So a buy leaves up to one deadline later. The
-// maximum age is the source's max_age_ms in taud.toml, or else oracle.max_age_ms. While a
-// position is held, max_age_held_ms counts if it is longer: Params.FreshnessAt in package core
-// chooses.
+// Ages are measured at the time when the tick began. A buy leaves up to one deadline of a tick
+// later, and its price is that much older by then. The maximum age is the source's max_age_ms in
+// taud.toml, or else oracle.max_age_ms. While a position is held, max_age_held_ms counts if it is
+// longer: Params.FreshnessAt in package core chooses.
 //
 // Nothing else makes a price stale. A median that moved too far, and a wrong clock of ours, are
 // anomalies of their own: see Move and Skew.

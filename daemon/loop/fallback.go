@@ -11,9 +11,10 @@ import (
 )
 
 // This file says what is sent if the ledger can't be written: at most the fallback exit. It is the
-// one order that needs no new record, because the last outcome authorised it. It sells at most the
-// position. Its limit is the emergency slippage below the last fresh price in the ledger. It is
-// tried once, so it fails if the market has fallen further. core/fallback.go has its terms.
+// one order that needs no new record: the record of the last order's outcome has its ID and terms.
+// It sells at most the position. Its limit is the emergency slippage below the last fresh price in
+// the ledger. It is tried once, so it fails if the market has fallen further. core/fallback.go has
+// its terms.
 //
 // The exit leaves only while the Lease is held, and after the venue has said what became of every
 // earlier order. An open order is cancelled first. Uniswap can't cancel, so there a pending order
@@ -22,8 +23,8 @@ import (
 // In any case the ticking ends, and the daemon reports a halt. The next process asks the venue what
 // became of the exit before any other order leaves.
 //
-// Nothing is sent if the operator or a person has ordered a halt. Nothing is sent either if the
-// ledger fails while the daemon starts or shuts down.
+// Nothing is sent if the daemon has read a halt that the operator or a person ordered. Nothing is
+// sent either if the ledger fails while the daemon starts, or at the last records of a shutdown.
 
 // ledgerFailed reports whether err says that the ledger could not be written. From then on no order
 // that leaves can have a record before it.

@@ -18,19 +18,21 @@ import (
 //
 //  1. The order is Ambiguous, and stays open. A record says so, and a quarantine begins that a
 //     person must release.
-//  2. No other order leaves. If a sell is owed, each tick cancels a live buy or an expired sell,
+//  2. No other order leaves. If a sell is owed, each tick cancels an open buy or an expired sell,
 //     where the venue can.
-//  3. The venue is asked again at every tick, and between ticks after ever longer pauses. If it
-//     does not know the order, it may get the same one again, as often as needed. That happens only
-//     on Uniswap, where a repeated transaction executes only once, and never with a buy.
-//  4. The venue's final answer is booked. "Not found" is final only maxVenueSkew after the order's
-//     expiry, because until then the order may still arrive.
+//  3. The venue is asked again at every tick, and between ticks after ever longer pauses. If a
+//     Uniswap node does not know a sell or a burn, the same transaction is sent again. It executes
+//     only once. No other order is ever sent again.
+//  4. The venue's final answer is booked. "Not found" is final only after the order has expired,
+//     because until then the order may still arrive. The loop waits maxVenueSkew more, Kraken's
+//     package some seconds more, and Uniswap's until a later block is final.
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger, and goes on with
-// step 2. It also asks about what the ledger may not have: see newEarlierOrders. An answer
-// that only a crash has lost begins no quarantine, if the venue answers the next question.
+// step 2. It also asks about what the ledger may not have: see newEarlierOrders. If the
+// process died before it recorded an answer, and the venue answers now, no person is needed.
 //
-// Nothing else settles the order. The daemon keeps asking after a person's release.
+// Nothing else settles the order, not even a person's release. If the venue never answers, the
+// agent never sells, and a person must sell at the exchange.
 
 const (
 	// maxVenueSkew is how far a venue's clock may be from ours. The venue has dropped an order that
