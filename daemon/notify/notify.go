@@ -81,7 +81,7 @@ func (n *Notifier) Send(news News) {
 	}
 }
 
-// Close waits for at most d until all news are posted, and reports whether the last of them arrived.
+// Close waits for at most d until all news are posted, and reports whether the last one arrived.
 // Send must not be called afterwards.
 func (n *Notifier) Close(d time.Duration) (arrived bool) {
 	close(n.queue)
