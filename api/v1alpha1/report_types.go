@@ -61,7 +61,8 @@ type Report struct {
 	Decision string `json:"decision,omitempty"`
 	// anomaly is the first one of the last tick. It is absent after a healthy tick.
 	Anomaly *AnomalyReport `json:"anomaly,omitempty"`
-	// freshSources names the sources whose prices counted at the last tick.
+	// freshSources names the sources whose prices counted at the last tick. Then it says why each of
+	// the others did not, such as "a, b; not c (connect: connection refused)".
 	FreshSources string `json:"freshSources,omitempty"`
 	// openIntent: an order whose outcome is not known yet.
 	OpenIntent bool `json:"openIntent,omitempty"`

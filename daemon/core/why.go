@@ -89,8 +89,8 @@ func (t *Tick) result() string {
 	return "nothing is held"
 }
 
-// blocked says what kept the specs from a buy, or "" if nobody wanted one and the account could pay
-// for it.
+// blocked says what kept the specs from a buy. If nobody wanted one, it says only what would block
+// a buy for long, such as a breached limit.
 func (t *Tick) blocked() string {
 	f := t.Facts
 	if t.NoVerdict != "" {
@@ -103,7 +103,7 @@ func (t *Tick) blocked() string {
 	if !wanted && f.WantWhy != "" {
 		return f.WantWhy
 	}
-	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && !t.Obs.Flatten {
+	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && f.Risk.OK && !t.Obs.Flatten {
 		return ""
 	}
 	if why := f.entryBlocked(t.Obs, t.Quarantine); why != "" {

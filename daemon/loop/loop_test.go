@@ -234,6 +234,16 @@ func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
 	}
 }
 
+func TestAReportSaysWhyASourceDoesNotCountWhileTheOthersSuffice(t *testing.T) {
+	l := newLab(t)
+	l.quotes = func(q []guard.Quote) { q[2].Price, q[2].Err = 0, "connect: connection refused" }
+	l.step()
+	const want = "s0, s1; not s2 (connect: connection refused)"
+	if rep := l.loop.Report(v1alpha1.PhaseRunning); !rep.OracleFresh || rep.FreshSources != want {
+		t.Errorf("expected fresh prices and %q, found %t and %q", want, rep.OracleFresh, rep.FreshSources)
+	}
+}
+
 // TestADaemonThatRestsSaysSoAndBuysNothing: the operator replaces a pod only after that report.
 func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	r := newRig(t)

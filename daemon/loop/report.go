@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"strings"
@@ -132,14 +133,22 @@ func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 		a := &l.last.record.Anomalies[0]
 		r.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(a.Detail)}
 	}
+	r.FreshSources = clip(freshSources(l.last.sources))
+	return r
+}
+
+// freshSources names the sources that count. Then it says why each of the others does not.
+func freshSources(sources []report.Source) string {
 	var fresh []string
-	for i := range l.last.sources {
-		if l.last.sources[i].OK {
-			fresh = append(fresh, l.last.sources[i].Name)
+	others := ""
+	for i := range sources {
+		if s := &sources[i]; s.OK {
+			fresh = append(fresh, s.Name)
+		} else {
+			others += fmt.Sprintf("; not %s (%s)", s.Name, s.Why)
 		}
 	}
-	r.FreshSources = clip(strings.Join(fresh, ", "))
-	return r
+	return cmp.Or(strings.Join(fresh, ", "), "none") + others
 }
 
 func clip(text string) string { return strings.ToValidUTF8(text[:min(reportedText, len(text))], "") }

@@ -160,7 +160,7 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 		i.log.Error(err, "a proposal was refused: the inbox has no token to compare with")
 		return http.StatusServiceUnavailable, reply{Error: "expected a readable strategy.inbox.token_file: see the daemon's log"}
 	case !ok:
-		return http.StatusUnauthorized, reply{Error: "expected the token of strategy.inbox.token_file in the header " +
+		return http.StatusUnauthorized, reply{Error: "expected the inbox's token in the header " +
 			`"Authorization: Bearer TOKEN" or as the path /TOKEN, found none or another`}
 	case r.Method != http.MethodPost:
 		return http.StatusMethodNotAllowed, reply{Error: "expected the method POST, found " + r.Method}

@@ -82,7 +82,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 		{"a form, as curl sends it", "POST", "/" + token, "", `want=flat&why=because+of+it`,
 			`"message":"tick 7 buys nothing, and nothing is held"`},
 		{"a long after a flat", "POST", "/" + token, "", `{"want":"long"}`, `a flat came since the last tick, and it beats a long"}`},
-		{"no token", "POST", "/", "", `{"want":"long"}`, `401 {"error":"expected the token of strategy.inbox.token_file in the header`},
+		{"no token", "POST", "/", "", `{"want":"long"}`, `401 {"error":"expected the inbox's token in the header`},
 		{"a wrong token", "POST", "/", "Bearer " + token + "x", `{"want":"long"}`, "401 "},
 		{"a token with more after it", "POST", "/" + token + "/x", "", `{"want":"long"}`, "401 "},
 		{"a wrong header beside the right path", "POST", "/" + token, "Bearer x", `{"want":"long"}`, "401 "},
