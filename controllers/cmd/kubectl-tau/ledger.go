@@ -22,7 +22,12 @@ func ledgerCommand(p *plugin) *cobra.Command {
 	show := &cobra.Command{
 		Use: "show NAME [-- FLAGS]", Short: "Print the records, with the flags of taud ledger show", Args: cobra.MinimumNArgs(1),
 		ValidArgsFunction: p.names,
-		RunE:              func(c *cobra.Command, args []string) error { return p.onLedger(c, args[0], []string{"show"}, args[1:]) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if p.output == formatJSON {
+				args = append(args, "--json")
+			}
+			return p.onLedger(c, args[0], []string{"show"}, args[1:])
+		},
 	}
 	prove := &cobra.Command{
 		Use: "prove NAME SEQ", Short: "Write the proof of one record, which anyone can check offline", Args: cobra.ExactArgs(2),
@@ -49,6 +54,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 			return errors.Join(p.check(c, args[0], filepath.Join(dir, "ledger")), os.RemoveAll(dir))
 		},
 	}
+	p.outputFlag(verify, show, backup)
 	c.AddCommand(verify, show, prove, backup)
 	return c
 }
@@ -69,6 +75,14 @@ func (p *plugin) onLedger(c *cobra.Command, name string, command, args []string)
 		return err
 	}
 	return p.taud(c, name, append(append([]string{"ledger"}, append(command, dir)...), args...)...)
+}
+
+// verified is what `taud ledger verify --json` prints, and what the plugin adds to it.
+type verified struct {
+	ledger.VerifyResult
+	Name string `json:"name"`
+	// Witnessed is the number of records that the operator witnessed.
+	Witnessed uint64 `json:"witnessed"`
 }
 
 // check copies the ledger into a new folder and verifies it there, against the key and the head in
@@ -95,6 +109,9 @@ func (p *plugin) check(c *cobra.Command, name, folder string) error {
 	found, err := ledger.Verify(folder, ledger.VerifyOptions{Known: known, Key: witnessed.Key})
 	if err != nil {
 		return err
+	}
+	if p.output == formatJSON {
+		return writeJSON(c.OutOrStdout(), verified{VerifyResult: found, Name: name, Witnessed: known.Size})
 	}
 	_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %d records are whole, and continue the %d records that the operator witnessed.\n",
 		name, found.Head.Size, known.Size)

@@ -44,11 +44,12 @@ func main() {
 	}
 }
 
-// plugin is what all commands share: a cluster, and a namespace in it.
+// plugin is what all commands share: a cluster, a namespace in it, and the format of the output.
 type plugin struct {
 	client    client.Client
 	rest      *rest.Config
 	namespace string
+	output    format
 }
 
 func newRoot(p *plugin) *cobra.Command {

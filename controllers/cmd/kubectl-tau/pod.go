@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,6 +31,15 @@ import (
 // configPath is where the daemon's configuration is in the pod.
 const configPath = desired.ConfigDir + "/taud.toml"
 
+// explanation is what `why` prints as JSON.
+type explanation struct {
+	Name string `json:"name"`
+	Tick uint64 `json:"tick"`
+	// State is absent with --tick, because the ledger does not have it.
+	State v1alpha1.State `json:"state,omitempty"`
+	Why   string         `json:"why"`
+}
+
 func whyCommand(p *plugin) *cobra.Command {
 	var tick uint64
 	c := &cobra.Command{
@@ -37,11 +47,14 @@ func whyCommand(p *plugin) *cobra.Command {
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if tick != 0 {
-				return p.taud(c, args[0], "why", "--config", configPath, "--tick", strconv.FormatUint(tick, 10))
+				return p.whyAt(c, args[0], tick)
 			}
 			td, err := p.agent(c.Context(), args[0])
 			if err != nil {
 				return err
+			}
+			if p.output == formatJSON {
+				return writeJSON(c.OutOrStdout(), explanation{Name: td.Name, Tick: uint64(td.Status.Tick), State: td.Status.State, Why: reason(td)})
 			}
 			if td.Status.Decision == "" || td.Status.State != v1alpha1.StateRunning {
 				return describe(c.OutOrStdout(), td, time.Now())
@@ -51,7 +64,22 @@ func whyCommand(p *plugin) *cobra.Command {
 		},
 	}
 	c.Flags().Uint64Var(&tick, "tick", 0, "the tick's number (default: that of the last report)")
+	p.outputFlag(c)
 	return c
+}
+
+// whyAt prints what the agent's ledger says of a tick.
+func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
+	var said strings.Builder
+	err := p.run(c.Context(), name, &said, c.ErrOrStderr(), "why", "--config", configPath, "--tick", strconv.FormatUint(tick, 10))
+	if err != nil {
+		return err
+	}
+	if p.output == formatJSON {
+		return writeJSON(c.OutOrStdout(), explanation{Name: name, Tick: tick, Why: strings.TrimSpace(said.String())})
+	}
+	_, err = io.WriteString(c.OutOrStdout(), said.String())
+	return err
 }
 
 func haltCommand(p *plugin) *cobra.Command {

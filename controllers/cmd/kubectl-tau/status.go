@@ -2,7 +2,7 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -27,37 +27,25 @@ const refresh = 2 * time.Second
 
 func statusCommand(p *plugin) *cobra.Command {
 	var everywhere bool
-	var output string
 	c := &cobra.Command{
 		Use: "status [NAME]", Short: "Say what an agent does and why, or list all agents", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
-			if output != "" && output != "json" {
-				return fmt.Errorf("--output: expected json, found %q", output)
-			}
 			if len(args) == 0 {
-				agents, err := p.agents(c.Context(), everywhere)
-				if err != nil {
-					return err
-				}
-				if output == "json" {
-					list := v1alpha1.TauDaemonList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}, Items: agents}
-					return writeJSON(c.OutOrStdout(), list)
-				}
-				return list(c.OutOrStdout(), agents, everywhere, terminalWidth(c.OutOrStdout()), time.Now())
+				return p.printAgents(c.Context(), c.OutOrStdout(), everywhere, terminalWidth(c.OutOrStdout()))
 			}
 			td, err := p.agent(c.Context(), args[0])
 			if err != nil {
 				return err
 			}
-			if output == "json" {
+			if p.output == formatJSON {
 				return writeJSON(c.OutOrStdout(), td)
 			}
 			return describe(c.OutOrStdout(), td, time.Now())
 		},
 	}
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "list the agents of all namespaces")
-	c.Flags().StringVarP(&output, "output", "o", "", "json prints the resources")
+	p.outputFlag(c)
 	return c
 }
 
@@ -69,14 +57,14 @@ func topCommand(p *plugin) *cobra.Command {
 			out := c.OutOrStdout()
 			for {
 				width := terminalWidth(out)
-				agents, err := p.agents(c.Context(), everywhere)
-				if err != nil {
+				var screen strings.Builder
+				if width > 0 {
+					screen.WriteString("\x1b[H\x1b[2J") // to the upper left corner, and clear
+				}
+				if err := p.printAgents(c.Context(), &screen, everywhere, width); err != nil {
 					return err
 				}
-				if width > 0 {
-					_, _ = fmt.Fprint(out, "\x1b[H\x1b[2J") // to the upper left corner, and clear
-				}
-				if err := list(out, agents, everywhere, width, time.Now()); err != nil || width == 0 {
+				if _, err := io.WriteString(out, screen.String()); err != nil || width == 0 {
 					return err
 				}
 				select {
@@ -88,7 +76,20 @@ func topCommand(p *plugin) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "show the agents of all namespaces")
+	p.outputFlag(c)
 	return c
+}
+
+// printAgents prints the agents of the namespace, or of all namespaces.
+func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool, width int) error {
+	agents, err := p.agents(ctx, everywhere)
+	if err != nil {
+		return err
+	}
+	if p.output == formatJSON {
+		return writeJSON(out, v1alpha1.TauDaemonList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}, Items: agents})
+	}
+	return list(out, agents, everywhere, width, time.Now())
 }
 
 // terminalWidth returns the width of the terminal that a person reads, or 0 for a file or a pipe.
@@ -102,12 +103,6 @@ func terminalWidth(out io.Writer) int {
 		return 0
 	}
 	return cmp.Or(width, 80) // a serial console does not know its size
-}
-
-func writeJSON(out io.Writer, v any) error {
-	e := json.NewEncoder(out)
-	e.SetIndent("", "  ")
-	return e.Encode(v)
 }
 
 // list prints a line for each agent, with its reason at the end. If that is too wide for the

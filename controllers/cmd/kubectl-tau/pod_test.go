@@ -1,0 +1,136 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/streaming/pkg/httpstream/wsstream"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/envtest"
+)
+
+// withPod returns a plugin whose cluster has an agent with a pod. Each command in the pod prints
+// what answer returns for the command's line.
+func withPod(t *testing.T, td *v1alpha1.TauDaemon, answer func(command string) string) *plugin {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, "/exec") {
+			http.NotFound(w, r)
+			return
+		}
+		const stdout = 1
+		socket := wsstream.NewConn(map[string]wsstream.ChannelProtocolConfig{
+			"v5.channel.k8s.io": {Binary: true, Channels: []wsstream.ChannelType{stdout: wsstream.WriteChannel}}})
+		_, channels, err := socket.Open(w, r)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer socket.Close()
+		_, _ = io.WriteString(channels[stdout], answer(strings.Join(r.URL.Query()["command"], " ")))
+	}))
+	t.Cleanup(server.Close)
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Name: desired.PodName(td.Name), Namespace: td.Namespace, Annotations: map[string]string{desired.AnnotationLedger: "paper"}}}
+	cluster := fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(td, pod).Build()
+	return &plugin{client: cluster, rest: &rest.Config{Host: server.URL}, namespace: td.Namespace}
+}
+
+// execute runs a command, and returns its standard output.
+func execute(t *testing.T, p plugin, args ...string) (string, error) {
+	t.Helper()
+	var out strings.Builder
+	root := newRoot(&p)
+	root.SetOut(&out)
+	root.SetErr(io.Discard)
+	root.SetArgs(args)
+	err := root.ExecuteContext(t.Context())
+	return out.String(), err
+}
+
+// witnessed returns an agent, and its ledger as an archive. The ledger has three records, and the
+// operator witnessed two of them.
+func witnessed(t *testing.T) (td *v1alpha1.TauDaemon, archive string) {
+	t.Helper()
+	dir, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
+	l, _, err := ledger.Open(dir, ledger.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	td = quarantined()
+	for _, kind := range []ledger.Kind{ledger.KindBoot, ledger.KindTick, ledger.KindTick} {
+		head := l.Head()
+		td.Status.Ledger = &v1alpha1.LedgerReport{Size: int64(head.Size), Head: head.Leaf.String(), Root: head.Root.String()}
+		if _, err := l.Commit(kind, reportTime.UnixMilli(), 1, []byte("{}")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ledger.Backup(dir, backup, nil); err != nil {
+		t.Fatal(err)
+	}
+	var packed bytes.Buffer
+	files := tar.NewWriter(&packed)
+	if err := errors.Join(files.AddFS(os.DirFS(backup)), files.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return td, packed.String()
+}
+
+func TestEachCommandThatReadsPrintsJSON(t *testing.T) {
+	t.Chdir(t.TempDir())
+	td, archive := witnessed(t)
+	p := withPod(t, td, func(command string) string {
+		switch {
+		case strings.HasPrefix(command, "/taud ledger backup"):
+			return archive
+		case strings.HasSuffix(command, "--tick 7"):
+			return "tick 7: nothing was wanted\n"
+		case strings.HasSuffix(command, "--kind boot --json"):
+			return `{"kind":"boot"}`
+		}
+		return "words for a person"
+	})
+	for command, expected := range map[string]map[string]string{
+		"top -o json":                            {"kind": "List"},
+		"why eth -o json":                        {"name": "eth", "tick": "4711", "state": "Quarantined", "why": td.Status.Decision},
+		"why eth --tick 7 -o json":               {"name": "eth", "tick": "7", "why": "tick 7: nothing was wanted"},
+		"ledger show eth -o json -- --kind boot": {"kind": "boot"},
+		"ledger verify eth -o json":              {"name": "eth", "witnessed": "2", "byKind": "map[boot:1 tick:2]"},
+		"ledger backup eth copy --output json":   {"name": "eth", "witnessed": "2"},
+	} {
+		out, err := execute(t, *p, strings.Fields(command)...)
+		var found map[string]any
+		if err != nil || json.Unmarshal([]byte(out), &found) != nil {
+			t.Errorf("%s: expected JSON, found %q, %v", command, out, err)
+			continue
+		}
+		for key, value := range expected {
+			if fmt.Sprint(found[key]) != value {
+				t.Errorf("%s: %s: expected %s, found %v", command, key, value, found[key])
+			}
+		}
+	}
+	if _, err := execute(t, *p, "why", "eth", "-o", "yaml"); err == nil || !strings.Contains(err.Error(), `expected json, found "yaml"`) {
+		t.Errorf("-o yaml: expected an error that names json, found %v", err)
+	}
+}
