@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"context"
+	"crypto/rand"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -40,7 +41,11 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		Use: "backup NAME FOLDER", Short: "Copy the ledger into a new folder of this machine, and check the copy", Args: cobra.ExactArgs(2),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
-			return p.check(c, args[0], args[1])
+			found, err := p.backup(c, args[0], filepath.Clean(args[1]))
+			if err != nil {
+				return err
+			}
+			return p.printVerified(c.OutOrStdout(), found)
 		},
 	}
 	verify := &cobra.Command{
@@ -51,7 +56,11 @@ func ledgerCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return errors.Join(p.check(c, args[0], filepath.Join(dir, "ledger")), os.RemoveAll(dir))
+			found, err := p.check(c, args[0], filepath.Join(dir, "ledger"))
+			if err := errors.Join(err, os.RemoveAll(dir)); err != nil {
+				return err
+			}
+			return p.printVerified(c.OutOrStdout(), found)
 		},
 	}
 	p.outputFlag(verify, show, backup)
@@ -85,40 +94,61 @@ type verified struct {
 	Witnessed uint64 `json:"witnessed"`
 }
 
-// check copies the ledger into a new folder and verifies it there, against the key and the head in
-// the agent's status. So a daemon that lies about its own ledger is found out.
-func (p *plugin) check(c *cobra.Command, name, folder string) error {
-	td, err := p.agent(c.Context(), name)
-	if err != nil {
-		return err
-	}
-	witnessed := td.Status.Ledger
-	if witnessed == nil {
-		return fmt.Errorf("%s: the operator has witnessed no ledger yet; kubectl tau status %s says more", name, name)
-	}
-	known := ledger.Head{Size: uint64(witnessed.Size)}
-	if _, err := hex.Decode(known.Leaf[:], []byte(witnessed.Head)); err != nil {
-		return fmt.Errorf("status.ledger.head: %w", err)
-	}
-	if _, err := hex.Decode(known.Root[:], []byte(witnessed.Root)); err != nil {
-		return fmt.Errorf("status.ledger.root: %w", err)
-	}
-	if err := p.download(c.Context(), name, folder, c.ErrOrStderr()); err != nil {
-		return err
-	}
-	found, err := ledger.Verify(folder, ledger.VerifyOptions{Known: known, Key: witnessed.Key})
-	if err != nil {
-		return err
-	}
+func (p *plugin) printVerified(out io.Writer, v *verified) error {
 	if p.output == formatJSON {
-		return writeJSON(c.OutOrStdout(), verified{VerifyResult: found, Name: name, Witnessed: known.Size})
+		return writeJSON(out, v)
 	}
-	_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %d records are whole, and continue the %d records that the operator witnessed.\n",
-		name, found.Head.Size, known.Size)
+	_, err := fmt.Fprintf(out, "%s: %d records are whole, and continue the %d records that the operator witnessed.\n",
+		v.Name, v.Head.Size, v.Witnessed)
 	return err
 }
 
-// download copies the ledger from the pod into a new folder.
+// backup copies the ledger, and gives the copy the name folder once it is verified. A whole copy
+// that fails the check is evidence, so it stays under its temporary name.
+func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error) {
+	if _, err := os.Lstat(folder); err == nil {
+		return nil, fmt.Errorf("FOLDER: expected a new name, found %s, which exists", folder)
+	}
+	temporary := folder + ".unverified-" + rand.Text()[:8]
+	found, err := p.check(c, name, temporary)
+	if err == nil {
+		return found, os.Rename(temporary, folder)
+	}
+	if _, missing := os.Lstat(temporary); missing == nil {
+		err = fmt.Errorf("%w; the copy is kept in %s", err, temporary)
+	}
+	return nil, err
+}
+
+// check copies the ledger into a new folder and verifies it there, against the key and the head in
+// the agent's status. So a daemon that lies about its own ledger is found out.
+func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error) {
+	td, err := p.agent(c.Context(), name)
+	if err != nil {
+		return nil, err
+	}
+	witnessed := td.Status.Ledger
+	if witnessed == nil {
+		return nil, fmt.Errorf("%s: the operator has witnessed no ledger yet; kubectl tau status %s says more", name, name)
+	}
+	known := ledger.Head{Size: uint64(witnessed.Size)}
+	if _, err := hex.Decode(known.Leaf[:], []byte(witnessed.Head)); err != nil {
+		return nil, fmt.Errorf("status.ledger.head: %w", err)
+	}
+	if _, err := hex.Decode(known.Root[:], []byte(witnessed.Root)); err != nil {
+		return nil, fmt.Errorf("status.ledger.root: %w", err)
+	}
+	if err := p.download(c.Context(), name, folder, c.ErrOrStderr()); err != nil {
+		return nil, err
+	}
+	found, err := ledger.Verify(folder, ledger.VerifyOptions{Known: known, Key: witnessed.Key})
+	if err != nil {
+		return nil, err
+	}
+	return &verified{VerifyResult: found, Name: name, Witnessed: known.Size}, nil
+}
+
+// download copies the ledger from the pod into a new folder. It leaves no partial copy.
 func (p *plugin) download(ctx context.Context, name, folder string, warn io.Writer) error {
 	dir, err := p.ledgerPath(ctx, name)
 	if err != nil {
@@ -133,7 +163,10 @@ func (p *plugin) download(ctx context.Context, name, folder string, warn io.Writ
 		_, err = io.Copy(io.Discard, io.LimitReader(reader, 1<<20)) // waits for the sender's exit code
 	}
 	_ = reader.CloseWithError(err) // the sender need not go on
-	return err
+	if err != nil {
+		return errors.Join(err, os.RemoveAll(folder))
+	}
+	return nil
 }
 
 // unpack writes the files of a tar archive into a folder. The daemon made the archive, and may be

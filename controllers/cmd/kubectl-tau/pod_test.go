@@ -134,3 +134,60 @@ func TestEachCommandThatReadsPrintsJSON(t *testing.T) {
 		t.Errorf("-o yaml: expected an error that names json, found %v", err)
 	}
 }
+
+// filesHere returns the names in the working directory.
+func filesHere(t *testing.T) string {
+	t.Helper()
+	names, err := filepath.Glob("*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Join(names, " ")
+}
+
+func TestAReportThatFailsKeepsTheLastOne(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const file = "eth-report.tar.gz"
+	p := withPod(t, quarantined(), func(string) string { return "" })
+	if _, err := execute(t, *p, "report", "eth"); err != nil {
+		t.Fatal(err)
+	}
+	last, err := os.ReadFile(file)
+	if err != nil || len(last) == 0 {
+		t.Fatalf("expected a report, found %d bytes, %v", len(last), err)
+	}
+	p.namespace = "wrong"
+	if _, err := execute(t, *p, "report", "eth"); err == nil {
+		t.Error("a wrong namespace: expected an error, found none")
+	}
+	if now, err := os.ReadFile(file); err != nil || !bytes.Equal(now, last) || filesHere(t) != file {
+		t.Errorf("expected only the last report of %d bytes, found %d bytes and the files %q, %v", len(last), len(now), filesHere(t), err)
+	}
+}
+
+func TestABackupThatFailsCanBeTriedAgain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	td, archive := witnessed(t)
+	backup := func(td *v1alpha1.TauDaemon, sent string) error {
+		_, err := execute(t, *withPod(t, td, func(string) string { return sent }), "ledger", "backup", "eth", "copy/")
+		return err
+	}
+	if err := backup(td, archive[:520]); err == nil || filesHere(t) != "" {
+		t.Errorf("a broken download: expected an error and no folder, found %v and %q", err, filesHere(t))
+	}
+
+	other := td.DeepCopy()
+	other.Status.Ledger.Head = strings.Repeat("0a", 32)
+	err := backup(other, archive)
+	evidence := filesHere(t)
+	if err == nil || !strings.HasPrefix(evidence, "copy.unverified-") || !strings.Contains(err.Error(), evidence) {
+		t.Errorf("another ledger: expected an error that names the kept copy, found %v and %q", err, evidence)
+	}
+
+	if err := backup(td, archive); err != nil || filesHere(t) != "copy "+evidence {
+		t.Errorf("the next try: expected the folder copy, found %v and %q", err, filesHere(t))
+	}
+	if err := backup(td, archive); err == nil || !strings.Contains(err.Error(), "exists") {
+		t.Errorf("a folder that exists: expected a refusal, found %v", err)
+	}
+}

@@ -35,12 +35,17 @@ func reportCommand(p *plugin) *cobra.Command {
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			file := args[0] + "-report.tar.gz"
-			f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+			// The last report stays until the new one is whole.
+			f, err := os.CreateTemp(".", file+".*")
 			if err != nil {
 				return err
 			}
+			defer os.Remove(f.Name())
 			missing, err := p.report(c.Context(), args[0], f, time.Now())
-			if err := errors.Join(err, f.Close()); err != nil {
+			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {
+				return err
+			}
+			if err := os.Rename(f.Name(), file); err != nil {
 				return err
 			}
 			for _, m := range missing {
