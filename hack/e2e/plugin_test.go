@@ -43,7 +43,9 @@ func TestThePluginForKubectl(t *testing.T) {
 
 	says(name+": Running", "status", name)
 	says("LAST DECISION", "status")
+	says(name+" ", "top")
 	says("tick ", "why", name)
+	says(`"why": "tick 7`, "why", name, "--tick", "7", "-o", "json")
 	says("tick 7", "why", name, "--tick", "7")
 	says(`"msg"`, "logs", name, "--tail", "5")
 	says("are whole", "ledger", "verify", name)
@@ -52,6 +54,7 @@ func TestThePluginForKubectl(t *testing.T) {
 		t.Errorf("taud replay of the backup: exit %d: %s", code, out)
 	}
 	says("boot", "ledger", "show", name, "--", "--kind", "boot")
+	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--", "--kind", "boot")
 	says(name+"-report.tar.gz was written", "report", name)
 	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-report.tar.gz"))
 	for _, file := range []string{"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt"} {
@@ -65,6 +68,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	says("kubectl tau resume "+name+" ends it", "status", name)
 	says("it ticks", "resume", name)
 	waitReady(t, name)
+	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // the stop has written a checkpoint
 	says("halted", "halt", name)
 	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateHalted })
 	says("the halt is ended", "release", name)

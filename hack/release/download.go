@@ -17,6 +17,15 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
+// caveats is what krew prints after it has installed the plugin. Krew links only one program into
+// the PATH, so it can't install the script that kubectl calls for completion.
+const caveats = `To complete commands and names, write an executable file kubectl_complete-tau
+into a folder of your PATH:
+
+  #!/bin/sh
+  exec kubectl tau __complete "$@"
+`
+
 // downloadable writes an archive of each program that people run on their own machine, and the
 // manifest by which krew installs the plugin. Every program has a list of its parts. An image holds
 // nothing but its program, so the same list is the image's.
@@ -65,6 +74,7 @@ func (r *release) downloadable() error {
 			"homepage":         source,
 			"shortDescription": "See what trading agents do and why, and command them",
 			"description":      "Shows the state of TauDaemon agents in words, checks their ledgers, and sells or stops on command.",
+			"caveats":          caveats,
 			"platforms":        plugins,
 		},
 	})

@@ -352,11 +352,15 @@ func checkImage(t *testing.T, r *release) {
 func checkPlugin(t *testing.T, r *release) {
 	var manifest struct {
 		Spec struct {
+			Caveats   string
 			Platforms []struct{ URI, SHA256, Bin string }
 		}
 	}
 	if err := yaml.Unmarshal(r.read(t, "tau.yaml"), &manifest); err != nil {
 		t.Fatal(err)
+	}
+	if !strings.Contains(manifest.Spec.Caveats, "kubectl_complete-tau") {
+		t.Errorf("expected caveats that say how to get completion, found %q", manifest.Spec.Caveats)
 	}
 	if len(manifest.Spec.Platforms) != len(platforms) {
 		t.Errorf("expected %d platforms, found %d", len(platforms), len(manifest.Spec.Platforms))

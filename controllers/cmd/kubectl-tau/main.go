@@ -68,6 +68,9 @@ func newRoot(p *plugin) *cobra.Command {
 		if c.DisableFlagParsing {
 			return nil // the command that completes: it parses --namespace later, and names connects
 		}
+		if c.Name() == "help" || c.HasParent() && c.Parent().Name() == "completion" {
+			return nil // these need no cluster
+		}
 		return p.connect(config)
 	}
 

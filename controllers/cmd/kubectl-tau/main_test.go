@@ -2,16 +2,18 @@ package main
 
 import (
 	"archive/tar"
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
-	"io"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -20,7 +22,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/hack/envtest"
 )
+
+func TestMain(m *testing.M) { os.Exit(envtest.Run(m)) }
 
 var reportTime = time.Date(2026, 12, 17, 13, 0, 9, 0, time.UTC)
 
@@ -97,10 +102,7 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 }
 
 func TestATerminalWithoutASizeHas80Columns(t *testing.T) {
-	terminal, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0) // new ones have no size
-	if err != nil {
-		t.Skip("this machine has no terminals: ", err)
-	}
+	terminal, _ := newTerminal(t) // a new one has no size
 	defer terminal.Close()
 	if width := terminalWidth(terminal); width != 80 {
 		t.Errorf("expected 80 columns, found %d", width)
@@ -138,23 +140,83 @@ model  -     Stalled      -      -       -
 	}
 }
 
-// TestNamesAreCompletedInTheNamespaceThatIsAskedFor looks at the namespace alone, because there is
-// no server.
-func TestNamesAreCompletedInTheNamespaceThatIsAskedFor(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "config")
-	const config = `{"current-context": "a", "contexts": [{"name": "a", "context": {"cluster": "a"}}],
-		"clusters": [{"name": "a", "cluster": {"server": "http://127.0.0.1:1"}}]}`
-	if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
+// newTerminal returns the two ends of a terminal. A program writes to one, and a person reads the
+// other.
+func newTerminal(t *testing.T) (program, person *os.File) {
+	t.Helper()
+	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
+	if err != nil {
+		t.Skip("this machine has no terminals: ", err)
+	}
+	t.Cleanup(func() { _ = person.Close() })
+	number, err := unix.IoctlGetInt(int(person.Fd()), unix.TIOCGPTN)
+	if err := errors.Join(err, unix.IoctlSetPointerInt(int(person.Fd()), unix.TIOCSPTLCK, 0)); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("KUBECONFIG", file)
-	p := &plugin{}
-	root := newRoot(p)
-	root.SetOut(io.Discard)
-	root.SetErr(io.Discard)
-	root.SetArgs([]string{"__complete", "why", "--namespace", "team-a", ""})
-	if err := root.ExecuteContext(t.Context()); err != nil || p.namespace != "team-a" {
-		t.Errorf("expected a look into namespace team-a, found %q, %v", p.namespace, err)
+	if program, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
+		t.Fatal(err)
+	}
+	return program, person
+}
+
+func TestTopShowsAnErrorAndGoesOn(t *testing.T) {
+	away := true
+	cluster := fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(quarantined()).WithInterceptorFuncs(interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
+			if away {
+				away = false
+				return errors.New("the API server is away")
+			}
+			return c.List(ctx, list, options...)
+		},
+	}).Build()
+	p := plugin{client: cluster, namespace: "agents"}
+	if _, err := execute(t, p, "top"); err == nil {
+		t.Error("in a pipe: expected the error, found none")
+	}
+
+	away = true
+	program, person := newTerminal(t)
+	root := newRoot(&p)
+	root.SetOut(program)
+	root.SetArgs([]string{"top"})
+	ctx, interrupt := context.WithTimeout(t.Context(), time.Minute)
+	defer interrupt()
+	ended := make(chan error, 1)
+	go func() { ended <- errors.Join(root.ExecuteContext(ctx), program.Close()) }()
+	seen := ""
+	for lines := bufio.NewScanner(person); lines.Scan(); {
+		if seen += lines.Text() + "\n"; strings.Contains(seen, "Quarantined") {
+			interrupt()
+		}
+	}
+	if err := <-ended; err != nil || !strings.Contains(seen, "the API server is away") || !strings.Contains(seen, "Quarantined") {
+		t.Errorf("expected the error, then the agent, and a good end; found %q, %v", seen, err)
+	}
+}
+
+func TestHelpAndCompletionScriptsNeedNoCluster(t *testing.T) {
+	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
+	for _, args := range [][]string{{"completion", "bash"}, {"help", "why"}} {
+		if out, err := execute(t, plugin{}, args...); err != nil || out == "" {
+			t.Errorf("%v: expected a text, found %q, %v", args, out, err)
+		}
+	}
+}
+
+func TestNamesAreCompletedInTheNamespaceThatIsAskedFor(t *testing.T) {
+	t.Setenv("KUBECONFIG", envtest.KubeConfig(t))
+	namespaces := map[string]string{"eth": envtest.Namespace(t), "btc": envtest.Namespace(t)}
+	for name, namespace := range namespaces {
+		td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: namespace}}
+		td.Spec.Economics.TradeQuantity = "1"
+		if err := envtest.Client(t).Create(t.Context(), td); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const expected = "eth\n:4\n" // 4 tells the shell to offer no files
+	if out, err := execute(t, plugin{}, "__complete", "why", "--namespace", namespaces["eth"], ""); err != nil || out != expected {
+		t.Errorf("expected %q, found %q, %v", expected, out, err)
 	}
 }
 
@@ -186,6 +248,16 @@ func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
 	out, err := run(t, stopped, []client.Object{quarantined()}, "flatten", "eth")
 	if err != nil || !strings.Contains(out, "it holds nothing and is stopped") {
 		t.Errorf("flatten: expected success, found %q, %v", out, err)
+	}
+
+	kept := func(td *v1alpha1.TauDaemon) {
+		if td.Annotations[v1alpha1.AnnotationStop] == "Keep" {
+			td.Status.State = v1alpha1.StateSuspended
+		}
+	}
+	out, err = run(t, kept, []client.Object{quarantined()}, "suspend", "eth", "--wait", "10s")
+	if err != nil || !strings.Contains(out, "Nobody guards a position") {
+		t.Errorf("suspend: expected success with a warning, found %q, %v", out, err)
 	}
 
 	released := func(td *v1alpha1.TauDaemon) {

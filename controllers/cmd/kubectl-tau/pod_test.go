@@ -191,3 +191,11 @@ func TestABackupThatFailsCanBeTriedAgain(t *testing.T) {
 		t.Errorf("a folder that exists: expected a refusal, found %v", err)
 	}
 }
+
+func TestAProofComesFromTheLedgerInThePod(t *testing.T) {
+	p := withPod(t, quarantined(), func(command string) string { return command })
+	expected := "/taud ledger prove " + desired.LedgerDir + "/paper 42"
+	if out, err := execute(t, *p, "ledger", "prove", "eth", "42"); err != nil || out != expected {
+		t.Errorf("expected the output of %q, found %q, %v", expected, out, err)
+	}
+}

@@ -62,7 +62,10 @@ func topCommand(p *plugin) *cobra.Command {
 					screen.WriteString("\x1b[H\x1b[2J") // to the upper left corner, and clear
 				}
 				if err := p.printAgents(c.Context(), &screen, everywhere, width); err != nil {
-					return err
+					if width == 0 {
+						return err // a script gets one look, and its exit code
+					}
+					fmt.Fprintf(&screen, "error: %v\nTrying again every %v until Ctrl-C.\n", err, refresh)
 				}
 				if _, err := io.WriteString(out, screen.String()); err != nil || width == 0 {
 					return err
