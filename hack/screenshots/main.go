@@ -8,6 +8,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -151,7 +152,7 @@ func (s *scene) take(ctx context.Context, b *browser.Browser, ran, dir, out stri
 			return err
 		}
 		last = t.Tick
-		server.Set(report.Snapshot{Report: s.report(t, led)})
+		server.Set(report.Snapshot{Report: s.report(t, led), Sources: sources(t)})
 	}
 	return s.pictures(ctx, b, "http://"+server.Addr().String()+"/", last, out)
 }
@@ -191,6 +192,16 @@ func (s *scene) report(t *core.Tick, led *ledger.Ledger) v1alpha1.Report {
 		r.Phase, r.Reason, r.Message = v1alpha1.PhaseHalted, "Ordered", s.halted
 	}
 	return r
+}
+
+// sources returns what the loop would say of the run's only source.
+func sources(t *core.Tick) []report.Source {
+	q := t.Obs.Quotes[0]
+	s := report.Source{Name: q.Source, OK: t.Facts.Fresh.OK, Why: cmp.Or(q.Err, t.Facts.Fresh.Reason)}
+	if q.Err == "" {
+		s.Price, s.AgeMillis = q.Price.String(), new(q.Received-q.Published)
+	}
+	return []report.Source{s}
 }
 
 func (s *scene) pictures(ctx context.Context, b *browser.Browser, address string, tick uint64, out string) error {

@@ -36,10 +36,12 @@ func TestInABrowser(t *testing.T) {
 	a.ticks(99, func(t *core.Tick) {
 		t.Facts.Want, t.Obs.Proposal = core.Long, &core.Proposal{Want: core.Long, Why: markup}
 	})
+	a.showSources(markup + strings.Repeat("x", 200))
 	if err := b.Open("http://"+a.server.Addr().String()+"/", 390, 800, true); err != nil {
 		t.Fatal(err)
 	}
 	until(`document.querySelectorAll("#charts svg path").length > 2 && document.getElementById("why").textContent.includes("<img src=x")`)
+	until(`document.querySelector("#sources .no:last-child")?.textContent.startsWith("coinbase<img src=x")`)
 	until(`document.images.length === 0 && document.scripts.length === 1`)
 	until(`document.documentElement.scrollWidth <= 390`)
 

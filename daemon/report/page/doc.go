@@ -1,6 +1,6 @@
 // Package page shows a running agent to a person: one HTML page on the daemon's port. The page says
-// what the agent does, and why it does not trade. It draws prices, orders, quarantines, equity and
-// guards.
+// what the agent does, and why it does not trade. It draws prices, orders, quarantines, equity,
+// guards and sources.
 //
 //	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())

@@ -25,6 +25,7 @@
     if (f.small) value.append(make("small", f.small));
     return group("div", make("dt", f.name), value);
   };
+  const check = c => Object.assign(group("li", make("b", c.name), make("span", c.text)), { className: c.ok ? "" : "no" });
 
   function show(now) {
     if (documentID && documentID !== now.document) return location.reload(); // the daemon was upgraded
@@ -35,7 +36,8 @@
     change("why", now.why, (e, why) => { e.textContent = why; });
     list("cards", now.cards, fact);
     list("ledger", now.ledger, fact);
-    list("guards", now.guards, g => Object.assign(group("li", make("b", g.name), make("span", g.text)), { className: g.ok ? "" : "no" }));
+    list("guards", now.guards, check);
+    list("sources", now.sources, check);
     list("sayings", now.sayings, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
     at("empty").hidden = Boolean(now.picture.times);
     at("charts").className = now.picture.times ? "" : "empty";

@@ -148,7 +148,7 @@ func (a *agent) trade() {
 type contents struct {
 	Document, Name, Mood, State, Why string
 	Cards, Ledger                    []struct{ Name, Value, Small string }
-	Guards                           []struct {
+	Guards, Sources                  []struct {
 		Name string
 		OK   bool
 		Text string
@@ -276,6 +276,26 @@ func TestAQuarantineIsSaidInWords(t *testing.T) {
 	}
 	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != "a stop was hit" {
 		t.Errorf("expected a strategy that does not count in the way, found %+v", last)
+	}
+}
+
+// showSources sets a status with a good source, an old one, and one that fails with a text.
+func (a *agent) showSources(failure string) {
+	a.server.Set(report.Snapshot{Report: *a.server.Status().Report, Sources: []report.Source{
+		{Name: "kraken", OK: true, Price: "100.5", AgeMillis: new(int64(1200))},
+		{Name: "pyth", Price: "99", AgeMillis: new(int64(9000)), Why: "published 9000 ms ago, at most 3000 expected"},
+		{Name: "coinbase", Why: failure},
+	}})
+}
+
+func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
+	a := start(t, t.TempDir(), true)
+	a.ticks(100, nil)
+	a.showSources("status\u202e 503")
+	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 does not count: published 9000 ms ago, at most 3000 expected} " +
+		"{coinbase false status 503}]"
+	if found := fmt.Sprint(a.until("/events", at(1)).Sources); found != want {
+		t.Errorf("expected %s, found %s", want, found)
 	}
 }
 

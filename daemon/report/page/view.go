@@ -26,6 +26,7 @@ type contents struct {
 	Why     string           `json:"why"`
 	Cards   []fact           `json:"cards"`
 	Guards  []judgement      `json:"guards"`
+	Sources []judgement      `json:"sources"`
 	Sayings []saying         `json:"sayings"`
 	Ledger  []fact           `json:"ledger"`
 	Picture *picture.Picture `json:"picture"`
@@ -37,7 +38,7 @@ type fact struct {
 	Small string `json:"small,omitempty"`
 }
 
-// judgement is what a guard says of a buy.
+// judgement is what a guard says of a buy, or whether a source's price counts.
 type judgement struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
@@ -126,7 +127,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 }
 
 func (p *Page) contents(s *report.Status) *contents {
-	c := &contents{Document: documentID, Name: p.Name, Sayings: p.sayings, Ledger: ledgerFacts(s)}
+	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Sayings: p.sayings, Ledger: ledgerFacts(s)}
 	c.Mood, c.State = state(s)
 	if t := p.last; t != nil {
 		c.Why = plain(why(t))
@@ -220,6 +221,25 @@ func guards(t *core.Tick) []judgement {
 		}
 	}
 	return all
+}
+
+// sources returns each source's price at the last tick, and why the price does not count.
+func sources(all []report.Source) []judgement {
+	rows := make([]judgement, len(all))
+	for i, s := range all {
+		text := s.Price
+		switch {
+		case s.Price == "":
+			text = s.Why
+		case !s.OK:
+			text += " does not count: " + s.Why
+		case s.AgeMillis != nil:
+			// A price that was published during the tick has a negative age.
+			text += fmt.Sprintf(", %v old", time.Duration(max(*s.AgeMillis, 0))*time.Millisecond)
+		}
+		rows[i] = judgement{Name: plain(s.Name), OK: s.OK, Text: plain(text)}
+	}
+	return rows
 }
 
 func ledgerFacts(s *report.Status) []fact {
