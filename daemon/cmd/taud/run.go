@@ -138,8 +138,8 @@ type daemon struct {
 	level  *slog.LevelVar
 	obeys  logLevel // level, or what the operator orders
 	server *report.Server
-	page   *page.Page // nil if the configuration can't be read
-	hangUp func()     // stops the server, and frees its address
+	page   *page.Page
+	hangUp func() // stops the server, and frees its address
 	bootID string
 	podUID string
 	tenure lease.Tenure
@@ -252,14 +252,15 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 		return err
 	}
 	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
+	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only says why it halted
 	if d.setup != nil {
-		d.page = page.New(page.Options{Name: d.config.Name + ", " + string(d.config.Mode), LedgerDir: d.config.Paths.LedgerDir,
-			Status: d.server.Status})
-		d.server.Handle("GET /{$}", d.page.Document())
-		d.server.Handle("GET /events", d.page.Events())
-		go d.page.Run(serving)
-		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
+		shown.Name, shown.LedgerDir = d.config.Name+", "+string(d.config.Mode), d.config.Paths.LedgerDir
 	}
+	d.page = page.New(shown)
+	d.server.Handle("GET /{$}", d.page.Document())
+	d.server.Handle("GET /events", d.page.Events())
+	go d.page.Run(serving)
+	d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)

@@ -27,11 +27,11 @@ const (
 	mostSayings = 24
 )
 
-// Options of New. All are required.
+// Options of New.
 type Options struct {
 	// Name of the agent.
 	Name string
-	// LedgerDir is the ledger's folder.
+	// LedgerDir is the ledger's folder. Only a page that is put Beside a ledger needs it.
 	LedgerDir string
 	// Status returns what the HTTP server knows.
 	Status func() report.Status

@@ -1,0 +1,41 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+func TestThePageOfAPodSaysThatItsConfigurationIsWrong(t *testing.T) {
+	d := &daemon{bootID: "boot", podUID: "pod"}
+	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+		t.Fatal(err)
+	}
+	defer d.hangUp()
+	const why = "tick.interval: expected a duration"
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() {
+		ended <- d.end(ctx, nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: errors.New(why)})
+	}()
+	defer func() { stop(); <-ended }()
+	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
+
+	for path, expected := range map[string]string{"/": "<!DOCTYPE html>", "/events": "Halted, nothing is traded: " + why} {
+		answer, err := http.Get("http://" + d.server.Addr().String() + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		line, err := bufio.NewReader(answer.Body).ReadString('\n')
+		answer.Body.Close()
+		if err != nil || !strings.Contains(line, expected) {
+			t.Errorf("%s: expected %q, found %s, %q, %v", path, expected, answer.Status, line, err)
+		}
+	}
+}
