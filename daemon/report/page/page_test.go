@@ -299,6 +299,21 @@ func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
 	}
 }
 
+// leased is the fence of a daemon that holds a Lease.
+type leased struct{ lease.Unfenced }
+
+func (*leased) Margin() time.Duration { return time.Minute }
+
+func TestALeaseAloneIsNoWitness(t *testing.T) {
+	a := start(t, t.TempDir(), true)
+	a.server.SetFence(&leased{})
+	a.ticks(100, nil)
+	witness := a.until("/events", at(1)).Ledger[2].Value
+	if !strings.Contains(witness, "if one runs") || !strings.Contains(witness, "kubectl tau status") {
+		t.Errorf("expected no promise that an operator runs, and the command that knows; found %q", witness)
+	}
+}
+
 func TestAStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")

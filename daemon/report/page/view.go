@@ -247,9 +247,11 @@ func ledgerFacts(s *report.Status) []fact {
 		return nil
 	}
 	l := s.Report.Ledger
-	witness := "nobody outside Kubernetes: keep this head elsewhere, and taud ledger verify checks the ledger against it"
+	// A Lease does not show that an operator runs. The operator names its head to a daemon only
+	// while a report is missing or not believed: see v1alpha1.Witnessed.
+	witness := "nobody that this daemon knows of. Keep this head elsewhere, and taud ledger verify checks the ledger against it"
 	if s.LeaseMarginMillis != nil {
-		witness = "the operator, which checks every reported head; the resource's status.ledger has the last one"
+		witness = "the operator, if one runs and accepts the head. This page can't tell: kubectl tau status shows the last witnessed head"
 	}
 	return []fact{{Name: "Records", Value: fmt.Sprint(l.Size)}, {Name: "Head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
 		{Name: "Ledger", Value: l.Origin}}
