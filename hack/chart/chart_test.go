@@ -233,6 +233,25 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	}
 }
 
+func TestEveryObjectAndPodHasTheLabels(t *testing.T) {
+	text := template(t, "taudaemon-system", `labels={"team":"quant"}`, `replicas=2`,
+		`monitoring={"enabled":true,"monitorKind":"ServiceMonitor"}`)
+	for name, o := range objects(t, text) {
+		if o.GetLabels()["team"] != "quant" {
+			t.Errorf("%s: expected the label team, found %v", name, o.GetLabels())
+		}
+		pods := o.GetLabels()
+		if _, makesPods, _ := unstructured.NestedMap(o.Object, "spec", "template"); makesPods {
+			if pods, _, _ = unstructured.NestedStringMap(o.Object, "spec", "template", "metadata", "labels"); pods["team"] != "quant" {
+				t.Errorf("%s: expected pods with the label team, found %v", name, pods)
+			}
+		}
+		if o.GetAnnotations()["helm.sh/hook"] != "" && pods["app.kubernetes.io/component"] == "manager" {
+			t.Errorf("%s: expected a hook that no selector takes for the operator, found the labels %v", name, pods)
+		}
+	}
+}
+
 func TestEachOperatorHasAnAlertOfItsOwn(t *testing.T) {
 	text := template(t, "team-a", `class="blue"`, `monitoring.enabled=true`)
 	for _, expected := range []string{`{name=\"taudaemon-blue-operator\", namespace=\"team-a\"}`, `{"namespace":"team-a","severity"`} {

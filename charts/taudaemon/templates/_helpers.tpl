@@ -22,6 +22,11 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end }}
 {{- end }}
 
+{{- /* Hooks get only the user's labels. With the selector, their pods would count as operators. */}}
+{{- define "taudaemon.hookLabels" -}}
+labels: {{ toJson (.Values.labels | default dict) }}
+{{- end }}
+
 {{- /* The name of an image, by its digest or its tag. The argument is the value's name and the value. */}}
 {{- define "taudaemon.image" -}}
 {{- $name := index . 0 }}

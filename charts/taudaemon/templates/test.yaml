@@ -4,6 +4,7 @@ kind: Pod
 metadata:
   name: {{ include "taudaemon.name" . }}-test
   namespace: {{ .Release.Namespace }}
+  {{- include "taudaemon.hookLabels" . | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded

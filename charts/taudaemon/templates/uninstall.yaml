@@ -13,6 +13,7 @@ kind: ServiceAccount
 metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 0 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -20,6 +21,7 @@ kind: Role
 metadata:
   name: {{ $lease }}-lease
   namespace: {{ .Release.Namespace }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 0 }}
 rules:
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
@@ -31,6 +33,7 @@ kind: RoleBinding
 metadata:
   name: {{ $lease }}-lease
   namespace: {{ .Release.Namespace }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 0 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $lease }}-lease}
 subjects:
@@ -45,6 +48,7 @@ metadata:
   {{- with $namespace }}
   namespace: {{ . }}
   {{- end }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 0 }}
 rules:
 - {apiGroups: [taudaemon.io], resources: [taudaemons], verbs: [list, patch]}
@@ -56,6 +60,7 @@ metadata:
   {{- with $namespace }}
   namespace: {{ . }}
   {{- end }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 0 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }}}
 subjects:
@@ -68,10 +73,13 @@ kind: Job
 metadata:
   name: {{ $name }}
   namespace: {{ .Release.Namespace }}
+  {{- include "taudaemon.hookLabels" $ | nindent 2 }}
   {{- include "taudaemon.uninstalled" 1 }}
 spec:
   activeDeadlineSeconds: 180
   template:
+    metadata:
+      {{- include "taudaemon.hookLabels" . | nindent 6 }}
     spec:
       serviceAccountName: {{ ternary $name (printf "%s-manager" (include "taudaemon.name" .)) .Values.rbac.create }}
       restartPolicy: OnFailure
