@@ -4,3 +4,5 @@ description: The TauDaemon operator. It runs trading agents that take on risk on
 type: application
 version: 0.2.0
 appVersion: 0.1.0
+# The oldest Kubernetes on which the operator was run. The -0 admits versions such as 1.34.1-eks.
+kubeVersion: ">=1.34.0-0"

@@ -45,6 +45,14 @@ rbac:
   # config/rbac has them. An upgrade may need more of them.
   create: true
 
+serviceAccount:
+  # Annotations for the operator's ServiceAccount.
+  annotations: {}
+
+networkPolicy:
+  # Make the NetworkPolicy that closes the operator's ports. Each agent still has a policy of its own.
+  enabled: true
+
 # The namespace whose pods may read the metrics of the operator and the agents, such as monitoring. No
 # other pod may read them. Your network plugin must enforce network policies.
 scraperNamespace: ""
@@ -54,6 +62,8 @@ monitoring:
   enabled: false
   # By which objects your Prometheus finds the pods: PodMonitor or ServiceMonitor.
   monitorKind: PodMonitor
+  # How often Prometheus reads the metrics, such as 15s. If empty, Prometheus decides.
+  interval: ""
   # Labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
   labels: {}
 
@@ -90,8 +100,14 @@ tolerations: []
 # Affinity of the operator's pods.
 affinity: {}
 
+# How the operator's pods are spread over nodes and zones. Each constraint needs its labelSelector.
+topologySpreadConstraints: []
+
 # Labels for every object of the chart and for the operator's pods.
 labels: {}
+
+# Labels for the operator's pods alone.
+podLabels: {}
 
 # Annotations for the operator's pods.
 podAnnotations: {}

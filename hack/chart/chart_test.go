@@ -171,7 +171,8 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
 		`class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
 		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
-		`monitoring={"enabled":true,"labels":{"release":"prometheus"}}`,
+		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
+		`podLabels={"mesh":"off","app.kubernetes.io/name":"other"}`, `topologySpreadConstraints=[{"topologyKey":"zone"}]`,
 		`nodeSelector={"disk":"ssd"}`, `tolerations=[{"key":"a","operator":"Exists"}]`, `affinity={"nodeAffinity":{}}`, `crds.install=false`,
 	}
 	text := template(t, "taudaemon-system", values...)
@@ -226,10 +227,28 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"label of the pods", template["labels"].(map[string]any)["team"], "quant"},
 		{"annotations of the pods", template["annotations"], map[string]any{"note": "x"}},
 		{"label by which Prometheus selects", monitor.GetLabels()["release"], "prometheus"},
+		{"label of the pods alone", []any{template["labels"].(map[string]any)["mesh"], deployment.GetLabels()["mesh"]}, []any{"off", ""}},
+		{"label that the selector needs", template["labels"].(map[string]any)["app.kubernetes.io/name"], "taudaemon"},
+		{"spread of the pods", pod["topologySpreadConstraints"], []any{map[string]any{"topologyKey": "zone"}}},
+		{"annotation of the ServiceAccount", got["ServiceAccount taudaemon-system/taudaemon-blue-manager"].GetAnnotations()["role"], "tau"},
+		{"monitors with the interval", strings.Count(text, "\n    interval: 15s\n"), 2},
 	} {
 		if !equality.Semantic.DeepEqual(c.got, c.want) {
 			t.Errorf("%s: expected %v, found %v", c.name, c.want, c.got)
 		}
+	}
+}
+
+func TestTheNetworkPolicyCanBeLeftOut(t *testing.T) {
+	if text := template(t, "taudaemon-system", "networkPolicy.enabled=false"); strings.Contains(text, "\nkind: NetworkPolicy") {
+		t.Error("expected no NetworkPolicy, found one")
+	}
+}
+
+func TestAnOldKubernetesIsRefused(t *testing.T) {
+	must(t, "template", "taudaemon", chart, "--kube-version", "1.34.1-eks-0a1b2c")
+	if _, said, err := helm(t, "template", "taudaemon", chart, "--kube-version", "1.33.9"); err == nil || !strings.Contains(said, "1.34") {
+		t.Errorf("expected a refusal that names 1.34, found %v: %s", err, said)
 	}
 }
 
@@ -275,7 +294,7 @@ func TestAWrongValueIsRefusedByItsName(t *testing.T) {
 	for value, name := range map[string]string{
 		`replicas="two"`: "replicas", `image.tagg="x"`: "tagg", `image.digest="sha256:1"`: "digest",
 		`logLevel="loud"`: "logLevel", `image.tag=""`: "image.tag", `agentImage.tag=""`: "agentImage.tag", `crd={}`: "crd",
-		`watchNamespaces=["A"]`: "watchNamespaces", `class="a b"`: "class",
+		`watchNamespaces=["A"]`: "watchNamespaces", `class="a b"`: "class", `monitoring.interval="15"`: "interval",
 	} {
 		_, said, err := helm(t, "template", "taudaemon", chart, "--set-json", value)
 		if err == nil || !strings.Contains(said, name) {

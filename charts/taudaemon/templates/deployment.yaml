@@ -13,10 +13,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- include "taudaemon.selector" . | nindent 8 }}
-        {{- with .Values.labels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+        {{- merge (include "taudaemon.selector" . | fromYaml) .Values.podLabels .Values.labels | toYaml | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{ toJson . }}
       {{- end }}
@@ -24,6 +21,9 @@ spec:
       serviceAccountName: {{ include "taudaemon.name" . }}-manager
       terminationGracePeriodSeconds: 15
       {{- include "taudaemon.pod" . | nindent 6 }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{ toJson . }}
+      {{- end }}
       containers:
       - name: manager
         {{- include "taudaemon.container" . | nindent 8 }}

@@ -30,7 +30,11 @@ spec:
       {{- include "taudaemon.selector" . | nindent 6 }}
   {{ $endpoints }}:
   # The operator's metrics about an agent have the agent's namespace and name.
-  - {port: metrics, honorLabels: true}
+  - port: metrics
+    honorLabels: true
+    {{- with .Values.monitoring.interval }}
+    interval: {{ . }}
+    {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: {{ .Values.monitoring.monitorKind }}
@@ -49,6 +53,9 @@ spec:
     matchLabels: {app.kubernetes.io/managed-by: taudaemon-operator}
   {{ $endpoints }}:
   - port: http
+    {{- with .Values.monitoring.interval }}
+    interval: {{ . }}
+    {{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

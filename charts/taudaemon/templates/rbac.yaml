@@ -5,6 +5,9 @@
 {{- range $path, $_ := .Files.Glob "files/rbac/*.yaml" }}
 {{- $object := $.Files.Get $path | replace "taudaemon-" $prefix | fromYaml }}
 {{- $_ := set $object.metadata "labels" $labels }}
+{{- if and (eq $object.kind "ServiceAccount") $.Values.serviceAccount.annotations }}
+{{- $_ := set $object.metadata "annotations" $.Values.serviceAccount.annotations }}
+{{- end }}
 {{- range $subject := $object.subjects }}
 {{- $_ := set $subject "namespace" $.Release.Namespace }}
 {{- end }}
