@@ -334,7 +334,7 @@ spec:
         - --metrics-bind-address=:8080
         - --health-probe-bind-address=:8081
         env:
-        - {name: TAUD_IMAGE, value: "localhost/taudaemon:dev"}
+        - {name: TAUD_IMAGE, value: "{{ .Values.agentImage.repository }}:dev"}
         ports:
         - {name: metrics, containerPort: 8080}
         - {name: probes, containerPort: 8081}
