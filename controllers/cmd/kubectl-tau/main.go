@@ -44,11 +44,12 @@ func main() {
 	}
 }
 
-// plugin is what all commands share: a cluster, and a namespace in it.
+// plugin is what all commands share: a cluster, a namespace in it, and the format of the output.
 type plugin struct {
 	client    client.Client
 	rest      *rest.Config
 	namespace string
+	output    format
 }
 
 func newRoot(p *plugin) *cobra.Command {
@@ -66,6 +67,9 @@ func newRoot(p *plugin) *cobra.Command {
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
 		if c.DisableFlagParsing {
 			return nil // the command that completes: it parses --namespace later, and names connects
+		}
+		if c.Name() == "help" || c.HasParent() && c.Parent().Name() == "completion" {
+			return nil // these need no cluster
 		}
 		return p.connect(config)
 	}

@@ -26,6 +26,7 @@ type contents struct {
 	Why     string           `json:"why"`
 	Cards   []fact           `json:"cards"`
 	Guards  []judgement      `json:"guards"`
+	Sources []judgement      `json:"sources"`
 	Sayings []saying         `json:"sayings"`
 	Ledger  []fact           `json:"ledger"`
 	Picture *picture.Picture `json:"picture"`
@@ -37,7 +38,7 @@ type fact struct {
 	Small string `json:"small,omitempty"`
 }
 
-// judgement is what a guard says of a buy.
+// judgement is what a guard says of a buy, or whether a source's price counts.
 type judgement struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
@@ -126,7 +127,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 }
 
 func (p *Page) contents(s *report.Status) *contents {
-	c := &contents{Document: documentID, Name: p.Name, Sayings: p.sayings, Ledger: ledgerFacts(s)}
+	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Sayings: p.sayings, Ledger: ledgerFacts(s)}
 	c.Mood, c.State = state(s)
 	if t := p.last; t != nil {
 		c.Why = plain(why(t))
@@ -222,14 +223,35 @@ func guards(t *core.Tick) []judgement {
 	return all
 }
 
+// sources returns each source's price at the last tick, and why the price does not count.
+func sources(all []report.Source) []judgement {
+	rows := make([]judgement, len(all))
+	for i, s := range all {
+		text := s.Price
+		switch {
+		case s.Price == "":
+			text = s.Why
+		case !s.OK:
+			text += " does not count: " + s.Why
+		case s.AgeMillis != nil:
+			// A price that was published during the tick has a negative age.
+			text += fmt.Sprintf(", %v old", time.Duration(max(*s.AgeMillis, 0))*time.Millisecond)
+		}
+		rows[i] = judgement{Name: plain(s.Name), OK: s.OK, Text: plain(text)}
+	}
+	return rows
+}
+
 func ledgerFacts(s *report.Status) []fact {
 	if s.Report == nil || s.Report.Ledger == nil {
 		return nil
 	}
 	l := s.Report.Ledger
-	witness := "nobody outside Kubernetes: keep this head elsewhere, and taud ledger verify checks the ledger against it"
+	// A Lease does not show that an operator runs. The operator names its head to a daemon only
+	// while a report is missing or not believed: see v1alpha1.Witnessed.
+	witness := "nobody that this daemon knows of. Keep this head elsewhere, and taud ledger verify checks the ledger against it"
 	if s.LeaseMarginMillis != nil {
-		witness = "the operator, which checks every reported head; the resource's status.ledger has the last one"
+		witness = "the operator, if one runs and accepts the head. This page can't tell: kubectl tau status shows the last witnessed head"
 	}
 	return []fact{{Name: "Records", Value: fmt.Sprint(l.Size)}, {Name: "Head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
 		{Name: "Ledger", Value: l.Origin}}
