@@ -488,7 +488,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			toPaper(s)
 			s.report = nil
 			gone(s)
-		}, 1, true, true, false, ""},
+		}, 1, false, true, false, "is lost"},
 		"live to paper, the Lease's report lost, held": {func(s *scene) {
 			toPaper(s)
 			s.td.Status.Position = &v1alpha1.PositionReport{Quantity: "1"}
@@ -647,5 +647,39 @@ func TestAnAgentOnPaperGoesOnWhileTheAccountIsTaken(t *testing.T) {
 	o.AccountUser = "TauDaemon other/agent"
 	if p := decide(o); p.Replicas != 1 || p.Template != o.Applied || p.Stalled == nil || p.Stalled.Reason != v1alpha1.ReasonAccountInUse {
 		t.Errorf("expected the paper pod and AccountInUse, found %d replicas and %+v", p.Replicas, p.Stalled)
+	}
+}
+
+// TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld: a daemon may buy after its last report, and
+// then die with its node.
+func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		paper     bool
+	}{
+		"it shut down in order":         {func(s *scene) { s.report.Phase = v1alpha1.PhaseStopped }, 4, true},
+		"it halted":                     {func(s *scene) { s.report.Phase = v1alpha1.PhaseHalted }, 4, true},
+		"it rested":                     {func(s *scene) { s.report.Resting = true }, 4, true},
+		"it was free to buy":            {func(*scene) {}, 4, false},
+		"its report is lost":            {func(s *scene) { s.report = nil }, 4, false},
+		"a later daemon took the Lease": {func(s *scene) { s.report.Phase = v1alpha1.PhaseStopped }, 5, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.live()
+			s.td.Spec.Mode, s.td.Spec.Suspend, s.noPod, s.replicas = v1alpha1.ModePaper, true, true, 0
+			s.td.Status.Position = &v1alpha1.PositionReport{Quantity: "0"}
+			test.given(s)
+			o := s.observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			p := decide(o)
+			if p.NewLedger != test.paper {
+				t.Fatalf("mode Paper begins: expected %t, found %t", test.paper, p.NewLedger)
+			}
+			if !test.paper && !(strings.Contains(p.Held.Message, "spec.suspend") && strings.Contains(p.Held.Message, "run again")) {
+				t.Errorf("expected a message that names the stop and the way out, found %q", p.Held.Message)
+			}
+		})
 	}
 }

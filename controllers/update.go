@@ -245,7 +245,8 @@ func decideLedger(o *observed, p *plan) {
 	p.Template = o.approved()
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.holdsLive(); why != "" {
-			p.Held = &problem{v1alpha1.ReasonChangingMode, "mode Paper begins when the live position is sold, and nothing more is bought: " + why}
+			p.Held = &problem{v1alpha1.ReasonChangingMode,
+				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.wayToPaper()}
 			return
 		}
 	} else if o.Pod != nil {
@@ -270,6 +271,18 @@ func decideLedger(o *observed, p *plan) {
 	}
 }
 
+// wayToPaper returns what a person must do so that the wait for mode Paper can end, or "".
+func (o *observed) wayToPaper() string {
+	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held"
+	switch r := o.ReportState.current(); {
+	case o.Stop.Why != "":
+		return ". The agent is stopped " + o.Stop.Why + runAgain
+	case r == nil || r.Phase != v1alpha1.PhaseRunning:
+		return runAgain
+	}
+	return ""
+}
+
 // lostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its
 // position and go to paper. Then the live daemon comes back first, and decideLedger goes on.
 func (o *observed) lostLive() bool {
@@ -291,19 +304,29 @@ func (o *observed) holdsLive() string {
 	case r == nil && known != nil && known.Quantity != "0":
 		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
 	case r == nil:
-		return ""
+		return "the last report of the daemon is lost"
 	case r.Position.Quantity == "":
 		return fmt.Sprintf("the daemon does not know what it holds, since it could not start (%s)", r.Reason)
-	case !holdsNothing(r) && o.Stop.Why != "":
-		return fmt.Sprintf("the agent holds %s and is stopped, %s", r.Position.Quantity, o.Stop.Why)
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
 		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
 	case !holdsNothing(r):
 		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
-	case o.Pod != nil && r.Phase == v1alpha1.PhaseRunning && !confirmedFlat(r):
-		return "the daemon has not confirmed it yet"
+	case !o.provesFlat(r):
+		return "the daemon has not confirmed yet that it holds nothing"
 	}
 	return ""
+}
+
+// provesFlat reports whether r shows that nothing is held, and that nothing was bought after r. A
+// daemon does not report a buy at once. So r must be from a daemon that buys no more, and no later
+// daemon may have taken the Lease.
+func (o *observed) provesFlat(r *v1alpha1.Report) bool {
+	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
+}
+
+// leaseTakenAfter reports whether a daemon of a later epoch took the Lease.
+func (o *observed) leaseTakenAfter(epoch int64) bool {
+	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
 }
 
 // neverTicked reports whether no daemon of this mode and market came as far as a tick. Perhaps the
@@ -318,7 +341,7 @@ func (o *observed) neverTicked() bool {
 	if last := o.ReportState.Last; last != nil {
 		epoch, ticked = max(epoch, last.Epoch), ticked || last.Position.Quantity != ""
 	}
-	return !ticked && o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) <= epoch
+	return !ticked && o.Lease != nil && !o.leaseTakenAfter(epoch)
 }
 
 // nothingRuns reports whether the agent has no pod, and will get none.
