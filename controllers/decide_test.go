@@ -683,3 +683,35 @@ func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEvictionDoesNotCancelAFlatten(t *testing.T) {
+	for name, test := range map[string]struct {
+		given         func(*scene)
+		waits, gaveUp bool
+	}{
+		"shut down with a position": {func(*scene) {}, true, false},
+		"gone before status showed the position": {func(s *scene) {
+			s.noPod = true
+		}, true, false},
+		"shut down with an open order": {func(s *scene) {
+			s.report.Position.Quantity, s.report.OpenIntent = "0", true
+		}, true, false},
+		"shut down without a position": {func(s *scene) { s.report.Position.Quantity = "0" }, false, false},
+		"the time for the sale is over": {func(s *scene) {
+			s.flattenSince = s.now.Add(-flattenLimit(s.td))
+		}, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.td.Spec.Suspend, s.td.Spec.OnStop = true, v1alpha1.StopFlatten
+			s.report.Phase, s.report.Position.Quantity = v1alpha1.PhaseStopped, "1"
+			s.terminating()
+			test.given(s)
+			p := decide(s.observed())
+			if p.Flattening != test.waits || (p.Replicas == 1) != test.waits || (p.GaveUp != "") != test.gaveUp {
+				t.Errorf("expected a next pod that sells: %t, and giving up: %t; found %d replicas and %q", test.waits, test.gaveUp,
+					p.Replicas, p.GaveUp)
+			}
+		})
+	}
+}

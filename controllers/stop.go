@@ -9,7 +9,7 @@ import (
 
 // This file holds the whole rule of a stop. stopOf says what stops an agent, and decideStop how its
 // daemon is stopped. With Flatten the position is sold first, within flattenLimit. With Keep
-// it is kept.
+// it is kept. If the pod is evicted before the sale, the next pod sells.
 //
 // With Flatten, a deletion waits for the sale by a finalizer: see finalize.go. If a person removed
 // the finalizer, the daemon sells by itself when it sees its Lease go: see Loop.sellIfDeleted.
@@ -68,7 +68,8 @@ func decideStop(o *observed, p *plan) {
 		return
 	}
 	// Between two pods, as when a node is drained, the next pod sells.
-	podComes := o.liveReplicas() > 0 && showsPosition(o.TauDaemon)
+	last := o.ReportState.Last
+	podComes := o.liveReplicas() > 0 && (showsPosition(o.TauDaemon) || last != nil && !holdsNothing(last))
 	if !o.Stop.Flatten || o.Pod == nil && !podComes {
 		return
 	}
@@ -78,7 +79,9 @@ func decideStop(o *observed, p *plan) {
 		return
 	}
 	switch report := o.ReportState.current(); {
-	case report != nil && report.Phase != v1alpha1.PhaseRunning:
+	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
+		// The next pod would have nothing to sell.
+	case report != nil && report.Phase == v1alpha1.PhaseHalted:
 		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
 	case !o.memory.flattenSince.IsZero() && o.Now.Sub(o.memory.flattenSince) >= flattenLimit(o.TauDaemon):
 		p.GaveUp = fmt.Sprintf("the position was not sold within %s", flattenLimit(o.TauDaemon))
