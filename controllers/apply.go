@@ -108,7 +108,7 @@ func (a *applier) childrenIfChanged(ctx context.Context) {
 func (a *applier) fingerprint() uint64 {
 	o, p := a.o, a.p
 	all := []string{
-		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.hasLease()), o.memory.wanted,
+		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.hasLease()), o.Inputs.String(),
 		string(o.TauDaemon.Status.Mode), o.podDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
 	}
 	if p.Template != nil {
@@ -160,6 +160,7 @@ func (a *applier) children(ctx context.Context) {
 			set, err = desired.BuildStatefulSet(td, template, p.Replicas)
 		}
 		if err == nil {
+			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.inputsToRecord(template).String()})
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)

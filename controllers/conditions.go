@@ -151,7 +151,7 @@ func replacing(v view) (string, string, bool) {
 		return "", "", false
 	}
 	reason := v1alpha1.ReasonRolling
-	if v.o.newVersion() || onTrial(v.o.upToDateBefore()) && !v.o.memory.edited {
+	if v.o.newVersion() || onTrial(v.o.upToDateBefore()) && !v.o.edited() {
 		reason = v.o.updating()
 	}
 	if v.o.updateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {

@@ -108,6 +108,9 @@ func (s *scene) observed() *observed {
 		}
 		o.StatefulSet = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Annotations: set.Annotations},
 			Spec: appsv1.StatefulSetSpec{Replicas: &s.replicas}}
+		if o.Inputs = inputsOf(s.td, 0); !s.newOperator {
+			o.StatefulSet.Annotations[desired.AnnotationInputs] = inputs{}.String()
+		}
 		o.StatefulSet.Generation, o.StatefulSet.Status.ObservedGeneration = 2, 2
 		if s.unseen {
 			o.StatefulSet.Status.ObservedGeneration = 1
@@ -133,7 +136,7 @@ func (s *scene) observed() *observed {
 	if encoded != "" {
 		o.Lease.Annotations = map[string]string{v1alpha1.AnnotationReport: encoded}
 	}
-	o.memory = memory{uid: s.td.UID, flattenSince: s.flattenSince, edited: !s.newOperator}
+	o.memory = memory{uid: s.td.UID, flattenSince: s.flattenSince}
 	o.ReportState = judgeReport(s.td, o.Lease, o.Pod, readReport(o.Lease), s.reported, s.now)
 	o.witness(true)
 	return o

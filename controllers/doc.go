@@ -51,6 +51,6 @@
 // Except for the ledger's head, a report of the current pod is believed as it is. A resource that
 // is deleted and made anew knows the ledger as of the claim's anchor. The operator can't call back
 // a request that a daemon sent to a venue. It tells Kraken accounts apart only by the Secret's
-// name, because it can't read Secrets. If an edit comes together with a new operator, the edit
-// counts as the reason of a new template. Then the agent restarts at once.
+// name, because it can't read Secrets. If an edit that can change the pod comes together with a new
+// operator, the edit counts as the reason of a new template. Then the agent restarts at once.
 package controllers

@@ -389,7 +389,7 @@ func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.
 	ordered("without one", 0, 0)
 	before, set := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest], w.set().Generation
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Retention = "720h" })
-	w.expectWrites("a retention", toLease, toStatus)
+	w.expectWrites("a retention", toLease, toStatus, "apply StatefulSet")
 	ordered("a retention", 720*time.Hour, 9)
 
 	w.report(w.showing(pod, 12))

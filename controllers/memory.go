@@ -29,10 +29,6 @@ type memory struct {
 	counted bool
 	// flattenSince is when the operator first ordered to sell the position before a stop, or zero.
 	flattenSince time.Time
-	// wanted is the digest of the template that the last pass wanted. edited tells whether a person
-	// changed it, and not a new operator.
-	wanted string
-	edited bool
 	// inPlace is a hash of the children when all of them were as wanted, or 0.
 	inPlace uint64
 	// ungrown says why the volume can't grow, as tried when the claim had that resource version.

@@ -31,6 +31,8 @@ type observed struct {
 	// is set.
 	Wanted    *desired.Agent
 	WantedErr error
+	// Inputs are what a person gave to Wanted.
+	Inputs inputs
 	// Stop says whether a person wants the agent to stop.
 	Stop stopOrder
 	// NotYet says why a new version of the daemon may not reach the agent yet, or is nil.
@@ -106,28 +108,11 @@ func (r *Reconciler) observeSpec(ctx context.Context, o *observed) error {
 	if o.WantedErr = specs.err; o.WantedErr == nil {
 		o.Wanted, o.WantedErr = desired.Render(td, r.Settings, specs.set)
 	}
-	o.noteEdit()
+	o.Inputs = inputsOf(td, specs.own)
 	if image := td.Spec.Pod.Image; image != "" && image != r.Settings.Image && !slices.Contains(r.AllowedImages, image) {
 		o.ImageRefused = image
 	}
 	return nil
-}
-
-// noteEdit finds out who changed the wanted template: a person, or a new operator. One operator
-// makes the same template of the same spec, so another template means an edit. The first pass of an
-// operator compares generations.
-func (o *observed) noteEdit() {
-	if o.Wanted == nil {
-		return
-	}
-	digest, m := o.Wanted.Template.Digest, &o.memory
-	if m.wanted == "" {
-		c := o.upToDateBefore()
-		m.edited = o.TauDaemon.Generation != o.TauDaemon.Status.ObservedGeneration || c != nil && c.Reason == v1alpha1.ReasonRolling
-	} else if m.wanted != digest {
-		m.edited = true
-	}
-	m.wanted = digest
 }
 
 func (r *Reconciler) observeChildren(ctx context.Context, o *observed) error {

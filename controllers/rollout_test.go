@@ -78,12 +78,14 @@ func TestWhatNeverRollsDoesNot(t *testing.T) {
 		change func(*v1alpha1.TauDaemonSpec)
 		want   []string
 	}{
-		"logLevel": {func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" }, []string{"apply Lease", "patch status TauDaemon"}},
+		"logLevel": {func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
+			[]string{"apply Lease", "apply StatefulSet", "patch status TauDaemon"}},
 		"onStop": {func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
-			[]string{"patch TauDaemon", "apply Lease", "apply Role", "patch status TauDaemon"}},
-		"updatePolicy": {func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual }, []string{"patch status TauDaemon"}},
+			[]string{"patch TauDaemon", "apply Lease", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
+		"updatePolicy": {func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual },
+			[]string{"apply StatefulSet", "patch status TauDaemon"}},
 		"onDelete": {func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
-			[]string{"apply PersistentVolumeClaim", "patch status TauDaemon"}},
+			[]string{"apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)

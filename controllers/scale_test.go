@@ -46,7 +46,7 @@ func TestAnAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 			kept = append(kept, cached)
 		}
 		key := types.NamespacedName{Namespace: fmt.Sprint("team-", i), Name: agentName}
-		r.memories.put(key, memory{wanted: fmt.Sprintf("%064d", i), reportSeen: time.Now()})
+		r.memories.put(key, memory{reportSeen: time.Now()})
 	}
 	each := (heap() - before) / agents
 	runtime.KeepAlive(kept)
@@ -76,6 +76,7 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	set.WithAnnotations(map[string]string{desired.AnnotationInputs: inputsOf(s.td, hash("own specs")).String()})
 	anchors, err := desired.EncodeAnchors(desired.Anchors{"live-ETH-USD": {LedgerReport: *status.Ledger}})
 	if err != nil {
 		t.Fatal(err)

@@ -119,11 +119,12 @@ func slim(in any) (any, error) {
 	return bare, nil
 }
 
-// outline copies into a bare StatefulSet what decisions need: its scale, and the image, ledger and
-// configuration of its template.
+// outline copies into a bare StatefulSet what decisions need: its scale, the inputs of its pod, and
+// the image, ledger and configuration of its template.
 func outline(bare, set *appsv1.StatefulSet) {
 	bare.Generation, bare.Spec.Replicas = set.Generation, set.Spec.Replicas
 	bare.Status.ObservedGeneration, bare.Status.Replicas = set.Status.ObservedGeneration, set.Status.Replicas
+	bare.Annotations[desired.AnnotationInputs] = set.Annotations[desired.AnnotationInputs]
 	if t, err := desired.ApprovedTemplate(set); err == nil {
 		bare.Annotations[desired.AnnotationTemplate] = t.Outline()
 	}

@@ -31,6 +31,8 @@ type userSpecs struct {
 
 	uid             types.UID
 	resourceVersion string
+	// own is a hash of the ConfigMap's data.
+	own uint64
 	// set holds the user's specs and the bundled ones that they don't replace. It is nil if err is
 	// set.
 	set map[string]string
@@ -57,7 +59,8 @@ func (r *Reconciler) readSpecs(ctx context.Context, td *v1alpha1.TauDaemon, know
 	cm := &corev1.ConfigMap{}
 	name := td.Spec.Engine.Specs.ConfigMapRef.Name
 	err := r.Live.Get(ctx, client.ObjectKey{Namespace: td.Namespace, Name: name}, cm)
-	u := userSpecs{generation: td.Generation, read: now, uid: cm.UID, resourceVersion: cm.ResourceVersion, set: known.set, err: known.err}
+	u := userSpecs{generation: td.Generation, read: now, uid: cm.UID, resourceVersion: cm.ResourceVersion, own: hashJSON(cm.Data),
+		set: known.set, err: known.err}
 	switch {
 	case apierrors.IsNotFound(err):
 		u.set, u.err = nil, fmt.Errorf("spec.engine.specs.configMapRef: expected ConfigMap %s in namespace %s, found none", name, td.Namespace)

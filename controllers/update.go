@@ -93,7 +93,7 @@ func whyNotReplace(o *observed, p *plan) *problem {
 // newVersion reports whether the pod is outdated although no person changed anything: the operator
 // is a new one, or has another image for the daemons.
 func (o *observed) newVersion() bool {
-	return o.Wanted != nil && o.StatefulSet != nil && !o.memory.edited && !o.changesLedger() && o.outdated()
+	return o.Wanted != nil && o.StatefulSet != nil && !o.edited() && !o.changesLedger() && o.outdated()
 }
 
 // whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. Without a

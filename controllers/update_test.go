@@ -545,3 +545,87 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 		t.Errorf("all sold: expected all %d agents restarted, found %d", agents, len(restarted))
 	}
 }
+
+// holding starts an agent that holds a position.
+func (w *world) holding(change func(*v1alpha1.TauDaemonSpec)) {
+	w.t.Helper()
+	r := w.goodReport(w.running(change))
+	r.Position.Quantity = "10"
+	w.report(r)
+	w.settle()
+}
+
+func (w *world) expectReplaced(when string, expected bool) {
+	w.t.Helper()
+	w.settle()
+	if found := w.pod().DeletionTimestamp != nil; found != expected {
+		w.t.Errorf("%s: expected the pod to be replaced: %t, found %t: %s", when, expected, found,
+			w.condition(v1alpha1.ConditionUpToDate).Message)
+	}
+}
+
+// TestAnEditThatChangesNoPodTakesNoNewVersionAlong: one commit may hold the edit and the operator.
+func TestAnEditThatChangesNoPodTakesNoNewVersionAlong(t *testing.T) {
+	w := newWorld(t)
+	w.holding(nil)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) {
+		s.LogLevel, s.OnStop, s.Ledger.Retention = "debug", v1alpha1.StopFlatten, "2h"
+	})
+	w.upgradeOperator(nextImage)
+	w.expectReplaced("a new version and a log level", false)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonHoldsPosition)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopKeep }) // no finalizer may keep the resource
+	w.settle()
+}
+
+func TestAnEditThatWasStalledIsStillAnEditForTheNextOperator(t *testing.T) {
+	w := newWorld(t)
+	w.holding(nil)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = nextImage })
+	w.expectReplaced("the image is not allowed", false)
+	w.upgradeOperator(testImage)
+	w.r.AllowedImages = []string{nextImage}
+	w.expectReplaced("the next operator allows the image", true)
+}
+
+func TestAnEditThatHasArrivedTakesNoLaterVersionAlong(t *testing.T) {
+	w := newWorld(t)
+	w.holding(nil)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = ptr.To(int32(300)) })
+	w.expectReplaced("a stop loss", true)
+	w.endPod()
+	next := w.goodReport(w.startPod())
+	next.Epoch, next.Position.Quantity = 2, "10"
+	w.report(next)
+	w.settle()
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Tick.Deadline = w.resource().Status.Effective.Tick.Deadline })
+	w.expectReplaced("a value from status.effective", false)
+	w.upgradeOperator(nextImage)
+	w.expectReplaced("a new version", false)
+}
+
+func TestAStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.T) {
+	w := newWorld(t)
+	w.holding(nil)
+	set := w.set()
+	delete(set.Annotations, desired.AnnotationInputs)
+	w.must(w.c.Update(w.ctx, set))
+	w.upgradeOperator(nextImage)
+	w.expectReplaced("a new version", false)
+	if found := w.set().Generation; found != set.Generation {
+		t.Errorf("expected the StatefulSet's generation %d, found %d", set.Generation, found)
+	}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = ptr.To(int32(300)) })
+	w.expectReplaced("a stop loss", true)
+}
+
+func TestANewDefaultOfTheCRDIsNoEdit(t *testing.T) {
+	s := newScene(t)
+	before := inputsOf(s.td, 0)
+	s.changeEconomics() // without a new generation
+	o := s.observed()
+	o.StatefulSet.Annotations[desired.AnnotationInputs] = before.String()
+	if !o.newVersion() {
+		t.Error("expected a new version, found an edit")
+	}
+}

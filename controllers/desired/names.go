@@ -26,6 +26,9 @@ const (
 	// AnnotationTemplate holds, on the StatefulSet, the approved pod template as JSON. The operator
 	// applies the approved template again while a newer one has to wait.
 	AnnotationTemplate = "taudaemon.io/approved-template"
+	// AnnotationInputs holds, on the StatefulSet, hashes of the spec that its pod was made from.
+	// They tell a person's edit from a new version of the daemon.
+	AnnotationInputs = "taudaemon.io/inputs"
 	// AnnotationTemplateDigest tells which template a pod was made from.
 	AnnotationTemplateDigest = "taudaemon.io/template-digest"
 	// AnnotationApplied holds, on every child, a digest of what was applied. It shows that a field
