@@ -718,3 +718,37 @@ func TestAnEvictionDoesNotCancelAFlatten(t *testing.T) {
 		})
 	}
 }
+
+func TestWithOnQuietAnEditReachesAnAgentThatCannotStart(t *testing.T) {
+	silent := func(s *scene) { s.report.PodUID, s.report.Phase = "before", v1alpha1.PhaseStopped }
+	halts := func(quantity string) func(*scene) {
+		return func(s *scene) { s.report.Phase, s.report.Position.Quantity = v1alpha1.PhaseHalted, quantity }
+	}
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		waits     bool
+	}{
+		"the pod before held nothing":         {silent, 4, false},
+		"the pod before held a position":      {func(s *scene) { silent(s); s.report.Position.Quantity = "1" }, 4, true},
+		"the pod before was free to buy":      {func(s *scene) { s.report.PodUID = "before" }, 4, true},
+		"the silent daemon took the Lease":    {silent, 5, true},
+		"it halted before it read its ledger": {halts(""), 4, false},
+		"it halted with a position":           {halts("1"), 4, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.policy(v1alpha1.UpdateOnQuiet)
+			test.given(s)
+			o := s.observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			held := decide(o).Held
+			if (held != nil) != test.waits {
+				t.Fatalf("expected the edit to wait: %t, found %+v", test.waits, held)
+			}
+			if held != nil && !strings.Contains(held.Message, "delete pod") {
+				t.Errorf("expected a message that names the way out, found %q", held.Message)
+			}
+		})
+	}
+}

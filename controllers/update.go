@@ -27,7 +27,8 @@ import (
 //	Manual         when a person deletes it   when a person deletes it
 //
 // An agent is quiet if it reports no position, no open order and no quarantine. Without a report,
-// it is quiet only if it never ticked.
+// it is quiet if it never ticked, or if its last daemon proved that nothing is held. A daemon that
+// could not start and knows of no position is quiet too.
 //
 // With Automatic, a new version waits for a position for at most longestWait. It does not wait for
 // a daemon that is halted, that fails to start, or whose last update failed. A pod that is evicted
@@ -96,9 +97,9 @@ func (o *observed) newVersion() bool {
 	return o.Wanted != nil && o.StatefulSet != nil && !o.edited() && !o.changesLedger() && o.outdated()
 }
 
-// whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. Without a
-// report, the agent is not interrupted. The exception is an agent that never ticked, because its
-// pod may be unable to start.
+// whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. A pod that is
+// unable to start may need the new template. So without a report, the agent may be interrupted if
+// it never ticked, or if the daemon before left nothing behind.
 func (o *observed) whyNotInterrupt() *problem {
 	r, automatic := o.ReportState.current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
 	reason, prefix, suffix := v1alpha1.ReasonUpdateHeld, "updatePolicy OnQuiet: ", ""
@@ -115,8 +116,10 @@ func (o *observed) whyNotInterrupt() *problem {
 	why := ""
 	switch {
 	case o.neverTicked():
+	case o.ReportState.Verdict == reportOldPod && o.provesFlat(o.ReportState.Last):
 	case r == nil:
 		why = "waiting for a report of the daemon: " + o.ReportState.Detail
+	case r.Position.Quantity == "": // the daemon could not start
 	case r.Position.Quantity != "0":
 		why = fmt.Sprintf("waiting for the position of %s to be sold", r.Position.Quantity)
 	case r.OpenIntent:
@@ -126,6 +129,9 @@ func (o *observed) whyNotInterrupt() *problem {
 	}
 	if why == "" {
 		return nil
+	}
+	if !automatic && o.Pod != nil && (r == nil || r.Phase == v1alpha1.PhaseHalted) {
+		suffix = "; to go on without that, delete pod " + o.Pod.Name
 	}
 	return &problem{reason, prefix + why + suffix}
 }
