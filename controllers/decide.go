@@ -86,7 +86,7 @@ func decide(o *observed) *plan {
 // still stops on request, and a running daemon is not stopped by a bad edit.
 func decideStalled(o *observed, p *plan) {
 	volume := claimProblem(o)
-	p.Frozen = volume != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds)
+	p.Frozen = o.frozen()
 	switch {
 	case o.AccountUser != "":
 		p.Stalled = &problem{v1alpha1.ReasonAccountInUse,
@@ -94,8 +94,6 @@ func decideStalled(o *observed, p *plan) {
 				"delete that one, or name another account", desired.Account(o.TauDaemon), o.AccountUser)}
 		if o.mode() == v1alpha1.ModeLive {
 			p.Replicas = 0 // a stop that keeps the position
-		} else {
-			p.Frozen = true // it trades on paper until the account is free
 		}
 	case len(o.Taken) > 0:
 		p.Stalled = &problem{v1alpha1.ReasonNameTaken,
@@ -114,6 +112,13 @@ func decideStalled(o *observed, p *plan) {
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}
+}
+
+// frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
+// venue account is in use trades on paper until the account is free.
+func (o *observed) frozen() bool {
+	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
+		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 
 // claimProblem says what is wrong with the volume claim, or returns nil.

@@ -412,6 +412,9 @@ func (u *updates) leave(key types.NamespacedName) {
 func (r *Reconciler) observeTurn(ctx context.Context, o *observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
+	case o.frozen():
+		r.updates.leave(key) // it can't use a turn, and others must not wait for it
+		return nil
 	case onTrial(o.upToDateBefore()) && o.Wanted != nil && o.Stop.Why == "":
 		return nil // it has its turn, and may get a still newer version that mends it
 	case !o.newVersion() || o.Stop.Why != "" || o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateManual || o.whyNotInterrupt() != nil:

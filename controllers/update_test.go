@@ -629,3 +629,34 @@ func TestANewDefaultOfTheCRDIsNoEdit(t *testing.T) {
 		t.Error("expected a new version, found an edit")
 	}
 }
+
+// expectOthersGetTheirTurn upgrades the operator beside as many agents as there are turns, which
+// block has made unable to change. It expects that one more agent gets the new version.
+func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
+	t.Helper()
+	last := newWorld(t)
+	var all []*world
+	for range agentsAtOnce {
+		all = append(all, last.neighbour())
+	}
+	all = append(all, last)
+	for _, w := range all {
+		resting := w.goodReport(w.running(nil))
+		resting.Resting = true
+		w.report(resting)
+		w.upgradeOperator(nextImage)
+	}
+	for _, w := range all[:agentsAtOnce] {
+		w.r = last.r
+		block(w)
+		_, _ = w.tryPass() // a refusal is an error
+		if state := w.resource().Status.State; state != v1alpha1.StateStalled {
+			t.Fatalf("expected the state Stalled, found %s", state)
+		}
+	}
+	last.expectReplaced("beside stalled agents", true)
+}
+
+func TestAgentsThatMustKeepTheirPodsTakeNoTurn(t *testing.T) {
+	expectOthersGetTheirTurn(t, func(w *world) { w.must(w.c.Delete(w.ctx, w.claim())) })
+}
