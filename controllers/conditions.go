@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // view is what the conditions are functions of.
@@ -35,6 +36,7 @@ var states = []struct {
 	{changingMode, v1alpha1.StatePending},    // another mode or market begins soon
 	{rolling, v1alpha1.StatePending},         // the pod is being replaced
 	{podStopping, v1alpha1.StatePending},     // the pod terminates
+	{volumeLost, v1alpha1.StateStalled},      // a person has to restore the ledger
 	{suspended, v1alpha1.StateSuspended},     // nothing should run
 	{podMissing, v1alpha1.StatePending},      // nothing runs yet
 	{ledgerRefused, v1alpha1.StateHalted},    // the daemon reports a ledger that is not believed
@@ -230,7 +232,24 @@ func applyRefused(v view) (string, string, bool) {
 }
 
 func suspended(v view) (string, string, bool) {
-	return v1alpha1.ReasonSuspended, "stopped " + v.o.Stop.Why + "; the volume is kept", v.o.Stop.Why != "" && !v.p.Flattening
+	message := "stopped " + v.o.Stop.Why
+	if !desired.LostLedger(v.o.TauDaemon, v.o.Claim) {
+		message += "; the volume is kept"
+	}
+	return v1alpha1.ReasonSuspended, message, v.o.Stop.Why != "" && !v.p.Flattening
+}
+
+// volumeLost: the claim of a stopped agent was deleted, and nobody has accepted a restored ledger.
+// It holds no pod up, because a daemon itself refuses to start without its ledger.
+func volumeLost(v view) (string, string, bool) {
+	td := v.o.TauDaemon
+	if v.o.Stop.Why == "" || !desired.LostLedger(td, v.o.Claim) {
+		return "", "", false
+	}
+	accepted := command(td, v1alpha1.AnnotationAcceptLedger)
+	return ReasonVolumeLost, fmt.Sprintf("PersistentVolumeClaim %s was deleted with the ledger that status.ledger shows, and was made anew: "+
+		"restore a backup with taud ledger restore, and accept its origin by the annotation %s",
+		v.o.Claim.Name, v1alpha1.AnnotationAcceptLedger), accepted == "" || accepted == td.Status.Ledger.Origin
 }
 
 func podMissing(v view) (string, string, bool) {

@@ -419,3 +419,41 @@ func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.
 	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse, witness.ReasonRollback)
 	ordered("while a head is refused", 0, 0)
 }
+
+func TestTheDeletedClaimOfASuspendedAgentShowsUntilALedgerIsRestored(t *testing.T) {
+	w := newWorld(t)
+	w.running(nil)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
+	w.settle()
+	w.endPod()
+	w.settle()
+	claim := w.claim()
+	claim.Finalizers = nil // as Kubernetes does once no pod has the claim
+	w.must(w.c.Update(w.ctx, claim))
+	w.must(w.c.Delete(w.ctx, claim))
+	w.settle()
+	w.restartOperator()
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, ReasonVolumeLost)
+	for _, c := range w.resource().Status.Conditions {
+		if strings.Contains(c.Message, "the volume is kept") {
+			t.Errorf("%s: expected no word of a kept volume, found %q", c.Type, c.Message)
+		}
+	}
+
+	w.book = witnesstest.New(t.Name() + " restored")
+	w.annotate(v1alpha1.AnnotationAcceptLedger, w.book.Origin)
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonSuspended)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = false })
+	w.settle()
+	restored := w.showing(w.startPod(), 11)
+	restored.Epoch = 2
+	w.report(restored)
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
+	w.endPod()
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonSuspended)
+}

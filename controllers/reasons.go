@@ -7,6 +7,8 @@ const (
 	ReasonVolumeMismatch = "VolumeMismatch"
 	// ReasonVolumeDeleting: somebody deleted the volume claim, which the running pod still holds.
 	ReasonVolumeDeleting = "VolumeDeleting"
+	// ReasonVolumeLost: the volume claim of a stopped agent was deleted, and its ledger with it.
+	ReasonVolumeLost = "VolumeLost"
 	// ReasonVolumeTooSmall: the volume can't get the size that the spec asks for.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
 	// ReasonImageNotAllowed: the operator's settings don't allow the image that the spec names.

@@ -23,6 +23,9 @@ const (
 	// AnnotationHeldLive marks a volume claim that ever held the ledger of a Live resource. The
 	// operator never has such a claim deleted.
 	AnnotationHeldLive = "taudaemon.io/held-live-ledger"
+	// AnnotationLostHead marks a volume claim that the operator made in place of a deleted one. It
+	// holds the ledger head that was witnessed last on the deleted claim.
+	AnnotationLostHead = "taudaemon.io/lost-head"
 	// AnnotationTemplate holds, on the StatefulSet, the approved pod template as JSON. The operator
 	// applies the approved template again while a newer one has to wait.
 	AnnotationTemplate = "taudaemon.io/approved-template"

@@ -34,6 +34,9 @@ func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim
 	ac := applycore.PersistentVolumeClaim(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithSpec(spec)
+	if td.Status.Ledger != nil && live == nil || LostLedger(td, live) {
+		ac.WithAnnotations(map[string]string{AnnotationLostHead: td.Status.Ledger.Head})
+	}
 	switch {
 	case heldLive:
 		ac.WithAnnotations(map[string]string{AnnotationHeldLive: "true"})
@@ -41,4 +44,14 @@ func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim
 		ac.WithOwnerReferences(owner(td))
 	}
 	return ac
+}
+
+// LostLedger reports whether the head in status is of a ledger on a deleted claim. That ends when a
+// daemon on the new claim reports another head that is believed.
+func LostLedger(td *v1alpha1.TauDaemon, claim *corev1.PersistentVolumeClaim) bool {
+	if claim == nil || td.Status.Ledger == nil {
+		return false
+	}
+	head, marked := claim.Annotations[AnnotationLostHead]
+	return marked && head == td.Status.Ledger.Head
 }
