@@ -275,10 +275,16 @@ func podStopping(v view) (string, string, bool) {
 	return ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
 }
 
-// changingMode: the agent leaves a mode or market, and nobody but the position holds that up.
+// changingMode: the agent leaves a mode or market, and nobody but the position holds that up. If
+// the daemon that should sell is halted or not heard, the state says that instead.
 func changingMode(v view) (string, string, bool) {
 	if v.p.Held == nil || v.p.Held.Reason != v1alpha1.ReasonChangingMode {
 		return "", "", false
+	}
+	for _, worse := range []rule{ledgerRefused, reportUnusable, halted} {
+		if _, _, is := worse(v); is && v.p.Replicas > 0 {
+			return "", "", false
+		}
 	}
 	return v.p.Held.Reason, v.p.Held.Message, true
 }

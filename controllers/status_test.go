@@ -491,3 +491,30 @@ func TestAPodThatIsNotStartedNamesItsSecrets(t *testing.T) {
 		t.Errorf("expected a cache with no volume but the Secrets', found %v", cached.Spec.Volumes)
 	}
 }
+
+func TestADaemonThatCannotSellOnItsWayToPaperShowsWhy(t *testing.T) {
+	for name, test := range map[string]struct {
+		given func(*scene)
+		state v1alpha1.State
+	}{
+		"halted":         {func(s *scene) { s.report.Phase = v1alpha1.PhaseHalted }, v1alpha1.StateHalted},
+		"ledger refused": {func(s *scene) { s.shows(forged(), 20); s.report.Phase = v1alpha1.PhaseHalted }, v1alpha1.StateHalted},
+		"not heard":      {func(s *scene) { s.now = s.now.Add(time.Hour) }, v1alpha1.StateUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.live()
+			s.td.Spec.Mode, s.report.Position.Quantity = v1alpha1.ModePaper, "1"
+			test.given(s)
+			o := s.observed()
+			status := computeStatus(o, decide(o), outcome{})
+			if status.State != test.state {
+				t.Errorf("expected the state %s, found %s", test.state, status.State)
+			}
+			said := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionUpToDate).Message
+			if !strings.Contains(said, "Other edits wait too") || !strings.Contains(said, "set mode back to Live") {
+				t.Errorf("UpToDate: expected to read that edits wait, and the way out; found %q", said)
+			}
+		})
+	}
+}

@@ -277,16 +277,18 @@ func decideLedger(o *observed, p *plan) {
 	}
 }
 
-// wayToPaper returns what a person must do so that the wait for mode Paper can end, or "".
+// wayToPaper returns what else a person must know about the wait for mode Paper, and how it can
+// end.
 func (o *observed) wayToPaper() string {
-	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held"
+	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
+		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
 	switch r := o.ReportState.current(); {
 	case o.Stop.Why != "":
 		return ". The agent is stopped " + o.Stop.Why + runAgain
 	case r == nil || r.Phase != v1alpha1.PhaseRunning:
 		return runAgain
 	}
-	return ""
+	return ". Other edits wait too"
 }
 
 // lostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its

@@ -31,21 +31,21 @@ status:
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1'
+      bought: the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1'
+      bought: the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1'
+      bought: the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"
