@@ -166,8 +166,8 @@ func (a *applier) children(ctx context.Context) {
 		a.do(err)
 		if refused(err) { // the pod's template, but the agent must still stop on request
 			a.do(a.stop(ctx))
-		}
-		if a.done.Err == nil {
+			p.Template = o.approved()
+		} else if a.done.Err == nil {
 			a.do(a.roll(ctx))
 			a.do(a.prune(ctx))
 		}

@@ -109,7 +109,7 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 }
 
 // updateRules list why the pod does not run what this generation asks for.
-var updateRules = []rule{updateHeld, frozen, replacing, onProbation}
+var updateRules = []rule{updateHeld, frozen, notApplied, replacing, onProbation}
 
 // upToDate returns the condition that says whether the pod runs this generation, by the version of
 // the daemon that it should have. A volume that can't grow is no matter of the pod. So the
@@ -145,6 +145,19 @@ func frozen(v view) (string, string, bool) {
 		return "", "", false
 	}
 	return v.p.Stalled.Reason, "the pod keeps its configuration: see the condition Stalled", true
+}
+
+// notApplied: the API server did not take the wanted template, or something that its pod needs.
+func notApplied(v view) (string, string, bool) {
+	const keeps = "the pod keeps its configuration: "
+	switch {
+	case v.done.Err == nil || v.o.Wanted == nil || v.o.podDigest() == v.o.Wanted.Template.Digest:
+		return "", "", false
+	case v.done.Refused != nil:
+		return ReasonApplyRefused, keeps + v.done.Refused.Message, true
+	}
+	// After a passing error, the next pass must still know that the version before failed.
+	return ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.updateFailed()
 }
 
 // replacing: the pod was made from another template than the applied one.

@@ -311,3 +311,63 @@ func (c staleReader) Get(ctx context.Context, key client.ObjectKey, obj client.O
 	}
 	return c.Client.Get(ctx, key, obj, opts...)
 }
+
+// refuseConfigMaps makes the API server refuse new ConfigMaps, and returns the quota that does it.
+func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
+	w.t.Helper()
+	full := corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"}, Spec: corev1.ResourceQuotaSpec{Hard: full}}
+	w.must(w.c.Create(w.ctx, quota))
+	quota.Status.Hard, quota.Status.Used = full, full
+	w.must(w.c.Status().Update(w.ctx, quota))
+	return quota
+}
+
+func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T) {
+	for _, policy := range []v1alpha1.UpdatePolicy{v1alpha1.UpdateAutomatic, v1alpha1.UpdateOnQuiet} {
+		t.Run(string(policy), func(t *testing.T) {
+			w := newWorld(t)
+			said := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = policy }))
+			// step does a pass, and lets the daemon obey.
+			step := func() {
+				_, _ = w.tryPass() // the refusal is an error
+				orders, _ := w.commands()
+				said.Resting = orders.Rest
+				w.report(said)
+			}
+			quota := w.refuseConfigMaps()
+			w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
+			step()
+			step()
+			for range 3 {
+				step()
+				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonApplyRefused)
+				if said.Resting {
+					t.Fatal("while the refusal lasts: expected no order to rest, found one")
+				}
+			}
+			w.must(w.c.Delete(w.ctx, quota))
+			for begin := time.Now(); w.pod().DeletionTimestamp == nil && time.Since(begin) < patience; {
+				step()
+			}
+			if w.pod().DeletionTimestamp == nil || !said.Resting {
+				t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
+			}
+		})
+	}
+}
+
+func TestAgentsWhoseNewPodIsRefusedKeepNoTurn(t *testing.T) {
+	expectOthersGetTheirTurn(t, func(w *world) {
+		w.refuseConfigMaps()
+		w.r.Settings.CABundle = "a new operator, which gives the daemons another ConfigMap"
+	})
+}
+
+func TestAStatefulSetThatADeletedNamespaceRefusesIsNoError(t *testing.T) {
+	w := newWorld(t)
+	w.running(nil)
+	w.must(w.c.Delete(w.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}))
+	w.must(w.c.Delete(w.ctx, w.set()))
+	w.pass()
+}

@@ -93,6 +93,9 @@ func (r *Reconciler) pass(ctx context.Context, key types.NamespacedName) (ctrl.R
 	}
 	plan := decide(seen)
 	done := r.apply(ctx, seen, plan)
+	if done.Refused != nil {
+		r.updates.leave(key) // a refusal may last, and other agents must not wait for it
+	}
 	// The status shows what went wrong, so it is written before the error leads to another pass.
 	status := computeStatus(seen, plan, done)
 	statusErr := r.writeStatus(ctx, td, status)

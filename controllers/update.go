@@ -76,7 +76,7 @@ func whyNotReplace(o *observed, p *plan) *problem {
 	if why := o.whyNotInterrupt(); why != nil {
 		return why
 	}
-	if o.NotYet != nil {
+	if o.NotYet != nil || o.refusedBefore() {
 		return o.NotYet
 	}
 	// No buy may slip in between the last report and the pod's end.
@@ -156,6 +156,13 @@ func (o *observed) updateFailed() bool {
 	return c != nil && c.Reason == ReasonUpdateFailed
 }
 
+// refusedBefore reports whether the API server refused a child in the pass before. Then this pass
+// only tries again. It does not order the daemon to rest, and does not delete the pod.
+func (o *observed) refusedBefore() bool {
+	c := o.upToDateBefore()
+	return c != nil && c.Reason == ReasonApplyRefused
+}
+
 // onTrial reports whether the agent got a new version and has not been healthy with it yet.
 func onTrial(c *metav1.Condition) bool {
 	return c != nil && (c.Reason == ReasonUpdating || c.Reason == ReasonUpdatingUnhealthy || c.Reason == ReasonUpdateFailed)
@@ -232,6 +239,9 @@ func decideTemplate(o *observed, p *plan) {
 			p.Template = approved
 		}
 		return
+	}
+	if o.refusedBefore() {
+		return // the template is tried again, and the daemon trades on until it is accepted
 	}
 	p.Commands.Rest = o.Pod != nil // no buy in the last seconds of a pod
 	// The pod is deleted only after the StatefulSet controller has seen the new template. Otherwise
