@@ -135,3 +135,15 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 		t.Errorf("expected Events Released and Running, found %v", got)
 	}
 }
+
+func TestAReportIsStaleByTheLeaseThatRunsAndNotByAHeldEdit(t *testing.T) {
+	w := newWorld(t)
+	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy, s.Lease.Duration = v1alpha1.UpdateManual, "10m" })
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" })
+	w.later(3 * time.Minute)
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
+	w.later(8 * time.Minute)
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
+}

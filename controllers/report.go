@@ -98,10 +98,11 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	h := reportState{Verdict: reportCurrent, Report: report, Last: report}
 	holder := lease.Spec.HolderIdentity
 	h.LeaseHeld = holder != nil && *holder == report.PodUID+"/"+report.BootID
-	limit := reportLimit(td)
+	duration := runningLeaseDuration(td, lease)
+	limit := duration + staleSlack
 	if age := now.Sub(seen); age >= limit {
 		h.Verdict = reportStale
-		h.Detail = fmt.Sprintf("the last report came %s ago or more, expected one every %s", limit, desired.LeaseDuration(td)/3)
+		h.Detail = fmt.Sprintf("the last report came %s ago or more, expected one every %s", limit, duration/3)
 	} else {
 		h.Expires = limit - age
 	}
@@ -119,9 +120,14 @@ func whySilent(lease *coordinationv1.Lease) string {
 		ptr.Deref(lease.Spec.LeaseDurationSeconds, 0))
 }
 
-// reportLimit returns the age at which a report becomes stale. The daemon reports three times while
-// its Lease lasts.
-func reportLimit(td *v1alpha1.TauDaemon) time.Duration { return desired.LeaseDuration(td) + staleSlack }
+// runningLeaseDuration returns the lease duration of the daemon that runs, which reports three
+// times in it. The daemon writes it to the Lease. The spec may have an edit that is still held.
+func runningLeaseDuration(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease) time.Duration {
+	if seconds := ptr.Deref(lease.Spec.LeaseDurationSeconds, 0); seconds > 0 {
+		return min(time.Duration(seconds)*time.Second, longestLease)
+	}
+	return desired.LeaseDuration(td)
+}
 
 func decodeReport(encoded string) (*v1alpha1.Report, error) {
 	if len(encoded) > v1alpha1.MaxReportBytes {

@@ -234,7 +234,8 @@ func TestNoConditionIsTrueOfWhatAStaleReportSaid(t *testing.T) {
 		s.report.Phase = rapid.SampledFrom([]v1alpha1.Phase{v1alpha1.PhaseRunning, v1alpha1.PhaseHalted, v1alpha1.PhaseStopped}).Draw(rt, "phase")
 		switch rapid.IntRange(0, 2).Draw(rt, "why") {
 		case 0:
-			s.now = s.now.Add(reportLimit(s.td) + time.Duration(rapid.Int64Range(0, int64(24*time.Hour)).Draw(rt, "late")))
+			late := time.Duration(rapid.Int64Range(0, int64(24*time.Hour)).Draw(rt, "late"))
+			s.now = s.now.Add(desired.LeaseDuration(s.td) + staleSlack + late)
 		case 1:
 			s.report.PodUID = "before"
 		case 2:
