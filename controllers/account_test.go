@@ -253,3 +253,23 @@ func TestNobodyElseStopsALiveAgent(t *testing.T) {
 		t.Errorf("expected 1 replica, found %d", got)
 	}
 }
+
+func TestTheWayOutOfAnAccountInUseIsOneThatTheAPIServerAccepts(t *testing.T) {
+	first := newWorld(t)
+	account := "0x" + strings.Repeat("c7", 20)
+	first.running(onUniswap(account))
+	second := first.neighbour()
+	second.create(onUniswap(account))
+	second.settle()
+	if said := second.condition(v1alpha1.ConditionStalled).Message; !strings.Contains(said, "wait until status.mode is Paper") {
+		t.Errorf("expected the way over mode Paper, found %q", said)
+	}
+	second.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
+	second.settle()
+	if mode := second.resource().Status.Mode; mode != v1alpha1.ModePaper {
+		t.Errorf("expected status.mode Paper, found %q", mode)
+	}
+	second.edit(onUniswap("0x" + strings.Repeat("c8", 20)))
+	second.settle()
+	second.expectNo(v1alpha1.ConditionStalled)
+}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -270,9 +271,20 @@ func podMissing(v view) (string, string, bool) {
 		return "", "", false
 	}
 	if trouble := podTrouble(v.o.Pod); trouble != "" {
-		return v1alpha1.ReasonWaitingForPod, trouble, true
+		return v1alpha1.ReasonWaitingForPod, trouble + unboundClaim(v.o), true
 	}
 	return "", "", false
+}
+
+// unboundClaim returns the way out of a mistyped storage class, if the pod may be waiting for that.
+// Otherwise it returns "". The operator has no right to look whether the class exists.
+func unboundClaim(o *observed) string {
+	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
+	if class == nil || o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
+		return ""
+	}
+	return fmt.Sprintf(" (PersistentVolumeClaim %s has no volume of the class %q yet. If the class is wrong, "+
+		"delete this resource and that claim, and apply the resource with the right class)", o.Claim.Name, *class)
 }
 
 // rolling: the pod is being replaced, and nobody holds that up.

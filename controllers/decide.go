@@ -91,7 +91,8 @@ func decideStalled(o *observed, p *plan) {
 	case o.AccountUser != "":
 		p.Stalled = &problem{v1alpha1.ReasonAccountInUse,
 			fmt.Sprintf("the venue account (%s) is in use by %s, and only one daemon may trade on an account: "+
-				"delete that one, or name another account", desired.Account(o.TauDaemon), o.AccountUser)}
+				"delete that one, or set mode to Paper here, wait until status.mode is Paper, and then name another account",
+				desired.Account(o.TauDaemon), o.AccountUser)}
 		if o.mode() == v1alpha1.ModeLive {
 			p.Replicas = 0 // a stop that keeps the position
 		}
@@ -132,7 +133,8 @@ func claimProblem(o *observed) *problem {
 			"copy the ledger before that, with taud ledger backup", o.Claim.Name)}
 	}
 	if text := mismatch(o.Claim, o.TauDaemon.Spec.Ledger.Volume); text != "" {
-		return &problem{ReasonVolumeMismatch, text}
+		return &problem{ReasonVolumeMismatch,
+			text + ". Delete this resource and apply it with the claim's value, or delete the claim if its ledger is not needed"}
 	}
 	return nil
 }

@@ -519,3 +519,16 @@ func TestADaemonThatCannotSellOnItsWayToPaperShowsWhy(t *testing.T) {
 		})
 	}
 }
+
+func TestAPodThatWaitsForAMistypedStorageClassNamesTheWayOut(t *testing.T) {
+	s := newScene(t)
+	s.td.Spec.Ledger.Volume.StorageClassName = new("fsat")
+	s.claim = &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}}
+	s.claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod}
+	s.report, s.pod.Status = nil, corev1.PodStatus{Phase: corev1.PodPending}
+	o := s.observed()
+	said := meta.FindStatusCondition(computeStatus(o, decide(o), outcome{}).Conditions, v1alpha1.ConditionReady).Message
+	if !strings.Contains(said, `"fsat"`) || !strings.Contains(said, "delete this resource and that claim") {
+		t.Errorf("expected the class and the way out, found %q", said)
+	}
+}

@@ -90,7 +90,7 @@ const (
 
 // VolumeSpec is the volume that holds the ledger.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="is immutable, also its absence: the volume was made with the old one"
+// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="is immutable, also its absence: the volume was made with the old one. For another class, back up the ledger if there is one. Then delete this TauDaemon and its PersistentVolumeClaim NAME-taud, and apply it again"
 type VolumeSpec struct {
 	// size that is requested. It may grow if the storage class can do that. A smaller size than the
 	// volume has changes nothing. Default: 10Gi.

@@ -115,6 +115,8 @@ func TestVolumeCannotBecomeAnother(t *testing.T) {
 	}{
 		{"a storage class cannot change", withClass, `{"storageClassName": "slow"}`,
 			"spec.ledger.volume.storageClassName: Invalid value: is immutable"},
+		{"the refusal of another class names the way out", withClass, `{"storageClassName": "slow"}`,
+			"delete this TauDaemon and its PersistentVolumeClaim"},
 		{"a storage class cannot appear", nil, `{"storageClassName": "fast"}`,
 			"spec.ledger.volume.storageClassName: Invalid value: is immutable, also its absence"},
 		{"a storage class cannot go away", withClass, `{"storageClassName": null}`,

@@ -360,7 +360,9 @@ spec:
                     x-kubernetes-validations:
                     - fieldPath: .storageClassName
                       message: 'is immutable, also its absence: the volume was made
-                        with the old one'
+                        with the old one. For another class, back up the ledger if
+                        there is one. Then delete this TauDaemon and its PersistentVolumeClaim
+                        NAME-taud, and apply it again'
                       rule: has(self.storageClassName) == has(oldSelf.storageClassName)
                         && (!has(self.storageClassName) || self.storageClassName ==
                         oldSelf.storageClassName)
