@@ -3,6 +3,7 @@ package v1alpha1_test
 import (
 	"bytes"
 	"context"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -43,7 +44,7 @@ var sampleLines = map[string]int{
 // TestTheSamplesAreAccepted applies every sample to the API server, as its reader would. It counts
 // their lines, so that a field that everybody needs does not come back unseen.
 func TestTheSamplesAreAccepted(t *testing.T) {
-	steps := samples(t)
+	steps := samples(t, samplesDir)
 	for step, text := range steps {
 		t.Run(step, func(t *testing.T) {
 			if found := countLines(text); found != sampleLines[step] {
@@ -54,6 +55,26 @@ func TestTheSamplesAreAccepted(t *testing.T) {
 	}
 	if len(steps) != len(sampleLines) {
 		t.Errorf("expected %d steps in %s, found %d", len(sampleLines), samplesDir, len(steps))
+	}
+}
+
+// TestTheStoriesAreAcceptedAsTheyStand applies the user stories that the API was designed with. The
+// steps of one story follow each other in one namespace. The stories are not in this repository.
+func TestTheStoriesAreAcceptedAsTheyStand(t *testing.T) {
+	const dir, stories = "../../../shared/api/stories", 14
+	if _, err := os.Stat(dir); err != nil {
+		t.Skipf("expected the stories in ../shared/api/stories beside the repository, found none: %v", err)
+	}
+	steps, namespaces := samples(t, dir), map[string]string{}
+	for _, step := range slices.Sorted(maps.Keys(steps)) {
+		story, _, _ := strings.Cut(step, "/")
+		if namespaces[story] == "" {
+			namespaces[story] = envtest.Namespace(t)
+		}
+		t.Run(step, func(t *testing.T) { apply(t, namespaces[story], steps[step], "--server-side", "--validate=strict") })
+	}
+	if len(namespaces) < stories {
+		t.Errorf("expected at least %d stories, found %d", stories, len(namespaces))
 	}
 }
 
@@ -84,7 +105,7 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 		},
 	} {
 		t.Run(tool, func(t *testing.T) {
-			for step, text := range samples(t) {
+			for step, text := range samples(t, samplesDir) {
 				ns := envtest.Namespace(t)
 				applyWith(t, ns, text)
 				seenByTheOperator(t, ns)
@@ -171,11 +192,11 @@ func countLines(text string) (n int) {
 	return n
 }
 
-// samples returns the manifests of every step by its path: a file, an overlay, or a chart.
-func samples(t *testing.T) map[string]string {
+// samples returns the manifests of every step in dir by its path: a file, an overlay, or a chart.
+func samples(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
-	folders, err := filepath.Glob(samplesDir + "/[0-9]*")
+	folders, err := filepath.Glob(dir + "/[0-9]*")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +207,11 @@ func samples(t *testing.T) map[string]string {
 			continue
 		}
 		if _, err := os.Stat(folder + "/prod"); err == nil {
-			stdout, stderr, err := envtest.Kubectl(t, "kustomize", "config/samples/"+name+"/prod")
+			overlay, err := filepath.Abs(folder + "/prod") // kubectl runs in another folder
+			if err != nil {
+				t.Fatal(err)
+			}
+			stdout, stderr, err := envtest.Kubectl(t, "kustomize", overlay)
 			if err != nil {
 				t.Fatalf("%v: %s", err, stderr)
 			}
