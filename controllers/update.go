@@ -19,30 +19,44 @@ import (
 )
 
 // This file holds the whole rule of when a pod may be replaced. The new pod has another template:
-// a person changed the resource, or a new operator has another version of the daemon.
+// a person changed the resource, or a new operator has another version of the daemon. edit.go tells
+// the two apart.
 //
-//	updatePolicy   after an edit              for a new version of the daemon
-//	Automatic      at once                    when nothing is held or open, or as said below
-//	OnQuiet        when the agent is quiet    when the agent is quiet
-//	Manual         when a person deletes it   when a person deletes it
+//	updatePolicy   after an edit                   for a new version of the daemon
+//	Automatic      at once                         when nothing is held or open, or after a day
+//	OnQuiet        when the agent is quiet         when the agent is quiet
+//	Manual         when a person deletes the pod   when a person deletes the pod
 //
 // An agent is quiet if it reports no position, no open order and no quarantine. Without a report,
 // it is quiet if it never ticked, or if its last daemon proved that nothing is held. A daemon that
 // could not start and knows of no position is quiet too.
 //
-// With Automatic, a new version waits for a position for at most longestWait. It does not wait for
-// a daemon that is halted, that fails to start, or whose last update failed. A pod that is evicted
-// meanwhile comes back with the old version.
+// With Automatic, a new version does not wait for a daemon that is halted, that fails to start, or
+// whose last update failed. A pod that is evicted during a wait comes back with the old template.
+// An edit that replaces the pod takes a waiting new version along.
 //
 // A new version reaches agentsAtOnce agents at a time. If one becomes unhealthy with it, the others
 // keep theirs, however long they have waited. Before a pod goes, its daemon is ordered to buy
-// nothing. A daemon that holds nothing must confirm that, except after an edit with Automatic.
+// nothing. A daemon that holds nothing must first report that it obeys this order, except after an
+// edit with Automatic.
 //
-// A live agent goes to paper only when its position is sold: see decideLedger. The pod stays while
-// the spec is invalid, its image is not allowed, or its volume does not fit. The operator can't
-// foresee that the next pod will lack a Secret or a node.
+// Under every policy, the next pod has the new template in these cases:
 //
-// Nothing else replaces a pod. stop.go says what ends one for good.
+//   - A person deletes the pod.
+//   - The agent is stopped and started again.
+//   - A live agent goes to paper. Its pod is replaced when the position is proven to be sold, and
+//     all other edits wait for that: see decideLedger.
+//
+// Under every policy, the pod stays in these cases:
+//
+//   - The spec is invalid, or its image is not allowed.
+//   - The volume claim does not fit the spec, or is being deleted.
+//   - Somebody else's object has the name of a child that the pod needs (NameTaken).
+//   - An agent on paper is to go live, and its venue account is in use (AccountInUse).
+//   - The API server refuses a child.
+//
+// The operator can't foresee that the next pod will lack a Secret or a node. Nothing else replaces
+// a pod. stop.go says what ends one for good.
 
 const (
 	// longestWait is how long a new version of the daemon waits for an agent to sell its position.

@@ -29,8 +29,12 @@ import (
 //     right covers the whole Lease, because Kubernetes can't limit a right to fields. It can't
 //     create or delete a Lease. With onStop: Flatten it may also read its Namespace.
 //
-// Nobody else has a reason to. Whoever else has the right can make two daemons act. Which of two
-// daemons may take the Lease is decided in daemon/report/lease/classify.go.
+// The release mark is the annotation taudaemon.io/released. A daemon sets it when it gives the
+// Lease back. With the mark, the next daemon takes the Lease at once. Without it, the next daemon
+// first waits until no earlier one can act.
+//
+// Give nobody else the right to write the Lease. Whoever can write it can make two daemons act.
+// Which of two daemons may take the Lease is decided in daemon/report/lease/classify.go.
 
 // Epoch returns the epoch of the last daemon that reported, or 0.
 func Epoch(td *v1alpha1.TauDaemon) int64 {

@@ -10,11 +10,19 @@ import (
 )
 
 // This file holds the whole rule of a reported ledger head. Judge accepts the head, waits for its
-// proof, or refuses it for one of the reasons below. Nothing else refuses a head.
+// proof, or refuses it for one of the reasons below. Nothing else in the operator refuses a head.
 //
-// A refusal orders the daemon to halt, and Stands says for how long. controllers/head.go
-// hands Judge each head that the current pod reports in time, unless a refusal stands.
-// docs/witness.md says what a person can do.
+// An origin is the name of one ledger. A ledger that is new, or restored from a backup, has a new
+// origin. An anchor is the operator's copy of a witnessed head on the volume claim, which outlives
+// the resource. If neither status nor an anchor has a head, the first signed head is taken on
+// trust.
+//
+// A refusal orders the daemon to halt, and the halt lasts until a head is accepted. Stands says
+// which reports are not even judged until then. controllers/head.go hands Judge every other head
+// that the current pod reports in time. docs/witness.md says what a person can do.
+//
+// The daemon checks too. At its start it refuses a ledger that does not continue the head that is
+// known on its Lease: see daemon/cmd/taud/known.go.
 
 // MaxUnproven is how many reports in a row may lack the proof that the operator asked for. The next
 // one without it is refused.
