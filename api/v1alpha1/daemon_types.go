@@ -11,14 +11,14 @@ type TickSpec struct {
 	// it has to earn its fees. So minutes to hours are usual. risk.cooldownTicks and
 	// quarantine.clearTicks count ticks too: lower them for long ticks. Default: 1m.
 	// +kubebuilder:default="1m"
-	// +kubebuilder:validation:XValidation:rule="self >= duration('50ms') && self <= duration('24h')",message="must be from 50ms to 24h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('50ms') && duration(self) <= duration('24h')",message="must be from 50ms to 24h"
 	// +optional
 	Interval Duration `json:"interval,omitempty"`
 
 	// deadline of one tick, from the question for prices to the ledger. A tick past it is an anomaly.
 	// If absent, it is the interval, but at least 1s and at most 5s. With venue.kraken it is 5s, with
 	// venue.uniswapV2 30s.
-	// +kubebuilder:validation:XValidation:rule="self >= duration('10ms') && self <= duration('150s')",message="must be from 10ms to 150s: the Lease is at least four times as long, and at most 10m"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10ms') && duration(self) <= duration('150s')",message="must be from 10ms to 150s: the Lease is at least four times as long, and at most 10m"
 	// +optional
 	Deadline Duration `json:"deadline,omitempty"`
 }
@@ -66,7 +66,7 @@ type LedgerSpec struct {
 	// absent, all are kept for good.
 	// The hashes of deleted records stay, so the ledger still verifies and proves the rest. Deleted
 	// records can't be restored: take a backup before. A change does not restart the pod.
-	// +kubebuilder:validation:XValidation:rule="self >= duration('1h') && self <= duration('87600h')",message="must be from 1h to 87600h (ten years)"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1h') && duration(self) <= duration('87600h')",message="must be from 1h to 87600h (ten years)"
 	// +optional
 	Retention Duration `json:"retention,omitempty"`
 
@@ -134,7 +134,7 @@ const (
 type LeaseSpec struct {
 	// duration: nothing leaves the daemon once the last renewal is older. If absent, it is four times
 	// tick.deadline, but at least 30s. The daemon reports three times in it.
-	// +kubebuilder:validation:XValidation:rule="self >= duration('5s') && self <= duration('10m')",message="must be from 5s to 10m"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('5s') && duration(self) <= duration('10m')",message="must be from 5s to 10m"
 	// +optional
 	Duration Duration `json:"duration,omitempty"`
 

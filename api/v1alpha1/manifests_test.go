@@ -60,6 +60,9 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 		found.WriteString(line)
 		for _, said := range refusals(t, line, err) {
 			fmt.Fprintf(&found, "    %s\n", said)
+			if strings.Contains(said, "should match") {
+				t.Errorf("expected a refusal in words, found a regular expression: %s", said)
+			}
 		}
 	}
 	if cases < leastRefused {

@@ -33,7 +33,7 @@ type StrategySpec struct {
 	Every int32 `json:"every,omitempty"`
 
 	// timeout for an answer. If absent, it is half of tick.deadline.
-	// +kubebuilder:validation:XValidation:rule="self >= duration('1ms') && self <= duration('10m')",message="must be from 1ms to 10m"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 
@@ -105,7 +105,7 @@ type SignalStrategy struct {
 type HTTPStrategy struct {
 	// url that the questions are posted to. With secretRef it must be https.
 	// +kubebuilder:validation:MaxLength=2048
-	// +kubebuilder:validation:Pattern=`^https?://[^\s]+$`
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^https?://[^\s]+$')`,message="must begin with https:// or http://, and have no spaces"
 	URL string `json:"url"`
 
 	// secretRef: the Secret's key token is sent as the bearer token. Its key allowed-hosts must name
@@ -121,7 +121,7 @@ type ContainerStrategy struct {
 	// image of the strategy. Name it by digest, so that it can't change under a running agent.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:Pattern=`^\S+$`
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^\S+$')`,message="must be an image without spaces, such as registry.example/name:1"
 	Image string `json:"image"`
 
 	// command instead of the image's own entry point.

@@ -125,19 +125,24 @@ spec:
                     description: 'gasUnitCost of one order, in quote units. Default:
                       0.'
                     maxLength: 20
-                    pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                     type: string
                     x-kubernetes-validations:
                     - message: must not be negative
                       rule: '!self.startsWith(''-'')'
+                    - message: must be a decimal number in quotes, such as '0.02',
+                        with at most nine digits before and nine after the point
+                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                   minProfit:
                     default: "0"
                     description: |-
                       minProfit: what a sale must earn after all costs to count as a profit, in quote units. It
                       only decides about a burn, and holds up no sale. Default: 0.
                     maxLength: 20
-                    pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a decimal number in quotes, such as '0.02',
+                        with at most nine digits before and nine after the point
+                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                   slippageBpsLimit:
                     default: 10
                     description: |-
@@ -152,11 +157,13 @@ spec:
                       tradeQuantity of one buy, in base units. A position is one buy: while it is held, nothing more
                       is bought.
                     maxLength: 20
-                    pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be above 0
                       rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
+                    - message: must be a decimal number in quotes, such as '0.02',
+                        with at most nine digits before and nine after the point
+                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                 required:
                 - tradeQuantity
                 type: object
@@ -183,8 +190,11 @@ spec:
                             description: name of the ConfigMap.
                             maxLength: 253
                             minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
+                            x-kubernetes-validations:
+                            - message: 'must be the name of an object: small letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                         required:
                         - name
                         type: object
@@ -205,8 +215,11 @@ spec:
                           mounted read-only.
                         maxLength: 253
                         minLength: 1
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be the name of an object: small letters and
+                            digits, with ''-'' or ''.'' between them'
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                       image:
                         description: |-
                           image that holds the binary, mounted read-only as an image volume: Kubernetes 1.35 or later,
@@ -214,8 +227,10 @@ spec:
                           so that the binary cannot change beneath a ledger.
                         maxLength: 512
                         minLength: 1
-                        pattern: ^\S*$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be an image without spaces, such as registry.example/name:1
+                          rule: self.matches(r'^\S*$')
                       path:
                         default: /usr/bin/tau
                         description: 'path of the binary in the image or volume, absolute.
@@ -280,13 +295,15 @@ spec:
                     description: |-
                       duration: nothing leaves the daemon once the last renewal is older. If absent, it is four times
                       tick.deadline, but at least 30s. The daemon reports three times in it.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 5s to 10m
-                      rule: self >= duration('5s') && self <= duration('10m')
+                      rule: duration(self) >= duration('5s') && duration(self) <=
+                        duration('10m')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   onRisk:
                     default: Exit
                     description: 'onRisk says what happens to a position while the
@@ -306,13 +323,15 @@ spec:
                       absent, all are kept for good.
                       The hashes of deleted records stay, so the ledger still verifies and proves the rest. Deleted
                       records can't be restored: take a backup before. A change does not restart the pod.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 1h to 87600h (ten years)
-                      rule: self >= duration('1h') && self <= duration('87600h')
+                      rule: duration(self) >= duration('1h') && duration(self) <=
+                        duration('87600h')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   volume:
                     default: {}
                     description: volume that holds the ledger.
@@ -432,25 +451,29 @@ spec:
                     default: 60s
                     description: 'maxAge of a source''s publish time. A source may
                       set its own. Default: 60s.'
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 1ms to 24h
-                      rule: self >= duration('1ms') && self <= duration('24h')
+                      rule: duration(self) >= duration('1ms') && duration(self) <=
+                        duration('24h')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   maxAgeHeld:
                     description: |-
                       maxAgeHeld: while a position is held, the longer of maxAge and maxAgeHeld applies. If
                       absent, it is maxAge with the built-in signal, and three times as long with a strategy of
                       your own.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 1ms to 24h
-                      rule: self >= duration('1ms') && self <= duration('24h')
+                      rule: duration(self) >= duration('1ms') && duration(self) <=
+                        duration('24h')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   maxMoveBps:
                     default: 0
                     description: |-
@@ -465,13 +488,15 @@ spec:
                     description: |-
                       maxSkew between the daemon's clock and those of the sources and the venue. Servers state whole
                       seconds, so a smaller difference is not seen. 0s: no limit. Default: 0s.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 0s to 1h
-                      rule: self >= duration('0s') && self <= duration('1h')
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('1h')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   minQuorum:
                     description: |-
                       minQuorum: how many fresh sources must lie within toleranceBps of their median. If absent, it
@@ -509,15 +534,20 @@ spec:
                               description: feed is the address of the feed's proxy
                                 contract.
                               maxLength: 42
-                              pattern: ^0x[0-9a-fA-F]{40}$
                               type: string
+                              x-kubernetes-validations:
+                              - message: 'must be an address in quotes: 0x and 40
+                                  hex digits'
+                                rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             rpcURL:
                               description: rpcURL of the node's JSON-RPC, https. $(KEY)
                                 stands for the value of secretRef's KEY.
                               maxLength: 2048
-                              pattern: ^(https?://|[$][(])\S+$
                               type: string
                               x-kubernetes-validations:
+                              - message: must begin with https:// or with $(KEY),
+                                  and have no spaces
+                                rule: self.matches(r'^(https?://|[$][(])\S+$')
                               - message: 'must be https: whoever can change a node''s
                                   answers can make the daemon trade on them'
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
@@ -530,9 +560,12 @@ spec:
                                   description: name of the Secret.
                                   maxLength: 253
                                   minLength: 1
-                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                   type: string
                                   x-kubernetes-validations:
+                                  - message: 'must be the name of an object: small
+                                      letters and digits, with ''-'' or ''.'' between
+                                      them'
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   - message: 'looks like a secret itself, not like
                                       the name of a Secret. It is now in your terminal
                                       and in the audit log: replace it'
@@ -565,8 +598,11 @@ spec:
                                 price: path of the price in the document, such as $.result.XETHZUSD.c[0]. A JSON string or
                                 number; read exactly, never as a float.
                               maxLength: 256
-                              pattern: ^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must be a path in the JSON document that
+                                  begins with $, such as $.result.c[0]
+                                rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                             secretRef:
                               description: |-
                                 secretRef names the Secret whose keys stand in url and headers. Its key allowed-hosts must name
@@ -576,9 +612,12 @@ spec:
                                   description: name of the Secret.
                                   maxLength: 253
                                   minLength: 1
-                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                   type: string
                                   x-kubernetes-validations:
+                                  - message: 'must be the name of an object: small
+                                      letters and digits, with ''-'' or ''.'' between
+                                      them'
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   - message: 'looks like a secret itself, not like
                                       the name of a Secret. It is now in your terminal
                                       and in the audit log: replace it'
@@ -592,20 +631,29 @@ spec:
                                 apart by size and form). Without it the time of receipt counts, so freshness then only says
                                 that the source answers.
                               maxLength: 256
-                              pattern: ^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must be a path in the JSON document that
+                                  begins with $, such as $.result.c[0]
+                                rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                             url:
                               description: url of the document. $(KEY) stands for
                                 the value of secretRef's KEY, here and in headers.
                               maxLength: 2048
-                              pattern: ^https?://[^\s]+$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must begin with https:// or http://, and
+                                  have no spaces
+                                rule: self.matches(r'^https?://[^\s]+$')
                             volume:
                               description: 'volume: path of the volume traded since
                                 the last document, if the source gives one.'
                               maxLength: 256
-                              pattern: ^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must be a path in the JSON document that
+                                  begins with $, such as $.result.c[0]
+                                rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                           required:
                           - price
                           - url
@@ -622,19 +670,24 @@ spec:
                             rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                         maxAge:
                           description: maxAge of this source, instead of oracle.maxAge.
-                          format: duration
                           maxLength: 20
-                          pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                           type: string
                           x-kubernetes-validations:
                           - message: must be from 1ms to 24h
-                            rule: self >= duration('1ms') && self <= duration('24h')
+                            rule: duration(self) >= duration('1ms') && duration(self)
+                              <= duration('24h')
+                          - message: must be a time in ms, s, m or h without spaces,
+                              such as 250ms, 1.5s or 5m; a day is 24h
+                            rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                         name:
                           description: name of the source, unique in the list.
                           maxLength: 32
                           minLength: 1
-                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                           type: string
+                          x-kubernetes-validations:
+                          - message: must be small letters and digits, with '-' between
+                              them, such as my-feed
+                            rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         pyth:
                           description: pyth asks a Hermes server for a feed of the
                             Pyth network.
@@ -643,8 +696,11 @@ spec:
                               description: 'feed: the price feed''s ID, 64 hex digits,
                                 with or without 0x before them.'
                               maxLength: 66
-                              pattern: ^(0x)?[0-9a-fA-F]{64}$
                               type: string
+                              x-kubernetes-validations:
+                              - message: 'must be the ID of a price feed, not its
+                                  name: 64 hex digits in quotes'
+                                rule: self.matches('^(0x)?[0-9a-fA-F]{64}$')
                             maxConfidenceBps:
                               description: |-
                                 maxConfidenceBps: a price whose confidence interval is wider, to either side and in basis
@@ -662,9 +718,12 @@ spec:
                                   description: name of the Secret.
                                   maxLength: 253
                                   minLength: 1
-                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                   type: string
                                   x-kubernetes-validations:
+                                  - message: 'must be the name of an object: small
+                                      letters and digits, with ''-'' or ''.'' between
+                                      them'
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   - message: 'looks like a secret itself, not like
                                       the name of a Secret. It is now in your terminal
                                       and in the audit log: replace it'
@@ -684,8 +743,11 @@ spec:
                               description: url of the Hermes server, http or https,
                                 without the path of its interface.
                               maxLength: 2048
-                              pattern: ^https?://[^\s]+$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must begin with https:// or http://, and
+                                  have no spaces
+                                rule: self.matches(r'^https?://[^\s]+$')
                           required:
                           - feed
                           - url
@@ -743,11 +805,14 @@ spec:
                               description: start is the price at tick 0, above zero;
                                 100 if absent.
                               maxLength: 20
-                              pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                               type: string
                               x-kubernetes-validations:
                               - message: must be above 0
                                 rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
+                              - message: must be a decimal number in quotes, such
+                                  as '0.02', with at most nine digits before and nine
+                                  after the point
+                                rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                             stepBps:
                               description: 'stepBps: the largest move of one tick,
                                 in basis points; 20 if absent.'
@@ -765,8 +830,11 @@ spec:
                               description: base is the address of the token whose
                                 price it is.
                               maxLength: 42
-                              pattern: ^0x[0-9a-fA-F]{40}$
                               type: string
+                              x-kubernetes-validations:
+                              - message: 'must be an address in quotes: 0x and 40
+                                  hex digits'
+                                rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             chainID:
                               description: chainID of the chain; a node of another
                                 one is refused.
@@ -778,23 +846,31 @@ spec:
                                 minReserve of the other token that the pair must have: the less there is, the cheaper the
                                 price is moved. 0 if absent.
                               maxLength: 20
-                              pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                               type: string
                               x-kubernetes-validations:
                               - message: must not be negative
                                 rule: '!self.startsWith(''-'')'
+                              - message: must be a decimal number in quotes, such
+                                  as '0.02', with at most nine digits before and nine
+                                  after the point
+                                rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                             pair:
                               description: pair is the address of the pair's contract.
                               maxLength: 42
-                              pattern: ^0x[0-9a-fA-F]{40}$
                               type: string
+                              x-kubernetes-validations:
+                              - message: 'must be an address in quotes: 0x and 40
+                                  hex digits'
+                                rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             rpcURL:
                               description: rpcURL of the node's JSON-RPC, https. $(KEY)
                                 stands for the value of secretRef's KEY.
                               maxLength: 2048
-                              pattern: ^(https?://|[$][(])\S+$
                               type: string
                               x-kubernetes-validations:
+                              - message: must begin with https:// or with $(KEY),
+                                  and have no spaces
+                                rule: self.matches(r'^(https?://|[$][(])\S+$')
                               - message: 'must be https: whoever can change a node''s
                                   answers can make the daemon trade on them'
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
@@ -807,9 +883,12 @@ spec:
                                   description: name of the Secret.
                                   maxLength: 253
                                   minLength: 1
-                                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                   type: string
                                   x-kubernetes-validations:
+                                  - message: 'must be the name of an object: small
+                                      letters and digits, with ''-'' or ''.'' between
+                                      them'
+                                    rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                                   - message: 'looks like a secret itself, not like
                                       the name of a Secret. It is now in your terminal
                                       and in the audit log: replace it'
@@ -1803,8 +1882,11 @@ spec:
                         description: name of the ConfigMap.
                         maxLength: 253
                         minLength: 1
-                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be the name of an object: small letters and
+                            digits, with ''-'' or ''.'' between them'
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
                     type: object
@@ -1820,8 +1902,11 @@ spec:
                           description: name of the variable.
                           maxLength: 128
                           minLength: 1
-                          pattern: ^[A-Za-z_][A-Za-z0-9_]*$
                           type: string
+                          x-kubernetes-validations:
+                          - message: must be letters, digits and '_', and not begin
+                              with a digit, such as HTTPS_PROXY
+                            rule: self.matches('^[A-Za-z_][A-Za-z0-9_]*$')
                         value:
                           description: value of the variable.
                           maxLength: 4096
@@ -1845,8 +1930,10 @@ spec:
                       image of the daemon, instead of the operator's default. The operator's settings must allow
                       it.
                     maxLength: 512
-                    pattern: ^\S*$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be an image without spaces, such as registry.example/name:1
+                      rule: self.matches(r'^\S*$')
                   imagePullSecrets:
                     description: imagePullSecrets for all images of the pod.
                     items:
@@ -1859,9 +1946,11 @@ spec:
                           description: name of the Secret.
                           maxLength: 253
                           minLength: 1
-                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                           type: string
                           x-kubernetes-validations:
+                          - message: 'must be the name of an object: small letters
+                              and digits, with ''-'' or ''.'' between them'
+                            rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                           - message: 'looks like a secret itself, not like the name
                               of a Secret. It is now in your terminal and in the audit
                               log: replace it'
@@ -2250,11 +2339,13 @@ spec:
                       maxPositionQuantity in base units. A position above it is sold. That can happen after
                       tradeQuantity was lowered. If absent, it is tradeQuantity.
                     maxLength: 20
-                    pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                     type: string
                     x-kubernetes-validations:
                     - message: must be above 0
                       rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
+                    - message: must be a decimal number in quotes, such as '0.02',
+                        with at most nine digits before and nine after the point
+                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                   maxPositionTicks:
                     description: |-
                       maxPositionTicks: for how many ticks since the buy a position may be held. If absent, it is
@@ -2387,8 +2478,11 @@ spec:
                               description: name of the variable.
                               maxLength: 128
                               minLength: 1
-                              pattern: ^[A-Za-z_][A-Za-z0-9_]*$
                               type: string
+                              x-kubernetes-validations:
+                              - message: must be letters, digits and '_', and not
+                                  begin with a digit, such as HTTPS_PROXY
+                                rule: self.matches('^[A-Za-z_][A-Za-z0-9_]*$')
                             value:
                               description: value of the variable.
                               maxLength: 4096
@@ -2410,8 +2504,10 @@ spec:
                           that it can't change under a running agent.
                         maxLength: 512
                         minLength: 1
-                        pattern: ^\S+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be an image without spaces, such as registry.example/name:1
+                          rule: self.matches(r'^\S+$')
                       resources:
                         description: 'resources of the container. A GPU is a limit,
                           such as nvidia.com/gpu: 1.'
@@ -2503,9 +2599,11 @@ spec:
                             description: name of the Secret.
                             maxLength: 253
                             minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
                             x-kubernetes-validations:
+                            - message: 'must be the name of an object: small letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                             - message: 'looks like a secret itself, not like the name
                                 of a Secret. It is now in your terminal and in the
                                 audit log: replace it'
@@ -2517,8 +2615,11 @@ spec:
                         description: url that the questions are posted to. With secretRef
                           it must be https.
                         maxLength: 2048
-                        pattern: ^https?://[^\s]+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must begin with https:// or http://, and have no
+                            spaces
+                          rule: self.matches(r'^https?://[^\s]+$')
                     required:
                     - url
                     type: object
@@ -2541,9 +2642,11 @@ spec:
                             description: name of the Secret.
                             maxLength: 253
                             minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
                             x-kubernetes-validations:
+                            - message: 'must be the name of an object: small letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                             - message: 'looks like a secret itself, not like the name
                                 of a Secret. It is now in your terminal and in the
                                 audit log: replace it'
@@ -2580,11 +2683,13 @@ spec:
                         description: 'minVolume: the volume is high if the sum is
                           at least this. 0: always high. Default: 0.'
                         maxLength: 20
-                        pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                         type: string
                         x-kubernetes-validations:
                         - message: must not be negative
                           rule: '!self.startsWith(''-'')'
+                        - message: must be a decimal number in quotes, such as '0.02',
+                            with at most nine digits before and nine after the point
+                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       targetBps:
                         default: 100
                         description: 'targetBps above the entry price at which a position
@@ -2622,13 +2727,15 @@ spec:
                     type: integer
                   timeout:
                     description: timeout for an answer. If absent, it is half of tick.deadline.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 1ms to 10m
-                      rule: self >= duration('1ms') && self <= duration('10m')
+                      rule: duration(self) >= duration('1ms') && duration(self) <=
+                        duration('10m')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                 type: object
                 x-kubernetes-validations:
                 - message: needs exactly one of signal, http, container and inbox
@@ -2652,27 +2759,31 @@ spec:
                       deadline of one tick, from the question for prices to the ledger. A tick past it is an anomaly.
                       If absent, it is the interval, but at least 1s and at most 5s. With venue.kraken it is 5s, with
                       venue.uniswapV2 30s.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: 'must be from 10ms to 150s: the Lease is at least four
                         times as long, and at most 10m'
-                      rule: self >= duration('10ms') && self <= duration('150s')
+                      rule: duration(self) >= duration('10ms') && duration(self) <=
+                        duration('150s')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   interval:
                     default: 1m
                     description: |-
                       interval between the starts of two ticks. A position is held for a number of ticks, in which
                       it has to earn its fees. So minutes to hours are usual. risk.cooldownTicks and
                       quarantine.clearTicks count ticks too: lower them for long ticks. Default: 1m.
-                    format: duration
                     maxLength: 20
-                    pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                     type: string
                     x-kubernetes-validations:
                     - message: must be from 50ms to 24h
-                      rule: self >= duration('50ms') && self <= duration('24h')
+                      rule: duration(self) >= duration('50ms') && duration(self) <=
+                        duration('24h')
+                    - message: must be a time in ms, s, m or h without spaces, such
+                        as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                 type: object
               updatePolicy:
                 default: Automatic
@@ -2703,15 +2814,16 @@ spec:
                           deadMan is the time after which the exchange cancels all orders of the account by itself.
                           The daemon renews it at ticks with a position or an open order. 0s switches it off.
                           Default: 60s.
-                        format: duration
                         maxLength: 20
-                        pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                         type: string
                         x-kubernetes-validations:
                         - message: 'must be 0s (off), or from 10s to 10m: it must
                             outlive a late tick'
-                          rule: self == duration('0s') || self >= duration('10s')
-                            && self <= duration('10m')
+                          rule: duration(self) == duration('0s') || duration(self)
+                            >= duration('10s') && duration(self) <= duration('10m')
+                        - message: must be a time in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       secretRef:
                         description: |-
                           secretRef: the Secret's keys are api-key and private-key. Mode Live needs it. Mode Paper does
@@ -2722,9 +2834,11 @@ spec:
                             description: name of the Secret.
                             maxLength: 253
                             minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
                             x-kubernetes-validations:
+                            - message: 'must be the name of an object: small letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                             - message: 'looks like a secret itself, not like the name
                                 of a Secret. It is now in your terminal and in the
                                 audit log: replace it'
@@ -2737,8 +2851,11 @@ spec:
                         description: 'url of the REST interface, https and without
                           a path. Default: https://api.kraken.com.'
                         maxLength: 256
-                        pattern: ^https://[^\s/?#@]+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be https:// and a host without a path, such
+                            as https://api.kraken.com
+                          rule: self.matches(r'^https://[^\s/?#@]+$')
                     type: object
                   paper:
                     default: {}
@@ -2759,13 +2876,15 @@ spec:
                         default: 0s
                         description: 'latency until an order is carried out. Until
                           then it is pending. Default: 0s.'
-                        format: duration
                         maxLength: 20
-                        pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                         type: string
                         x-kubernetes-validations:
                         - message: must be from 0s to 10m
-                          rule: self >= duration('0s') && self <= duration('10m')
+                          rule: duration(self) >= duration('0s') && duration(self)
+                            <= duration('10m')
+                        - message: must be a time in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       partialBps:
                         default: 0
                         description: |-
@@ -2780,11 +2899,13 @@ spec:
                         description: 'quoteBalance at the first start of the paper
                           ledger, in quote units. Default: 100000.'
                         maxLength: 20
-                        pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                         type: string
                         x-kubernetes-validations:
                         - message: must not be negative
                           rule: '!self.startsWith(''-'')'
+                        - message: must be a decimal number in quotes, such as '0.02',
+                            with at most nine digits before and nine after the point
+                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       rejectBps:
                         default: 0
                         description: 'rejectBps is the share of orders that are refused,
@@ -2818,19 +2939,25 @@ spec:
                         description: account that trades. It must be the key's own.
                           Mode Live needs it.
                         maxLength: 42
-                        pattern: ^0x[0-9a-fA-F]{40}$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be an address in quotes: 0x and 40 hex digits'
+                          rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       base:
                         description: base is the address of the token that is traded.
                         maxLength: 42
-                        pattern: ^0x[0-9a-fA-F]{40}$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be an address in quotes: 0x and 40 hex digits'
+                          rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       burnAddress:
                         description: burnAddress is where a burn is sent. If absent,
                           the quote token's own burn function is called.
                         maxLength: 42
-                        pattern: ^0x[0-9a-fA-F]{40}$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be an address in quotes: 0x and 40 hex digits'
+                          rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       chainID:
                         description: chainID of the chain. A node of another chain
                           is refused.
@@ -2868,31 +2995,39 @@ spec:
                           nativePrice is the price of one native coin in quote units, to book gas. Leave it at 0 if base
                           is the wrapped native coin: then the order's own price counts. Default: 0.
                         maxLength: 20
-                        pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                         type: string
                         x-kubernetes-validations:
                         - message: must not be negative
                           rule: '!self.startsWith(''-'')'
+                        - message: must be a decimal number in quotes, such as '0.02',
+                            with at most nine digits before and nine after the point
+                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       quote:
                         description: quote is the address of the token that it is
                           paid with.
                         maxLength: 42
-                        pattern: ^0x[0-9a-fA-F]{40}$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be an address in quotes: 0x and 40 hex digits'
+                          rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       router:
                         description: router contract. If absent on chain 1, it is
                           Uniswap's own.
                         maxLength: 42
-                        pattern: ^0x[0-9a-fA-F]{40}$
                         type: string
+                        x-kubernetes-validations:
+                        - message: 'must be an address in quotes: 0x and 40 hex digits'
+                          rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       rpcURL:
                         description: |-
                           rpcURL of the node's JSON-RPC, https. $(KEY) stands for the value of secretRef's KEY. Orders go
                           through this node alone, so without it nothing can be sold.
                         maxLength: 2048
-                        pattern: ^(https?://|[$][(])\S+$
                         type: string
                         x-kubernetes-validations:
+                        - message: must begin with https:// or with $(KEY), and have
+                            no spaces
+                          rule: self.matches(r'^(https?://|[$][(])\S+$')
                         - message: 'must be https: whoever can change a node''s answers
                             can make the daemon trade on them'
                           rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
@@ -2909,9 +3044,11 @@ spec:
                             description: name of the Secret.
                             maxLength: 253
                             minLength: 1
-                            pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                             type: string
                             x-kubernetes-validations:
+                            - message: 'must be the name of an object: small letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                             - message: 'looks like a secret itself, not like the name
                                 of a Secret. It is now in your terminal and in the
                                 audit log: replace it'
@@ -2982,8 +3119,8 @@ spec:
                 >= double(self.economics.tradeQuantity)'
             - fieldPath: .strategy.timeout
               message: must be at most tick.deadline; leave it out for half of that
-              rule: '!has(self.strategy) || !has(self.strategy.timeout) || self.strategy.timeout
-                <= (has(self.tick.deadline) ? self.tick.deadline : duration(has(self.venue.uniswapV2)
+              rule: '!has(self.strategy) || !has(self.strategy.timeout) || duration(self.strategy.timeout)
+                <= (has(self.tick.deadline) ? duration(self.tick.deadline) : duration(has(self.venue.uniswapV2)
                 ? ''30s'' : ''5s''))'
             - fieldPath: .economics.burnShareBps
               message: must be 0 with venue.kraken, where nothing can be burned
@@ -2991,21 +3128,21 @@ spec:
             - fieldPath: .lease.duration
               message: must be at least four times tick.deadline; leave it out to
                 have it so
-              rule: '!has(self.tick.deadline) || !has(self.lease.duration) || self.lease.duration
-                >= self.tick.deadline + self.tick.deadline + self.tick.deadline +
-                self.tick.deadline'
+              rule: '!has(self.tick.deadline) || !has(self.lease.duration) || duration(self.lease.duration)
+                >= duration(self.tick.deadline) + duration(self.tick.deadline) + duration(self.tick.deadline)
+                + duration(self.tick.deadline)'
             - fieldPath: .tick.deadline
               message: must be at least 5s with venue.kraken; leave it out to have
                 it so
-              rule: '!has(self.tick.deadline) || !has(self.venue.kraken) || self.tick.deadline
+              rule: '!has(self.tick.deadline) || !has(self.venue.kraken) || duration(self.tick.deadline)
                 >= duration(''5s'')'
             - fieldPath: .tick
               message: 'needs interval and deadline of at least 5s with engine.tau.protocol
                 File, or 1s with runs Kernel: the binary takes about 0.45 s a spec
                 a tick'
               rule: '!has(self.engine.tau) || self.engine.tau.protocol != ''File''
-                || self.tick.interval >= duration(self.engine.tau.runs == ''All''
-                ? ''5s'' : ''1s'') && (!has(self.tick.deadline) || self.tick.deadline
+                || duration(self.tick.interval) >= duration(self.engine.tau.runs ==
+                ''All'' ? ''5s'' : ''1s'') && (!has(self.tick.deadline) || duration(self.tick.deadline)
                 >= duration(self.engine.tau.runs == ''All'' ? ''5s'' : ''1s''))'
           status:
             default: {}
@@ -3120,20 +3257,24 @@ spec:
                     properties:
                       duration:
                         description: duration of the Lease.
-                        format: duration
                         maxLength: 20
-                        pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be a time in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
                   oracle:
                     description: oracle of the spec.
                     properties:
                       maxAgeHeld:
                         description: maxAgeHeld of a price while a position is held.
-                        format: duration
                         maxLength: 20
-                        pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be a time in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       minQuorum:
                         description: minQuorum of the sources.
                         format: int32
@@ -3149,8 +3290,11 @@ spec:
                       maxPositionQuantity:
                         description: maxPositionQuantity in base units.
                         maxLength: 20
-                        pattern: ^-?[0-9]{1,9}(\.[0-9]{1,9})?$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be a decimal number in quotes, such as '0.02',
+                            with at most nine digits before and nine after the point
+                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       maxPositionTicks:
                         description: maxPositionTicks for which a position may be
                           held.
@@ -3162,10 +3306,12 @@ spec:
                     properties:
                       deadline:
                         description: deadline of one tick.
-                        format: duration
                         maxLength: 20
-                        pattern: ^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be a time in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
                 type: object
               ledger:
