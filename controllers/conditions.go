@@ -6,9 +6,11 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // view is what the conditions are functions of.
@@ -35,6 +37,7 @@ var states = []struct {
 	{changingMode, v1alpha1.StatePending},    // another mode or market begins soon
 	{rolling, v1alpha1.StatePending},         // the pod is being replaced
 	{podStopping, v1alpha1.StatePending},     // the pod terminates
+	{volumeLost, v1alpha1.StateStalled},      // a person has to restore the ledger
 	{suspended, v1alpha1.StateSuspended},     // nothing should run
 	{podMissing, v1alpha1.StatePending},      // nothing runs yet
 	{ledgerRefused, v1alpha1.StateHalted},    // the daemon reports a ledger that is not believed
@@ -107,7 +110,7 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 }
 
 // updateRules list why the pod does not run what this generation asks for.
-var updateRules = []rule{updateHeld, frozen, replacing, onProbation}
+var updateRules = []rule{updateHeld, frozen, notApplied, replacing, onProbation}
 
 // upToDate returns the condition that says whether the pod runs this generation, by the version of
 // the daemon that it should have. A volume that can't grow is no matter of the pod. So the
@@ -145,13 +148,26 @@ func frozen(v view) (string, string, bool) {
 	return v.p.Stalled.Reason, "the pod keeps its configuration: see the condition Stalled", true
 }
 
+// notApplied: the API server did not take the wanted template, or something that its pod needs.
+func notApplied(v view) (string, string, bool) {
+	const keeps = "the pod keeps its configuration: "
+	switch {
+	case v.done.Err == nil || v.o.Wanted == nil || v.o.podDigest() == v.o.Wanted.Template.Digest:
+		return "", "", false
+	case v.done.Refused != nil:
+		return ReasonApplyRefused, keeps + v.done.Refused.Message, true
+	}
+	// After a passing error, the next pass must still know that the version before failed.
+	return ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.updateFailed()
+}
+
 // replacing: the pod was made from another template than the applied one.
 func replacing(v view) (string, string, bool) {
 	if v.o.Pod == nil || v.p.Template == nil || v.p.Replicas == 0 || v.o.podDigest() == v.p.Template.Digest {
 		return "", "", false
 	}
 	reason := v1alpha1.ReasonRolling
-	if v.o.newVersion() || onTrial(v.o.upToDateBefore()) && !v.o.memory.edited {
+	if v.o.newVersion() || onTrial(v.o.upToDateBefore()) && !v.o.edited() {
 		reason = v.o.updating()
 	}
 	if v.o.updateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {
@@ -230,7 +246,24 @@ func applyRefused(v view) (string, string, bool) {
 }
 
 func suspended(v view) (string, string, bool) {
-	return v1alpha1.ReasonSuspended, "stopped " + v.o.Stop.Why + "; the volume is kept", v.o.Stop.Why != "" && !v.p.Flattening
+	message := "stopped " + v.o.Stop.Why
+	if !desired.LostLedger(v.o.TauDaemon, v.o.Claim) {
+		message += "; the volume is kept"
+	}
+	return v1alpha1.ReasonSuspended, message, v.o.Stop.Why != "" && !v.p.Flattening
+}
+
+// volumeLost: the claim of a stopped agent was deleted, and nobody has accepted a restored ledger.
+// It holds no pod up, because a daemon itself refuses to start without its ledger.
+func volumeLost(v view) (string, string, bool) {
+	td := v.o.TauDaemon
+	if v.o.Stop.Why == "" || !desired.LostLedger(td, v.o.Claim) {
+		return "", "", false
+	}
+	accepted := command(td, v1alpha1.AnnotationAcceptLedger)
+	return ReasonVolumeLost, fmt.Sprintf("PersistentVolumeClaim %s was deleted with the ledger that status.ledger shows, and was made anew: "+
+		"restore a backup with taud ledger restore, and accept its origin by the annotation %s",
+		v.o.Claim.Name, v1alpha1.AnnotationAcceptLedger), accepted == "" || accepted == td.Status.Ledger.Origin
 }
 
 func podMissing(v view) (string, string, bool) {
@@ -238,9 +271,20 @@ func podMissing(v view) (string, string, bool) {
 		return "", "", false
 	}
 	if trouble := podTrouble(v.o.Pod); trouble != "" {
-		return v1alpha1.ReasonWaitingForPod, trouble, true
+		return v1alpha1.ReasonWaitingForPod, trouble + unboundClaim(v.o), true
 	}
 	return "", "", false
+}
+
+// unboundClaim returns the way out of a mistyped storage class, if the pod may be waiting for that.
+// Otherwise it returns "". The operator has no right to look whether the class exists.
+func unboundClaim(o *observed) string {
+	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
+	if class == nil || o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
+		return ""
+	}
+	return fmt.Sprintf(" (PersistentVolumeClaim %s has no volume of the class %q yet. If the class is wrong, "+
+		"delete this resource and that claim, and apply the resource with the right class)", o.Claim.Name, *class)
 }
 
 // rolling: the pod is being replaced, and nobody holds that up.
@@ -256,10 +300,16 @@ func podStopping(v view) (string, string, bool) {
 	return ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
 }
 
-// changingMode: the agent leaves a mode or market, and nobody but the position holds that up.
+// changingMode: the agent leaves a mode or market, and nobody but the position holds that up. If
+// the daemon that should sell is halted or not heard, the state says that instead.
 func changingMode(v view) (string, string, bool) {
 	if v.p.Held == nil || v.p.Held.Reason != v1alpha1.ReasonChangingMode {
 		return "", "", false
+	}
+	for _, worse := range []rule{ledgerRefused, reportUnusable, halted} {
+		if _, _, is := worse(v); is && v.p.Replicas > 0 {
+			return "", "", false
+		}
 	}
 	return v.p.Held.Reason, v.p.Held.Message, true
 }

@@ -86,16 +86,15 @@ func decide(o *observed) *plan {
 // still stops on request, and a running daemon is not stopped by a bad edit.
 func decideStalled(o *observed, p *plan) {
 	volume := claimProblem(o)
-	p.Frozen = volume != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds)
+	p.Frozen = o.frozen()
 	switch {
 	case o.AccountUser != "":
 		p.Stalled = &problem{v1alpha1.ReasonAccountInUse,
 			fmt.Sprintf("the venue account (%s) is in use by %s, and only one daemon may trade on an account: "+
-				"delete that one, or name another account", desired.Account(o.TauDaemon), o.AccountUser)}
+				"delete that one, or set mode to Paper here, wait until status.mode is Paper, and then name another account",
+				desired.Account(o.TauDaemon), o.AccountUser)}
 		if o.mode() == v1alpha1.ModeLive {
 			p.Replicas = 0 // a stop that keeps the position
-		} else {
-			p.Frozen = true // it trades on paper until the account is free
 		}
 	case len(o.Taken) > 0:
 		p.Stalled = &problem{v1alpha1.ReasonNameTaken,
@@ -116,6 +115,13 @@ func decideStalled(o *observed, p *plan) {
 	}
 }
 
+// frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
+// venue account is in use trades on paper until the account is free.
+func (o *observed) frozen() bool {
+	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
+		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
+}
+
 // claimProblem says what is wrong with the volume claim, or returns nil.
 func claimProblem(o *observed) *problem {
 	if o.Claim == nil {
@@ -127,7 +133,8 @@ func claimProblem(o *observed) *problem {
 			"copy the ledger before that, with taud ledger backup", o.Claim.Name)}
 	}
 	if text := mismatch(o.Claim, o.TauDaemon.Spec.Ledger.Volume); text != "" {
-		return &problem{ReasonVolumeMismatch, text}
+		return &problem{ReasonVolumeMismatch,
+			text + ". Delete this resource and apply it with the claim's value, or delete the claim if its ledger is not needed"}
 	}
 	return nil
 }

@@ -108,6 +108,9 @@ func (s *scene) observed() *observed {
 		}
 		o.StatefulSet = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Annotations: set.Annotations},
 			Spec: appsv1.StatefulSetSpec{Replicas: &s.replicas}}
+		if o.Inputs = inputsOf(s.td, 0); !s.newOperator {
+			o.StatefulSet.Annotations[desired.AnnotationInputs] = inputs{}.String()
+		}
 		o.StatefulSet.Generation, o.StatefulSet.Status.ObservedGeneration = 2, 2
 		if s.unseen {
 			o.StatefulSet.Status.ObservedGeneration = 1
@@ -133,7 +136,7 @@ func (s *scene) observed() *observed {
 	if encoded != "" {
 		o.Lease.Annotations = map[string]string{v1alpha1.AnnotationReport: encoded}
 	}
-	o.memory = memory{uid: s.td.UID, flattenSince: s.flattenSince, edited: !s.newOperator}
+	o.memory = memory{uid: s.td.UID, flattenSince: s.flattenSince}
 	o.ReportState = judgeReport(s.td, o.Lease, o.Pod, readReport(o.Lease), s.reported, s.now)
 	o.witness(true)
 	return o
@@ -488,7 +491,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			toPaper(s)
 			s.report = nil
 			gone(s)
-		}, 1, true, true, false, ""},
+		}, 1, false, true, false, "is lost"},
 		"live to paper, the Lease's report lost, held": {func(s *scene) {
 			toPaper(s)
 			s.td.Status.Position = &v1alpha1.PositionReport{Quantity: "1"}
@@ -647,5 +650,105 @@ func TestAnAgentOnPaperGoesOnWhileTheAccountIsTaken(t *testing.T) {
 	o.AccountUser = "TauDaemon other/agent"
 	if p := decide(o); p.Replicas != 1 || p.Template != o.Applied || p.Stalled == nil || p.Stalled.Reason != v1alpha1.ReasonAccountInUse {
 		t.Errorf("expected the paper pod and AccountInUse, found %d replicas and %+v", p.Replicas, p.Stalled)
+	}
+}
+
+// TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld: a daemon may buy after its last report, and
+// then die with its node.
+func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		paper     bool
+	}{
+		"it shut down in order":         {func(s *scene) { s.report.Phase = v1alpha1.PhaseStopped }, 4, true},
+		"it halted":                     {func(s *scene) { s.report.Phase = v1alpha1.PhaseHalted }, 4, true},
+		"it rested":                     {func(s *scene) { s.report.Resting = true }, 4, true},
+		"it was free to buy":            {func(*scene) {}, 4, false},
+		"its report is lost":            {func(s *scene) { s.report = nil }, 4, false},
+		"a later daemon took the Lease": {func(s *scene) { s.report.Phase = v1alpha1.PhaseStopped }, 5, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.live()
+			s.td.Spec.Mode, s.td.Spec.Suspend, s.noPod, s.replicas = v1alpha1.ModePaper, true, true, 0
+			s.td.Status.Position = &v1alpha1.PositionReport{Quantity: "0"}
+			test.given(s)
+			o := s.observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			p := decide(o)
+			if p.NewLedger != test.paper {
+				t.Fatalf("mode Paper begins: expected %t, found %t", test.paper, p.NewLedger)
+			}
+			if !test.paper && !(strings.Contains(p.Held.Message, "spec.suspend") && strings.Contains(p.Held.Message, "run again")) {
+				t.Errorf("expected a message that names the stop and the way out, found %q", p.Held.Message)
+			}
+		})
+	}
+}
+
+func TestAnEvictionDoesNotCancelAFlatten(t *testing.T) {
+	for name, test := range map[string]struct {
+		given         func(*scene)
+		waits, gaveUp bool
+	}{
+		"shut down with a position": {func(*scene) {}, true, false},
+		"gone before status showed the position": {func(s *scene) {
+			s.noPod = true
+		}, true, false},
+		"shut down with an open order": {func(s *scene) {
+			s.report.Position.Quantity, s.report.OpenIntent = "0", true
+		}, true, false},
+		"shut down without a position": {func(s *scene) { s.report.Position.Quantity = "0" }, false, false},
+		"the time for the sale is over": {func(s *scene) {
+			s.flattenSince = s.now.Add(-flattenLimit(s.td))
+		}, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.td.Spec.Suspend, s.td.Spec.OnStop = true, v1alpha1.StopFlatten
+			s.report.Phase, s.report.Position.Quantity = v1alpha1.PhaseStopped, "1"
+			s.terminating()
+			test.given(s)
+			p := decide(s.observed())
+			if p.Flattening != test.waits || (p.Replicas == 1) != test.waits || (p.GaveUp != "") != test.gaveUp {
+				t.Errorf("expected a next pod that sells: %t, and giving up: %t; found %d replicas and %q", test.waits, test.gaveUp,
+					p.Replicas, p.GaveUp)
+			}
+		})
+	}
+}
+
+func TestWithOnQuietAnEditReachesAnAgentThatCannotStart(t *testing.T) {
+	silent := func(s *scene) { s.report.PodUID, s.report.Phase = "before", v1alpha1.PhaseStopped }
+	halts := func(quantity string) func(*scene) {
+		return func(s *scene) { s.report.Phase, s.report.Position.Quantity = v1alpha1.PhaseHalted, quantity }
+	}
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		waits     bool
+	}{
+		"the pod before held nothing":         {silent, 4, false},
+		"the pod before held a position":      {func(s *scene) { silent(s); s.report.Position.Quantity = "1" }, 4, true},
+		"the pod before was free to buy":      {func(s *scene) { s.report.PodUID = "before" }, 4, true},
+		"the silent daemon took the Lease":    {silent, 5, true},
+		"it halted before it read its ledger": {halts(""), 4, false},
+		"it halted with a position":           {halts("1"), 4, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.policy(v1alpha1.UpdateOnQuiet)
+			test.given(s)
+			o := s.observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			held := decide(o).Held
+			if (held != nil) != test.waits {
+				t.Fatalf("expected the edit to wait: %t, found %+v", test.waits, held)
+			}
+			if held != nil && !strings.Contains(held.Message, "delete pod") {
+				t.Errorf("expected a message that names the way out, found %q", held.Message)
+			}
+		})
 	}
 }

@@ -234,7 +234,8 @@ func TestNoConditionIsTrueOfWhatAStaleReportSaid(t *testing.T) {
 		s.report.Phase = rapid.SampledFrom([]v1alpha1.Phase{v1alpha1.PhaseRunning, v1alpha1.PhaseHalted, v1alpha1.PhaseStopped}).Draw(rt, "phase")
 		switch rapid.IntRange(0, 2).Draw(rt, "why") {
 		case 0:
-			s.now = s.now.Add(reportLimit(s.td) + time.Duration(rapid.Int64Range(0, int64(24*time.Hour)).Draw(rt, "late")))
+			late := time.Duration(rapid.Int64Range(0, int64(24*time.Hour)).Draw(rt, "late"))
+			s.now = s.now.Add(desired.LeaseDuration(s.td) + staleSlack + late)
 		case 1:
 			s.report.PodUID = "before"
 		case 2:
@@ -489,5 +490,45 @@ func TestAPodThatIsNotStartedNamesItsSecrets(t *testing.T) {
 	}
 	if len(cached.Spec.Volumes) != 1 {
 		t.Errorf("expected a cache with no volume but the Secrets', found %v", cached.Spec.Volumes)
+	}
+}
+
+func TestADaemonThatCannotSellOnItsWayToPaperShowsWhy(t *testing.T) {
+	for name, test := range map[string]struct {
+		given func(*scene)
+		state v1alpha1.State
+	}{
+		"halted":         {func(s *scene) { s.report.Phase = v1alpha1.PhaseHalted }, v1alpha1.StateHalted},
+		"ledger refused": {func(s *scene) { s.shows(forged(), 20); s.report.Phase = v1alpha1.PhaseHalted }, v1alpha1.StateHalted},
+		"not heard":      {func(s *scene) { s.now = s.now.Add(time.Hour) }, v1alpha1.StateUnknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newScene(t)
+			s.live()
+			s.td.Spec.Mode, s.report.Position.Quantity = v1alpha1.ModePaper, "1"
+			test.given(s)
+			o := s.observed()
+			status := computeStatus(o, decide(o), outcome{})
+			if status.State != test.state {
+				t.Errorf("expected the state %s, found %s", test.state, status.State)
+			}
+			said := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionUpToDate).Message
+			if !strings.Contains(said, "Other edits wait too") || !strings.Contains(said, "set mode back to Live") {
+				t.Errorf("UpToDate: expected to read that edits wait, and the way out; found %q", said)
+			}
+		})
+	}
+}
+
+func TestAPodThatWaitsForAMistypedStorageClassNamesTheWayOut(t *testing.T) {
+	s := newScene(t)
+	s.td.Spec.Ledger.Volume.StorageClassName = new("fsat")
+	s.claim = &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimPending}}
+	s.claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod}
+	s.report, s.pod.Status = nil, corev1.PodStatus{Phase: corev1.PodPending}
+	o := s.observed()
+	said := meta.FindStatusCondition(computeStatus(o, decide(o), outcome{}).Conditions, v1alpha1.ConditionReady).Message
+	if !strings.Contains(said, `"fsat"`) || !strings.Contains(said, "delete this resource and that claim") {
+		t.Errorf("expected the class and the way out, found %q", said)
 	}
 }

@@ -19,29 +19,44 @@ import (
 )
 
 // This file holds the whole rule of when a pod may be replaced. The new pod has another template:
-// a person changed the resource, or a new operator has another version of the daemon.
+// a person changed the resource, or a new operator has another version of the daemon. edit.go tells
+// the two apart.
 //
-//	updatePolicy   after an edit              for a new version of the daemon
-//	Automatic      at once                    when nothing is held or open, or as said below
-//	OnQuiet        when the agent is quiet    when the agent is quiet
-//	Manual         when a person deletes it   when a person deletes it
+//	updatePolicy   after an edit                   for a new version of the daemon
+//	Automatic      at once                         when nothing is held or open, or after a day
+//	OnQuiet        when the agent is quiet         when the agent is quiet
+//	Manual         when a person deletes the pod   when a person deletes the pod
 //
 // An agent is quiet if it reports no position, no open order and no quarantine. Without a report,
-// it is quiet only if it never ticked.
+// it is quiet if it never ticked, or if its last daemon proved that nothing is held. A daemon that
+// could not start and knows of no position is quiet too.
 //
-// With Automatic, a new version waits for a position for at most longestWait. It does not wait for
-// a daemon that is halted, that fails to start, or whose last update failed. A pod that is evicted
-// meanwhile comes back with the old version.
+// With Automatic, a new version does not wait for a daemon that is halted, that fails to start, or
+// whose last update failed. A pod that is evicted during a wait comes back with the old template.
+// An edit that replaces the pod takes a waiting new version along.
 //
 // A new version reaches agentsAtOnce agents at a time. If one becomes unhealthy with it, the others
 // keep theirs, however long they have waited. Before a pod goes, its daemon is ordered to buy
-// nothing. A daemon that holds nothing must confirm that, except after an edit with Automatic.
+// nothing. A daemon that holds nothing must first report that it obeys this order, except after an
+// edit with Automatic.
 //
-// A live agent goes to paper only when its position is sold: see decideLedger. The pod stays while
-// the spec is invalid, its image is not allowed, or its volume does not fit. The operator can't
-// foresee that the next pod will lack a Secret or a node.
+// Under every policy, the next pod has the new template in these cases:
 //
-// Nothing else replaces a pod. stop.go says what ends one for good.
+//   - A person deletes the pod.
+//   - The agent is stopped and started again.
+//   - A live agent goes to paper. Its pod is replaced when the position is proven to be sold, and
+//     all other edits wait for that: see decideLedger.
+//
+// Under every policy, the pod stays in these cases:
+//
+//   - The spec is invalid, or its image is not allowed.
+//   - The volume claim does not fit the spec, or is being deleted.
+//   - Somebody else's object has the name of a child that the pod needs (NameTaken).
+//   - An agent on paper is to go live, and its venue account is in use (AccountInUse).
+//   - The API server refuses a child.
+//
+// The operator can't foresee that the next pod will lack a Secret or a node. Nothing else replaces
+// a pod. stop.go says what ends one for good.
 
 const (
 	// longestWait is how long a new version of the daemon waits for an agent to sell its position.
@@ -75,7 +90,7 @@ func whyNotReplace(o *observed, p *plan) *problem {
 	if why := o.whyNotInterrupt(); why != nil {
 		return why
 	}
-	if o.NotYet != nil {
+	if o.NotYet != nil || o.refusedBefore() {
 		return o.NotYet
 	}
 	// No buy may slip in between the last report and the pod's end.
@@ -93,12 +108,12 @@ func whyNotReplace(o *observed, p *plan) *problem {
 // newVersion reports whether the pod is outdated although no person changed anything: the operator
 // is a new one, or has another image for the daemons.
 func (o *observed) newVersion() bool {
-	return o.Wanted != nil && o.StatefulSet != nil && !o.memory.edited && !o.changesLedger() && o.outdated()
+	return o.Wanted != nil && o.StatefulSet != nil && !o.edited() && !o.changesLedger() && o.outdated()
 }
 
-// whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. Without a
-// report, the agent is not interrupted. The exception is an agent that never ticked, because its
-// pod may be unable to start.
+// whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. A pod that is
+// unable to start may need the new template. So without a report, the agent may be interrupted if
+// it never ticked, or if the daemon before left nothing behind.
 func (o *observed) whyNotInterrupt() *problem {
 	r, automatic := o.ReportState.current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
 	reason, prefix, suffix := v1alpha1.ReasonUpdateHeld, "updatePolicy OnQuiet: ", ""
@@ -115,8 +130,10 @@ func (o *observed) whyNotInterrupt() *problem {
 	why := ""
 	switch {
 	case o.neverTicked():
+	case o.ReportState.Verdict == reportOldPod && o.provesFlat(o.ReportState.Last):
 	case r == nil:
 		why = "waiting for a report of the daemon: " + o.ReportState.Detail
+	case r.Position.Quantity == "": // the daemon could not start
 	case r.Position.Quantity != "0":
 		why = fmt.Sprintf("waiting for the position of %s to be sold", r.Position.Quantity)
 	case r.OpenIntent:
@@ -126,6 +143,9 @@ func (o *observed) whyNotInterrupt() *problem {
 	}
 	if why == "" {
 		return nil
+	}
+	if !automatic && o.Pod != nil && (r == nil || r.Phase == v1alpha1.PhaseHalted) {
+		suffix = "; to go on without that, delete pod " + o.Pod.Name
 	}
 	return &problem{reason, prefix + why + suffix}
 }
@@ -148,6 +168,13 @@ func (o *observed) upToDateBefore() *metav1.Condition {
 func (o *observed) updateFailed() bool {
 	c := o.upToDateBefore()
 	return c != nil && c.Reason == ReasonUpdateFailed
+}
+
+// refusedBefore reports whether the API server refused a child in the pass before. Then this pass
+// only tries again. It does not order the daemon to rest, and does not delete the pod.
+func (o *observed) refusedBefore() bool {
+	c := o.upToDateBefore()
+	return c != nil && c.Reason == ReasonApplyRefused
 }
 
 // onTrial reports whether the agent got a new version and has not been healthy with it yet.
@@ -227,6 +254,9 @@ func decideTemplate(o *observed, p *plan) {
 		}
 		return
 	}
+	if o.refusedBefore() {
+		return // the template is tried again, and the daemon trades on until it is accepted
+	}
 	p.Commands.Rest = o.Pod != nil // no buy in the last seconds of a pod
 	// The pod is deleted only after the StatefulSet controller has seen the new template. Otherwise
 	// the controller might create the next pod from the old one, and the pod would be replaced
@@ -245,7 +275,8 @@ func decideLedger(o *observed, p *plan) {
 	p.Template = o.approved()
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.holdsLive(); why != "" {
-			p.Held = &problem{v1alpha1.ReasonChangingMode, "mode Paper begins when the live position is sold, and nothing more is bought: " + why}
+			p.Held = &problem{v1alpha1.ReasonChangingMode,
+				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.wayToPaper()}
 			return
 		}
 	} else if o.Pod != nil {
@@ -270,6 +301,20 @@ func decideLedger(o *observed, p *plan) {
 	}
 }
 
+// wayToPaper returns what else a person must know about the wait for mode Paper, and how it can
+// end.
+func (o *observed) wayToPaper() string {
+	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
+		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
+	switch r := o.ReportState.current(); {
+	case o.Stop.Why != "":
+		return ". The agent is stopped " + o.Stop.Why + runAgain
+	case r == nil || r.Phase != v1alpha1.PhaseRunning:
+		return runAgain
+	}
+	return ". Other edits wait too"
+}
+
 // lostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its
 // position and go to paper. Then the live daemon comes back first, and decideLedger goes on.
 func (o *observed) lostLive() bool {
@@ -291,19 +336,29 @@ func (o *observed) holdsLive() string {
 	case r == nil && known != nil && known.Quantity != "0":
 		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
 	case r == nil:
-		return ""
+		return "the last report of the daemon is lost"
 	case r.Position.Quantity == "":
 		return fmt.Sprintf("the daemon does not know what it holds, since it could not start (%s)", r.Reason)
-	case !holdsNothing(r) && o.Stop.Why != "":
-		return fmt.Sprintf("the agent holds %s and is stopped, %s", r.Position.Quantity, o.Stop.Why)
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
 		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
 	case !holdsNothing(r):
 		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
-	case o.Pod != nil && r.Phase == v1alpha1.PhaseRunning && !confirmedFlat(r):
-		return "the daemon has not confirmed it yet"
+	case !o.provesFlat(r):
+		return "the daemon has not confirmed yet that it holds nothing"
 	}
 	return ""
+}
+
+// provesFlat reports whether r shows that nothing is held, and that nothing was bought after r. A
+// daemon does not report a buy at once. So r must be from a daemon that buys no more, and no later
+// daemon may have taken the Lease.
+func (o *observed) provesFlat(r *v1alpha1.Report) bool {
+	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
+}
+
+// leaseTakenAfter reports whether a daemon of a later epoch took the Lease.
+func (o *observed) leaseTakenAfter(epoch int64) bool {
+	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
 }
 
 // neverTicked reports whether no daemon of this mode and market came as far as a tick. Perhaps the
@@ -318,7 +373,7 @@ func (o *observed) neverTicked() bool {
 	if last := o.ReportState.Last; last != nil {
 		epoch, ticked = max(epoch, last.Epoch), ticked || last.Position.Quantity != ""
 	}
-	return !ticked && o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) <= epoch
+	return !ticked && o.Lease != nil && !o.leaseTakenAfter(epoch)
 }
 
 // nothingRuns reports whether the agent has no pod, and will get none.
@@ -383,6 +438,9 @@ func (u *updates) leave(key types.NamespacedName) {
 func (r *Reconciler) observeTurn(ctx context.Context, o *observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
+	case o.frozen():
+		r.updates.leave(key) // it can't use a turn, and others must not wait for it
+		return nil
 	case onTrial(o.upToDateBefore()) && o.Wanted != nil && o.Stop.Why == "":
 		return nil // it has its turn, and may get a still newer version that mends it
 	case !o.newVersion() || o.Stop.Why != "" || o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateManual || o.whyNotInterrupt() != nil:

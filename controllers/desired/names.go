@@ -23,9 +23,15 @@ const (
 	// AnnotationHeldLive marks a volume claim that ever held the ledger of a Live resource. The
 	// operator never has such a claim deleted.
 	AnnotationHeldLive = "taudaemon.io/held-live-ledger"
+	// AnnotationLostHead marks a volume claim that the operator made in place of a deleted one. It
+	// holds the ledger head that was witnessed last on the deleted claim.
+	AnnotationLostHead = "taudaemon.io/lost-head"
 	// AnnotationTemplate holds, on the StatefulSet, the approved pod template as JSON. The operator
 	// applies the approved template again while a newer one has to wait.
 	AnnotationTemplate = "taudaemon.io/approved-template"
+	// AnnotationInputs holds, on the StatefulSet, hashes of the spec that its pod was made from.
+	// They tell a person's edit from a new version of the daemon.
+	AnnotationInputs = "taudaemon.io/inputs"
 	// AnnotationTemplateDigest tells which template a pod was made from.
 	AnnotationTemplateDigest = "taudaemon.io/template-digest"
 	// AnnotationApplied holds, on every child, a digest of what was applied. It shows that a field
