@@ -33,7 +33,8 @@ func transitions(before, after *v1alpha1.TauDaemonStatus) []note {
 	if c, yes := became(v1alpha1.ConditionStalled, metav1.ConditionTrue); yes && after.RefusedHead == nil { // else the refusal is the Event
 		add(warning, c.Reason, "Stall", c.Message)
 	}
-	if c, yes := became(v1alpha1.ConditionQuarantined, metav1.ConditionTrue); yes {
+	renamed := before.Quarantine != nil && after.Quarantine != nil && before.Quarantine.Incident != after.Quarantine.Incident
+	if c, yes := became(v1alpha1.ConditionQuarantined, metav1.ConditionTrue); yes || renamed && c != nil && c.Status == metav1.ConditionTrue {
 		add(warning, "Quarantined", "Quarantine", c.Message)
 	}
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {

@@ -369,6 +369,8 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 	quarantined := status(func(s *scene) {
 		s.report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale"}
 	})
+	again := quarantined.DeepCopy()
+	again.Quarantine.Incident = "i-2"
 	stale := status(func(s *scene) { s.now = s.now.Add(time.Hour) })
 	for name, test := range map[string]struct {
 		before, after *v1alpha1.TauDaemonStatus
@@ -377,6 +379,7 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 		"another tick":                         {good, status(func(s *scene) { s.report.Tick = 99 }), nil},
 		"quarantine begins":                    {good, quarantined, []string{"Quarantined"}},
 		"halt while quarantined is no release": {quarantined, afterHalt(t, quarantined), []string{"Halted"}},
+		"another incident follows":             {quarantined, again, []string{"Quarantined"}},
 		"quarantine ends":                      {quarantined, good, []string{"Released", "Running"}},
 		"report grows old":                     {good, stale, []string{"StaleReport"}},
 		"halted":                               {good, status(func(s *scene) { s.report.Phase = v1alpha1.PhaseHalted }), []string{"Halted"}},

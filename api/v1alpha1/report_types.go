@@ -269,3 +269,6 @@ type Witnessed struct {
 
 // Time is the report's time.
 func (r *Report) Time() metav1.Time { return metav1.NewTime(time.UnixMilli(r.UnixMilli)) }
+
+// SourceNotFresh stands in Report.FreshSources before each source whose price did not count.
+const SourceNotFresh = "; not "

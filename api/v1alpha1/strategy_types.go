@@ -37,7 +37,8 @@ type StrategySpec struct {
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 
-	// history is how many of the last bars the first question has. Default: 0.
+	// history is how many of the last bars the first question has. Set it to your longest window,
+	// because most edits restart a strategy's container too. Default: 0.
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=10000

@@ -145,7 +145,7 @@ func freshSources(sources []report.Source) string {
 		if s := &sources[i]; s.OK {
 			fresh = append(fresh, s.Name)
 		} else {
-			others += fmt.Sprintf("; not %s (%s)", s.Name, s.Why)
+			others += fmt.Sprintf("%s%s (%s)", v1alpha1.SourceNotFresh, s.Name, s.Why)
 		}
 	}
 	return cmp.Or(strings.Join(fresh, ", "), "none") + others

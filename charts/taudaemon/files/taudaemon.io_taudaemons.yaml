@@ -154,8 +154,8 @@ spec:
                     type: integer
                   tradeQuantity:
                     description: |-
-                      tradeQuantity of one buy, in base units. A position is one buy: while it is held, nothing more
-                      is bought.
+                      tradeQuantity of one buy, in base units and in quotes, such as "0.5". A position is one buy:
+                      while it is held, nothing more is bought.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -590,7 +590,8 @@ spec:
                                 description: HeaderValue is the value of an HTTP header.
                                 maxLength: 1024
                                 type: string
-                              description: headers of the request.
+                              description: 'headers of the request. Never write a
+                                key here: write $(KEY), and set secretRef.'
                               maxProperties: 8
                               type: object
                             price:
@@ -606,7 +607,7 @@ spec:
                             secretRef:
                               description: |-
                                 secretRef names the Secret whose keys stand in url and headers. Its key allowed-hosts must name
-                                the host of url.
+                                the host of url. url must then be https, also inside the cluster.
                               properties:
                                 name:
                                   description: name of the Secret.
@@ -2285,9 +2286,10 @@ spec:
                     default: Auto
                     description: |-
                       release: Auto or Manual. These are always Manual: ledger damage, an ambiguous order, a
-                      drawdown breach, a broken invariant, engines that disagree, and a spec that contradicts its
-                      guard. To release one: kubectl tau release NAME. The condition Quarantined has the same
-                      command without the plugin. Default: Auto.
+                      drawdown breach, coins that the account lacks, a broken invariant, engines that disagree, and
+                      a spec that contradicts its guard. To release one: kubectl tau release NAME. The condition
+                      Quarantined has the same command without the plugin. Mend the cause first: if it lasts, a new
+                      quarantine begins at once. Default: Auto.
                     enum:
                     - Auto
                     - Manual
@@ -2295,7 +2297,9 @@ spec:
                 type: object
               risk:
                 default: {}
-                description: risk limits what the strategy may do.
+                description: |-
+                  risk limits what the strategy may do. A change needs a new pod. So with updatePolicy OnQuiet or
+                  Manual, a position that is held keeps the old limits.
                 properties:
                   cooldownTicks:
                     default: 8
@@ -2320,7 +2324,8 @@ spec:
                       maxDailyLossBps: how far equity may fall below what it was when the day of UTC began, in
                       basis points. Then the position is sold, and nothing is bought until the next day. If
                       absent, there is no limit. Set maxDrawdownBps higher than this. Otherwise it is breached
-                      first, and a person must release the agent.
+                      first, and a person must release the agent. A lower limit also counts what was lost earlier
+                      today.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -2385,8 +2390,9 @@ spec:
                       what happens to a position. If absent, the agent may always buy.
                     properties:
                       days:
-                        description: days on which the hours begin. If absent, they
-                          begin every day.
+                        description: |-
+                          days on which the hours begin, such as [Mon, Tue, Wed, Thu, Fri]. If absent, they begin every
+                          day.
                         items:
                           description: Day is a day of the week.
                           enum:
@@ -2407,8 +2413,8 @@ spec:
                         maxLength: 5
                         type: string
                         x-kubernetes-validations:
-                        - message: must be hours and minutes in quotes, such as '07:00',
-                            and '00:00' for midnight
+                        - message: must be hours and minutes with two digits each,
+                            in quotes, such as '09:30', and '00:00' for midnight
                           rule: self.matches('^([01][0-9]|2[0-3]):[0-5][0-9]$')
                       timeZone:
                         default: UTC
@@ -2428,8 +2434,8 @@ spec:
                         maxLength: 5
                         type: string
                         x-kubernetes-validations:
-                        - message: must be hours and minutes in quotes, such as '07:00',
-                            and '00:00' for midnight
+                        - message: must be hours and minutes with two digits each,
+                            in quotes, such as '09:30', and '00:00' for midnight
                           rule: self.matches('^([01][0-9]|2[0-3]):[0-5][0-9]$')
                     required:
                     - from
@@ -2581,8 +2587,9 @@ spec:
                     type: integer
                   history:
                     default: 0
-                    description: 'history is how many of the last bars the first question
-                      has. Default: 0.'
+                    description: |-
+                      history is how many of the last bars the first question has. Set it to your longest window,
+                      because most edits restart a strategy's container too. Default: 0.
                     format: int32
                     maximum: 10000
                     minimum: 0

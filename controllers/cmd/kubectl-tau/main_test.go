@@ -101,6 +101,31 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTroubleThatDoesNotStopTheAgent(t *testing.T) {
+	td := quarantined()
+	td.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionOracleFresh, Status: metav1.ConditionTrue, Reason: "AsReported", Message: "fresh: a, b; not c (deadline)"},
+		{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionTrue, Reason: "VolumeTooSmall", Message: "the volume keeps its size"},
+	}
+	out, err := run(t, nil, []client.Object{td}, "status", "eth")
+	for _, c := range td.Status.Conditions {
+		if err != nil || !strings.Contains(out, c.Message) {
+			t.Errorf("expected a line with %q, found %v:\n%s", c.Message, err, out)
+		}
+	}
+}
+
+func TestAReleaseWhileTheCauseLastsSaysSoAtOnce(t *testing.T) {
+	again := func(td *v1alpha1.TauDaemon) {
+		td.Status.Quarantine.Incident, td.Status.Quarantine.Reason = "q4712", "OracleStale"
+	}
+	_, err := run(t, again, []client.Object{quarantined()}, "release", "eth", "--wait=10s")
+	const want = "in quarantine again as incident q4712, because too few price sources agree"
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("expected an error with %q, found %v", want, err)
+	}
+}
+
 func TestATerminalWithoutASizeHas80Columns(t *testing.T) {
 	terminal, _ := newTerminal(t) // a new one has no size
 	defer terminal.Close()

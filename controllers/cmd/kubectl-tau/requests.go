@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 // fieldManager owns the annotations that the plugin writes. Flux takes back what a manager whose
@@ -71,7 +72,10 @@ var requests = []request{
 			}
 			return v1alpha1.AnnotationRelease, &td.Status.Quarantine.Incident, nil
 		},
-		done:    func(td *v1alpha1.TauDaemon) bool { return td.Status.Quarantine == nil },
+		done: func(td *v1alpha1.TauDaemon) bool {
+			return td.Status.Quarantine == nil || td.Status.Quarantine.Incident != td.Annotations[v1alpha1.AnnotationRelease]
+		},
+		failed:  quarantinedAgain,
 		meaning: "its quarantine has ended",
 	},
 }
@@ -91,6 +95,16 @@ func unsold(td *v1alpha1.TauDaemon) error {
 	}
 	return fmt.Errorf("%s: it is stopped, but its position is %s, and nobody guards it. Sell at the exchange, or run kubectl tau resume %[1]s "+
 		"and flatten again", td.Name, cmp.Or(quantity, "not known"))
+}
+
+// quarantinedAgain returns an error if another incident has followed the one that was released.
+func quarantinedAgain(td *v1alpha1.TauDaemon) error {
+	q := td.Status.Quarantine
+	if q == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: it is in quarantine again as incident %s, because %s (%s). Mend that first. Then %s",
+		td.Name, q.Incident, core.Code(q.Reason).Meaning(), q.Reason, end(td))
 }
 
 func requestCommands(p *plugin) []*cobra.Command {
@@ -150,6 +164,9 @@ func (p *plugin) request(ctx context.Context, name string, r request, patience t
 	})
 	if err == nil && r.failed != nil {
 		return r.failed(td)
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("%s: the wait was interrupted. The command was given, and holds", name)
 	}
 	if wait.Interrupted(err) {
 		return fmt.Errorf("%s: the command was given, and holds. It was not done within %v: the state is %s; kubectl tau status %s says more",
