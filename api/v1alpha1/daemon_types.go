@@ -38,10 +38,10 @@ const (
 // QuarantineSpec says how a quarantine ends.
 type QuarantineSpec struct {
 	// release: Auto or Manual. These are always Manual: ledger damage, an ambiguous order, a
-	// drawdown breach, coins that the account lacks, a broken invariant, engines that disagree, and
-	// a spec that contradicts its guard. To release one: kubectl tau release NAME. The condition
-	// Quarantined has the same command without the plugin. Mend the cause first: if it lasts, a new
-	// quarantine begins at once. Default: Auto.
+	// drawdown breach, and coins that the account lacks. So are a broken invariant, engines that
+	// disagree, and a spec that contradicts its guard. To release one: kubectl tau release NAME. The
+	// condition Quarantined has the same command without the plugin. Mend the cause first: if it
+	// lasts, a new quarantine begins at once. Default: Auto.
 	// +kubebuilder:default=Auto
 	// +optional
 	Release ReleasePolicy `json:"release,omitempty"`

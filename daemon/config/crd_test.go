@@ -113,7 +113,18 @@ func eachKey(table reflect.Type, prefix string, visit func(string, reflect.Struc
 }
 
 // durationBound finds the bounds of a duration in its CEL rule.
-var durationBound = regexp.MustCompile(`self (>=|<=) duration\('([^']+)'\)`)
+var durationBound = regexp.MustCompile(`duration\(self\) (>=|<=) duration\('([^']+)'\)`)
+
+// formRule finds the pattern of a text in its CEL rule.
+var formRule = regexp.MustCompile(`self\.matches\(r?['"](\^\S*\$)['"]\)`)
+
+// patternOf returns the pattern that the rules ask for, or "".
+func patternOf(rules string) string {
+	if found := formRule.FindStringSubmatch(rules); found != nil {
+		return found[1]
+	}
+	return ""
+}
 
 func compare(t *testing.T, key, path string, field reflect.StructField, schema map[string]any) {
 	rules := fmt.Sprint(schema["x-kubernetes-validations"])
@@ -176,15 +187,15 @@ func compare(t *testing.T, key, path string, field reflect.StructField, schema m
 			}
 		}
 	case tag.Get("form") == "source":
-		expect("the pattern", sourcePattern.String(), fmt.Sprint(schema["pattern"]))
+		expect("the pattern", sourcePattern.String(), patternOf(rules))
 	case tag.Get("form") == "jsonpath":
-		expect("the pattern", jsonPattern.String(), fmt.Sprint(schema["pattern"]))
+		expect("the pattern", jsonPattern.String(), patternOf(rules))
 	default:
 		patterns := map[string]*regexp.Regexp{
 			"url": urlPattern, "feed": feedPattern, "origin": originPattern, "address": evmPattern,
 		}
 		if pattern := patterns[tag.Get("form")]; pattern != nil {
-			expect("the pattern", pattern.String(), fmt.Sprint(schema["pattern"]))
+			expect("the pattern", pattern.String(), patternOf(rules))
 		}
 	}
 	if inSources := strings.Contains(key, "[]"); inSources && schema["default"] != nil {
