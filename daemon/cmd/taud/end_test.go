@@ -110,6 +110,26 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 	}
 }
 
+func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.T) {
+	for before, want := range map[string]string{
+		`{"phase":"Running","position":{"quantity":"0"}}`:                "",
+		`{"phase":"Running","position":{"quantity":"2"}}`:                "2",
+		`{"phase":"Running","resting":true,"position":{"quantity":"0"}}`: "0",
+		`{"phase":"Stopped","position":{"quantity":"0"}}`:                "0",
+	} {
+		lease := newLease(nil)
+		lease.annotate(v1alpha1.AnnotationReport, before)
+		d := podDaemon(t, folder(t, func(s string) string { return s }), lease)
+		if err := d.remember(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		r := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}).Report
+		if r.Position.Quantity != want {
+			t.Errorf("after the report %s: expected the position %q, found %q", before, want, r.Position.Quantity)
+		}
+	}
+}
+
 func TestAFirstBootAsksAnUnreachableVenueAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &daemon{podUID: "pod"}

@@ -63,6 +63,11 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 			return unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
 		}
 	}
+	if r := &k.report; r.Phase == v1alpha1.PhaseRunning && !r.Resting && !r.Draining && r.Position.Quantity == "0" {
+		// That daemon may have bought after its report. If this one repeated the 0 in a halt, the
+		// operator would take it for proof that nothing is held.
+		r.Position.Quantity = ""
+	}
 	if k.witnessed, err = lease.WitnessedOn(l); err != nil {
 		return unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
 	}

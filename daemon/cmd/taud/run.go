@@ -294,7 +294,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		d.lastBoot = recovered.Boot
 	}
 	// If the daemon halts before its first tick, its report must not hide what the ledger holds.
-	if s := &recovered.State; s.Position.Qty > 0 || s.Open != nil {
+	if s := &recovered.State; s.Tick > 0 {
 		d.known.report.Position.Quantity, d.known.report.OpenIntent = s.Position.Qty.String(), s.Open != nil
 	}
 	// The engine starts before the Lease is taken, which would run out if that took long.
