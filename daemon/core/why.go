@@ -114,3 +114,11 @@ func (t *Tick) blocked() string {
 	}
 	return "the kernel did not buy"
 }
+
+// Ticks returns a number of ticks in words, such as "1 tick" or "5 ticks".
+func Ticks(n uint64) string {
+	if n == 1 {
+		return "1 tick"
+	}
+	return fmt.Sprintf("%d ticks", n)
+}

@@ -122,14 +122,14 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, width int
 	below := width > 0 && widest > width
 	p := printer{out: out}
 	if below {
-		p.printf("%s\n", clip(strings.TrimSpace(lines[0]), width))
+		p.printf("%s\n", clipColumns(lines[0], width))
 	} else {
 		p.printf("%sLAST DECISION\n", lines[0])
 	}
 	for i := range agents {
 		why := reason(&agents[i])
 		if below {
-			p.printf("%s\n  %s\n", clip(strings.TrimSpace(lines[i+1]), width), clip(why, width-2))
+			p.printf("%s\n  %s\n", clipColumns(lines[i+1], width), clip(why, width-2))
 		} else {
 			p.printf("%s%s\n", lines[i+1], why)
 		}
@@ -166,6 +166,16 @@ func reason(td *v1alpha1.TauDaemon) string {
 		return "no operator has seen it yet"
 	}
 	return orNone(td.Status.Decision)
+}
+
+// clipColumns cuts a line of the table before the first column that does not fit. A number that is
+// cut would read as a smaller one.
+func clipColumns(line string, most int) string {
+	cut := clip(strings.TrimSpace(line), most)
+	if end := strings.LastIndex(cut, "  "); end >= 0 && strings.HasSuffix(cut, "…") {
+		return cut[:end] + "  …"
+	}
+	return cut
 }
 
 // clip cuts a text to a number of characters.

@@ -199,7 +199,7 @@ func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 // guards returns what each guard, the strategy and the position say of a buy.
 func guards(t *core.Tick) []judgement {
 	f, q, m := t.Facts, &t.Quarantine, &t.Facts.Market
-	left := func(ticks uint64, why string) string { return fmt.Sprintf("%d ticks are left: %s", ticks, why) }
+	left := func(ticks uint64, why string) string { return core.Ticks(ticks) + " left: " + why }
 	all := []judgement{
 		{"Prices", f.Fresh.OK, fmt.Sprintf("%d of %d sources agree", f.Fresh.Quorum, len(t.Obs.Quotes))},
 		{"Quarantine", !q.Active, "none"},
