@@ -44,8 +44,8 @@ import (
 //
 //   - A person deletes the pod.
 //   - The agent is stopped and started again.
-//   - A live agent goes to paper. Its pod is replaced when the position is proven to be sold, and
-//     all other edits wait for that: see decideLedger.
+//   - A live agent goes to paper. The operator replaces its pod, even with Manual, when the
+//     position is proven to be sold. All other edits wait for that: see decideLedger.
 //
 // Under every policy, the pod stays in these cases:
 //

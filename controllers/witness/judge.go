@@ -17,9 +17,10 @@ import (
 // the resource. If neither status nor an anchor has a head, the first signed head is taken on
 // trust.
 //
-// A refusal orders the daemon to halt, and the halt lasts until a head is accepted. Stands says
-// which reports are not even judged until then. controllers/head.go hands Judge every other head
-// that the current pod reports in time. docs/witness.md says what a person can do.
+// A refusal orders the daemon to halt, and the halt lasts until a head is accepted. After a
+// refusal, reports are ignored until the daemon starts anew or a person accepts the new origin: see
+// func Stands. controllers/head.go hands Judge every other head that the current pod reports in
+// time. docs/witness.md says what a person can do.
 //
 // The daemon checks too. At its start it refuses a ledger that does not continue the head that is
 // known on its Lease: see daemon/cmd/taud/known.go.

@@ -13,8 +13,8 @@ import (
 //  1. The daemon runs, and is not halted. A person or the operator may halt it. It also halts if it
 //     can't use its configuration, ledger, engine or venue.
 //  2. The user's strategy wants a position. Or the built-in signal sees a low price, a rising trend
-//     and enough volume. After a stop was hit, a strategy that is asked must want something else
-//     first. A strategy that pushes needs only a proposal with a new ID.
+//     and enough volume. After a stop was hit, a strategy must first stop wanting a position. If it
+//     sends proposals without being asked, a proposal with a new ID is enough.
 //  3. The kernel, the spec that decides, buys. All that keeps it from buying is listed below.
 //  4. The shield finds nothing against the buy in the daemon's own facts: see refuseBuy.
 //  5. The tick's record is durable.
@@ -70,15 +70,15 @@ func refuseBuy(c buyCheck) string {
 
 // buyCheck is what the shield judges a buy by. It has the facts themselves, not what the adapters
 // 07 and 08 made of them. So a wrong adapter or kernel lets no buy out that these facts forbid.
-// The failure echo is not among them. After an early release the echo may still be on. Then only
-// the specs block a buy.
+// The shield does not look for an anomaly in the last FailHoldTicks ticks. If a person releases a
+// quarantine within that time, only the specs block a buy.
 type buyCheck struct {
 	// SellToo: the same tick also wants to sell.
 	SellToo bool
 	// Fresh, CooldownOK and Affordable are the guards' bits.
 	Fresh, CooldownOK, Affordable bool
 	// RiskOK: no risk limit is breached, and guard.RiskResult.NoEntry names nothing. That may be the
-	// day's number of positions, the trading hours, or the operator's command rest.
+	// day's number of positions, the trading hours, or the operator's order to buy nothing.
 	RiskOK bool
 	// Quarantined and Anomalies are the tick's health so far.
 	Quarantined bool
@@ -123,7 +123,7 @@ func (t *step) buy() {
 }
 
 // riskAllowsEntry reports whether no risk limit is breached, and nothing else blocks an entry. That
-// may be the day's number of positions, the trading hours, or the operator's command rest.
+// may be the day's number of positions, the trading hours, or the operator's order to buy nothing.
 func (f *Facts) riskAllowsEntry() bool { return f.Risk.OK && f.Risk.NoEntry == "" }
 
 // entryInputs returns what spec 07 reads. RiskOK also covers all that blocks an entry and has no

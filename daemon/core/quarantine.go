@@ -15,7 +15,8 @@ import (
 //
 // A quarantine is manual for the codes of Code.AlwaysManual. With Params.ManualRelease, every
 // quarantine begins as manual. Each further code of AlwaysManual renames the incident, so a release
-// of the old name no longer matches. So no release covers a code that the person has not seen.
+// of the old name does nothing. No release covers a code that the person has not seen. Only old
+// ledgers lack that rule: see Params.IncidentPerReason.
 //
 // A quarantine survives a restart. But a daemon that starts without a position waits for its first
 // fresh prices. Until then stale prices are no anomaly, so these ticks count towards the end.

@@ -18,7 +18,7 @@ import (
 //	commands  flatten is ordered, or the trading hours end with onStop: Flatten
 //	time      the position was held for as long as the kernel allows
 //
-// Once a sell is owed, each tick tries it again until nothing is held. Only this can prevent it:
+// Once a sell is owed, each tick tries it again until nothing is held. Only these prevent it:
 //
 //   - The Lease is lost. It may also run out just before the order leaves.
 //   - The venue has not said yet what became of an earlier order. A buy that is still open there is

@@ -10,8 +10,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// This file says what is sent if the ledger can't be written: at most the fallback exit. It is the
-// one order that needs no new record: the record of the last order's outcome has its ID and terms.
+// This file says what is sent if the ledger can't be written: at most the fallback exit. This
+// sell needs no new record. Its ID and terms were recorded in advance, with the last outcome.
 // It sells at most the position. Its limit is the emergency slippage below the last fresh price in
 // the ledger. It is tried once, so it fails if the market has fallen further. core/fallback.go has
 // its terms.
@@ -23,8 +23,8 @@ import (
 // In any case the ticking ends, and the daemon reports a halt. The next process asks the venue what
 // became of the exit before any other order leaves.
 //
-// Nothing is sent if the daemon has read a halt that the operator or a person ordered. Nothing is
-// sent either if the ledger fails while the daemon starts, or at the last records of a shutdown.
+// Nothing is sent if an order to halt has reached the daemon, from the operator or a person.
+// Nothing is sent either if the ledger fails at the start, or at the last records of a shutdown.
 
 // ledgerFailed reports whether err says that the ledger could not be written. From then on no order
 // that leaves can have a record before it.

@@ -24,12 +24,12 @@ import (
 //     Uniswap node does not know a sell or a burn, the same transaction is sent again. It executes
 //     only once. No other order is ever sent again.
 //  4. The venue's final answer is booked. "Not found" is final only after the order has expired,
-//     because until then the order may still arrive. The loop waits maxVenueSkew more, Kraken's
-//     package some seconds more, and Uniswap's until a later block is final.
+//     because until then the order may still arrive. The loop waits until maxVenueSkew after the
+//     expiry. Each venue's package may keep that answer back for longer: see its doc.go.
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger, and goes on with
 // step 2. It also asks about what the ledger may not have: see newEarlierOrders. If the
-// process died before it recorded an answer, and the venue answers now, no person is needed.
+// process died before step 1, and the venue answers now, no manual quarantine begins.
 //
 // Nothing else settles the order, not even a person's release. If the venue never answers, the
 // agent never sells, and a person must sell at the exchange.
