@@ -154,6 +154,8 @@ func notApplied(v view) (string, string, bool) {
 	switch {
 	case v.done.Err == nil || v.o.Wanted == nil || v.o.podDigest() == v.o.Wanted.Template.Digest:
 		return "", "", false
+	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template is there, and the pod could not be deleted
+		return "", "", false
 	case v.done.Refused != nil:
 		return ReasonApplyRefused, keeps + v.done.Refused.Message, true
 	}

@@ -3,6 +3,7 @@ package controllers
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -354,6 +355,30 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 				t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
 			}
 		})
+	}
+}
+
+// keepsPods is a client of an API server whose policy forbids deleting pods.
+type keepsPods struct{ client.Client }
+
+func (c keepsPods) Delete(ctx context.Context, obj client.Object, opts ...client.DeleteOption) error {
+	if _, is := obj.(*corev1.Pod); is {
+		return apierrors.NewForbidden(corev1.Resource("pods"), obj.GetName(), errors.New("a policy forbids it"))
+	}
+	return c.Client.Delete(ctx, obj, opts...)
+}
+
+func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
+	w := newWorld(t)
+	w.running(nil)
+	w.r.Client = keepsPods{w.r.Client}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
+	for range 2 {
+		_, _ = w.tryPass() // the refusal is an error
+	}
+	for range 3 {
+		_, _ = w.tryPass()
+		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonApplyRefused)
 	}
 }
 

@@ -86,7 +86,7 @@ func (c Code) Meaning() string {
 		ReplayAlert:         "the venue saw an order of ours twice",
 		BeliefDiffers:       "an order was filled late or not at all",
 		BalanceLow:          "the account holds less than the agent bought",
-		PositionGone:        "the account lacks coins that must be sold, and a release writes them off",
+		PositionGone:        "the account lacks coins that must be sold",
 		VenueUnreachable:    "the venue did not say what the account has",
 		ClockStep:           "the clock was set",
 		TickOverrun:         "a tick took too long",

@@ -147,6 +147,7 @@ func (o *object) observation(v *Observation) {
 	o.begin()
 	o.value("base", v.Account.Base)
 	o.value("quote", v.Account.Quote)
+	o.valueIf("held", v.Account.Held)
 	o.textIf("ticket", v.Account.ResendToken)
 	o.intIf("srv", v.Account.Server)
 	o.intIf("asked", v.Account.Asked)

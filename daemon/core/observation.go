@@ -22,6 +22,8 @@ const (
 type Account struct {
 	Base  fixed.Value `json:"base"`
 	Quote fixed.Value `json:"quote"`
+	// Held is in the account besides Base, in base units. Open orders hold it, so it can't be sold.
+	Held fixed.Value `json:"held,omitzero"`
 	// ResendToken is what the venue needs to make the same order again after a crash. Only Uniswap has
 	// one: the account's nonce and the price of gas. Records and package uniswapv2 call it the ticket.
 	// The tick's action contains it, so it is durable before the order leaves.

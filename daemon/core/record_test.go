@@ -219,7 +219,7 @@ var (
 	anyAccount = rapid.Custom(func(t *rapid.T) core.Account {
 		return core.Account{
 			Base: amount.Draw(t, "base"), Quote: amount.Draw(t, "quote"), ResendToken: text.Draw(t, "ticket"), Err: text.Draw(t, "err"),
-			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"), Received: whole.Draw(t, "received"),
+			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"), Received: whole.Draw(t, "received"), Held: amount.Draw(t, "held"),
 		}
 	})
 	anyQuote = rapid.Custom(func(t *rapid.T) guard.Quote {

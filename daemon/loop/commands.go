@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,7 +78,7 @@ func (l *Loop) takeRequests(ms int64) error {
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
 		if request.Release {
 			c.Incident = request.Incident
-			if c.Incident == "" {
+			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone { // a write-off needs the incident's name
 				c.Incident = l.state.Quarantine.Incident
 			}
 		}
@@ -129,6 +130,8 @@ func (l *Loop) answer(c *core.Command, before *core.State) (a answer) {
 	case c.Incident != "" && q.Active && c.Incident == q.Incident:
 		a.Done, a.releases = true, true
 		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d", q.Incident, q.Reason, l.state.Tick+1))
+	case c.Incident == "" && q.Reason == core.PositionGone:
+		text = append(text, "no incident released: the account lacks coins, and only a release with --incident "+q.Incident+" writes them off")
 	case c.Incident != "" && q.Active:
 		text = append(text, fmt.Sprintf("no incident released: expected %s (%s), found %s", q.Incident, q.Reason, c.Incident))
 	case c.Incident != "":
@@ -144,14 +147,18 @@ func (l *Loop) answer(c *core.Command, before *core.State) (a answer) {
 // that incident. core/writeoff.go has the rule.
 func (l *Loop) checkPosition(obs *core.Observation) error {
 	missing := core.Missing(&l.state, obs)
+	if missing.Qty == 0 {
+		l.missingSince = 0
+		return nil
+	}
+	l.missingSince = cmp.Or(l.missingSince, obs.MS)
 	switch {
-	case missing.Qty == 0:
 	case l.state.Quarantine.WrittenOffBy(obs.Release) && l.requests.halt == "":
 		l.Log.Info("coins that the account lacks are written off", "qty", missing.Qty.String(), "price", missing.Price.String())
 		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: missing})
-	default:
-		l.event(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release the incident "+
-			"to write them off", missing.Qty, l.state.Position.Qty))
+	case obs.MS-l.missingSince >= core.GoneAfterMS:
+		l.event(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release this incident "+
+			"by its name to write them off", missing.Qty, l.state.Position.Qty))
 	}
 	return nil
 }

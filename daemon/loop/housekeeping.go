@@ -34,7 +34,7 @@ func (l *Loop) checkSpace() {
 	case s.Warn && !l.diskLow:
 		l.event(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning mark", s.Free>>20))
 	}
-	l.diskLow = err == nil && s.Warn
+	l.diskLow = err != nil || s.Warn
 }
 
 // event notes an anomaly for the next tick.

@@ -121,6 +121,8 @@ type Loop struct {
 	lastWall  time.Time
 	lastBoot  time.Duration
 	last      lastTick
+	// missingSince is the Unix time in milliseconds since which the account lacks coins, or 0.
+	missingSince int64
 }
 
 // New makes the loop ready to tick where the recovered ledger ends. It writes the boot record, and

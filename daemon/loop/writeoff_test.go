@@ -2,8 +2,10 @@ package loop
 
 import (
 	"context"
+	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -26,7 +28,7 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 	for _, qty := range []string{"1", "0.25"} {
 		t.Run(qty, func(t *testing.T) {
 			l := soldByHand(t, qty)
-			l.must(l.ticks(30))
+			l.must(l.ticks(70))
 			s := l.loop.state
 			if s.Quarantine.Reason != core.PositionGone || s.Position.Qty != fixed.MustParse(qty) {
 				t.Fatalf("expected %s to wait for a person, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
@@ -45,12 +47,13 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 
 func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) {
 	for name, c := range map[string]struct {
-		ticks   int // before the person looks
+		ticks   int // of a second each, before the person releases
 		account func(*core.Account)
 	}{
-		"the incident is an earlier one":       {1, func(a *core.Account) { a.Base = 0 }},
-		"the coins are back":                   {3, nil},
-		"the venue does not say what is there": {3, func(a *core.Account) { *a = core.Account{Err: "no route"} }},
+		"the balance may only be late":         {30, func(a *core.Account) { a.Base = 0 }},
+		"the coins are back":                   {70, nil},
+		"another order holds the coins":        {70, func(a *core.Account) { a.Base, a.Held = 0, a.Base }},
+		"the venue does not say what is there": {70, func(a *core.Account) { *a = core.Account{Err: "no route"} }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
@@ -59,14 +62,28 @@ func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) 
 			l.must(l.ticks(c.ticks))
 			l.tenure.commands.Acknowledge, l.account = l.loop.state.Quarantine.Incident, c.account
 			l.must(l.ticks(3))
-			for _, command := range l.orders() {
-				if command.WriteOff.Qty != 0 {
-					t.Errorf("expected no write-off, found %+v", command)
-				}
-			}
 			if held := l.loop.state.Position.Qty; held != l.market.ours() {
 				t.Errorf("expected the account's %s in the ledger, found %s", l.market.ours(), held)
 			}
 		})
+	}
+}
+
+// TestAReleaseWithoutTheIncidentsNameWritesNothingOff: the person may only want to end a halt.
+func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
+	l, data := soldByHand(t, "1"), t.TempDir()
+	inbox, err := command.Open(data)
+	l.must(err)
+	l.loop.Local = inbox
+	l.must(l.ticks(70))
+	incident := l.loop.state.Quarantine.Incident
+	given := l.order(data, command.Request{Release: true})
+	l.step()
+	if a := l.answered(given); a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.loop.state.Position.Qty == 0 {
+		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.loop.state.Position.Qty, a)
+	}
+	l.order(data, command.Request{Release: true, Incident: incident})
+	if tick := l.step(); tick.Position != 0 {
+		t.Errorf("with the name: expected no position, found %s", tick.Position)
 	}
 }

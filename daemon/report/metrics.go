@@ -125,7 +125,7 @@ var (
 	quarantineDesc = desc("taud_quarantine", "1 while no risk is taken on.")
 	manualDesc     = desc("taud_quarantine_manual", "1 while a quarantine waits for a person's release.")
 	anomalyDesc    = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
-	diskDesc       = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark.")
+	diskDesc       = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark, or can't be read.")
 	freshDesc      = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc     = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
 	priceDesc      = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")

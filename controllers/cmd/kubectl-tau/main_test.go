@@ -126,6 +126,21 @@ func TestAReleaseWhileTheCauseLastsSaysSoAtOnce(t *testing.T) {
 	}
 }
 
+func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
+	td := quarantined()
+	td.Status.Quarantine.Reason = "PositionGone"
+	released := func(td *v1alpha1.TauDaemon) { td.Status.Quarantine = nil }
+	for flag, want := range map[string]string{
+		"--incident=": "kubectl tau release eth --incident q4709 ends it, and writes off", "--incident=q7": "expected q4709",
+		"--incident=q4709": "its quarantine has ended",
+	} {
+		out, err := run(t, released, []client.Object{td.DeepCopy()}, "release", "eth", flag)
+		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
+			t.Errorf("%s: expected %q, found %q", flag, want, said)
+		}
+	}
+}
+
 func TestATerminalWithoutASizeHas80Columns(t *testing.T) {
 	terminal, _ := newTerminal(t) // a new one has no size
 	defer terminal.Close()

@@ -66,12 +66,7 @@ var requests = []request{
 	},
 	{
 		use: "release", short: "End a quarantine that waits for a person, or what halt began",
-		annotation: func(td *v1alpha1.TauDaemon) (string, *string, error) {
-			if td.Status.Quarantine == nil {
-				return "", nil, errors.New("it is in no quarantine")
-			}
-			return v1alpha1.AnnotationRelease, &td.Status.Quarantine.Incident, nil
-		},
+		annotation: release(""),
 		done: func(td *v1alpha1.TauDaemon) bool {
 			return td.Status.Quarantine == nil || td.Status.Quarantine.Incident != td.Annotations[v1alpha1.AnnotationRelease]
 		},
@@ -83,6 +78,21 @@ var requests = []request{
 func stop(policy v1alpha1.StopPolicy) func(*v1alpha1.TauDaemon) (string, *string, error) {
 	value := string(policy)
 	return func(*v1alpha1.TauDaemon) (string, *string, error) { return v1alpha1.AnnotationStop, &value, nil }
+}
+
+// release returns the annotation that releases an incident, or the present one if incident is "".
+func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error) {
+	return func(td *v1alpha1.TauDaemon) (string, *string, error) {
+		switch q := td.Status.Quarantine; {
+		case q == nil:
+			return "", nil, errors.New("it is in no quarantine")
+		case incident != "" && incident != q.Incident:
+			return "", nil, fmt.Errorf("--incident: expected %s (%s), found %s", q.Incident, q.Reason, incident)
+		case incident == "" && q.Reason == string(core.PositionGone):
+			return "", nil, errors.New("the account lacks coins that must be sold: " + end(td))
+		}
+		return v1alpha1.AnnotationRelease, &td.Status.Quarantine.Incident, nil
+	}
 }
 
 func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
@@ -111,6 +121,7 @@ func requestCommands(p *plugin) []*cobra.Command {
 	commands := []*cobra.Command{haltCommand(p)}
 	for _, r := range requests {
 		var patience time.Duration
+		var incident string
 		c := &cobra.Command{
 			Use: r.use + " NAME", Short: r.short, Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 			RunE: func(c *cobra.Command, args []string) error {
@@ -119,7 +130,10 @@ func requestCommands(p *plugin) []*cobra.Command {
 					return err
 				}
 				if halted && r.use == "release" {
-					return p.taud(c, args[0], "release", "--config", configPath) // ends what halt began
+					return p.taud(c, args[0], "release", "--config", configPath, "--incident="+incident) // ends what halt began
+				}
+				if incident != "" {
+					r.annotation = release(incident)
 				}
 				if err := p.request(c.Context(), args[0], r, patience); err != nil {
 					return err
@@ -133,6 +147,9 @@ func requestCommands(p *plugin) []*cobra.Command {
 			},
 		}
 		c.Flags().DurationVar(&patience, "wait", 5*time.Minute, "how long to wait until the agent has done it; 0 does not wait")
+		if r.use == "release" {
+			c.Flags().StringVar(&incident, "incident", "", "the incident, such as q41 (default: the present one, unless it is PositionGone)")
+		}
 		commands = append(commands, c)
 	}
 	return commands

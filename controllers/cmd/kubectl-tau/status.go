@@ -266,6 +266,9 @@ func wrong(c metav1.Condition) bool {
 // end says what ends the agent's quarantine.
 func end(td *v1alpha1.TauDaemon) string {
 	q := td.Status.Quarantine
+	if q.Reason == string(core.PositionGone) {
+		return fmt.Sprintf("kubectl tau release %s --incident %s ends it, and writes off the coins that are missing then", td.Name, q.Incident)
+	}
 	if q.Release == v1alpha1.ReleaseManual {
 		return fmt.Sprintf("kubectl tau release %s ends it", td.Name)
 	}

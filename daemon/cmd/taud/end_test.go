@@ -112,12 +112,14 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 
 func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.T) {
 	for before, want := range map[string]string{
-		`{"phase":"Running","position":{"quantity":"0"}}`:                "",
-		`{"phase":"Running","position":{"quantity":"2"}}`:                "2",
-		`{"phase":"Running","resting":true,"position":{"quantity":"0"}}`: "0",
-		`{"phase":"Stopped","position":{"quantity":"0"}}`:                "0",
+		`{"epoch":9,"phase":"Running","position":{"quantity":"0"}}`:                "",
+		`{"epoch":9,"phase":"Running","position":{"quantity":"2"}}`:                "2",
+		`{"epoch":9,"phase":"Running","resting":true,"position":{"quantity":"0"}}`: "0",
+		`{"epoch":9,"phase":"Stopped","position":{"quantity":"0"}}`:                "0",
+		`{"epoch":8,"phase":"Stopped","position":{"quantity":"0"}}`:                "",
 	} {
 		lease := newLease(nil)
+		lease.lease.Spec.LeaseTransitions = new(int32(9))
 		lease.annotate(v1alpha1.AnnotationReport, before)
 		d := podDaemon(t, folder(t, func(s string) string { return s }), lease)
 		if err := d.remember(t.Context()); err != nil {

@@ -63,10 +63,10 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 			return unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
 		}
 	}
-	if r := &k.report; r.Phase == v1alpha1.PhaseRunning && !r.Resting && !r.Draining && r.Position.Quantity == "0" {
-		// That daemon may have bought after its report. If this one repeated the 0 in a halt, the
-		// operator would take it for proof that nothing is held.
-		r.Position.Quantity = ""
+	if k.report.Position.Quantity == "0" && mayHaveBought(l, &k.report) {
+		// If this daemon repeated the 0 in a halt, the operator would take it for proof that nothing
+		// is held.
+		k.report.Position.Quantity = ""
 	}
 	if k.witnessed, err = lease.WitnessedOn(l); err != nil {
 		return unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
@@ -83,6 +83,13 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 		k.report.Ledger, k.report.Proof = nil, nil
 	}
 	return k, nil
+}
+
+// mayHaveBought reports whether a daemon may have bought after the report: the one that wrote it,
+// or a later one.
+func mayHaveBought(l *coordinationv1.Lease, r *v1alpha1.Report) bool {
+	later := l.Spec.LeaseTransitions != nil && int64(*l.Spec.LeaseTransitions) > r.Epoch
+	return later || r.Phase == v1alpha1.PhaseRunning && !r.Resting && !r.Draining
 }
 
 // head returns the highest head of the ledger that is known outside the ledger, and its origin.

@@ -60,7 +60,7 @@ func releaseCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error { return f.give(c.Context(), c.OutOrStdout(), r) },
 	}
 	f.flags(c)
-	c.Flags().StringVar(&r.Incident, "incident", "", "the incident to release, such as q41 (default: the present one)")
+	c.Flags().StringVar(&r.Incident, "incident", "", "the incident to release, such as q41 (default: the present one, unless it is PositionGone)")
 	return c
 }
 

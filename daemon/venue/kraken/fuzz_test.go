@@ -53,7 +53,7 @@ func FuzzAnswer(f *testing.F) {
 		var balances map[string]balance
 		if decode(body, &balances) == nil {
 			for _, b := range balances {
-				if v, err := b.free(); err == nil && v < 0 {
+				if v, _, err := b.split(); err == nil && v < 0 {
 					t.Fatalf("%q: a balance of %s", body, v)
 				}
 			}

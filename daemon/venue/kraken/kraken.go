@@ -107,10 +107,10 @@ func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 	if f := v.paused(v.client.private(ctx, "BalanceEx", nil, &balances)); f != nil {
 		return a, fmt.Errorf("balances: %w", f)
 	}
-	if a.Base, err = balances[v.pair.Base].free(); err != nil {
+	if a.Base, a.Held, err = balances[v.pair.Base].split(); err != nil {
 		return a, fmt.Errorf("balance of %s: %w", v.pair.Base, err)
 	}
-	if a.Quote, err = balances[v.pair.Quote].free(); err != nil {
+	if a.Quote, _, err = balances[v.pair.Quote].split(); err != nil {
 		return a, fmt.Errorf("balance of %s: %w", v.pair.Quote, err)
 	}
 	return a, nil

@@ -29,8 +29,8 @@ func TestTheAccountIsWhatNoOrderHoldsWithTheExchangesClock(t *testing.T) {
 	if a := m.do(m.order(core.Sell, "0.4", "1990")); a.Result != core.Pending {
 		t.Fatalf("%+v", a)
 	}
-	if got := m.venue.Account(m.ctx()); got.Base != val("0.6") {
-		t.Fatalf("expected 0.6 free, found %+v", got)
+	if got := m.venue.Account(m.ctx()); got.Base != val("0.6") || got.Held != val("0.4") {
+		t.Fatalf("expected 0.6 free and 0.4 held, found %+v", got)
 	}
 }
 

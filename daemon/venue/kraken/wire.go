@@ -170,19 +170,19 @@ func (p *pair) tooSmall(qty, price fixed.Value) string {
 // normal returns a client order ID as we write it. The exchange may write it as a long UUID.
 func normal(id string) string { return strings.ToLower(strings.ReplaceAll(id, "-", "")) }
 
-// free returns the balance that no order holds. It is 0 for an asset that the exchange does not
-// list.
-func (b balance) free() (fixed.Value, error) {
+// split returns the part of the balance that no order holds, and the rest. Both are 0 for an asset
+// that the exchange does not list.
+func (b balance) split() (free, held fixed.Value, err error) {
 	if b == (balance{}) {
-		return 0, nil
+		return 0, 0, nil
 	}
 	total, err := b.Balance.down()
 	if err != nil || b.Held == "" {
-		return total, err
+		return total, 0, err
 	}
-	held, err := b.Held.up()
-	if err != nil {
-		return 0, err
+	if held, err = b.Held.up(); err != nil {
+		return 0, 0, err
 	}
-	return max(total-held, 0), nil
+	free = max(total-held, 0)
+	return free, total - free, nil
 }
