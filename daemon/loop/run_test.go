@@ -208,13 +208,11 @@ func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
 				e.until = time.Now().Add(30 * time.Second)
 				r.loop.Venue = &away{r.loop.Venue, time.Now().Add(c.away)}
 				stop := r.run()
-				time.Sleep(15 * time.Second)
-				synctest.Wait()
-				if r.market.ours() == 0 {
-					t.Error("expected the position to be held while half of the Lease is left, found it sold")
-				}
-				time.Sleep(14 * time.Second)
+				time.Sleep(29 * time.Second)
 				r.must(stop())
+				if left := e.until.Sub(time.UnixMilli(r.loop.last.record.Obs.MS)); c.sold && left > r.loop.thinMargin() {
+					t.Errorf("expected no sale before the margin is thin, found one with %v left", left)
+				}
 				if sold := r.market.ours() == 0; sold != c.sold {
 					t.Errorf("a second before the Lease ends: expected sold %t, found %t", c.sold, sold)
 				}
