@@ -2,12 +2,14 @@ package chart
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/go-logr/logr"
@@ -30,13 +32,25 @@ func TestMain(m *testing.M) {
 	os.Exit(envtest.Run(m))
 }
 
+// helmProgram builds helm, and returns its path in Go's cache. Asking Go at every call would take
+// longer than helm does.
+var helmProgram = sync.OnceValues(func() (string, error) {
+	cmd := exec.CommandContext(context.Background(), "go", "tool", "-n", "-modfile="+root+"/hack/tools/helm/go.mod", "helm")
+	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), os.Stderr
+	path, err := cmd.Output()
+	return strings.TrimSpace(string(path)), err
+})
+
 func helm(t *testing.T, args ...string) (stdout, stderr string, err error) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("builds helm the first time, which takes minutes: skipped because of -short")
 	}
-	cmd := exec.CommandContext(t.Context(), "go", append([]string{"tool", "-modfile=" + root + "/hack/tools/helm/go.mod", "helm"}, args...)...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	program, err := helmProgram()
+	if err != nil {
+		t.Fatalf("build helm: %v", err)
+	}
+	cmd := exec.CommandContext(t.Context(), program, args...)
 	var out, said bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &said
 	err = cmd.Run()
