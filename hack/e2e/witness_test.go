@@ -69,8 +69,10 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	copies := t.TempDir()
 	shell(t, "cp", "-a", volume(t, name), filepath.Join(copies, "older"))
 	up(t, name)
-	td, _ := eventually(t, name, 90*time.Second, "40 records", longer(40))
-	if !consistent(td, metav1.ConditionTrue) || td.Status.Ledger.Key == "" || td.Status.Ledger.Signature == "" {
+	td, _ := eventually(t, name, 90*time.Second, "40 witnessed records", func(td v1alpha1.TauDaemon) bool {
+		return longer(40)(td) && consistent(td, metav1.ConditionTrue) // after a missed report, the proof comes with the next one
+	})
+	if td.Status.Ledger.Key == "" || td.Status.Ledger.Signature == "" {
 		t.Fatalf("expected a witnessed head, found %+v", td.Status)
 	}
 	down(t, name)

@@ -40,7 +40,7 @@ func reportCommand(p *plugin) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer os.Remove(f.Name())
+			defer func() { _ = os.Remove(f.Name()) }() // after the rename it is gone
 			missing, err := p.report(c.Context(), args[0], f, time.Now())
 			if err := errors.Join(err, f.Close(), c.Context().Err()); err != nil {
 				return err
