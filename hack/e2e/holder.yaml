@@ -4,7 +4,6 @@ apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: last}
 spec:
-  onStop: Flatten
   tick: {interval: 1s, deadline: 5s}  # a busy machine must not be a reason to sell
   economics: {tradeQuantity: "1"}
   strategy:
