@@ -296,7 +296,7 @@ func TestSuspendEndsThePodAndKeepsTheVolume(t *testing.T) {
 	if last := recs[len(recs)-1]; last.Kind != ledger.KindShutdown {
 		t.Fatalf("expected a shutdown record at the end, found %s", last.Kind)
 	}
-	if !get(t, &corev1.PersistentVolumeClaim{}, "pvc", "sleeper-taud") {
+	if !get(t, &corev1.PersistentVolumeClaim{}, "sleeper-taud") {
 		t.Fatal("the volume is gone")
 	}
 	patch(t, "sleeper", `{"spec":{"suspend":false}}`)
@@ -412,8 +412,8 @@ func TestDeletionRemovesAllButTheVolume(t *testing.T) {
 		}
 		return strings.Join(ours, " ")
 	}
-	until(t, 90*time.Second, "the children to go", func() bool { return left() == "" }, left)
-	if !get(t, &corev1.PersistentVolumeClaim{}, "pvc", "deleted-taud") {
+	until(t, 90*time.Second, "the children to go", func() bool { return pod(t, "deleted") == nil && left() == "" }, left)
+	if !get(t, &corev1.PersistentVolumeClaim{}, "deleted-taud") {
 		t.Fatal("the volume is gone too")
 	}
 	verified(t, "deleted", 0)

@@ -4,9 +4,9 @@ package e2e
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,8 +14,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/config"
+	logf "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -58,35 +64,53 @@ func patch(t *testing.T, name, merge string) {
 	kubectl(t, "-n", namespace, "patch", "taudaemon", name, "--type=merge", "-p", merge)
 }
 
-// get reads an object into the value that into points to. It returns false if there is no such
-// object.
-func get(t *testing.T, into any, kind, name string) bool {
-	t.Helper()
-	out := kubectl(t, "-n", namespace, "get", kind, name, "--ignore-not-found", "-o", "json")
-	if strings.TrimSpace(out) == "" {
-		return false
+// cluster reads the objects that a test waits for. A start of kubectl takes a fifth of a second of
+// a processor. So tests that wait with kubectl starve the cluster that they wait for.
+var cluster client.Reader
+
+func TestMain(m *testing.M) {
+	if err := connect(); err != nil {
+		log.Fatalf("expected the cluster that `make e2e` starts, found: %v", err)
 	}
-	if err := json.Unmarshal([]byte(out), into); err != nil {
-		t.Fatalf("%s %s: %v", kind, name, err)
-	}
-	return true
+	m.Run()
 }
 
-// list returns the objects of a kind in any namespace, by name.
-func list[T any](t *testing.T, namespace, kind string) map[string]T {
+func connect() error {
+	logf.SetLogger(logr.Discard())
+	address, err := config.GetConfig()
+	if err != nil {
+		return err
+	}
+	if err := v1alpha1.AddToScheme(scheme.Scheme); err != nil {
+		return err
+	}
+	cluster, err = client.New(address, client.Options{})
+	return err
+}
+
+// get reads an object. It returns false if there is no such object.
+func get(t *testing.T, into client.Object, name string) bool {
 	t.Helper()
-	var found struct{ Items []json.RawMessage }
-	if err := json.Unmarshal([]byte(kubectl(t, "-n", namespace, "get", kind, "-o", "json")), &found); err != nil {
+	err := cluster.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, into)
+	if client.IgnoreNotFound(err) != nil {
+		t.Fatal(err)
+	}
+	return err == nil
+}
+
+// list returns the objects in any namespace, by name. The empty list says their kind.
+func list[T any](t *testing.T, namespace string, empty client.ObjectList) map[string]T {
+	t.Helper()
+	if err := cluster.List(t.Context(), empty, client.InNamespace(namespace)); err != nil {
+		t.Fatal(err)
+	}
+	items, err := meta.ExtractList(empty)
+	if err != nil {
 		t.Fatal(err)
 	}
 	all := map[string]T{}
-	for _, item := range found.Items {
-		var named metav1.PartialObjectMetadata
-		var object T
-		if err := errors.Join(json.Unmarshal(item, &named), json.Unmarshal(item, &object)); err != nil {
-			t.Fatal(err)
-		}
-		all[named.Name] = object
+	for _, item := range items {
+		all[item.(client.Object).GetName()] = *any(item).(*T)
 	}
 	return all
 }
@@ -94,7 +118,7 @@ func list[T any](t *testing.T, namespace, kind string) map[string]T {
 func agent(t *testing.T, name string) v1alpha1.TauDaemon {
 	t.Helper()
 	var td v1alpha1.TauDaemon
-	if !get(t, &td, "taudaemon", name) {
+	if !get(t, &td, name) {
 		t.Fatalf("taudaemon %s is gone", name)
 	}
 	return td
@@ -113,7 +137,7 @@ func condition(td v1alpha1.TauDaemon, kind string) metav1.Condition {
 func pod(t *testing.T, name string) *corev1.Pod {
 	t.Helper()
 	var p corev1.Pod
-	if !get(t, &p, "pod", name+"-taud-0") {
+	if !get(t, &p, name+"-taud-0") {
 		return nil
 	}
 	return &p
@@ -147,7 +171,7 @@ func until(t *testing.T, limit time.Duration, what string, done func() bool, see
 			}
 			t.Fatalf("expected %s within %v, waited in vain%s", what, limit, last)
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond)
 	}
 	return time.Since(begun)
 }
@@ -183,17 +207,11 @@ func taud(t *testing.T, args ...string) (string, int) {
 	switch {
 	case err == nil:
 		return string(out), 0
-	case asExit(err, &exit):
+	case errors.As(err, &exit):
 		return string(out), exit.ExitCode()
 	}
 	t.Fatal(err)
 	return "", 0
-}
-
-func asExit(err error, into **exec.ExitError) bool {
-	e, ok := err.(*exec.ExitError)
-	*into = e
-	return ok
 }
 
 // volume returns the folder of this machine that holds the agent's ledger.

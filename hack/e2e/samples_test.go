@@ -44,15 +44,14 @@ var stories = map[string]func(story, *internet){
 }
 
 // TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
-// for the exchanges.
+// for the exchanges. The test is not parallel: it starts ten agents at once, which keeps two cores
+// busy.
 func TestTheSamplesRun(t *testing.T) {
-	t.Parallel()
 	folders, err := filepath.Glob(filepath.Join(root, "config/samples/[0-9]*"))
 	if err != nil || len(folders) != len(stories) {
 		t.Fatalf("expected the stories %q, found %q, %v", slices.Sorted(maps.Keys(stories)), folders, err)
 	}
 	world := openInternet(t)
-	// They mostly wait, so they take one place together among the parallel tests.
 	var told errgroup.Group
 	told.SetLimit(6)
 	for folder, happens := range stories {
@@ -267,7 +266,7 @@ func (s story) run(command string) string {
 func (s story) eventually(what string, want func(v1alpha1.TauDaemon) bool) (td v1alpha1.TauDaemon) {
 	s.Helper()
 	took := until(s.T, 3*time.Minute, what, func() bool {
-		agents := list[v1alpha1.TauDaemon](s.T, s.namespace, "taudaemons")
+		agents := list[v1alpha1.TauDaemon](s.T, s.namespace, &v1alpha1.TauDaemonList{})
 		for _, td = range agents {
 			if !want(td) {
 				return false

@@ -35,7 +35,7 @@ type fleet struct {
 
 func look(t *testing.T, namespace string) fleet {
 	t.Helper()
-	return fleet{list[v1alpha1.TauDaemon](t, namespace, "taudaemons"), list[corev1.Pod](t, namespace, "pods")}
+	return fleet{list[v1alpha1.TauDaemon](t, namespace, &v1alpha1.TauDaemonList{}), list[corev1.Pod](t, namespace, &corev1.PodList{})}
 }
 
 // uid returns the UID of an agent's pod, or "" while the pod is absent or leaving.
