@@ -144,7 +144,7 @@ func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
 func TestATerminalWithoutASizeHas80Columns(t *testing.T) {
 	terminal, _ := newTerminal(t) // a new one has no size
 	defer terminal.Close()
-	if width := terminalWidth(terminal); width != 80 {
+	if width := screenOf(terminal).width; width != 80 {
 		t.Errorf("expected 80 columns, found %d", width)
 	}
 }
@@ -160,17 +160,17 @@ func TestTheListFitsTheTerminal(t *testing.T) {
 eth    Live  Quarantined  0.02   3.1     9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
 model  -     Stalled      -      -       -         strategy.every: expected 1, found 5
 `,
-		34: `NAME   MODE  STATE        HOLDS  …
-eth    Live  Quarantined  0.02   …
+		34: `NAME   MODE  STATE        HOLDS
+eth    Live  Quarantined  0.02
   tick 4711: the strategy wanted …
-model  -     Stalled      -      …
+model  -     Stalled      -
   strategy.every: expected 1, fou…
 `,
-		36: `NAME   MODE  STATE        HOLDS  …
-eth    Live  Quarantined  0.02   …
-  tick 4711: the strategy wanted lo…
-model  -     Stalled      -      …
-  strategy.every: expected 1, found…
+		20: `NAME   STATE
+eth    Quarantined
+  tick 4711: the st…
+model  Stalled
+  strategy.every: e…
 `,
 		60: `NAME   MODE  STATE        HOLDS  PROFIT  REPORTED
 eth    Live  Quarantined  0.02   3.1     9s
@@ -180,9 +180,33 @@ model  -     Stalled      -      -       -
 `,
 	} {
 		var out bytes.Buffer
-		if err := list(&out, agents, false, width, reportTime.Add(9*time.Second)); err != nil || out.String() != expected {
+		if err := list(&out, agents, false, screen{width: width}, reportTime.Add(9*time.Second)); err != nil || out.String() != expected {
 			t.Errorf("width %d: expected\n%s\nfound\n%s\n%v", width, expected, out.String(), err)
 		}
+	}
+}
+
+func TestAPhoneShowsEachStateAndCountsTheAgentsThatDoNotFit(t *testing.T) {
+	var agents []v1alpha1.TauDaemon
+	for i := range 9 {
+		td := v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("calm-", i), Namespace: "a-team-with-a-long-name"}}
+		td.Status.State, td.Status.Decision = v1alpha1.StateRunning, "nothing is held"
+		agents = append(agents, td)
+	}
+	agents[7].Status.Position = &v1alpha1.PositionReport{Quantity: "2"}
+	agents = append(agents, *quarantined())
+	const expected = `NAME    MODE  STATE        HOLDS  PROFIT
+eth     Live  Quarantined  0.02   3.1
+  in agents: tick 4711: the strategy wanted…
+calm-7  -     Running      2      -
+  in a-team-with-a-long-name: nothing is he…
+calm-0  -     Running      -      -
+  in a-team-with-a-long-name: nothing is he…
+7 more: kubectl tau status lists all
+`
+	var out bytes.Buffer
+	if err := list(&out, agents, true, screen{width: 44, height: 10}, reportTime); err != nil || out.String() != expected {
+		t.Errorf("expected\n%s\nfound\n%s\n%v", expected, out.String(), err)
 	}
 }
 

@@ -1,19 +1,14 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
@@ -32,7 +27,8 @@ func statusCommand(p *plugin) *cobra.Command {
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return p.printAgents(c.Context(), c.OutOrStdout(), everywhere, terminalWidth(c.OutOrStdout()))
+				scrolling := screen{width: screenOf(c.OutOrStdout()).width}
+				return p.printAgents(c.Context(), c.OutOrStdout(), everywhere, scrolling)
 			}
 			td, err := p.agent(c.Context(), args[0])
 			if err != nil {
@@ -56,18 +52,18 @@ func topCommand(p *plugin) *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			out := c.OutOrStdout()
 			for {
-				width := terminalWidth(out)
-				var screen strings.Builder
-				if width > 0 {
-					screen.WriteString("\x1b[H\x1b[2J") // to the upper left corner, and clear
+				size := screenOf(out)
+				var shown strings.Builder
+				if size.width > 0 {
+					shown.WriteString("\x1b[H\x1b[2J") // to the upper left corner, and clear
 				}
-				if err := p.printAgents(c.Context(), &screen, everywhere, width); err != nil {
-					if width == 0 {
+				if err := p.printAgents(c.Context(), &shown, everywhere, size); err != nil {
+					if size.width == 0 {
 						return err // a script gets one look, and its exit code
 					}
-					fmt.Fprintf(&screen, "error: %v\nTrying again every %v until Ctrl-C.\n", err, refresh)
+					fmt.Fprintf(&shown, "error: %v\nTrying again every %v until Ctrl-C.\n", err, refresh)
 				}
-				if _, err := io.WriteString(out, screen.String()); err != nil || width == 0 {
+				if _, err := io.WriteString(out, shown.String()); err != nil || size.width == 0 {
 					return err
 				}
 				select {
@@ -84,7 +80,7 @@ func topCommand(p *plugin) *cobra.Command {
 }
 
 // printAgents prints the agents of the namespace, or of all namespaces.
-func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool, width int) error {
+func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool, size screen) error {
 	agents, err := p.agents(ctx, everywhere)
 	if err != nil {
 		return err
@@ -92,69 +88,7 @@ func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool
 	if p.output == formatJSON {
 		return writeJSON(out, v1alpha1.TauDaemonList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "List"}, Items: agents})
 	}
-	return list(out, agents, everywhere, width, time.Now())
-}
-
-// terminalWidth returns the width of the terminal that a person reads, or 0 for a file or a pipe.
-func terminalWidth(out io.Writer) int {
-	file, ok := out.(*os.File)
-	if !ok {
-		return 0
-	}
-	width, _, err := term.GetSize(int(file.Fd()))
-	if err != nil {
-		return 0
-	}
-	return cmp.Or(width, 80) // a serial console does not know its size
-}
-
-// list prints a line for each agent, with its reason at the end. If that is too wide for the
-// terminal, each reason stands below its agent. A width of 0 is that of a file.
-func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, width int, now time.Time) error {
-	if len(agents) == 0 {
-		_, err := fmt.Fprintln(out, "No TauDaemon here. Use -n NAMESPACE, or -A for all namespaces.")
-		return err
-	}
-	lines, widest := table(agents, everywhere, now), 0
-	for i := range agents {
-		widest = max(widest, utf8.RuneCountInString(lines[i+1]+reason(&agents[i])))
-	}
-	below := width > 0 && widest > width
-	p := printer{out: out}
-	if below {
-		p.printf("%s\n", clipColumns(lines[0], width))
-	} else {
-		p.printf("%sLAST DECISION\n", lines[0])
-	}
-	for i := range agents {
-		why := reason(&agents[i])
-		if below {
-			p.printf("%s\n  %s\n", clipColumns(lines[i+1], width), clip(why, width-2))
-		} else {
-			p.printf("%s%s\n", lines[i+1], why)
-		}
-	}
-	return p.err
-}
-
-// table returns a heading and a line for each agent, with columns of equal width.
-func table(agents []v1alpha1.TauDaemon, everywhere bool, now time.Time) []string {
-	var text strings.Builder
-	columns := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	row := func(namespace string, cells ...string) {
-		if everywhere {
-			cells = append([]string{namespace}, cells...)
-		}
-		_, _ = fmt.Fprintln(columns, strings.Join(cells, "\t")+"\t") // a Builder takes everything
-	}
-	row("NAMESPACE", "NAME", "MODE", "STATE", "HOLDS", "PROFIT", "REPORTED")
-	for i := range agents {
-		td, position := &agents[i], position(&agents[i])
-		row(td.Namespace, td.Name, orNone(string(td.Status.Mode)), orNone(string(td.Status.State)), orNone(position.Quantity),
-			orNone(position.Realised), reported(td, now))
-	}
-	_ = columns.Flush()
-	return strings.Split(text.String(), "\n")
+	return list(out, agents, everywhere, size, time.Now())
 }
 
 // reason says why an agent does what it does: its last decision, or what keeps it from ticking.
@@ -166,24 +100,6 @@ func reason(td *v1alpha1.TauDaemon) string {
 		return "no operator has seen it yet"
 	}
 	return orNone(td.Status.Decision)
-}
-
-// clipColumns cuts a line of the table before the first column that does not fit. A number that is
-// cut would read as a smaller one.
-func clipColumns(line string, most int) string {
-	cut := clip(strings.TrimSpace(line), most)
-	if end := strings.LastIndex(cut, "  "); end >= 0 && strings.HasSuffix(cut, "…") {
-		return cut[:end] + "  …"
-	}
-	return cut
-}
-
-// clip cuts a text to a number of characters.
-func clip(s string, most int) string {
-	if all := []rune(s); len(all) > most {
-		return string(all[:max(most-1, 0)]) + "…"
-	}
-	return s
 }
 
 // describe says in words what one agent does.

@@ -1,0 +1,131 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+	"unicode/utf8"
+
+	"golang.org/x/term"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// screen is how many characters and lines a list may take. 0 is no limit, as for a file.
+type screen struct{ width, height int }
+
+// screenOf returns the size of the terminal that a person reads, or zero for a file or a pipe.
+func screenOf(out io.Writer) screen {
+	file, ok := out.(*os.File)
+	if !ok {
+		return screen{}
+	}
+	width, height, err := term.GetSize(int(file.Fd()))
+	if err != nil {
+		return screen{}
+	}
+	return screen{cmp.Or(width, 80), cmp.Or(height, 24)} // a serial console does not know its size
+}
+
+// list prints a line for each agent, with its reason at the end. On a narrow screen, each reason
+// stands below its agent. On a short screen, agents in trouble come first, and the last line counts
+// the agents that are left out.
+func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size screen, now time.Time) error {
+	if len(agents) == 0 {
+		_, err := fmt.Fprintln(out, "No TauDaemon here. Use -n NAMESPACE, or -A for all namespaces.")
+		return err
+	}
+	columns := []string{"NAMESPACE", "NAME", "MODE", "STATE", "HOLDS", "PROFIT", "REPORTED", "LAST DECISION"}
+	if !everywhere {
+		columns = columns[1:]
+	}
+	lines := layOut(agents, columns, size.width, now)
+	if room := size.height - 1; size.height > 0 && len(lines) > room { // the cursor takes the last line
+		agents = slices.Clone(agents)
+		slices.SortStableFunc(agents, func(a, b v1alpha1.TauDaemon) int { return urgency(&b) - urgency(&a) })
+		each := (len(lines) - 1) / len(agents)
+		shown := max(room-2, 0) / each
+		lines = append(layOut(agents, columns, size.width, now)[:1+shown*each],
+			clip(fmt.Sprintf("%d more: kubectl tau status lists all", len(agents)-shown), size.width))
+	}
+	_, err := fmt.Fprintln(out, strings.Join(lines, "\n"))
+	return err
+}
+
+// urgency returns a higher number for an agent that a person should see sooner.
+func urgency(td *v1alpha1.TauDaemon) (n int) {
+	if state := td.Status.State; state != v1alpha1.StateRunning && state != v1alpha1.StateSuspended {
+		n += 2
+	}
+	if held := position(td).Quantity; held != "" && held != "0" {
+		n++
+	}
+	return n
+}
+
+// layOut returns a heading, and one or two lines for each agent. It leaves out whole columns until
+// the table fits the width, because a number that is cut would read as a smaller one.
+func layOut(agents []v1alpha1.TauDaemon, columns []string, width int, now time.Time) []string {
+	everywhere := slices.Contains(columns, "NAMESPACE")
+	rows := table(agents, columns, now)
+	if width == 0 || widest(rows) <= width {
+		return rows
+	}
+	for _, spared := range []string{"LAST DECISION", "REPORTED", "NAMESPACE", "PROFIT", "MODE", "HOLDS"} {
+		if widest(rows) > width {
+			columns = slices.DeleteFunc(slices.Clone(columns), func(c string) bool { return c == spared })
+			rows = table(agents, columns, now)
+		}
+	}
+	lines := []string{clip(rows[0], width)}
+	for i := range agents {
+		why := reason(&agents[i])
+		if everywhere && !slices.Contains(columns, "NAMESPACE") {
+			why = "in " + agents[i].Namespace + ": " + why
+		}
+		lines = append(lines, clip(rows[i+1], width), clip("  "+why, width))
+	}
+	return lines
+}
+
+// table returns a heading and a line for each agent, with those columns.
+func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []string {
+	var text strings.Builder
+	aligned := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	_, _ = fmt.Fprint(aligned, strings.Join(columns, "\t")) // a Builder takes everything
+	for i := range agents {
+		td, position := &agents[i], position(&agents[i])
+		cells := map[string]string{
+			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": string(td.Status.Mode), "STATE": string(td.Status.State),
+			"HOLDS": position.Quantity, "PROFIT": position.Realised, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
+		}
+		row := make([]string, len(columns))
+		for j, column := range columns {
+			row[j] = orNone(strings.Join(strings.Fields(cells[column]), " ")) // a tab or a line break would shift the table
+		}
+		_, _ = fmt.Fprint(aligned, "\n", strings.Join(row, "\t"))
+	}
+	_ = aligned.Flush()
+	return strings.Split(text.String(), "\n")
+}
+
+// widest returns the number of characters in the longest line.
+func widest(lines []string) (n int) {
+	for _, line := range lines {
+		n = max(n, utf8.RuneCountInString(line))
+	}
+	return n
+}
+
+// clip cuts a text to a number of characters.
+func clip(s string, most int) string {
+	if all := []rune(s); len(all) > most {
+		return string(all[:max(most-1, 0)]) + "…"
+	}
+	return s
+}
