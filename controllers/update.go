@@ -1,18 +1,14 @@
 package controllers
 
 import (
-	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -419,71 +415,4 @@ func (o *observed) podDigest() string {
 		return ""
 	}
 	return o.Pod.Annotations[desired.AnnotationTemplateDigest]
-}
-
-// updates are the agents that this operator is bringing to a new version. Their status says so too,
-// but only after another worker may have looked.
-type updates struct {
-	mu sync.Mutex
-	of map[types.NamespacedName]bool
-}
-
-func (u *updates) leave(key types.NamespacedName) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	delete(u.of, key)
-}
-
-// observeTurn finds out whether a new version may reach this agent now, and takes the turn if so.
-func (r *Reconciler) observeTurn(ctx context.Context, o *observed) error {
-	key := client.ObjectKeyFromObject(o.TauDaemon)
-	switch {
-	case o.frozen():
-		r.updates.leave(key) // it can't use a turn, and others must not wait for it
-		return nil
-	case onTrial(o.upToDateBefore()) && o.Wanted != nil && o.Stop.Why == "":
-		return nil // it has its turn, and may get a still newer version that mends it
-	case !o.newVersion() || o.Stop.Why != "" || o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateManual || o.whyNotInterrupt() != nil:
-		r.updates.leave(key)
-		return nil
-	}
-	all := &v1alpha1.TauDaemonList{}
-	if err := r.Client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("list TauDaemons that are updated: %w", err)
-	}
-	o.NotYet = r.updates.take(key, all.Items)
-	return nil
-}
-
-// take returns why other agents come first, or nil if the agent has its turn. The first agent that
-// became unhealthy with the new version stops all that have not begun.
-func (u *updates) take(key types.NamespacedName, all []v1alpha1.TauDaemon) *problem {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	others := map[types.NamespacedName]bool{}
-	for other := range u.of {
-		others[other] = true
-	}
-	for i := range all {
-		td := &all[i]
-		c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionUpToDate)
-		if !onTrial(c) || stopOf(td).Why != "" {
-			continue
-		}
-		other := client.ObjectKeyFromObject(td)
-		if c.Reason == ReasonUpdateFailed && other != key {
-			return &problem{ReasonUpdateStopped, fmt.Sprintf("the new version of the daemon waits, because TauDaemon %s became unhealthy with it: "+
-				"give the operator another --taud-image, or stop that agent", other)}
-		}
-		others[other] = true
-	}
-	delete(others, key)
-	if len(others) >= agentsAtOnce {
-		return &problem{ReasonOthersFirst, fmt.Sprintf("a new version of the daemon reaches %d agents at a time, and others are first", agentsAtOnce)}
-	}
-	if u.of == nil {
-		u.of = map[types.NamespacedName]bool{}
-	}
-	u.of[key] = true
-	return nil
 }
