@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // This file holds the whole rule of a stop. stopOf says what stops an agent, and decideStop how its
@@ -19,14 +20,9 @@ import (
 // else stops an agent.
 
 // flattenLimit returns how long a stop waits for the position to be sold. After that the stop goes
-// on, and the position is kept. On a chain, a sale counts once it has its confirmations. A block
-// takes 12 s on Ethereum, and less on most other chains.
+// on, and the position is kept.
 func flattenLimit(td *v1alpha1.TauDaemon) time.Duration {
-	limit := 2 * time.Minute
-	if venue := td.Spec.Venue.UniswapV2; venue != nil {
-		limit += time.Duration(venue.Confirmations) * 12 * time.Second
-	}
-	return limit
+	return 2*time.Minute + desired.ConfirmationTime(td)
 }
 
 // stopOrder says whether the agent must stop, and why.

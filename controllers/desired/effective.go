@@ -10,11 +10,10 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Bounds of what is derived. An order on an EVM chain needs more time than one on an exchange.
+// Bounds of what is derived.
 const (
 	shortestDeadline = time.Second
 	usualDeadline    = 5 * time.Second
-	chainDeadline    = 30 * time.Second
 	shortestLease    = 30 * time.Second
 	longestLease     = 10 * time.Minute
 	longestAge       = 24 * time.Hour
@@ -45,13 +44,7 @@ func Effective(td *v1alpha1.TauDaemon) (e v1alpha1.EffectiveStatus) {
 func LeaseDuration(td *v1alpha1.TauDaemon) time.Duration { return Effective(td).Lease.Duration.Value() }
 
 func deadline(s *v1alpha1.TauDaemonSpec) time.Duration {
-	switch {
-	case s.Venue.Kraken != nil:
-		return usualDeadline
-	case s.Venue.UniswapV2 != nil:
-		return chainDeadline
-	}
-	return min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline)
+	return cmp.Or(needsOf(s).deadline, min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline))
 }
 
 // ownStrategy reports whether the strategy is the user's own, and not the built-in signal.

@@ -217,8 +217,6 @@ const (
 	ownCPU          = "20m"
 	ownMemory       = 32 << 20
 	ownMemoryAtMost = 128 << 20
-	// keystoreMemory is what the daemon needs for a moment to decrypt a keystore of geth.
-	keystoreMemory = 288 << 20
 )
 
 // resources returns the spec's resources, or small ones if the spec names none, with room for the
@@ -227,9 +225,7 @@ func resources(s *v1alpha1.TauDaemonSpec) *applycore.ResourceRequirementsApplyCo
 	r := s.Pod.Resources
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {
 		request, limit := binaryMemory(s.Engine.Tau)
-		if s.Venue.UniswapV2 != nil {
-			limit += keystoreMemory
-		}
+		limit += needsOf(s).memory
 		r.Requests = corev1.ResourceList{
 			corev1.ResourceCPU:    resource.MustParse(ownCPU),
 			corev1.ResourceMemory: *resource.NewQuantity(ownMemory+request, resource.BinarySI),

@@ -81,16 +81,9 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	} else if t != nil && t.Inbox != nil {
 		all.add(&t.Inbox.SecretRef, credential.Token)
 	}
-	if s.Mode != v1alpha1.ModeLive {
-		return all, nil
-	}
-	if k := s.Venue.Kraken; k != nil {
-		all.add(k.SecretRef, credential.APIKey, credential.PrivateKey)
-	}
-	if u := s.Venue.UniswapV2; u != nil {
-		all.add(u.SecretRef, credential.Key)
-		if err := all.addInserted(u.SecretRef, string(u.RPCURL)); err != nil {
-			return nil, fieldError("venue.uniswapV2.rpcURL", err)
+	if v := venueOf(s); v != nil && s.Mode == v1alpha1.ModeLive {
+		if err := v.addSecrets(all); err != nil {
+			return nil, err
 		}
 	}
 	return all, nil

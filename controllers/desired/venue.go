@@ -1,34 +1,69 @@
 package desired
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
-	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
-// uniswapRouter is Uniswap's own V2 router on chain 1.
-const uniswapRouter = v1alpha1.Address("0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D")
+// liveVenue is what the operator knows of a venue that trades with real money. Each such venue has
+// a file venue_NAME.go, and a case in venueOf. Nothing else in the operator tells venues apart.
+type liveVenue interface {
+	// account names the account for Account, or returns "" if the spec names none.
+	account(namespace string) string
+	// table returns the venue's table in taud.toml.
+	table(market v1alpha1.Market, a *amounts) config.VenueTable
+	// addSecrets adds the keys that the pod needs to trade.
+	addSecrets(to secretKeys) error
+	needs() venueNeeds
+}
+
+// venueNeeds is what a venue asks of the daemon's pod. They hold on paper too, so that a dry run
+// has the pod of the live agent.
+type venueNeeds struct {
+	// deadline is the default of spec.tick.deadline.
+	deadline time.Duration
+	// confirmation is how long it takes until a sale counts.
+	confirmation time.Duration
+	// memory is added to the daemon's limit, in bytes.
+	memory int64
+}
+
+// venueOf returns the venue that mode Live trades on, or nil if the spec names none.
+func venueOf(s *v1alpha1.TauDaemonSpec) liveVenue {
+	switch v := s.Venue; {
+	case v.Kraken != nil:
+		return kraken{v.Kraken}
+	case v.UniswapV2 != nil:
+		return uniswapV2{v.UniswapV2}
+	}
+	return nil
+}
+
+// needsOf returns the needs of the spec's venue, or zero if it names none.
+func needsOf(s *v1alpha1.TauDaemonSpec) venueNeeds {
+	if v := venueOf(s); v != nil {
+		return v.needs()
+	}
+	return venueNeeds{}
+}
+
+// ConfirmationTime returns how long it takes until a sale counts at the agent's venue.
+func ConfirmationTime(td *v1alpha1.TauDaemon) time.Duration { return needsOf(&td.Spec).confirmation }
 
 // Account names the venue account that the resource trades on, or returns "" on paper. Two Live
-// resources of one account would each take the other's balances and orders for their own. The
-// operator never sees a Kraken key, so one Secret stands for one Kraken account.
+// resources of one account would each take the other's balances and orders for their own.
 //
 // An agent that goes from Live to Paper keeps its account until its position is sold.
 func Account(td *v1alpha1.TauDaemon) string {
-	switch v := td.Spec.Venue; {
-	case td.Spec.Mode != v1alpha1.ModeLive && td.Status.Mode != v1alpha1.ModeLive:
+	v := venueOf(&td.Spec)
+	if v == nil || td.Spec.Mode != v1alpha1.ModeLive && td.Status.Mode != v1alpha1.ModeLive {
 		return ""
-	case v.Kraken != nil && v.Kraken.SecretRef != nil:
-		return fmt.Sprintf("kraken, Secret %s/%s", td.Namespace, v.Kraken.SecretRef.Name)
-	case v.UniswapV2 != nil:
-		return fmt.Sprintf("uniswapV2 chain %d, account %s", v.UniswapV2.ChainID, strings.ToLower(string(v.UniswapV2.Account)))
 	}
-	return ""
+	return v.account(td.Namespace)
 }
 
 // AccountDigest returns a digest of Account that fits into a label, or "" on paper.
@@ -44,25 +79,17 @@ func AccountDigest(td *v1alpha1.TauDaemon) string {
 // venueTable returns the venue's table in taud.toml. On paper it is the simulated venue, whatever
 // stands beside it.
 func venueTable(s *v1alpha1.TauDaemonSpec, a *amounts) (t config.VenueTable) {
-	switch k, u := s.Venue.Kraken, s.Venue.UniswapV2; {
-	case s.Mode != v1alpha1.ModeLive:
-		p := &s.Venue.Paper
-		t.Paper = config.DefaultFile().Venue.Paper
-		t.Paper.SlippageBps = int64(p.SlippageBps)
-		t.Paper.Seed, t.Paper.LatencyMS = p.Seed, milliseconds(p.Latency)
-		t.Paper.PartialBps, t.Paper.RejectBps, t.Paper.AmbiguousBps = int64(p.PartialBps), int64(p.RejectBps), int64(p.AmbiguousBps)
-		a.set(&t.Paper.QuoteBalance, "venue.paper.quoteBalance", p.QuoteBalance)
-	case k != nil:
-		t.Kraken = &config.KrakenTable{URL: k.URL, Pair: krakenPair(s.Market), SecretDir: secretDir(k.SecretRef),
-			DeadManMS: milliseconds(k.DeadMan)}
-	case u != nil:
-		t.UniswapV2 = &config.UniswapV2Table{
-			SecretDir: secretDir(u.SecretRef), RPCURL: string(u.RPCURL), ChainID: u.ChainID,
-			Router: string(cmp.Or(u.Router, uniswapRouter)), Base: string(u.Base), Quote: string(u.Quote), Account: string(u.Account),
-			Confirmations: int64(u.Confirmations), MaxGasPriceGwei: int64(u.MaxGasPriceGwei), BurnAddress: string(u.BurnAddress),
+	if s.Mode == v1alpha1.ModeLive {
+		if v := venueOf(s); v != nil {
+			t = v.table(s.Market, a)
 		}
-		orDefault(&t.UniswapV2.GasMarginBps, u.GasMarginBps)
-		a.set(&t.UniswapV2.NativePrice, "venue.uniswapV2.nativePrice", u.NativePrice)
+		return t
 	}
+	p := &s.Venue.Paper
+	t.Paper = config.DefaultFile().Venue.Paper
+	t.Paper.SlippageBps = int64(p.SlippageBps)
+	t.Paper.Seed, t.Paper.LatencyMS = p.Seed, milliseconds(p.Latency)
+	t.Paper.PartialBps, t.Paper.RejectBps, t.Paper.AmbiguousBps = int64(p.PartialBps), int64(p.RejectBps), int64(p.AmbiguousBps)
+	a.set(&t.Paper.QuoteBalance, "venue.paper.quoteBalance", p.QuoteBalance)
 	return t
 }

@@ -87,7 +87,7 @@ func TestALiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 			if found := secretFiles(t, paper); found != "" {
 				t.Errorf("Paper: expected no Secret, found %q", found)
 			}
-			if c := paper.Config; c.Mode != config.ModePaper || c.Venue.Kraken != nil || c.Venue.UniswapV2 != nil {
+			if c := paper.Config; c.Mode != config.ModePaper || c.Venue.Live != nil {
 				t.Errorf("Paper: expected the simulated venue alone, found %+v", c.Venue)
 			}
 		})

@@ -1,8 +1,6 @@
 package config
 
 import (
-	"fmt"
-	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
@@ -221,91 +219,6 @@ type Risk struct {
 	StopLossBps, TrailingStopBps, TakeProfitBps int64
 	// EmergencySlippageBps is the limit of a forced exit, 0 to 5000.
 	EmergencySlippageBps int64
-}
-
-// Venue is where orders go: the paper venue, or where one of the others is set, that one.
-type Venue struct {
-	// Paper has its defaults where one of the others is set: a backtest of a live configuration
-	// trades on it.
-	Paper     PaperVenue
-	Kraken    *KrakenVenue
-	UniswapV2 *UniswapV2Venue
-}
-
-// Kind of the venue: paper, kraken or uniswap_v2.
-func (v Venue) Kind() string {
-	switch {
-	case v.Kraken != nil:
-		return "kraken"
-	case v.UniswapV2 != nil:
-		return "uniswap_v2"
-	}
-	return "paper"
-}
-
-// Market names what a ledger's position is held at and in: the account, as far as the configuration
-// tells, and what is traded. Empty on paper.
-func (v Venue) Market() string {
-	switch {
-	case v.Kraken != nil:
-		k := v.Kraken
-		return "kraken " + k.URL + " " + k.Pair
-	case v.UniswapV2 != nil:
-		u := v.UniswapV2
-		return strings.ToLower(fmt.Sprintf("uniswap_v2 chain %d account %s %s/%s", u.ChainID, u.Account, u.Base, u.Quote))
-	}
-	return ""
-}
-
-// KrakenVenue is the spot market of the exchange Kraken, over its REST interface.
-type KrakenVenue struct {
-	// URL of the interface, without a path.
-	URL string
-	// Pair as the exchange's requests name it, such as ETHUSD.
-	Pair string
-	// KeyFile and SecretFile hold the API key and the private key (base64).
-	KeyFile, SecretFile credential.File
-	// DeadMan is the time after which the exchange cancels our live orders unless it is renewed: 0
-	// (off), or 10 s to 10 min.
-	DeadMan time.Duration
-}
-
-// UniswapV2Venue is a pair of a Uniswap V2 router on an EVM chain, over JSON-RPC.
-type UniswapV2Venue struct {
-	// Secret has the account's key, its password, and the keys that RPCURL asks for as $(KEY).
-	Secret credential.Dir
-	// RPCURL of the node.
-	RPCURL string
-	// ChainID of the chain, above 0; the node must be of it.
-	ChainID int64
-	// Router, Base and Quote token, and Account are addresses ("0x" and 40 hex digits). Account
-	// must be the key's.
-	Router, Base, Quote, Account string
-	// Confirmations after which a receipt is final, 1 to 256.
-	Confirmations int64
-	// GasMarginBps is added to the node's estimate, 0 to 50000; MaxGasPriceGwei is the cap of a gas
-	// price, 1 to 100000.
-	GasMarginBps, MaxGasPriceGwei int64
-	// NativePrice is one native coin in quote units, to book gas; 0: base is the wrapped native
-	// coin, and the order's reference price counts.
-	NativePrice fixed.Value
-	// BurnAddress is where a burn is sent; empty: the quote token's own burn function.
-	BurnAddress string
-}
-
-// PaperVenue is the simulated venue inside the daemon.
-type PaperVenue struct {
-	// QuoteBalance at the ledger's first boot, in quote units, at least 0.
-	QuoteBalance fixed.Value
-	// SlippageBps by which each fill is worse than the median, 0 to 5000.
-	SlippageBps int64
-	// Seed of what happens to orders, at least 0.
-	Seed int64
-	// Latency until an order is carried out, 0 to 10 min.
-	Latency time.Duration
-	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
-	// refused, answered ambiguously; 0 to 10000 each.
-	PartialBps, RejectBps, AmbiguousBps int64
 }
 
 // Ledger keeps the record of every tick.

@@ -130,7 +130,7 @@ func (r *reader) checkEach(f *File) {
 		} else if !taken {
 			names[s.Name] = at
 		}
-		if kinds := s.kinds(); len(kinds) != 1 {
+		if kinds := givenKinds(s); len(kinds) != 1 {
 			r.problem(at, "exactly one of "+strings.Join(SourceKinds(), ", "), foundKinds(kinds), "")
 		}
 		if s.Replay != nil {
@@ -152,30 +152,30 @@ func (r *reader) checkEach(f *File) {
 	}
 }
 
-// kinds of source that the table names; one, if it is good.
-func (s SourceTable) kinds() (names []string) {
-	table := reflect.ValueOf(s)
-	for i := range table.NumField() {
-		field := table.Type().Field(i)
-		if isKind(field) && !table.Field(i).IsNil() {
+// SourceKinds returns the kinds of source, by their keys in the file.
+func SourceKinds() []string { return allKinds[SourceTable]() }
+
+// allKinds returns the kinds that a table of type T can have, such as http or pyth for a source.
+// Each kind is a table inside it.
+func allKinds[T any]() (names []string) {
+	for field := range reflect.TypeFor[T]().Fields() {
+		if isKind(field) {
 			names = append(names, keyOf(field))
 		}
 	}
 	return names
 }
 
-// SourceKinds are the kinds of source that there are, by their keys in the file.
-func SourceKinds() (names []string) {
-	table := reflect.TypeFor[SourceTable]()
-	for i := range table.NumField() {
-		if field := table.Field(i); isKind(field) {
+// givenKinds returns the kinds that a table has. A good table has one.
+func givenKinds(table any) (names []string) {
+	for field, value := range reflect.ValueOf(table).Fields() {
+		if isKind(field) && !value.IsNil() {
 			names = append(names, keyOf(field))
 		}
 	}
 	return names
 }
 
-// isKind says that the field of SourceTable is a kind of source: a table of its own.
 func isKind(field reflect.StructField) bool {
 	return field.Type.Kind() == reflect.Pointer && field.Type.Elem().Kind() == reflect.Struct
 }

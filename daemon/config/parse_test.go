@@ -55,7 +55,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 	expect("signal", c.Signal, Signal{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1})
 	expect("cooldown", c.Cooldown, Cooldown{Enabled: true, Ticks: 8})
 	expect("risk", c.Risk, Risk{MaxPositionTicks: 12, MaxPositionQty: fixed.MustParse("10"), MaxDrawdownBps: 200, EmergencySlippageBps: 200})
-	expect("venue", c.Venue, Venue{Paper: PaperVenue{QuoteBalance: fixed.MustParse("100000")}})
+	expect("venue", c.Venue, Venue{Kind: "paper", Paper: PaperVenue{QuoteBalance: fixed.MustParse("100000")}})
 	expect("ledger", c.Ledger, Ledger{SnapshotTicks: 1000, SegmentBytes: 4 << 20})
 	expect("report", c.Report, Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second, OnLeaseRisk: LeaseRiskExit,
 		Listen: "127.0.0.1:8080"})
@@ -107,15 +107,18 @@ func TestEveryKeyIsReadAndAmountsAreConvertedFromTheirScale(t *testing.T) {
 		Signal:   Signal{BandWindow: 30, BandBps: -10, TargetBps: 80, VolumeWindow: 4, MinVolume: fixed.MustParse("1")},
 		Cooldown: Cooldown{},
 		Risk:     Risk{MaxPositionTicks: 3, MaxPositionQty: fixed.MustParse("4.5"), MaxDrawdownBps: 500, EmergencySlippageBps: 300},
-		Venue: Venue{Paper: PaperVenue{QuoteBalance: fixed.MustParse("1000"), SlippageBps: 2, Seed: 11, Latency: 40 * time.Millisecond,
-			PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}},
+		Venue: Venue{Kind: "paper", Paper: PaperVenue{QuoteBalance: fixed.MustParse("1000"), SlippageBps: 2, Seed: 11,
+			Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}},
 		Ledger: Ledger{SnapshotTicks: 100, SegmentBytes: 1 << 20, Retention: 720 * time.Hour, Anchor: "/etc/taud/witnessed/checkpoint"},
 		Report: Report{Interval: 5 * time.Second, LeaseDuration: 20 * time.Second, OnLeaseRisk: LeaseRiskHold, Listen: ":8080"},
 		Log:    Log{Level: "debug"},
 	}
-	want.Digest, want.Written, want.file, want.lines, want.given = c.Digest, c.Written, c.file, c.lines, c.given
-	if !reflect.DeepEqual(*c, want) {
-		t.Errorf("expected\n%+v\nfound\n%+v", want, *c)
+	want.Digest, want.Written = c.Digest, c.Written
+	for field, expected := range reflect.ValueOf(want).Fields() {
+		found := reflect.ValueOf(*c).FieldByName(field.Name)
+		if field.IsExported() && !reflect.DeepEqual(found.Interface(), expected.Interface()) {
+			t.Errorf("%s: expected %+v, found %+v", field.Name, expected, found)
+		}
 	}
 	kinds := map[string]bool{}
 	for _, s := range c.Oracle.Sources {

@@ -1,12 +1,17 @@
 package config
 
+import (
+	"maps"
+	"reflect"
+)
+
 // InResource returns the field of a TauDaemon's spec that a key of the file stands for, or "" if
 // only the file has the key. Both have [] in place of an index.
 func InResource(key string) string { return inResource[key] }
 
 // inResource is where each key of the file stands in the TauDaemon resource's spec. An empty path:
 // only the file has it.
-var inResource = map[string]string{
+var inResource = withLiveVenues(map[string]string{
 	"daemon.name": "", "daemon.mode": "mode", "daemon.tick_period_ms": "tick.deadline",
 	"daemon.quarantine_clear_ticks": "quarantine.clearTicks",
 	"tick.interval_ms":              "tick.interval", "tick.fail_hold_ticks": "quarantine.failHoldTicks",
@@ -70,17 +75,17 @@ var inResource = map[string]string{
 	"venue.paper.seed": "venue.paper.seed", "venue.paper.latency_ms": "venue.paper.latency",
 	"venue.paper.partial_bps": "venue.paper.partialBps",
 	"venue.paper.reject_bps":  "venue.paper.rejectBps", "venue.paper.ambiguous_bps": "venue.paper.ambiguousBps",
-	"venue.kraken.url":  "", // only the file may name a server of this machine
-	"venue.kraken.pair": "", "venue.kraken.dead_man_ms": "venue.kraken.deadMan", "venue.kraken.secret_dir": "",
-	"venue.uniswap_v2.secret_dir": "", "venue.uniswap_v2.rpc_url": "venue.uniswapV2.rpcURL",
-	"venue.uniswap_v2.chain_id": "venue.uniswapV2.chainID",
-	"venue.uniswap_v2.router":   "venue.uniswapV2.router", "venue.uniswap_v2.base": "venue.uniswapV2.base",
-	"venue.uniswap_v2.quote":   "venue.uniswapV2.quote",
-	"venue.uniswap_v2.account": "venue.uniswapV2.account", "venue.uniswap_v2.confirmations": "venue.uniswapV2.confirmations",
-	"venue.uniswap_v2.gas_margin_bps":     "venue.uniswapV2.gasMarginBps",
-	"venue.uniswap_v2.max_gas_price_gwei": "venue.uniswapV2.maxGasPriceGwei",
-	"venue.uniswap_v2.native_price":       "venue.uniswapV2.nativePrice", "venue.uniswap_v2.burn_address": "venue.uniswapV2.burnAddress",
 	"ledger.snapshot_ticks": "", "ledger.segment_bytes": "", "ledger.retention_hours": "", "ledger.anchor": "",
 	"report.interval_ms": "", "report.lease_duration_ms": "lease.duration", "report.on_lease_risk": "lease.onRisk", "report.listen": "",
 	"log.level": "logLevel",
+})
+
+// withLiveVenues adds the keys of each venue that trades with real money.
+func withLiveVenues(all map[string]string) map[string]string {
+	for field, table := range reflect.ValueOf(VenueTable{}).Fields() {
+		if keyOf(field) != paperKind {
+			maps.Copy(all, table.Interface().(liveTable).inResource())
+		}
+	}
+	return all
 }

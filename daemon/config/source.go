@@ -40,7 +40,7 @@ type Source struct {
 	Simulated *SimulatedSource
 }
 
-// Kind of the source: one of SourceKinds.
+// Kind returns the name of the source's table in the file, such as http.
 func (s Source) Kind() string {
 	switch {
 	case s.HTTP != nil:

@@ -1,12 +1,12 @@
 package config
 
 import (
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -43,78 +43,94 @@ type PaperTable struct {
 	AmbiguousBps int64 `toml:"ambiguous_bps" default:"0" min:"0" max:"10000"`
 }
 
-// KrakenTable is [venue.kraken].
-type KrakenTable struct {
-	// URL of the REST interface. It must be https, except for a server on this machine.
-	URL string `toml:"url" default:"https://api.kraken.com" form:"origin"`
-	// Pair as the exchange's requests name it, such as ETHUSD. The exchange says which assets it has,
-	// and how fine quantities and prices may be.
-	Pair string `toml:"pair" required:"true" form:"pair"`
-	// SecretDir is the folder of a Secret. Its key api-key is the API key, and private-key the private
-	// key in base64.
-	SecretDir string `toml:"secret_dir" required:"true" form:"credential"`
-	// DeadManMS is after how long without a sign of life the exchange cancels all orders of the
-	// account. 0: never. Otherwise at least 10000.
-	DeadManMS int64 `toml:"dead_man_ms" default:"60000" min:"0" max:"600000"`
+// liveTable is the table of a venue that trades with real money. Each such venue has a file
+// venue_NAME.go, and a field in VenueTable. No other file of this package names it.
+type liveTable interface {
+	// check checks the table's keys beyond what their tags say, and what the venue asks of other keys.
+	check(r *reader, f *File)
+	// resolve returns what the table means. secret returns the folder at a path of the file.
+	resolve(f *File, secret func(string) credential.Dir) LiveVenue
+	// inResource returns the table's part of the map inResource.
+	inResource() map[string]string
 }
 
-// UniswapV2Table is [venue.uniswap_v2]. The tokens' own units are read from the chain.
-type UniswapV2Table struct {
-	// SecretDir is the folder of a Secret. Its file key is the private key of the account in hex,
-	// or a keystore that the file password opens.
-	SecretDir string `toml:"secret_dir" required:"true" form:"credential"`
-	// RPCURL is the URL of the JSON-RPC of a node. $(KEY) stands for the value of another key of the
-	// Secret, which is read again at every request.
-	RPCURL string `toml:"rpc_url" required:"true" form:"node"`
-	// ChainID of the chain. A node of another chain is refused.
-	ChainID int64 `toml:"chain_id" min:"1"`
-	// Router is the router's contract.
-	Router string `toml:"router" required:"true" form:"address"`
-	// Base is the token that is traded.
-	Base string `toml:"base" required:"true" form:"address"`
-	// Quote is the token that it is paid with.
-	Quote string `toml:"quote" required:"true" form:"address"`
-	// Account is the account that trades. SecretDir must hold its key.
-	Account string `toml:"account" required:"true" form:"address"`
-	// Confirmations is after how many blocks a transaction is final.
-	Confirmations int64 `toml:"confirmations" default:"12" min:"1" max:"256" unit:"blocks"`
-	// GasMarginBps is added to the gas that the node estimates, because estimates were seen to be
-	// too low by more than half.
-	GasMarginBps int64 `toml:"gas_margin_bps" default:"15000" min:"0" max:"50000"`
-	// MaxGasPriceGwei is the highest gas price. Nothing is sent above it.
-	MaxGasPriceGwei int64 `toml:"max_gas_price_gwei" default:"100" min:"1" max:"100000"`
-	// NativePrice is the price of one native coin in quote units, to book gas. 0: base is the
-	// wrapped native coin, and its own price counts.
-	NativePrice Scaled `toml:"native_price" default:"0" min:"0"`
-	// BurnAddress is where a burn is sent. Without it, the quote token's own burn function is
-	// called.
-	BurnAddress string `toml:"burn_address,omitempty" form:"address"`
+// Venue is where orders go.
+type Venue struct {
+	// Kind is the name of the venue's table, such as paper or kraken.
+	Kind string
+	// Paper has its defaults in mode live. A backtest of a live configuration trades on it.
+	Paper PaperVenue
+	// Live is the venue that trades with real money, or nil on paper.
+	Live LiveVenue
+}
+
+// LiveVenue is a venue that trades with real money, such as a *KrakenVenue.
+type LiveVenue interface {
+	// Server returns the URL that the daemon calls. The URL may carry a key.
+	Server() string
+	// market names the account and what is traded on it. A ledger is tied to this name. So no daemon
+	// takes up the position of another account.
+	market() string
+	// credentials returns the venue's part of Config.Credentials.
+	credentials(e Economics) []Credential
+}
+
+// Market names the account that holds a ledger's position, and what is traded. It is "" on paper.
+func (v Venue) Market() string {
+	if v.Live == nil {
+		return ""
+	}
+	return v.Live.market()
+}
+
+// PaperVenue is the simulated venue inside the daemon.
+type PaperVenue struct {
+	// QuoteBalance at the ledger's first boot, in quote units, at least 0.
+	QuoteBalance fixed.Value
+	// SlippageBps by which each fill is worse than the median, 0 to 5000.
+	SlippageBps int64
+	// Seed of what happens to orders, at least 0.
+	Seed int64
+	// Latency until an order is carried out, 0 to 10 min.
+	Latency time.Duration
+	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
+	// refused, answered ambiguously; 0 to 10000 each.
+	PartialBps, RejectBps, AmbiguousBps int64
+}
+
+// paperKind is the name of the simulated venue's table.
+const paperKind = "paper"
+
+// live returns the name and the table of the venue that trades with real money, or nil.
+func (v VenueTable) live() (kind string, table liveTable) {
+	for field, value := range reflect.ValueOf(v).Fields() {
+		if kind := keyOf(field); kind != paperKind && !value.IsNil() {
+			return kind, value.Interface().(liveTable)
+		}
+	}
+	return "", nil
+}
+
+// liveKinds returns the names of all venues that trade with real money.
+func liveKinds() []string {
+	return slices.DeleteFunc(allKinds[VenueTable](), func(kind string) bool { return kind == paperKind })
 }
 
 // paperVenue fills in the paper venue where the file names none.
 func (r *reader) paperVenue(f *File) {
-	if v := &f.Venue; v.Paper == nil && v.Kraken == nil && v.UniswapV2 == nil && r.good("venue") {
+	if v := &f.Venue; len(givenKinds(*v)) == 0 && r.good("venue") {
 		v.Paper = &PaperTable{}
 		r.table(reflect.ValueOf(v.Paper).Elem(), "venue.paper", nil)
 	}
 }
 
-// checkVenue checks single keys of the venue beyond what their tags say.
+// checkVenue checks that there is one venue, and what the tags of its keys can't say.
 func (r *reader) checkVenue(f *File) {
-	v := &f.Venue
-	if kinds := count(v.Paper != nil, v.Kraken != nil, v.UniswapV2 != nil); kinds > 1 {
-		r.problem("venue", "exactly one of paper, kraken, uniswap_v2", strconv.Itoa(kinds), "")
+	if kinds := givenKinds(f.Venue); len(kinds) > 1 {
+		r.problem("venue", "exactly one of "+strings.Join(allKinds[VenueTable](), ", "), strconv.Itoa(len(kinds)), "")
 	}
-	if k := v.Kraken; k != nil && r.good("venue.kraken.dead_man_ms") && 0 < k.DeadManMS && k.DeadManMS < 10_000 {
-		r.problem("venue.kraken.dead_man_ms", "0 (off), or at least 10000", strconv.FormatInt(k.DeadManMS, 10), "it must outlive a late tick")
-	}
-	u := v.UniswapV2
-	if u == nil {
-		return
-	}
-	r.checkInserted("venue.uniswap_v2", u.SecretDir, "rpc_url", u.RPCURL, nil)
-	if r.good("venue.uniswap_v2.base", "venue.uniswap_v2.quote") && strings.EqualFold(u.Base, u.Quote) {
-		r.problem("venue.uniswap_v2.quote", "another token than base", show(u.Quote), "")
+	if _, table := f.Venue.live(); table != nil {
+		table.check(r, f)
 	}
 }
 
@@ -148,15 +164,15 @@ func (r *reader) checkMode(f *File) {
 	if !r.good("venue", "daemon.mode") {
 		return
 	}
-	realVenue := f.Venue.Kraken != nil || f.Venue.UniswapV2 != nil
+	_, live := f.Venue.live()
 	switch {
-	case f.Daemon.Mode == string(ModeLive) && !realVenue:
+	case f.Daemon.Mode == string(ModeLive) && live == nil:
 		found := "none"
 		if r.given["venue.paper"] {
 			found = "paper"
 		}
-		r.problem("venue", "kraken or uniswap_v2, with its credentials", found, "daemon.mode is live")
-	case f.Daemon.Mode == string(ModePaper) && realVenue:
+		r.problem("venue", strings.Join(liveKinds(), " or ")+", with its credentials", found, "daemon.mode is live")
+	case f.Daemon.Mode == string(ModePaper) && live != nil:
 		r.problem("daemon.mode", `"live" with a real venue`, show(f.Daemon.Mode), r.unlessGiven("daemon.mode"))
 	case f.Daemon.Mode == string(ModeLive):
 		r.checkLive(f)
@@ -179,25 +195,6 @@ func (r *reader) checkLive(f *File) {
 		}
 		r.problem(join(element("oracle.sources", i), kind), "a source of a real market", "a "+kind+" one", "daemon.mode is live")
 	}
-	k := f.Venue.Kraken
-	if k == nil {
-		return
-	}
-	if r.good("economics.burn_share_bps") && f.Economics.BurnShareBps != 0 {
-		r.problem("economics.burn_share_bps", "0 with venue.kraken, where nothing can be burned",
-			strconv.FormatInt(f.Economics.BurnShareBps, 10), "")
-	}
-	// An order lives as long as the longer of the two, and at most two periods.
-	const least = 5000
-	if r.good("tick.interval_ms", "daemon.tick_period_ms") && max(f.Tick.IntervalMS, f.Daemon.TickPeriodMS) < least {
-		r.problem("tick.interval_ms", fmt.Sprintf("at least %d with venue.kraken, or daemon.tick_period_ms", least),
-			strconv.FormatInt(f.Tick.IntervalMS, 10),
-			"an order lives as long as the longer of the two, and the exchange takes none that expires in less than 2 s")
-	}
-	if r.good("daemon.tick_period_ms") && f.Daemon.TickPeriodMS < least/2 {
-		r.problem("daemon.tick_period_ms", fmt.Sprintf("at least %d with venue.kraken", least/2), strconv.FormatInt(f.Daemon.TickPeriodMS, 10),
-			"an order lives at most twice that, and the exchange takes none that expires in less than 2 s")
-	}
 }
 
 // units of money or quantity: exact, and in range, since the reader's bounds are those of a
@@ -212,24 +209,12 @@ func resolveVenue(f *File, secret func(string) credential.Dir) Venue {
 		p = &PaperTable{}
 		newReader("", nil, map[string]any{"economics": map[string]any{"scale": f.Economics.Scale}}).table(reflect.ValueOf(p).Elem(), "", nil)
 	}
-	v := Venue{Paper: PaperVenue{
+	v := Venue{Kind: paperKind, Paper: PaperVenue{
 		QuoteBalance: f.Economics.units(p.QuoteBalance), SlippageBps: p.SlippageBps,
 		Seed: p.Seed, Latency: ms(p.LatencyMS), PartialBps: p.PartialBps, RejectBps: p.RejectBps, AmbiguousBps: p.AmbiguousBps,
 	}}
-	if k := f.Venue.Kraken; k != nil {
-		v.Kraken = &KrakenVenue{
-			URL: k.URL, Pair: k.Pair,
-			KeyFile: secret(k.SecretDir).File(credential.APIKey), SecretFile: secret(k.SecretDir).File(credential.PrivateKey),
-			DeadMan: ms(k.DeadManMS),
-		}
-	}
-	if u := f.Venue.UniswapV2; u != nil {
-		v.UniswapV2 = &UniswapV2Venue{
-			Secret: secret(u.SecretDir), RPCURL: u.RPCURL, ChainID: u.ChainID,
-			Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account,
-			Confirmations: u.Confirmations, GasMarginBps: u.GasMarginBps, MaxGasPriceGwei: u.MaxGasPriceGwei,
-			NativePrice: f.Economics.units(u.NativePrice), BurnAddress: u.BurnAddress,
-		}
+	if kind, table := f.Venue.live(); table != nil {
+		v.Kind, v.Live = kind, table.resolve(f, secret)
 	}
 	return v
 }

@@ -30,14 +30,14 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		src  string
 		want Venue
 	}{
-		"kraken": {live + onKraken, Venue{Kraken: &KrakenVenue{
+		"kraken": {live + onKraken, Venue{Kind: "kraken", Live: &KrakenVenue{
 			URL: "https://api.kraken.com", Pair: "ETHUSD",
 			KeyFile: "/etc/taud/kraken/api-key", SecretFile: "/etc/taud/kraken/private-key", DeadMan: time.Minute}}},
 		"kraken on this machine, without a dead man's switch": {live + onKraken + "url = 'http://127.0.0.1:8090'\ndead_man_ms = 0\n",
-			Venue{Kraken: &KrakenVenue{
+			Venue{Kind: "kraken", Live: &KrakenVenue{
 				URL: "http://127.0.0.1:8090", Pair: "ETHUSD",
 				KeyFile: "/etc/taud/kraken/api-key", SecretFile: "/etc/taud/kraken/private-key"}}},
-		"uniswap": {live + onUniswap, Venue{UniswapV2: &UniswapV2Venue{
+		"uniswap": {live + onUniswap, Venue{Kind: "uniswap_v2", Live: &UniswapV2Venue{
 			RPCURL: "https://node.example", ChainID: 1, Router: "0x1111111111111111111111111111111111111111",
 			Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
 			Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: "/etc/taud/wallet",
@@ -45,7 +45,7 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		"uniswap with everything said": {live + strings.Replace(onUniswap, "https://node.example", "https://node.example/v3/$(project)", 1) +
 			"confirmations = 2\ngas_margin_bps = 0\nmax_gas_price_gwei = 7\nnative_price = " +
 			"2_500_000_000_000\nburn_address = '0x000000000000000000000000000000000000dEaD'\n",
-			Venue{UniswapV2: &UniswapV2Venue{
+			Venue{Kind: "uniswap_v2", Live: &UniswapV2Venue{
 				RPCURL: "https://node.example/v3/$(project)", ChainID: 1, Router: "0x1111111111111111111111111111111111111111",
 				Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
 				Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: "/etc/taud/wallet",
@@ -61,9 +61,6 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 			if c.Mode != ModeLive || !reflect.DeepEqual(c.Venue, test.want) {
 				t.Errorf("expected live on\n%+v\nfound %s on\n%+v", test.want, c.Mode, c.Venue)
 			}
-			if kind, _, _ := strings.Cut(name, " "); !strings.HasPrefix(c.Venue.Kind(), kind) {
-				t.Errorf("kind: found %s", c.Venue.Kind())
-			}
 			src, err := Marshal(c.Written)
 			if err != nil {
 				t.Fatal(err)
@@ -72,6 +69,23 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 				t.Errorf("what Marshal writes is read otherwise: %v\n%s", err, src)
 			}
 		})
+	}
+}
+
+// TestTheNameOfAMarketNeverChanges: ledgers hold this name. With another, their daemons would halt.
+func TestTheNameOfAMarketNeverChanges(t *testing.T) {
+	for table, expected := range map[string]string{
+		onKraken: "kraken https://api.kraken.com ETHUSD",
+		onUniswap: "uniswap_v2 chain 1 account 0xaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa " +
+			"0x2222222222222222222222222222222222222222/0x3333333333333333333333333333333333333333",
+	} {
+		c, err := Parse("taud.toml", []byte(live+table))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if found := c.Venue.Market(); found != expected {
+			t.Errorf("expected %q, found %q", expected, found)
+		}
 	}
 }
 

@@ -261,7 +261,7 @@ func (d *desk) boot() {
 			return oracle.Gather(ctx, feeds, tick, ms)
 		},
 		NewVenue: func(*core.State, bool) (venue.Venue, error) {
-			v, err := kraken.New(*d.config.Venue.Kraken, time.Now)
+			v, err := kraken.New(*d.config.Venue.Live.(*config.KrakenVenue), time.Now)
 			return hooked{v, d}, err
 		},
 		OnTick: func(_ *core.Observation, _ *core.Decision, s *core.State) { d.state = *s },

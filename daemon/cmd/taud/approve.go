@@ -25,8 +25,9 @@ func approveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if cfg.Venue.UniswapV2 == nil {
-				return fmt.Errorf("%s: expected [venue.uniswap_v2], found the %s venue, which needs no approval", file, cfg.Venue.Kind())
+			uniswap, ok := cfg.Venue.Live.(*config.UniswapV2Venue)
+			if !ok {
+				return fmt.Errorf("%s: expected [venue.uniswap_v2], found the %s venue, which needs no approval", file, cfg.Venue.Kind)
 			}
 			if err := cfg.CheckFiles(); err != nil {
 				return err
@@ -43,7 +44,7 @@ func approveCommand() *cobra.Command {
 				return errors.New("expected --base, --quote or both, found neither")
 			}
 			hides := newRedactor(cfg)
-			v, err := uniswapV2Venue(cfg)
+			v, err := uniswapV2Venue(uniswap, cfg.Economics)
 			if err != nil {
 				return hides.error(err)
 			}

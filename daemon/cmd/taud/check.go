@@ -45,7 +45,7 @@ func checkCommand() *cobra.Command {
 // meaning says in words what the configuration does, as pairs of a topic and a text.
 func (s *setup) meaning(ctx context.Context) [][2]string {
 	c := s.config
-	orders := "on the " + c.Venue.Kind() + " venue, with real money"
+	orders := "on the " + c.Venue.Kind + " venue, with real money"
 	if c.Mode == config.ModePaper {
 		orders = "on paper: no order leaves this program"
 	}
@@ -116,7 +116,7 @@ func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).Strin
 // buyInWords says what one buy is, and what it is worth if a price is known here.
 func (s *setup) buyInWords(ctx context.Context) string {
 	text := "is " + s.config.Economics.TradeQty.String()
-	if k := s.config.Venue.Kraken; k != nil {
+	if k, ok := s.config.Venue.Live.(*config.KrakenVenue); ok {
 		text += " on " + k.Pair
 	}
 	if worth, source := s.buyWorth(ctx); source != "" {

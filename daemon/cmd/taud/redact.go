@@ -51,8 +51,8 @@ func newRedactor(c *config.Config) *redactor {
 		r.files = append(r.files, &secretFile{path: string(each.File), isURL: each.IsURL})
 	}
 	// A node's URL may carry a key although it stands in the configuration itself.
-	if u := c.Venue.UniswapV2; u != nil {
-		r.url(u.RPCURL)
+	if v := c.Venue.Live; v != nil {
+		r.url(v.Server())
 	}
 	for _, s := range c.Oracle.Sources {
 		if s.Chainlink != nil {

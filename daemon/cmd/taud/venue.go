@@ -18,13 +18,14 @@ import (
 // liveVenue returns the venue that trades with real money, or nil on paper. It reads the
 // credentials, and asks nobody yet.
 func liveVenue(c *config.Config) (venue.Venue, error) {
-	switch v := c.Venue; {
-	case v.Kraken != nil:
-		return kraken.New(*v.Kraken, loop.SystemClock().Wall)
-	case v.UniswapV2 != nil:
-		return uniswapV2Venue(c)
-	case c.Mode != config.ModePaper: // never simulate what should be real
-		return nil, fmt.Errorf("venue: expected kraken or uniswap_v2 in mode %s, found none that is known", c.Mode)
+	switch v := c.Venue.Live.(type) {
+	case *config.KrakenVenue:
+		return kraken.New(*v, loop.SystemClock().Wall)
+	case *config.UniswapV2Venue:
+		return uniswapV2Venue(v, c.Economics)
+	}
+	if c.Mode != config.ModePaper { // never simulate what should be real
+		return nil, fmt.Errorf("venue: expected one that this program can trade on in mode %s, found %q", c.Mode, c.Venue.Kind)
 	}
 	return nil, nil
 }
@@ -67,8 +68,7 @@ func paperVenue(c *config.Config, s *core.State, first bool) (venue.Venue, error
 }
 
 // uniswapV2Venue reads the account's key. The node is asked later.
-func uniswapV2Venue(c *config.Config) (*uniswapv2.Venue, error) {
-	u, e := c.Venue.UniswapV2, c.Economics
+func uniswapV2Venue(u *config.UniswapV2Venue, e config.Economics) (*uniswapv2.Venue, error) {
 	return uniswapv2.New(uniswapv2.Config{
 		RPCURL: u.RPCURL, Secret: u.Secret, ChainID: u.ChainID,
 		Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account, BurnAddress: u.BurnAddress,

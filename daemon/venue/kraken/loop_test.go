@@ -113,7 +113,7 @@ func (d *desk) begin() {
 		Clock: loop.Clock{Wall: d.clock.Now, Boot: func() time.Duration { return d.clock.Now().Sub(d.began) }},
 		Log:   funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9}),
 		NewVenue: func(*core.State, bool) (venue.Venue, error) {
-			v, err := New(*c.Venue.Kraken, d.clock.Now)
+			v, err := New(*c.Venue.Live.(*config.KrakenVenue), d.clock.Now)
 			if err != nil {
 				return nil, err
 			}

@@ -1,0 +1,33 @@
+package desired
+
+import (
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+)
+
+// kraken is the liveVenue of spec.venue.kraken.
+type kraken struct{ *v1alpha1.KrakenVenue }
+
+// account names the Secret. The operator never sees a key, so one Secret stands for one account.
+func (k kraken) account(namespace string) string {
+	if k.SecretRef == nil {
+		return ""
+	}
+	return fmt.Sprintf("kraken, Secret %s/%s", namespace, k.SecretRef.Name)
+}
+
+func (k kraken) table(market v1alpha1.Market, _ *amounts) config.VenueTable {
+	return config.VenueTable{Kraken: &config.KrakenTable{
+		URL: k.URL, Pair: krakenPair(market), SecretDir: secretDir(k.SecretRef), DeadManMS: milliseconds(k.DeadMan),
+	}}
+}
+
+func (k kraken) addSecrets(to secretKeys) error {
+	to.add(k.SecretRef, credential.APIKey, credential.PrivateKey)
+	return nil
+}
+
+func (kraken) needs() venueNeeds { return venueNeeds{deadline: usualDeadline} }
