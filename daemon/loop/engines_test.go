@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if double.Asked() {
-		os.Exit(double.Main(os.Args[1:]))
+		double.Main()
 	}
 	os.Exit(m.Run())
 }

@@ -138,7 +138,7 @@ func environment() (all []string) {
 		name, _, _ := strings.Cut(each, "=")
 		switch {
 		case strings.HasPrefix(name, "TAU_"), strings.HasPrefix(name, "LC_"):
-		case name == "PATH", name == "LANG", name == "TZ", name == "LD_LIBRARY_PATH", name == "GORACE":
+		case name == "PATH", name == "LANG", name == "TZ", name == "LD_LIBRARY_PATH":
 		case name == "POD_UID": // so that a person on the node sees whose process it is
 		default:
 			continue

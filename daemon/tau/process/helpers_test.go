@@ -21,7 +21,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if double.Asked() {
-		os.Exit(double.Main(os.Args[1:]))
+		double.Main()
 	}
 	os.Exit(m.Run())
 }
@@ -36,7 +36,7 @@ func useDouble(t testing.TB, protocol Protocol, orders ...string) Options {
 		t.Fatal(err)
 	}
 	t.Setenv("TAU_DOUBLE", "1")
-	for _, o := range append(orders, double.NoRaceDelay) {
+	for _, o := range orders {
 		name, value, _ := strings.Cut(o, "=")
 		t.Setenv(name, value)
 	}

@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if double.Asked() {
-		os.Exit(double.Main(os.Args[1:]))
+		double.Main()
 	}
 	os.Exit(m.Run())
 }
@@ -45,8 +45,6 @@ func both(t *testing.T, name string, protocol process.Protocol) *shadow.Engine {
 		t.Fatal(err)
 	}
 	t.Setenv("TAU_DOUBLE", "1")
-	variable, value, _ := strings.Cut(double.NoRaceDelay, "=")
-	t.Setenv(variable, value)
 	src, err := specs.FS.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,7 @@
 //
 //	func TestMain(m *testing.M) {
 //		if double.Asked() {
-//			os.Exit(double.Main(os.Args[1:]))
+//			double.Main()
 //		}
 //		os.Exit(m.Run())
 //	}

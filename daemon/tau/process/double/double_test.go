@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if double.Asked() {
-		os.Exit(double.Main(os.Args[1:]))
+		double.Main()
 	}
 	os.Exit(m.Run())
 }
@@ -85,7 +85,7 @@ func runBinary(t *testing.T, path, mode, spec string, inputs map[string]string, 
 	cmd.Dir, cmd.Stdin = dir, strings.NewReader(stdin)
 	var text bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &text, &text
-	cmd.Env = append(os.Environ(), "TAU_DOUBLE=1", double.NoRaceDelay)
+	cmd.Env = append(os.Environ(), "TAU_DOUBLE=1")
 	_ = cmd.Run() // the exit code is part of the result
 	code := cmd.ProcessState.ExitCode()
 	if w, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); ok && w.Signaled() {
