@@ -64,7 +64,7 @@ bench-scale: ## The operator beside the StatefulSet controller, with 1000 resour
 
 .PHONY: lint
 lint: ## golangci-lint (the first run builds it, which takes minutes), hack/prose, and shellcheck if it is installed
-	@"$$(go tool -n -modfile=hack/tools/lint/go.mod golangci-lint)" run ./...
+	@"$$(GOGC=400 GOMEMLIMIT=1GiB go tool -n -modfile=hack/tools/lint/go.mod golangci-lint)" run ./...
 	@go run ./hack/prose $(PROSE)
 	@! command -v shellcheck >/dev/null || shellcheck -x hack/cluster/cluster hack/cluster/node/init hack/cluster/lib/*.sh \
 		hack/test/run hack/try/run hack/image/build hack/quick .ci/run
