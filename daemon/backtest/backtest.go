@@ -184,10 +184,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if s.Hold, err = hold(ctx, c, o.Data); err != nil {
 		return nil, err
 	}
-	s.Notes, s.Data.TickMS = notes, f.step
-	if s.PnL.Slippage < 0 {
-		s.Notes = append([]string{gainedBySlippage}, notes...)
-	}
+	s.Notes, s.Data.TickMS = append(s.Notes, notes...), f.step
 	return s, nil
 }
 
@@ -248,10 +245,6 @@ var notes = []string{
 	"the recording stands for all sources: this proves nothing about a quorum",
 	"an order is filled in full at the next price of the recording: the market's depth and our own effect on it are not in the data",
 }
-
-// gainedBySlippage explains costs below zero.
-const gainedBySlippage = "slippage below 0 is a gain: a better next price fills an order, and a much worse one refuses it. " +
-	"Do not count on that gain in a real market"
 
 // checkSpacing refuses ticks between candles that would find every price too old.
 func checkSpacing(c *config.Config, d *Data) error {

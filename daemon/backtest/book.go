@@ -3,6 +3,8 @@ package backtest
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -27,6 +29,7 @@ type book struct {
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
+	noEntry                         map[string]uint64 // ticks without a position, by the limit that allowed no buy
 	reasons                         map[core.Code]*Quarantines
 	peak, drawdown                  fixed.Value
 	drawdownBps                     int64
@@ -47,7 +50,8 @@ type done struct {
 
 func newBook(c *config.Config, p *picture.Picture) *book {
 	cash := c.Venue.Paper.QuoteBalance
-	return &book{start: cash, peak: cash, trips: []Trip{}, reasons: map[core.Code]*Quarantines{}, picture: p}
+	return &book{start: cash, peak: cash, trips: []Trip{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
+		picture: p}
 }
 
 // over returns v, with the book reading its answers.
@@ -93,6 +97,8 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	}
 	if s.Position.Qty > 0 {
 		b.held++
+	} else if why := d.Facts.Risk.NoEntry; why != "" && o.Closed == "" {
+		b.noEntry[why]++
 	}
 	if q := &s.Quarantine; q.Active {
 		b.quarantined++
@@ -240,7 +246,24 @@ func (b *book) summary(d *Data) (*Summary, error) {
 	slices.SortFunc(s.Quarantines, func(x, y Quarantines) int {
 		return cmp.Or(cmp.Compare(y.Incidents, x.Incidents), cmp.Compare(x.Reason, y.Reason))
 	})
+	s.Notes = b.notes(s, &m)
 	return s, m.err
+}
+
+// notes returns what the figures of the summary hide.
+func (b *book) notes(s *Summary, m *checked) (notes []string) {
+	for _, why := range slices.Sorted(maps.Keys(b.noEntry)) {
+		notes = append(notes, fmt.Sprintf("nothing could be bought at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
+	}
+	if s.PnL.Slippage < 0 {
+		notes = append(notes, "slippage below 0 is a gain: a better next price fills an order, and a much worse one refuses it. "+
+			"Do not count on that gain in a real market")
+	}
+	if unbooked := m.sub(m.add(s.EquityStart, s.PnL.Net), m.add(s.EquityEnd, s.Burned)); unbooked > 0 {
+		notes = append(notes, fmt.Sprintf("equity lacks %s of net: a fill was far better than the price of its decision, "+
+			"and the agent booked only the best price that it believes (%s)", unbooked, core.SettlementMismatch))
+	}
+	return notes
 }
 
 // exits groups trips by the reason of their exit, the most frequent first.

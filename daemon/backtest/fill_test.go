@@ -123,3 +123,19 @@ func TestADrawdownLimitEndsTheRunOrIsReleased(t *testing.T) {
 		}
 	}
 }
+
+func TestANoteSaysWhatTheFiguresHide(t *testing.T) {
+	jump := "ts_ms,price,quantity,taker_side\n"
+	for i, price := range []int{100, 100, 80, 80, 80, 80} { // the buy is decided at 100
+		jump += fmt.Sprintf("%d,%d,1,buy\n", 1_700_000_000_000+1000*i, price)
+	}
+	once := buyer(t, "[risk]", "[risk]\nmax_trips_per_day = 1", "quote_balance = 1_000_000", "quote_balance = 5_000_000")
+	for expected, s := range map[string]*backtest.Summary{
+		"of the ticks: risk.max_trips_per_day is reached":              run(t, once, falling(t, 50), t.TempDir()),
+		"of net: a fill was far better than the price of its decision": run(t, buyer(t), read(t, jump), t.TempDir()),
+	} {
+		if found := strings.Join(s.Notes, "\n"); !strings.Contains(found, expected) {
+			t.Errorf("expected a note with %q, found:\n%s", expected, found)
+		}
+	}
+}

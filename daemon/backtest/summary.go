@@ -39,7 +39,7 @@ type Summary struct {
 	// Burned is the burned part of the realised profits.
 	Burned fixed.Value `json:"burned"`
 	// EquityStart and EquityEnd are the equity before and after the run. EquityEnd = EquityStart +
-	// net - Burned.
+	// net - Burned, unless a note says otherwise.
 	EquityStart fixed.Value `json:"equity_start"`
 	EquityEnd   fixed.Value `json:"equity_end"`
 	// OpenQty is the position at the end, in base units. It counts at the last price, without the
