@@ -57,8 +57,13 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	w := newWorld(t, p)
 	w.enter()
 	windows := len(w.state.Signal.Prices)
-	d := w.tick(w.observe("60")) // a crash, or a fault that all sources share
+	crash := w.observe("60") // or a fault that all sources share
+	d := w.tick(crash)
 	wantAction(t, d, core.Sell, true, "failure echo")
+	const cause = "failure echo of PriceMove (from 100 to 60: 4000 bps in a tick, limit 500)"
+	if tick := core.NewTick(&crash, &w.said, &w.state, &d); !strings.HasSuffix(tick.Why(), cause) {
+		t.Errorf("expected a sentence that ends in %q, found %q", cause, tick.Why())
+	}
 	if want := fixed.MustParse("98"); d.Action.Limit != want ||
 		d.Action.Reference != fixed.MustParse("100") { // the emergency limit of 2 % below the last good price
 		t.Fatalf("expected limit %s of 100, found %s of %s", want, d.Action.Limit, d.Action.Reference)

@@ -129,8 +129,8 @@ func (t *step) exitPrice() fixed.Value {
 }
 
 // owe notes a sell that is owed until the position is flat. The kernel's sell lasts one tick only.
-// A sell is also owed where no kernel would order it: without a verdict, or under a kernel that
-// breaks an invariant.
+// A sell is also owed where the kernel orders none: without a verdict, on flatten, or under a
+// kernel that breaks an invariant.
 func (t *step) owe() {
 	s := t.next
 	if s.Position.Qty <= 0 || s.Exit != "" {
@@ -151,6 +151,9 @@ func (t *step) owe() {
 	}
 }
 
+// failureEcho is the reason of a sell after an anomaly.
+const failureEcho = "failure echo"
+
 // exitReason returns why the kernel sold.
 func (t *step) exitReason() string {
 	f := &t.Facts
@@ -158,7 +161,7 @@ func (t *step) exitReason() string {
 	case !f.Fresh.OK:
 		return "stale"
 	case f.failing():
-		return "failure echo"
+		return failureEcho
 	case t.o.Flatten:
 		return "flatten"
 	case !f.Risk.OK:

@@ -73,7 +73,7 @@ func (t *Tick) result() string {
 	case a != nil && a.Side == Buy:
 		return fmt.Sprintf("it ordered to buy %s for at most %s", a.Qty, a.Limit)
 	case a != nil && a.Side == Sell:
-		return fmt.Sprintf("it ordered to sell %s for at least %s: %s", a.Qty, a.Limit, a.Reason)
+		return fmt.Sprintf("it ordered to sell %s for at least %s: %s", a.Qty, a.Limit, t.withCause(a.Reason))
 	case a != nil:
 		return fmt.Sprintf("it ordered to burn %s", a.Qty)
 	case t.Cancel != "":
@@ -87,6 +87,19 @@ func (t *Tick) result() string {
 		return "nothing was bought: " + why
 	}
 	return "nothing is held"
+}
+
+// withCause adds to a sell for the failure echo which anomaly caused it, if the tick knows that.
+func (t *Tick) withCause(reason string) string {
+	switch {
+	case reason != failureEcho:
+		return reason
+	case len(t.Anomalies) > 0:
+		return fmt.Sprintf("%s of %s (%s)", reason, t.Anomalies[0].Code, t.Anomalies[0].Detail)
+	case t.Quarantine.Active:
+		return fmt.Sprintf("%s of %s", reason, t.Quarantine.Reason)
+	}
+	return reason
 }
 
 // blocked says what kept the specs from a buy. If nobody wanted one, it says only what would block
