@@ -48,6 +48,7 @@ var states = []struct {
 	{leaseNotHeld, v1alpha1.StatePending},    // the daemon may not act
 	{quarantined, v1alpha1.StateQuarantined}, // the daemon takes on no risk
 	{noQuorum, v1alpha1.StatePending},        // the daemon has no price yet
+	{strategyDown, v1alpha1.StateRunning},    // the daemon guards its position, and gets no proposal
 }
 
 // kstatus is what kstatus, Flux and Argo CD read from a state. It is the status of Ready, and the
@@ -274,6 +275,29 @@ func podMissing(v view) (string, string, bool) {
 	}
 	if trouble := podTrouble(v.o.Pod); trouble != "" {
 		return v1alpha1.ReasonWaitingForPod, trouble + unboundClaim(v.o), true
+	}
+	return "", "", false
+}
+
+// strategyDown: the container of the user's strategy has ended, or can't start.
+func strategyDown(v view) (string, string, bool) {
+	if v.o.Pod == nil {
+		return "", "", false
+	}
+	for _, c := range v.o.Pod.Status.ContainerStatuses {
+		var what string
+		switch {
+		case c.Name != desired.StrategyContainerName:
+			continue
+		case c.State.Terminated != nil:
+			what = fmt.Sprintf("ended with exit code %d", c.State.Terminated.ExitCode)
+		case stuck(c.State.Waiting):
+			what = "is waiting: " + c.State.Waiting.Reason
+		default:
+			continue
+		}
+		return v1alpha1.ReasonStrategyDown, fmt.Sprintf("the daemon runs, but its strategy's container %s. That container must keep serving HTTP "+
+			"on $PORT: see kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
 	}
 	return "", "", false
 }

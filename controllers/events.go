@@ -61,10 +61,16 @@ func transitions(before, after *v1alpha1.TauDaemonStatus) []note {
 	if before.Mode != "" && before.Mode != after.Mode {
 		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the agent was %s and is %s", before.Mode, after.Mode))
 	}
+	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
+	if ready != nil && ready.Reason == v1alpha1.ReasonStrategyDown {
+		if was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionReady); was == nil || was.Reason != ready.Reason {
+			add(warning, ready.Reason, "Observe", ready.Message)
+		}
+		return notes
+	}
 	if before.State == after.State {
 		return notes
 	}
-	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
 	switch after.State {
 	case v1alpha1.StateSuspended:
 		add(normal, "Suspended", "Suspend", ready.Message)

@@ -140,10 +140,10 @@ func slimPod(pod *corev1.Pod) *corev1.Pod {
 	bare.Spec.NodeName, bare.Status.Phase = pod.Spec.NodeName, pod.Status.Phase
 	waits := false
 	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == desired.ContainerName {
+		if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
 			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, State: c.State})
-			waits = c.State.Waiting != nil
 		}
+		waits = waits || c.Name == desired.ContainerName && c.State.Waiting != nil
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget || c.Type == corev1.PodScheduled {

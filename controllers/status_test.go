@@ -95,10 +95,9 @@ func TestStatusSaysWhatIs(t *testing.T) {
 		"container restarting": {func(s *scene) {
 			s.pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 		}, outcome{}, v1alpha1.StatePending, "WaitingForPod", "UpToDate", "Unknown WaitingForPod"},
-		"only the strategy restarting": {func(s *scene) {
-			s.pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "strategy",
-				State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}}}, s.pod.Status.ContainerStatuses...)
-		}, outcome{}, v1alpha1.StateRunning, "Ready", "UpToDate", "True AsReported"},
+		"only the strategy restarting": {strategyWaits("CrashLoopBackOff"), outcome{}, v1alpha1.StateRunning, "StrategyDown", "UpToDate",
+			"True AsReported"},
+		"the strategy starting": {strategyWaits("ContainerCreating"), outcome{}, v1alpha1.StateRunning, "Ready", "UpToDate", "True AsReported"},
 		"rolling": {func(s *scene) {
 			s.changeEconomics()
 		}, outcome{}, v1alpha1.StatePending, "Rolling", "Rolling", "True AsReported"},
@@ -358,6 +357,15 @@ func leaseReportAt(encoded string, at time.Time) leaseReport {
 	return leaseReport{encoded: encoded, report: &v1alpha1.Report{UnixMilli: at.UnixMilli()}}
 }
 
+// strategyWaits gives the pod a strategy's container that waits, as the operator's cache has it.
+func strategyWaits(reason string) func(*scene) {
+	return func(s *scene) {
+		s.pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "strategy",
+			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}}}, s.pod.Status.ContainerStatuses...)
+		s.pod.Status = slimPod(s.pod).Status
+	}
+}
+
 func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 	status := func(change func(*scene)) *v1alpha1.TauDaemonStatus {
 		s := newScene(t)
@@ -377,6 +385,8 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 		want          []string
 	}{
 		"another tick":                         {good, status(func(s *scene) { s.report.Tick = 99 }), nil},
+		"the strategy crashes":                 {good, status(strategyWaits("CrashLoopBackOff")), []string{"StrategyDown"}},
+		"the strategy stays down":              {status(strategyWaits("ErrImagePull")), status(strategyWaits("ImagePullBackOff")), nil},
 		"quarantine begins":                    {good, quarantined, []string{"Quarantined"}},
 		"halt while quarantined is no release": {quarantined, afterHalt(t, quarantined), []string{"Halted"}},
 		"another incident follows":             {quarantined, again, []string{"Quarantined"}},

@@ -29,7 +29,7 @@ import (
 //
 // With Automatic, a new version does not wait for a daemon that is halted, that fails to start, or
 // whose last update failed. A pod that is evicted during a wait comes back with the old template.
-// An edit that replaces the pod takes a waiting new version along.
+// An edit that replaces the pod also installs a new version that was waiting.
 //
 // A new version reaches agentsAtOnce agents at a time. If one becomes unhealthy with it, the others
 // keep theirs, however long they have waited. Before a pod goes, its daemon is ordered to buy
@@ -195,13 +195,17 @@ func (o *observed) updating() string {
 	return ReasonUpdating
 }
 
-// failsToRun reports whether the daemon's container waits for more than its creation, as after
-// crashes or for an image that can't be pulled.
+// failsToRun reports whether the daemon's container is stuck, as after crashes or for an image that
+// can't be pulled.
 func failsToRun(pod *corev1.Pod) bool {
 	return pod != nil && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		w := c.State.Waiting
-		return c.Name == desired.ContainerName && w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
+		return c.Name == desired.ContainerName && stuck(c.State.Waiting)
 	})
+}
+
+// stuck reports whether a container waits for more than its creation.
+func stuck(w *corev1.ContainerStateWaiting) bool {
+	return w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
 }
 
 func disrupted(pod *corev1.Pod) bool {

@@ -28,6 +28,8 @@ const (
 const (
 	// ReasonReady: all is well.
 	ReasonReady = "Ready"
+	// ReasonStrategyDown: the daemon runs, but the container of its strategy does not.
+	ReasonStrategyDown = "StrategyDown"
 	// ReasonQuarantined: the daemon takes on no risk.
 	ReasonQuarantined = "Quarantined"
 	// ReasonHalted: the daemon refuses to tick.

@@ -39,8 +39,11 @@ const (
 	AnnotationApplied = "taudaemon.io/applied-digest"
 )
 
-// ContainerName is the name of the daemon's container. A strategy may have a second one.
+// ContainerName is the name of the daemon's container.
 const ContainerName = "taud"
+
+// StrategyContainerName is the name of the container of spec.strategy.container.
+const StrategyContainerName = "strategy"
 
 const (
 	labelApp  = "app.kubernetes.io/name"

@@ -15,7 +15,6 @@ import (
 // The container of a strategy of the user's own. It listens on strategyPort of localhost, which the
 // variable PORT tells it.
 const (
-	strategyContainer = "strategy"
 	strategyPort      = 8082
 	strategyTemp      = "strategy-tmp"
 	strategyTempBytes = 64 << 20
@@ -58,7 +57,7 @@ func containerOf(s *v1alpha1.StrategySpec) *applycore.ContainerApplyConfiguratio
 	}
 	c := s.Container
 	ac := applycore.Container().
-		WithName(strategyContainer).
+		WithName(StrategyContainerName).
 		WithImage(c.Image).
 		WithCommand(c.Command...).
 		WithArgs(c.Args...).

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/term"
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -59,7 +60,9 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 
 // urgency returns a higher number for an agent that a person should see sooner.
 func urgency(td *v1alpha1.TauDaemon) (n int) {
-	if state := td.Status.State; state != v1alpha1.StateRunning && state != v1alpha1.StateSuspended {
+	ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady)
+	calm := td.Status.State == v1alpha1.StateRunning || td.Status.State == v1alpha1.StateSuspended
+	if !calm || ready != nil && wrong(*ready) {
 		n += 2
 	}
 	if held := position(td).Quantity; held != "" && held != "0" {

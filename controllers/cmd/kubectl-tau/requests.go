@@ -55,6 +55,9 @@ var requests = []request{
 				if td.Spec.Suspend {
 					return "", nil, errors.New("it is stopped by spec.suspend: set that to false where the manifest is kept")
 				}
+				if td.Status.Quarantine != nil {
+					return "", nil, errors.New("it is not stopped, but in quarantine: " + end(td))
+				}
 				return "", nil, errors.New("it was not stopped by kubectl tau")
 			}
 			return v1alpha1.AnnotationStop, nil, nil

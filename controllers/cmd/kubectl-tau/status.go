@@ -171,6 +171,8 @@ func wrong(c metav1.Condition) bool {
 		return c.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionQuarantined:
 		return false
+	case v1alpha1.ConditionReady: // it is True with another reason if only the strategy is down
+		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonStrategyDown
 	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow
 		return c.Reason != v1alpha1.ReasonUpToDate
 	case v1alpha1.ConditionOracleFresh: // it is True while enough of the other sources count
