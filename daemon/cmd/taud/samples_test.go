@@ -177,10 +177,6 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 // TestTheServiceOfTheDockerfileTradesAndEndsInOrder runs the image's command as the first process
 // of a container.
 func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the daemon for many seconds: run it without -short")
-	}
-	t.Parallel()
 	text, err := os.ReadFile(filepath.Join(samples, "Dockerfile"))
 	if err != nil {
 		t.Fatal(err)
@@ -190,7 +186,21 @@ func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
 	if err := json.Unmarshal([]byte(entry), &command); err != nil || len(command) != 2 || command[1] != "/breakout.py" {
 		t.Fatalf("expected an entry point with /breakout.py, found %q, %v", command, err)
 	}
-	if _, err := exec.LookPath(command[0]); err != nil {
+	serviceTradesAndEnds(t, command[0], filepath.Join(samples, command[1]))
+}
+
+func TestAScriptThatIsServedTradesAndEndsInOrder(t *testing.T) {
+	serviceTradesAndEnds(t, "python3", filepath.Join(samples, "serve.py"), filepath.Join(samples, "ema.py"), "2", "5")
+}
+
+// serviceTradesAndEnds runs a strategy's service until a daemon has bought by it.
+func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("runs the daemon for many seconds: run it without -short")
+	}
+	t.Parallel()
+	if _, err := exec.LookPath(python); err != nil {
 		t.Skip("python3 is not installed: apt-get install python3")
 	}
 	free, err := net.Listen("tcp", "127.0.0.1:0")
@@ -200,7 +210,7 @@ func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
 	address := free.Addr().String()
 	_ = free.Close()
 	start := func(flags uintptr) (*exec.Cmd, error) {
-		c := exec.CommandContext(t.Context(), command[0], filepath.Join(samples, command[1]))
+		c := exec.CommandContext(t.Context(), python, args...)
 		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:])
 		c.SysProcAttr = &syscall.SysProcAttr{Cloneflags: flags}
 		return c, c.Start()

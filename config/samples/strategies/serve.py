@@ -1,0 +1,61 @@
+"""Turns a strategy that reads and writes lines, such as ema.py, into a service.
+
+A container in Kubernetes must be a service. With this file it runs the very script that you backtested:
+
+    python3 serve.py ema.py 5 20
+
+If the script ends, the service ends at the next question, and Kubernetes starts both again.
+"""
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+if len(sys.argv) < 2:
+    sys.exit("usage: serve.py SCRIPT.py [ARGUMENT...]")
+
+script = subprocess.Popen([sys.executable, *sys.argv[1:]], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+asked, turn = False, threading.Lock()
+
+
+def ask(question):
+    """Returns the script's answer to one question."""
+    global asked
+    with turn:
+        if asked:  # a daemon that starts again sends its history again, and the script has seen those bars
+            question.pop("history", None)
+        asked = True
+        try:
+            script.stdin.write(json.dumps(question).encode() + b"\n")
+            script.stdin.flush()
+        except BrokenPipeError:
+            pass  # the script has ended, and gives no answer
+        answer = script.stdout.readline()
+        if not answer:
+            print(f"{sys.argv[1]} ended with exit code {script.wait()}", file=sys.stderr, flush=True)
+            os._exit(1)
+        return answer
+
+
+class Strategy(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # else an answer waits 40 ms between its header and its body
+
+    def do_POST(self):
+        answer = ask(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+        self.send_response(200)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(answer)))
+        self.end_headers()
+        self.wfile.write(answer)
+
+    def log_message(self, *_):
+        pass
+
+
+# As the first process of a container, Python ignores SIGTERM unless it has a handler.
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
+ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", "8000"))), Strategy).serve_forever()
