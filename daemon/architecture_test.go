@@ -18,7 +18,7 @@ const module = "github.com/taudaemon/taudaemon/"
 
 // mayImport says for each folder which packages of this project its packages may import directly.
 // Packages in the folder itself are always allowed. "x/..." means x and all below it. The row of
-// the longest matching folder counts. A package without a row fails the test: put it where its
+// the longest matching folder counts. Give a new package a row, where its
 // dependencies point downward.
 var mayImport = map[string][]string{
 	"api":   nil,

@@ -2,6 +2,7 @@ package v1alpha1_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +21,19 @@ func readCRD(t *testing.T) *apiextensionsv1.CustomResourceDefinition {
 		t.Fatal(err)
 	}
 	return crd
+}
+
+// TestEachVenueHasARuleThatKeepsALivePositionThere is for whoever adds a venue.
+func TestEachVenueHasARuleThatKeepsALivePositionThere(t *testing.T) {
+	resource := readCRD(t).Spec.Versions[0].Schema.OpenAPIV3Schema
+	for venue := range resource.Properties["spec"].Properties["venue"].Properties {
+		keeps := func(r apiextensionsv1.ValidationRule) bool {
+			return strings.Contains(r.Rule, "oldSelf.spec.venue."+venue)
+		}
+		if venue != "paper" && !slices.ContainsFunc(resource.XValidations, keeps) {
+			t.Errorf("venue.%s: expected a marker on TauDaemon that forbids another account while the agent is Live, found none", venue)
+		}
+	}
 }
 
 // TestEachDescriptionNamesItsDefault: kubectl explain shows the description of a field, and not its

@@ -26,8 +26,8 @@ type Credential struct {
 	Check func() error
 }
 
-// Credentials returns the credentials that the configuration names. Whoever adds one adds it here:
-// taud check, the permissions of files and the redaction of texts go by this list.
+// Credentials returns the credentials that the configuration names. The list must be whole: taud
+// check, the permissions of files and the redaction of texts go by it.
 func (c *Config) Credentials() (all []Credential) {
 	for i, s := range c.Oracle.Sources {
 		at := element("oracle.sources", i)

@@ -47,10 +47,11 @@ type PaperTable struct {
 // venue_NAME.go, and a field in VenueTable. No other file of this package names it.
 type liveTable interface {
 	// check checks the table's keys beyond what their tags say, and what the venue asks of other keys.
+	// A venue that can't burn must refuse economics.burn_share_bps.
 	check(r *reader, f *File)
 	// resolve returns what the table means. secret returns the folder at a path of the file.
 	resolve(f *File, secret func(string) credential.Dir) LiveVenue
-	// inResource returns the table's part of the map inResource.
+	// inResource maps each key of the table to its field in the resource, or to "".
 	inResource() map[string]string
 }
 

@@ -136,8 +136,8 @@ func (f *Facts) entryInputs(s *State, o *Observation) contract.EntryInputs {
 	}
 }
 
-// EntryBlocked returns what will keep the specs from a buy at the tick after s, or "" if nothing is
-// known. It is for people and strategies.
+// EntryBlocked returns a reason why the tick after s will not buy, or "". It is a hint for people
+// and strategies, and does not know every reason.
 func (f *Facts) EntryBlocked(s *State, o *Observation) string {
 	if s.Position.Qty > 0 {
 		return "a position is held"

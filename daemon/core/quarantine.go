@@ -14,9 +14,9 @@ import (
 //     which is the quarantine's ID. If the cause lasts, a new quarantine begins in the same tick.
 //
 // A quarantine is manual for the codes of Code.AlwaysManual. With Params.ManualRelease, every
-// quarantine begins as manual. Each further code of AlwaysManual renames the incident, so a release
-// of the old name does nothing. No release covers a code that the person has not seen. Only old
-// ledgers lack that rule: see Params.IncidentPerReason.
+// quarantine begins as manual. A further code of AlwaysManual gives the quarantine a new ID, so a
+// release of the old ID does nothing. No release covers a code that the person has not seen. Only
+// old ledgers lack that rule: see Params.IncidentPerReason.
 //
 // A quarantine survives a restart. But a daemon that starts without a position waits for its first
 // fresh prices. Until then stale prices are no anomaly, so these ticks count towards the end.

@@ -25,7 +25,7 @@ import (
 //     only once. No other order is ever sent again.
 //  4. The venue's final answer is booked. "Not found" is final only after the order has expired,
 //     because until then the order may still arrive. The loop waits until maxVenueSkew after the
-//     expiry. Each venue's package may keep that answer back for longer: see its doc.go.
+//     expiry. A venue's package may wait longer before it says so: see its doc.go.
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger, and goes on with
 // step 2. It also asks about what the ledger may not have: see newEarlierOrders. If the

@@ -304,7 +304,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	// A wrong credential shows before the wait for the Lease, which may last minutes. The venue is
 	// made anew after that: it reads the credentials then, and measures time from then on.
-	if _, err := liveVenue(c); err != nil {
+	if _, err := newLiveVenue(c); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: d.hides.Load().error(err)}
 	}
 	if err := d.acquire(ctx); err != nil {
@@ -333,7 +333,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Redact: d.clean,
 		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
-			if live, err := liveVenue(c); live != nil || err != nil {
+			if live, err := newLiveVenue(c); live != nil || err != nil {
 				return live, d.hides.Load().error(err)
 			}
 			return paperVenue(c, s, first)

@@ -15,9 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2"
 )
 
-// liveVenue returns the venue that trades with real money, or nil on paper. It reads the
+// newLiveVenue returns the venue that trades with real money, or nil on paper. It reads the
 // credentials, and asks nobody yet.
-func liveVenue(c *config.Config) (venue.Venue, error) {
+func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	switch v := c.Venue.Live.(type) {
 	case *config.KrakenVenue:
 		return kraken.New(*v, loop.SystemClock().Wall)

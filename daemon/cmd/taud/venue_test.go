@@ -8,7 +8,7 @@ import (
 )
 
 func TestOrdersOfALiveAgentAreNeverSimulated(t *testing.T) {
-	v, err := liveVenue(&config.Config{Mode: config.ModeLive})
+	v, err := newLiveVenue(&config.Config{Mode: config.ModeLive})
 	if err == nil || !strings.Contains(err.Error(), "in mode live") {
 		t.Fatalf("expected an error about a live agent without a venue, found %v, %v", v, err)
 	}
