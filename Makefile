@@ -11,9 +11,6 @@ export GOTOOLCHAIN := local
 export GOFLAGS := -trimpath -buildvcs=false
 export CGO_ENABLED := 0
 
-# With -report, `make lint` only counts long lines and sentences. If empty, it fails for them.
-PROSE :=
-
 .PHONY: help
 help: ## Print the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -28,7 +25,7 @@ demo: ## A TauDaemon that trades on paper in a real cluster; CLUSTER=current|kin
 	@CLUSTER=$(CLUSTER) hack/demo/run
 
 .PHONY: cluster-up
-cluster-up: ## Start a local Kubernetes from source; NODES=2
+cluster-up: ## Start a local Kubernetes; NODES=2
 	@hack/cluster/cluster up $(NODES)
 
 .PHONY: cluster-down
@@ -41,16 +38,28 @@ quick: ## Between two edits: format, vet, linters and fast tests of the packages
 	@hack/quick
 
 .PHONY: test
-test: ## Generated code, go vet, and every test but the end-to-end ones
-	@hack/test/run
+test: ## Every package once, with a real API server and helm; needs no root
+	@hack/test/run test
+
+.PHONY: lint
+lint: ## Linters, generated code, shellcheck, and a build for macOS
+	@hack/lint
+
+.PHONY: test-long
+test-long: ## The slow tests, the race detector, and the tests against third-party software
+	@hack/test/run test-long
 
 .PHONY: e2e
-e2e: ## End-to-end tests on a cluster of their own
-	@hack/e2e/run
+e2e: ## End-to-end tests and some rounds of chaos, on a cluster of their own; needs root
+	@hack/test/e2e/run
+
+.PHONY: test-full
+test-full: ## Everything, on the newest Kubernetes from source; takes hours; PARTS="fuzz release"
+	@hack/test/run test-full $(PARTS)
 
 .PHONY: chaos
 chaos: ## Break a real cluster, and count what the exchange received; RUN=name
-	@hack/e2e/run chaos
+	@hack/test/e2e/run chaos
 
 .PHONY: bench
 bench: ## Benchmarks
@@ -58,16 +67,7 @@ bench: ## Benchmarks
 
 .PHONY: bench-scale
 bench-scale: ## The operator beside the StatefulSet controller, with 1000 resources each; RESOURCES=n
-	@hack/cluster/cluster build
-	@KUBEBUILDER_ASSETS=$$(hack/cluster/cluster envtest) \
-		go test -C hack/scale -count=1 -timeout 2h -args -resources $(or $(RESOURCES),1000)
-
-.PHONY: lint
-lint: ## golangci-lint (the first run builds it, which takes minutes), hack/prose, and shellcheck if it is installed
-	@"$$(GOGC=400 GOMEMLIMIT=1GiB go tool -n -modfile=hack/tools/lint/go.mod golangci-lint)" run ./...
-	@go run ./hack/prose $(PROSE)
-	@! command -v shellcheck >/dev/null || shellcheck -x hack/cluster/cluster hack/cluster/node/init hack/cluster/lib/*.sh \
-		hack/test/run hack/try/run hack/image/build hack/quick .ci/run
+	@go test -C hack/test/e2e/scale -count=1 -timeout 2h -args -resources $(or $(RESOURCES),1000)
 
 ##@ Build it
 .PHONY: build
@@ -93,5 +93,5 @@ generate: ## Deepcopy code, CRD, RBAC and docs/configuration.md from the Go type
 	@hack/generate.sh
 
 .PHONY: clean
-clean: ## Remove bin/ (hack/cluster/cluster clean removes the cluster's cached binaries)
+clean: ## Remove bin/ (third-party programs stay in taudaemon/ of your cache folder)
 	@rm -rf bin

@@ -30,7 +30,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
-	"github.com/taudaemon/taudaemon/hack/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
 func TestMain(m *testing.M) {

@@ -38,8 +38,9 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
-	"github.com/taudaemon/taudaemon/hack/envtest"
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/programs"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -379,7 +380,7 @@ func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 func TestRightsOfTheManifestSuffice(t *testing.T) {
 	const user = "operator-under-test"
 	f := newFleet(t, 1)
-	root, err := envtest.Root()
+	root, err := programs.Root()
 	f.must(err)
 	manifest, err := os.ReadFile(filepath.Join(root, "config", "rbac", "role.yaml"))
 	f.must(err)

@@ -8,11 +8,11 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 // TestTheStatusOfEachStateIsRecorded records the conditions that the operator writes. With
-// these files hack/tools/gitops tests what Argo CD, Flux and kstatus make of each state.
+// these files hack/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
 func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 	for name, test := range map[string]struct {
 		given func(*scene)
@@ -50,7 +50,7 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			golden.Compare(t, "../hack/tools/gitops/testdata/"+name+".yaml", string(text))
+			golden.Compare(t, "../hack/test/integration/gitops/testdata/"+name+".yaml", string(text))
 		})
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // mostMiB is how large a program may be for linux/amd64, as `make build` builds it.
@@ -14,7 +16,8 @@ var mostMiB = map[string]float64{"daemon/cmd/taud": 25, "controllers/cmd/manager
 
 // TestTheProgramsAreSmall keeps a library from making a program larger by accident.
 func TestTheProgramsAreSmall(t *testing.T) {
-	if testing.Short() || runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
+	tier.Long(t)
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
 		t.Skip("links both programs for linux/amd64")
 	}
 	touch(t)

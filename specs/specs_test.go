@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 	"github.com/taudaemon/taudaemon/specs"
 )
 

@@ -1,4 +1,4 @@
-# The comments become the README of the chart: go test ./hack/chart -update
+# The comments become the README of the chart: go test ./hack/test/e2e/chart -update
 
 image:
   # The operator's image. `make image` builds it.

@@ -16,6 +16,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // inNamespace runs do in a network namespace. Sockets that do makes stay there.
@@ -88,11 +89,10 @@ func nftables(p *networkingv1.NetworkPolicy, address map[string]string) string {
 }
 
 func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
-	_, noNft := exec.LookPath("nft")
-	_, noIP := exec.LookPath("ip")
-	if os.Getuid() != 0 || noNft != nil || noIP != nil {
-		t.Skip("needs root, nft and ip: apt-get install nftables iproute2")
-	}
+	tier.Long(t)
+	tier.Root(t)
+	tier.Program(t, "nft")
+	tier.Program(t, "ip")
 	run := func(stdin, name string, args ...string) {
 		t.Helper()
 		cmd := exec.CommandContext(t.Context(), name, args...)

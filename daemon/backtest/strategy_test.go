@@ -3,7 +3,6 @@ package backtest_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,8 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/hack/disciplines"
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -47,11 +47,8 @@ history = 100
 // returns the ledger's folder.
 func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backtest.Summary, string) {
 	t.Helper()
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed: apt-get install python3")
-	}
-	file, err = filepath.Abs(filepath.Join("../../config/samples/strategies", file))
+	python := tier.Program(t, "python3")
+	file, err := filepath.Abs(filepath.Join("../../config/samples/strategies", file))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +92,7 @@ func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
 		ticks = 5_000
 	}
 	_, dir := traded(t, "hostile.py", ticks, 50*time.Millisecond)
-	seen := disciplines.Check(t, dir)
+	seen := invariants.Check(t, dir)
 	if seen.Buys < ticks/1000 || seen.Stops == 0 {
 		t.Errorf("expected a strategy that trades and is stopped, found %+v", seen)
 	}
@@ -108,7 +105,7 @@ func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
 
 func TestTheSampleStrategyTrades(t *testing.T) {
 	s, dir := traded(t, "ema.py", 3_000, time.Minute)
-	if seen := disciplines.Check(t, dir); seen.Buys == 0 || len(s.Trips) == 0 {
+	if seen := invariants.Check(t, dir); seen.Buys == 0 || len(s.Trips) == 0 {
 		t.Errorf("expected trades, found %d buys, %d trips", seen.Buys, len(s.Trips))
 	}
 	for _, trip := range s.Trips {

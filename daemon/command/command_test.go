@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func open(t *testing.T, dataDir string) *Inbox {
@@ -248,9 +250,7 @@ func TestOnlyTheDaemonsUserMayEnter(t *testing.T) {
 	if info, err := os.Stat(in); err != nil || info.Mode().Perm() != 0o700 {
 		t.Fatalf("%v %v", info.Mode(), err)
 	}
-	if os.Geteuid() != 0 {
-		t.Skip("the rest is about requests that root gives to another user's daemon, and needs root")
-	}
+	tier.Root(t) // the rest is about requests from root to another user's daemon
 	if err := errors.Join(os.RemoveAll(in), os.Chown(dir, 65532, 65532)); err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 )
 
 // crashDir names the environment variable that makes a test binary a writer. Its value is the

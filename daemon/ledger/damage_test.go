@@ -13,7 +13,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 )
 
 // contents returns every file of a folder but the lock.

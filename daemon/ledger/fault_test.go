@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 )
 
 // run is one life of a ledger on a disk: the acknowledged records, in order.

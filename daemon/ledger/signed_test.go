@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/mod/sumdb/note"
 	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func testKey(seed byte) signingKey {
@@ -169,9 +171,10 @@ func FuzzPacked(f *testing.F) {
 // TestAFullDiskIsMetWithTheReserve fills a disk. The ledger must say stop, and go on for one more
 // segment with its reserve.
 func TestAFullDiskIsMetWithTheReserve(t *testing.T) {
+	tier.Long(t)
 	dir := t.TempDir()
 	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=6m"); err != nil {
-		t.Skip("no file system of our own can be mounted here: ", err)
+		tier.Missing(t, "the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(dir, 0); err != nil {

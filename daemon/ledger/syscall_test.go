@@ -16,7 +16,8 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // syscallDir names the environment variable that makes a test binary a writer. strace breaks one
@@ -290,16 +291,14 @@ func callsOf(trace, dir string) map[string][]int {
 }
 
 func TestAFaultAtAnySystemCallLosesNothing(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
-	strace, err := exec.LookPath("strace")
-	if err != nil {
-		t.Skip("strace is not installed: system calls are not broken here")
-	}
+	strace := tier.Program(t, "strace")
 	folder := fastDir(t)
 	base := filepath.Join(folder, "base")
 	whole, err := runBroken(strace, base, "")
 	if err != nil || len(whole.acked) != syscallLives*syscallRecords {
-		t.Skipf("strace does not work here: %v, %s", err, whole.said)
+		tier.Missing(t, "a working strace: %v, %s", err, whole.said)
 	}
 	if err := whole.check(base); err != nil {
 		t.Fatal(err)

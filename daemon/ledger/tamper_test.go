@@ -15,7 +15,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 // tamperLedger writes a ledger with every kind of record, in sealed segments and in the tail. The

@@ -13,16 +13,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // python is the interpreter, or the test is skipped.
 func python(t *testing.T) string {
 	t.Helper()
-	name, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed: docs/verify.py is not run here")
-	}
+	name := tier.Program(t, "python3")
 	// The name may belong to a script that looks for the interpreter. Ask it once.
 	real, err := exec.Command(name, "-c", "import sys; print(sys.executable)").Output()
 	if err != nil {
@@ -158,15 +156,14 @@ func TestTheAuditorsPageOfPythonAgrees(t *testing.T) {
 // withoutZstd skips where docs/verify.py can't unpack.
 func withoutZstd(t *testing.T) {
 	t.Helper()
-	if _, err := exec.LookPath("zstd"); err != nil {
-		t.Skip("the program zstd is not installed: docs/verify.py reads no sealed segments here")
-	}
+	tier.Program(t, "zstd")
 }
 
 // said returns what docs/verify.py prints about a good ledger.
 func said(h Head) string { return fmt.Sprintf("size %d\nhead %s\nroot %s\n", h.Size, h.Leaf, h.Root) }
 
 func TestTheAuditorsPageReadsSealedAndPrunedLedgersAndRefusesEveryChangedFile(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	run := verifyPy(t)
 	withoutZstd(t)
@@ -227,6 +224,7 @@ func TestTheAuditorsPageReadsSealedAndPrunedLedgersAndRefusesEveryChangedFile(t 
 }
 
 func TestTheAuditorsPageReadsExportsAndRefusesEveryChangedFile(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	run := verifyPy(t)
 	for _, c := range []struct {

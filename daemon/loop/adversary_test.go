@@ -18,7 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/lease"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // fataler adapts a rapid.T to what a testing.TB must do.
@@ -82,6 +83,7 @@ func (r *rig) audited() (bought fixed.Value) {
 // well again. Then the position is the sum of the fills, the venue agrees to the last unit, and the
 // records replay to that state.
 func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	var total struct {
 		orders, exits int

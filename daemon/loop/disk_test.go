@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // smallDisk is a file system of a given size, which other files fill.
@@ -24,9 +25,10 @@ type smallDisk struct {
 }
 
 func newSmallDisk(t *testing.T, bytes string) *smallDisk {
+	tier.Long(t)
 	path := t.TempDir()
 	if err := unix.Mount("taud-test", path, "tmpfs", 0, "size="+bytes); err != nil {
-		t.Skip("a small disk is a tmpfs of its own, and this process may not mount one: ", err)
+		tier.Missing(t, "the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := unix.Unmount(path, unix.MNT_DETACH); err != nil {

@@ -12,7 +12,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // BenchmarkLiveTick measures a tick of the running daemon, with three sources, nine specs in the
@@ -58,6 +59,7 @@ func benchmarkLiveTick(b *testing.B, r *rig) {
 
 // TestTheHeapStaysFlat runs two and a half hours of 250 ms ticks.
 func TestTheHeapStaysFlat(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	r := newRig(t)
 	r.price = wave

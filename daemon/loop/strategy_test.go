@@ -20,7 +20,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
-	"github.com/taudaemon/taudaemon/hack/disciplines"
+	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // keeper is a strategy without a wish that keeps its questions.
@@ -157,7 +158,7 @@ func TestAFlatThatWasAcceptedCountsAlsoAfterARestart(t *testing.T) {
 			if restart(); r.loop.state.Position.Qty == 0 {
 				t.Error("the old flat sold a later position")
 			}
-			disciplines.Check(t, r.dir)
+			invariants.Check(t, r.dir)
 			r.replayed()
 			r.crash()
 		})
@@ -208,13 +209,11 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 // TestHostileSendersBreakNoDiscipline lets three senders who have the token do their worst, over
 // three runs of the daemon. Then it reads the ledger, and replays it without them.
 func TestHostileSendersBreakNoDiscipline(t *testing.T) {
-	if testing.Short() {
-		t.Skip("floods the daemon for seconds: run it without -short")
-	}
+	tier.Long(t)
 	r := newRig(t)
 	r.config = strings.Replace(testConfig, "enabled = false", "ticks = 2", 1) + "[strategy.inbox]\ntoken_file = 'token'\n"
 	r.price = wave
-	var found disciplines.Found
+	var found invariants.Found
 	begun := time.Now()
 	for run := 0; run < 3 || found.Buys < 30 || found.Pushed < 300; run++ {
 		if time.Since(begun) > 5*time.Minute {
@@ -237,7 +236,7 @@ func TestHostileSendersBreakNoDiscipline(t *testing.T) {
 		senders.Wait()
 		r.must(r.pushes.Close())
 		r.crash()
-		found = disciplines.Check(t, r.dir)
+		found = invariants.Check(t, r.dir)
 	}
 	r.replayed()
 	t.Logf("%+v: no discipline broke", found)

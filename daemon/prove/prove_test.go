@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -87,9 +88,7 @@ func requireProven(t *testing.T, r *Report) {
 
 // TestTheBundledSpecsAreProvenWithTheDefaultLimits does what taud spec prove specs/ does.
 func TestTheBundledSpecsAreProvenWithTheDefaultLimits(t *testing.T) {
-	if testing.Short() {
-		t.Skip("explores half a million states: run it without -short")
-	}
+	race.Skip(t)
 	t.Parallel()
 	r := prove(t, bundled(t, specs.KernelV35), defaults, Options{Audit: DefaultAudit})
 	requireProven(t, r)

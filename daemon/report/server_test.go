@@ -18,7 +18,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/report/lease"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 // fence is a lease.Tenure that says what it is told to, and keeps what it is given.

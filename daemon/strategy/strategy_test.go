@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // long is a time within which any machine answers.
@@ -175,10 +175,7 @@ func TestAServiceGetsTheTokenAsItsOwnerAllows(t *testing.T) {
 // program returns a strategy that runs a Python program.
 func program(t *testing.T, source string, timeout time.Duration) *strategy.Exec {
 	t.Helper()
-	python, err := exec.LookPath("python3")
-	if err != nil {
-		t.Skip("python3 is not installed: apt-get install python3")
-	}
+	python := tier.Program(t, "python3")
 	file := filepath.Join(t.TempDir(), "strategy.py")
 	if err := os.WriteFile(file, []byte(source), 0o600); err != nil {
 		t.Fatal(err)

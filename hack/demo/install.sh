@@ -1,4 +1,4 @@
-# Builds the images, and installs the operator and the price feeds. hack/demo/run and hack/e2e/run
+# Builds the images, and installs the operator and the price feeds. hack/demo/run and hack/test/e2e/run
 # source this file in the top folder.
 
 # Only a cluster that is there already takes other images.
@@ -15,13 +15,13 @@ build_images() {
 }
 
 # build_feed makes bin/pricefeed.tar, the image of the price feeds.
-build_feed() { hack/image/build bin/pricefeed.tar localhost/pricefeed:dev hack/feed=/pricefeed; }
+build_feed() { hack/image/build bin/pricefeed.tar localhost/pricefeed:dev hack/test/e2e/feed=/pricefeed; }
 
-# build_double makes bin/taudouble, a double of the Tau binary for tests, and bin/taudouble.tar, an
+# build_double makes bin/faketau, a double of the Tau binary for tests, and bin/faketau.tar, an
 # image that holds it as /usr/bin/tau. The real binary may not be shipped.
 build_double() {
-  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" -o bin/taudouble ./hack/taudouble
-  hack/image/build bin/taudouble.tar localhost/taudouble:dev bin/taudouble=/usr/bin/tau
+  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" -o bin/faketau ./hack/test/harness/faketau
+  hack/image/build bin/faketau.tar localhost/faketau:dev bin/faketau=/usr/bin/tau
 }
 
 # install_operator installs the operator. IMAGE and TAUD_IMAGE may name other images.
@@ -34,7 +34,7 @@ install_operator() {
 
 # install_feeds installs the price feeds. FEED_IMAGE may name another image.
 install_feeds() {
-  sed "s|localhost/pricefeed:dev|${FEED_IMAGE:-&}|" hack/e2e/feeds.yaml | kubectl apply --server-side -f - >/dev/null
+  sed "s|localhost/pricefeed:dev|${FEED_IMAGE:-&}|" hack/test/e2e/feeds.yaml | kubectl apply --server-side -f - >/dev/null
   local f
   for f in a b c; do kubectl -n feeds rollout status "deployment/feed-$f" --timeout=120s >/dev/null; done
 }

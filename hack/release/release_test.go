@@ -429,9 +429,6 @@ func checkParts(t *testing.T, r *release) {
 // checkChart pushes the chart's layout to a registry. Then it works with what the real helm pulls
 // from there.
 func checkChart(t *testing.T, r *release) {
-	if testing.Short() {
-		t.Skip("builds helm the first time, which takes minutes: skipped because of -short")
-	}
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	defer server.Close()
 	host := strings.TrimPrefix(server.URL, "http://")
@@ -448,9 +445,13 @@ func checkChart(t *testing.T, r *release) {
 		t.Fatal(err)
 	}
 
-	cmd := exec.CommandContext(t.Context(), "go", "tool", "-modfile=hack/tools/helm/go.mod", "helm", "template", "taudaemon",
+	folder, err := exec.CommandContext(t.Context(), "go", "run", "-C", "../..", "./hack/programs/find", "helm").Output()
+	if err != nil {
+		t.Fatalf("find helm: %v", err)
+	}
+	cmd := exec.CommandContext(t.Context(), filepath.Join(strings.TrimSpace(string(folder)), "helm"), "template", "taudaemon",
 		"oci://"+host+"/charts/taudaemon", "--version", "1.2.3", "--plain-http")
-	cmd.Dir, cmd.Env = r.root, append(os.Environ(), "CGO_ENABLED=0", "HELM_CACHE_HOME="+t.TempDir())
+	cmd.Dir, cmd.Env = r.root, append(os.Environ(), "HELM_CACHE_HOME="+t.TempDir())
 	var problems bytes.Buffer
 	cmd.Stderr = &problems
 	out, err := cmd.Output()

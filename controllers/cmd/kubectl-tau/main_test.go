@@ -22,7 +22,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/hack/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func TestMain(m *testing.M) { os.Exit(envtest.Run(m)) }
@@ -216,7 +217,7 @@ func newTerminal(t *testing.T) (program, person *os.File) {
 	t.Helper()
 	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
-		t.Skip("this machine has no terminals: ", err)
+		tier.Missing(t, "a pseudo-terminal: %v", err)
 	}
 	t.Cleanup(func() { _ = person.Close() })
 	number, err := unix.IoctlGetInt(int(person.Fd()), unix.TIOCGPTN)

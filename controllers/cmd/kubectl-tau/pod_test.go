@@ -23,7 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/hack/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
 // withPod returns a plugin whose cluster has an agent with a pod. Each command in the pod prints

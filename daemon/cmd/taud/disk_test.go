@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // outcomes returns the outcome records of a ledger, in their order.
@@ -62,13 +63,8 @@ func waitFor(t *testing.T, what string, so func() bool) {
 // ledger, while it holds what it bought on an exchange. Only the fallback exit leaves, and the
 // daemon ends. The next daemon asks the exchange what became of that exit.
 func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the daemon for many seconds: run it without -short")
-	}
-	strace, err := exec.LookPath("strace")
-	if err != nil {
-		t.Skip("needs strace")
-	}
+	tier.Long(t)
+	strace := tier.Program(t, "strace")
 	for name, fault := range map[string]struct{ call, inject, says string }{
 		"the sync fails: EIO":      {"fdatasync", "error=EIO", "input/output error"},
 		"the disk is full: ENOSPC": {"write", "error=ENOSPC", "no space left on device"},
@@ -116,7 +112,7 @@ sources = [{ name = "feed", http = { url = %q, price = "$.p" } }]
 			out, straceErr := breaks.CombinedOutput() // until the daemon is gone
 			err := daemon.Wait()
 			if straceErr != nil && strings.Contains(string(out), "attach") {
-				t.Skipf("strace may not attach here: %s", out)
+				tier.Missing(t, "the right to attach strace: %s", out)
 			}
 			if daemon.ProcessState.ExitCode() != exitUnsaid {
 				t.Fatalf("expected the daemon to end by itself with exit %d, found %v: %s %s", exitUnsaid, err, out, &said)

@@ -2,10 +2,11 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // TestWhatInitWritesIsGoodAndIsNeverOverwritten checks the files of taud init, and runs the
@@ -29,9 +30,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	if after, err := os.ReadFile(file); err != nil || string(after) != string(before) {
 		t.Errorf("the file was changed: %v", err)
 	}
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip("python3 is not installed: apt-get install python3")
-	}
+	tier.Program(t, "python3")
 	csv := "ts_ms,open,high,low,close,volume\n"
 	for i := range 200 {
 		price := []string{"100", "101", "103", "106", "104", "101", "98", "97"}[i/10%8]

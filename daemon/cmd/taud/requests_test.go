@@ -16,7 +16,7 @@ import (
 	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/hack/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
 // taudArgs is the environment variable that makes this test binary taud, with these arguments,

@@ -14,7 +14,8 @@ import (
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const faultyVenue = `[venue.paper]
@@ -178,9 +179,7 @@ func lines(t *testing.T, dir string) (all []string) {
 // TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes runs in real time. Orders are late, filled
 // in parts, refused and lost. A person releases quarantines, and the process is killed.
 func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs the daemon for many seconds: run it without -short")
-	}
+	tier.Long(t)
 	t.Parallel()
 	dir := folder(t, func(s string) string {
 		more := strings.NewReplacer("partial_bps = 4000", "partial_bps = 5000", "reject_bps = 1000", "reject_bps = 2500", "ambiguous_bps = 200",

@@ -16,7 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/hack/disciplines"
+	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // samples is the folder of the strategies that the documentation names.
@@ -91,7 +92,7 @@ func (s *strategist) end() {
 	if err := s.daemon.Wait(); err != nil {
 		s.t.Fatalf("%v: %s", err, s.read(s.log))
 	}
-	disciplines.Check(s.t, s.ledger())
+	invariants.Check(s.t, s.ledger())
 	if code, _, stderr := exited(s.t, taud(s.t, "replay", s.ledger())); code != 0 {
 		s.t.Errorf("replay: exit %d: %s", code, stderr)
 	}
@@ -157,9 +158,7 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	s.until("a buy by freqtrade", "buy", freqtrade(config.Webhook.Entry))
 	s.until("a sale by freqtrade", "sell", freqtrade(config.Webhook.Exit))
 
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("curl is not installed: apt-get install curl")
-	}
+	tier.Program(t, "curl")
 	script := func(want string) func() {
 		return func() {
 			c := exec.CommandContext(t.Context(), filepath.Join(samples, "push.sh"), want, "because of it")
@@ -196,13 +195,9 @@ func TestAScriptThatIsServedTradesAndEndsInOrder(t *testing.T) {
 // serviceTradesAndEnds runs a strategy's service until a daemon has bought by it.
 func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("runs the daemon for many seconds: run it without -short")
-	}
+	tier.Long(t)
 	t.Parallel()
-	if _, err := exec.LookPath(python); err != nil {
-		t.Skip("python3 is not installed: apt-get install python3")
-	}
+	tier.Program(t, python)
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/hack/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/race"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -40,6 +41,7 @@ func proveIn(t *testing.T, dir string, more ...string) (code int, stdout, stderr
 }
 
 func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	code, stdout, stderr := proveIn(t, specsFolder(t))
 	for _, want := range []string{
@@ -61,6 +63,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 }
 
 func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	dir := specsFolder(t)
 	text, err := specs.FS.ReadFile(specs.KernelV35)
@@ -109,6 +112,7 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 }
 
 func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	dir := specsFolder(t)
 	text, err := specs.FS.ReadFile(specs.KernelV35)
@@ -136,6 +140,7 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 }
 
 func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
 	file := write(t, "taud.toml",
 		"[economics]\ntrade_qty = 10\n[daemon]\nquarantine_clear_ticks = 1\n[tick]\nfail_hold_ticks = 3\n[cooldown]\nenabled = false\n"+

@@ -8,16 +8,18 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/hack/browser"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 // TestInABrowser opens the page of an agent whose strategy writes HTML. It also reads the charts by
 // keyboard, and restarts the daemon.
 func TestInABrowser(t *testing.T) {
+	tier.Long(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*deadline)
 	defer cancel()
 	b, err := browser.Start(ctx)
 	if errors.Is(err, browser.ErrNone) {
-		t.Skip(err)
+		tier.Missing(t, "Chromium: %v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 // models gives the meaning of each spec in testdata/cases in Go: its initial rows and its step. The

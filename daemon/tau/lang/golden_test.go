@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 // TestErrorsReadAsRecorded compares the messages about testdata/errors/*.tau with the .txt file

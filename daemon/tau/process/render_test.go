@@ -14,7 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
-	"github.com/taudaemon/taudaemon/hack/golden"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
 func parsed(t rapid.TB, name string, src []byte) (*lang.Spec, *tau.Embedded) {

@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -166,9 +167,7 @@ func TestSessionReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 }
 
 func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the deadlines of many starts: run it without -short")
-	}
+	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
 		double.NeverStart:   "start 2 of 2: initial row 0: output ostate: expected a line, found none",
 		double.Unsat:        "start 2 of 2: expected values, found an error of the binary's own: (Error) Tau specification is unsat",
@@ -197,9 +196,7 @@ func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 }
 
 func TestAStartThatFailsOnceIsTriedAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the deadlines of many starts: run it without -short")
-	}
+	tier.Long(t)
 	for _, fault := range double.StartFaults {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)

@@ -1,8 +1,8 @@
 # Checks before any work. A failure says what was expected and what was found.
 # shellcheck shell=bash
 
-# A cold build of all parts took 1.6 GB of modules, 5.6 GB of build cache and 0.6 GB of binaries.
-disk_build_mib=10240
+# A first start needs this much for Go's caches, or twice as much if Kubernetes is built too.
+disk_build_mib=5120
 disk_run_mib=2048
 memory_mib=4096
 
@@ -20,7 +20,7 @@ version_at_least() { [ "$(printf '%s\n%s\n' "$1" "$2" | sort -V | head -n 1)" = 
 check_go() {
   local want found
   command -v go >/dev/null || fail "this needs Go 1.26 or newer, found none in PATH"
-  want=$(cat "$here"/modules/*/go.mod "$here"/images/go.mod "$here"/../tools/*/go.mod | awk '$1 == "go" { print $2 }' | sort -V | tail -n 1)
+  want=$(awk '$1 == "go" { print $2 }' "$here/parts/go.mod")
   found=$(GOTOOLCHAIN=local go env GOVERSION)
   version_at_least "${found#go}" "$want" || fail "this needs Go $want or newer, found $found ($(command -v go))"
 }
@@ -37,18 +37,6 @@ check_memory() {
   local found
   found=$(($(awk '/^MemAvailable:/ { print $2 }' /proc/meminfo) / 1024))
   [ "$found" -ge "$memory_mib" ] || fail "too little memory: this needs $memory_mib MiB available, found $found MiB"
-}
-
-# check_build_space PART...: checks the free space if one of the parts has to be built.
-check_build_space() {
-  local part
-  for part in "$@"; do
-    if [ ! -d "$(part_dir "$part")" ]; then
-      check_disk "$(go env GOCACHE)" "$disk_build_mib" "building the cluster's parts"
-      check_disk "$cache" "$disk_run_mib" "the cache of built parts"
-      return
-    fi
-  done
 }
 
 # Debian packages, each with a file that shows it is there.
@@ -106,37 +94,16 @@ check_kernel() {
   unshare --net nft 'add table t; add chain t c { type nat hook postrouting priority 0; }' || fail "the kernel has no nftables NAT"
 }
 
-check_build() {
-  check_linux
-  check_go
-  check_micromamba
-  check_packages "${build_packages[@]}"
-  [ ${#missing_packages[@]} = 0 ] || check_root
-  check_build_space "${parts[@]}"
-  install_packages
-}
-
-check_micromamba() {
-  [ "$KUBERNETES" = 1.37 ] || command -v micromamba >/dev/null || fail "KUBERNETES=$KUBERNETES needs micromamba, found none in PATH"
-}
-
-check_envtest() {
-  check_linux
-  check_go
-  check_build_space control
-}
-
 check_up() {
   check_linux
   check_root
   check_go
-  check_micromamba
   check_not_up
   check_memory
-  check_packages "${run_packages[@]}" "${build_packages[@]}"
+  check_packages "${run_packages[@]}"
   check_cgroups
   check_disk "$run" "$disk_run_mib" "a running cluster"
-  check_build_space "${parts[@]}"
+  check_disk "$(go env GOCACHE)" "$disk_build_mib" "compiling"
   install_packages
   check_network
 }

@@ -52,6 +52,7 @@ resolvConf: $dir/resolv.conf
 cgroupDriver: cgroupfs
 cgroupRoot: /taudaemon/$name
 failCgroupV1: false
+featureGates: {ImageVolume: true} # off by default in 1.34
 failSwapOn: false
 oomScoreAdj: 0
 volumePluginDir: /var/lib/kubelet/volume-plugins

@@ -32,7 +32,6 @@ teardown() {
   remove_network
   restore_sysctls
   [ ! -f "$run/br_netfilter-is-ours" ] || modprobe -r br_netfilter 2>/dev/null || true
-  remove_stale_builds
   # Never delete through a mount: those files belong to somebody else.
   if [ -z "$(mounts_left)" ]; then rm -rf --one-file-system "$run"; fi
   local left
@@ -76,7 +75,6 @@ leftovers() {
   network_left | sed 's/^/  /'
   networks_in_use | grep -w "$host_link" | sed 's/^/  route /' || true
   mounts_left | sed 's/^/  mount /'
-  stale_builds | sed 's/^/  folder /'
   [ ! -e "$run" ] || echo "  folder $run"
 }
 

@@ -8,21 +8,22 @@ cluster_up() {
   local count=${1:-1} start i
   [[ $count =~ ^[1-9]$ ]] || fail "up: expected a number of nodes from 1 to $max_nodes, found \"$count\""
   check_up
-  build_parts "${parts[@]}"
+  build_tmp=$(mktemp -d)
+  gather_parts "$build_tmp"
 
   start=$(now_ms)
   mkdir -m 755 "$run" || check_not_up
   up_started=$start
   echo $$ >"$run/up.pid"
   mkdir -m 777 "$run/pv"
-  mkdir "$run/bin" "$run/logs"
+  mkdir "$run/logs"
+  mv "$build_tmp"/{bin,images,tools} "$run/"
   load_kernel_modules
   check_kernel
   choose_snapshotter
   echo "$snapshotter" >"$run/snapshotter"
   sysctl "${kubelet_sysctls[@]}" >"$run/sysctls"
   remember_controllers
-  install_parts
   make_pki "$count"
   for ((i = 1; i <= count; i++)); do write_node_config "$i"; done
   make_network "$count"
@@ -44,12 +45,14 @@ cluster_up() {
   cp "$run/pki/admin.kubeconfig" "$run/kubeconfig"
   rm "$run/up.pid"
   up_started=
-  say "up with $count node(s): $(seconds_since "$start"); use it with: export KUBECONFIG=$run/kubeconfig PATH=$run/tools:\$PATH"
+  say "$(kube-apiserver --version) is up with $count node(s): $(seconds_since "$start")"
+  say "use it with: export KUBECONFIG=$run/kubeconfig PATH=$run/tools:\$PATH"
 }
 
 # undo_up takes back a start that failed or was interrupted, and keeps its logs.
 undo_up() {
   local logs=$cache/last-failed-up
+  mkdir -p "$cache"
   rm -rf "$logs"
   copy_logs "$logs" || true
   say "the start did not finish: taking it back (its logs: $logs)"
@@ -63,22 +66,6 @@ load_kernel_modules() {
   # br_netfilter changes how this machine's own bridges filter. `down` unloads it if it is new.
   [ -e /proc/sys/net/bridge ] || touch "$run/br_netfilter-is-ours"
   modprobe -aq overlay br_netfilter nf_tables || true
-}
-
-# install_parts copies the built parts into the cluster's folder, so that a new build does not
-# change a running cluster. On the same disk it makes links.
-install_parts() {
-  local part
-  for part in "${parts[@]}"; do
-    cp -l "$(part_dir "$part")"/* "$run/bin/" 2>/dev/null || cp "$(part_dir "$part")"/* "$run/bin/"
-  done
-  mkdir "$run/images"
-  mv "$run"/bin/*.tar "$run/images/"
-  cp "$here/node/init" "$run/bin/node-init"
-  # Only kubectl goes into people's PATH. The rest would hide this machine's own containerd and
-  # runc.
-  mkdir "$run/tools"
-  ln -s "$run/bin/kubectl" "$run/tools/kubectl"
 }
 
 cluster_status() {

@@ -11,7 +11,7 @@
 //	}
 //
 // The test gives its own path (see [Path]) as the path of the binary, and sets TAU_DOUBLE=1.
-// hack/taudouble is the double as a program of its own.
+// hack/test/harness/faketau is the double as a program of its own.
 //
 // The double understands both forms of the real binary. One is SPEC.tau OPTIONS. The interactive
 // form reads declarations and "run always ..." from standard input. Both work with files and with

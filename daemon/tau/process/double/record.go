@@ -32,13 +32,13 @@ func readRecord(dir string, info lang.Info) (*record, error) {
 		return nil, err
 	}
 	if len(out) != len(in)+r.k {
-		return nil, fmt.Errorf("taudouble: %s: expected %d output rows, found %d", dir, len(in)+r.k, len(out))
+		return nil, fmt.Errorf("faketau: %s: expected %d output rows, found %d", dir, len(in)+r.k, len(out))
 	}
 	r.in, r.out = in, out
 	for _, s := range info.Inputs {
 		at := slices.Index(inHead, s.Name)
 		if at < 0 {
-			return nil, fmt.Errorf("taudouble: %s: no recorded input %s", dir, s.Name)
+			return nil, fmt.Errorf("faketau: %s: no recorded input %s", dir, s.Name)
 		}
 		r.inAt = append(r.inAt, at)
 	}
@@ -72,11 +72,11 @@ func (r *record) answer(in, out []uint64) error {
 		return nil
 	}
 	if r.next == len(r.in) {
-		return fmt.Errorf("taudouble: expected %d recorded ticks, found one more", len(r.in))
+		return fmt.Errorf("faketau: expected %d recorded ticks, found one more", len(r.in))
 	}
 	for i, at := range r.inAt {
 		if in[i] != r.in[r.next][at] {
-			return fmt.Errorf("taudouble: recorded tick %d, input %d: expected %d, found %d", r.next, i, r.in[r.next][at], in[i])
+			return fmt.Errorf("faketau: recorded tick %d, input %d: expected %d, found %d", r.next, i, r.in[r.next][at], in[i])
 		}
 	}
 	r.fill(out, r.out[r.next+r.k])

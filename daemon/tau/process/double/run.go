@@ -370,6 +370,6 @@ func leaveOrphan() {
 	cmd := exec.Command("sleep", "600") //nolint:noctx // it is meant to stay
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Start(); err != nil {
-		fmt.Fprintln(os.Stderr, "(Error) taudouble:", err)
+		fmt.Fprintln(os.Stderr, "(Error) faketau:", err)
 	}
 }

@@ -1,4 +1,0 @@
-// Package crash runs the ledger on a disk that loses power at every moment. The disk is a FUSE
-// file system that loses everything that was not synced, and cuts the last writes short. The
-// package is a module of its own, so that the product does not depend on what the test needs.
-package crash

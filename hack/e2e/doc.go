@@ -1,9 +1,0 @@
-// Package e2e tests on a real cluster what a user does: apply, watch, break, mend, suspend, change
-// and delete. The tests have the build tag e2e. `make e2e` starts the cluster, loads the images,
-// installs the operator and runs the tests.
-//
-// Agents run in a namespace that enforces Pod Security "restricted". Three deployments of hack/feed
-// play their prices over HTTP. To make a source fail, a test scales its deployment to 0.
-//
-// The tests read ledgers with taud's own commands, from the files on the volumes.
-package e2e

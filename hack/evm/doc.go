@@ -1,9 +1,0 @@
-// Package evm tests what the daemon does on EVM chains with real counterparts. They are
-// go-ethereum's own node over JSON-RPC, and Uniswap V2's contracts and WETH with the bytecode of
-// their npm packages. npm's solc compiles a few small contracts of ours. The package is a module
-// of its own, so that the product does not carry a node.
-//
-// The tests fetch the packages into the user's cache folder. package-lock.json pins them by their
-// digests, and nothing of them is committed. Without npm, node or the registry the tests fail and
-// say so. TAUDAEMON_SKIP_EVM=1 skips them.
-package evm

@@ -1,0 +1,32 @@
+# What the scripts behind make's targets share. Source it in the project's top folder. It works in
+# bash 3.2, which macOS has.
+# shellcheck shell=bash
+
+# Every build uses these flags, because Go would compile everything again for other ones.
+export GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" GOWORK=off CGO_ENABLED=0
+export GOGC=400 GOMEMLIMIT=1GiB # the compiler is a fifth faster if it collects garbage less often
+
+# target names the script in its messages.
+say() { printf '%s: [%4d s] %s\n' "${target:?}" "$SECONDS" "$*" >&2; }
+
+# program SET... prints the folder of each set of third-party programs: see hack/programs.
+program() { go run ./hack/programs/find "$@"; }
+
+# tests MODULE FLAGS... runs go test in a module's folder, and keeps the results for `summary` in
+# the folder $results. (`go tool` itself would exit with 0 if a signal ended the tool.)
+tests() {
+  local gotestsum
+  gotestsum=$(CGO_ENABLED=0 go tool -n -modfile=hack/tools/go.mod gotestsum)
+  (cd "$1" && "$gotestsum" --format "${TEST_FORMAT:-pkgname}" --format-hide-empty-pkg --hide-summary skipped \
+    --jsonfile "$(mktemp "${results:?}/tests.XXXXXX")" -- -count=1 -vet=off -timeout 30m "${@:2}")
+}
+
+# summary STATUS prints a target's last line.
+summary() {
+  local verdict=passed action counts=()
+  [ "$1" = 0 ] || verdict=FAILED
+  for action in pass fail skip; do
+    counts+=("$(cat "$results"/tests.* 2>/dev/null | grep -c "\"Action\":\"$action\",\"Package\":\"[^\"]*\",\"Test\":" || true)")
+  done
+  echo "make $target $verdict: ${counts[0]} tests passed, ${counts[1]} failed, ${counts[2]} skipped, in $SECONDS s"
+}

@@ -1,0 +1,38 @@
+// Command find prints the folder of each named set of programs, one a line, and fetches the set
+// first if need be. It logs which source it took. Package programs describes the sources.
+//
+//	"$(go run ./hack/programs/find helm)/helm" version
+package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"os"
+
+	"github.com/go-logr/logr"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/taudaemon/taudaemon/hack/programs"
+)
+
+func main() {
+	log.SetFlags(0)
+	log.SetPrefix("programs: ")
+	ctrllog.SetLogger(logr.Discard())
+	sets, names := map[string]*programs.Set{}, []string{}
+	for _, set := range programs.All {
+		sets[set.Name()], names = set, append(names, set.Name())
+	}
+	for _, name := range os.Args[1:] {
+		if sets[name] == nil {
+			log.Fatalf("expected one of %v, got %q", names, name)
+		}
+		found, err := sets[name].Find(context.Background())
+		if err != nil {
+			log.Fatalf("%s: %v", name, err)
+		}
+		log.Printf("%s: from %s, in %s", name, found.Source, found.Dir)
+		fmt.Println(found.Dir)
+	}
+}

@@ -1,0 +1,228 @@
+package programs
+
+import (
+	"archive/tar"
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"crypto/sha512"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+
+	"golang.org/x/mod/modfile"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func script(body string) string { return "#!/bin/sh\n" + body + "\n" }
+
+func archive(t *testing.T, files map[string]string) string {
+	var b bytes.Buffer
+	zipped := gzip.NewWriter(&b)
+	w := tar.NewWriter(zipped)
+	for name, content := range files {
+		must(t, w.WriteHeader(&tar.Header{Name: name, Mode: 0o755, Size: int64(len(content))}))
+		_, err := w.Write([]byte(content))
+		must(t, err)
+	}
+	must(t, errors.Join(w.Close(), zipped.Close()))
+	return b.String()
+}
+
+// serve serves files, which the test may change between requests.
+func serve(t *testing.T, files map[string]string) string {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if content, ok := files[r.URL.Path]; ok {
+			fmt.Fprintf(w, "%s", content)
+			return
+		}
+		http.NotFound(w, r)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+// emptyCache gives the test a cache of programs of its own. Go's caches stay where they are.
+func emptyCache(t *testing.T) {
+	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
+		value, err := exec.Command("go", "env", name).Output()
+		must(t, err)
+		t.Setenv(name, strings.TrimSpace(string(value)))
+	}
+	variable := "XDG_CACHE_HOME"
+	if runtime.GOOS == "darwin" {
+		variable = "HOME"
+	}
+	t.Setenv(variable, t.TempDir())
+	t.Setenv("KUBERNETES", "")
+}
+
+// machine has every source of the program "tool". Each copy prints where it came from.
+type machine struct {
+	t     *testing.T
+	set   *Set
+	path  string // the first folder of PATH
+	files map[string]string
+}
+
+func newMachine(t *testing.T) *machine {
+	emptyCache(t)
+	packed := archive(t, map[string]string{"linux/tool": script("echo download"), "../../README": "not a program"})
+	m := &machine{t: t, path: t.TempDir(), files: map[string]string{
+		"/tool.tar.gz": packed, "/tool.tar.gz.sha256": fmt.Sprintf("%x  tool.tar.gz\n", sha256.Sum256([]byte(packed))),
+	}}
+	m.set = &Set{
+		name: "tool", programs: []string{"tool"}, kubernetes: true, variable: "TOOL_FOLDER", versionFlag: "--version", oldest: "v1.9",
+		downloads: []download{besideChecksum(serve(t, m.files)+"/tool.tar.gz", ".sha256")},
+		conda:     []string{"tool=1.10.0"},
+		build:     build{module: ".", packages: []string{"./cmd"}},
+	}
+	project, folder := t.TempDir(), t.TempDir()
+	m.write(project, "PROJECT", "")
+	m.write(project, "go.mod", "module tool\n")
+	m.write(project, "cmd/main.go", "package main\nfunc main() { println(`build`) }\n")
+	m.write(folder, "tool", script("echo variable"))
+	m.write(m.path, "tool", script(`if [ "$1" = --version ]; then echo tool v1.10.0; else echo path; fi`))
+	m.write(m.path, "micromamba", script(`while [ "$1" != --prefix ]; do shift; done
+mkdir -p "$2/bin" && printf '#!/bin/sh\necho conda\n' >"$2/bin/tool" && chmod +x "$2/bin/tool"`))
+	t.Chdir(filepath.Join(project, "cmd"))
+	t.Setenv("TOOL_FOLDER", folder)
+	t.Setenv("PATH", m.path+":"+os.Getenv("PATH"))
+	return m
+}
+
+func (m *machine) write(dir, name, content string) {
+	must(m.t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+	must(m.t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o755))
+}
+
+// expect runs the program that Find returns.
+func (m *machine) expect(want string) {
+	m.t.Helper()
+	found, err := m.set.Find(m.t.Context())
+	must(m.t, err)
+	out, err := exec.Command(filepath.Join(found.Dir, "tool")).CombinedOutput()
+	if got := strings.TrimSpace(string(out)); err != nil || got != want {
+		m.t.Fatalf("expected the program from %s, got %q from %s, error %v", want, got, found.Source, err)
+	}
+}
+
+func TestTheFirstSourceThatWorksIsTaken(t *testing.T) {
+	// Each step breaks one more source.
+	steps := []struct {
+		want  string
+		spoil func(*machine)
+	}{
+		{"variable", func(*machine) {}},
+		{"path", func(m *machine) { m.t.Setenv("TOOL_FOLDER", "") }},
+		{"download", func(m *machine) { m.write(m.path, "tool", script("echo tool v1.8.9")) }},
+		{"conda", func(m *machine) {
+			m.files["/tool.tar.gz"] = archive(m.t, map[string]string{"tool": script("echo forged")})
+		}},
+		{"build", func(m *machine) { m.write(m.path, "micromamba", script("exit 0")) }},
+	}
+	for i, step := range steps {
+		t.Run(step.want, func(t *testing.T) {
+			m := newMachine(t)
+			for _, earlier := range steps[:i+1] {
+				earlier.spoil(m)
+			}
+			m.expect(step.want)
+		})
+	}
+}
+
+func TestTheCacheIsUsedUntilThePinChanges(t *testing.T) {
+	m := newMachine(t)
+	m.set.variable, m.set.versionFlag = "", ""
+	m.expect("download")
+	clear(m.files)
+	m.expect("download")
+
+	bare := script("echo the next version")
+	m.files["/tool.amd64"], m.files["/sums"] = bare, fmt.Sprintf("%x", sha256.Sum256([]byte(bare)))
+	base := strings.TrimSuffix(m.set.downloads[0].url, "tool.tar.gz")
+	m.set.downloads = []download{{url: base + "tool.amd64", checksums: base + "sums"}}
+	m.expect("the next version")
+}
+
+func TestKubernetesFromSourceIgnoresReadyPrograms(t *testing.T) {
+	m := newMachine(t)
+	t.Setenv("KUBERNETES", "source")
+	m.expect("build")
+}
+
+func TestFindFailsWithWhatToDo(t *testing.T) {
+	for want, spoil := range map[string]func(*machine){
+		"TOOL_FOLDER must name a folder with [tool]":       func(m *machine) { m.t.Setenv("TOOL_FOLDER", m.t.TempDir()) },
+		`KUBERNETES must be empty or "source", got "1.37"`: func(m *machine) { m.t.Setenv("KUBERNETES", "1.37") },
+		"no source has [tool]": func(m *machine) {
+			clear(m.files)
+			m.set.variable, m.set.versionFlag, m.set.conda, m.set.build = "", "", nil, build{}
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			m := newMachine(t)
+			spoil(m)
+			if _, err := m.set.Find(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("expected an error with %q, got %v", want, err)
+			}
+		})
+	}
+}
+
+// TestEnvtestDownloadsAControlPlane serves launchers of this machine's control plane in the format
+// of envtest's releases, and lets envtest's own code download them.
+func TestEnvtestDownloadsAControlPlane(t *testing.T) {
+	ready, err := Envtest.Find(t.Context())
+	must(t, err)
+	launchers := map[string]string{}
+	for _, program := range Envtest.programs {
+		launchers["controller-tools/envtest/"+program] = script(fmt.Sprintf(`exec '%s/%s' "$@"`, ready.Dir, program))
+	}
+	files := map[string]string{"/envtest.tar.gz": archive(t, launchers)}
+	url := serve(t, files)
+	files["/index.yaml"] = fmt.Sprintf("releases: {v1.34.1: {envtest-v1.34.1-%s.tar.gz: {hash: '%x', selfLink: '%s/envtest.tar.gz'}}}",
+		platform, sha512.Sum512([]byte(files["/envtest.tar.gz"])), url)
+	index := envtestIndex
+	envtestIndex = url + "/index.yaml"
+	t.Cleanup(func() { envtestIndex = index })
+	emptyCache(t)
+
+	set := &Set{name: "envtest", programs: Envtest.programs, envtestVersion: Envtest.envtestVersion}
+	found, err := set.Find(t.Context())
+	must(t, err)
+	out, err := exec.Command(filepath.Join(found.Dir, "kube-apiserver"), "--version").Output()
+	if err != nil || found.Dir == ready.Dir || !strings.HasPrefix(string(out), "Kubernetes v1.") {
+		t.Errorf("expected a downloaded API server, got %q in %s, error %v", out, found.Dir, err)
+	}
+}
+
+func TestBuildsAreStampedWithThePinnedVersions(t *testing.T) {
+	text, err := os.ReadFile("../../" + clusterModule + "/go.mod")
+	must(t, err)
+	module, err := modfile.Parse("go.mod", text, nil)
+	must(t, err)
+	for _, set := range All {
+		stamp := strings.Join(set.build.flags, " ")
+		for _, r := range module.Require {
+			if strings.Contains(stamp, " -X ") && strings.HasPrefix(set.build.packages[0]+"/", r.Mod.Path+"/") &&
+				!strings.Contains(stamp, strings.TrimPrefix(r.Mod.Version, "v")) {
+				t.Errorf("%s: expected the version %s of go.mod, got the flags %s", set.name, r.Mod.Version, stamp)
+			}
+		}
+	}
+}

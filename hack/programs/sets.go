@@ -1,0 +1,151 @@
+package programs
+
+import (
+	"runtime"
+	"strings"
+)
+
+// The versions of Kubernetes: the one that is available ready-made from every source, and the one
+// that hack/cluster/parts pins.
+const (
+	readyKubernetes  = "1.34.3"
+	sourceKubernetes = "1.37.2"
+)
+
+const (
+	clusterModule    = "hack/cluster/parts"
+	kubeCommands     = "k8s.io/kubernetes/cmd/"
+	containerdModule = "github.com/containerd/containerd/v2/"
+	platform         = runtime.GOOS + "-" + runtime.GOARCH
+)
+
+// Envtest is a control plane for tests: kube-apiserver, etcd and kubectl.
+var Envtest = &Set{
+	name: "envtest", programs: []string{"kube-apiserver", "etcd", "kubectl"}, kubernetes: true,
+	variable: "KUBEBUILDER_ASSETS", versionFlag: "--version", oldest: "v1.34",
+	envtestVersion: "1.34",
+	conda:          []string{"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes, "etcd=3.4.16"},
+	build: build{
+		module: clusterModule, minutes: 10, flags: kubernetesFlags(),
+		packages: []string{kubeCommands + "kube-apiserver", "go.etcd.io/etcd/server/v3", kubeCommands + "kubectl"},
+	},
+}
+
+var kubernetesPrograms = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"}
+
+// Kubernetes is the control plane, the node programs and kubectl of the local cluster.
+var Kubernetes = &Set{
+	name: "kubernetes", programs: kubernetesPrograms, kubernetes: true, versionFlag: "--version", oldest: "v1.34",
+	downloads: kubernetesDownloads(),
+	conda:     []string{"kubernetes-server=" + readyKubernetes, "kubernetes-client=" + readyKubernetes},
+	build:     build{module: clusterModule, minutes: 15, flags: kubernetesFlags(), packages: prefixed(kubeCommands, kubernetesPrograms...)},
+}
+
+// Helm is helm 4.
+var Helm = &Set{
+	name: "helm", programs: []string{"helm"}, versionFlag: "version", oldest: "v4.0",
+	downloads: []download{besideChecksum("https://get.helm.sh/helm-v4.2.0-"+platform+".tar.gz", ".sha256sum")},
+	conda:     []string{"kubernetes-helm=4.2.0"},
+	build:     build{module: "hack/tools", minutes: 5, packages: []string{"helm.sh/helm/v4/cmd/helm"}},
+}
+
+// Prometheus is prometheus and promtool.
+var Prometheus = &Set{
+	name: "prometheus", programs: []string{"prometheus", "promtool"}, versionFlag: "--version", oldest: "v2.42",
+	downloads: []download{release("prometheus/prometheus", "v3.5.0", "prometheus-3.5.0."+platform+".tar.gz", "sha256sums.txt")},
+	build: build{
+		module: "hack/test/integration", minutes: 6, flags: []string{"-tags=remove_all_sd"},
+		packages: prefixed("github.com/prometheus/prometheus/cmd/", "prometheus", "promtool"),
+	},
+}
+
+// Alertmanager is Prometheus' alertmanager.
+var Alertmanager = &Set{
+	name: "alertmanager", programs: []string{"alertmanager"}, versionFlag: "--version", oldest: "v0.25",
+	downloads: []download{release("prometheus/alertmanager", "v0.28.1", "alertmanager-0.28.1."+platform+".tar.gz", "sha256sums.txt")},
+	build:     build{module: "hack/tools/alertmanager", minutes: 3, packages: []string{"github.com/prometheus/alertmanager/cmd/alertmanager"}},
+}
+
+// All lists every set.
+var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
+	name: "golangci-lint", programs: []string{"golangci-lint"}, versionFlag: "version", oldest: "v2.12",
+	downloads: []download{
+		release("golangci/golangci-lint", "v2.12.2", "golangci-lint-2.12.2-"+platform+".tar.gz", "golangci-lint-2.12.2-checksums.txt"),
+	},
+	conda: []string{"golangci-lint=2.12.2"},
+	build: build{module: "hack/tools/lint", minutes: 5, packages: []string{"github.com/golangci/golangci-lint/v2/cmd/golangci-lint"}},
+}, {
+	// It is not written in Go, and its makers publish no checksums.
+	name: "shellcheck", programs: []string{"shellcheck"}, versionFlag: "--version", oldest: "v0.9",
+	conda: []string{"shellcheck=0.11.0"},
+}, {
+	// Image volumes need containerd 2.1. conda-forge has none.
+	name: "containerd", programs: []string{"containerd", "containerd-shim-runc-v2", "ctr"}, versionFlag: "--version", oldest: "v2.1",
+	downloads: []download{besideChecksum(
+		"https://github.com/containerd/containerd/releases/download/v2.4.2/containerd-static-2.4.2-"+platform+".tar.gz", ".sha256sum")},
+	build: build{
+		module: clusterModule, minutes: 2, flags: []string{"-ldflags=-s -w -X " + containerdModule + "version.Version=v2.4.2"},
+		packages: prefixed(containerdModule+"cmd/", "containerd", "containerd-shim-runc-v2", "ctr"),
+	},
+}, {
+	name: "runc", programs: []string{"runc"}, versionFlag: "--version", oldest: "v1.2",
+	downloads: []download{release("opencontainers/runc", "v1.5.2", "runc."+runtime.GOARCH, "runc.sha256sum")},
+	conda:     []string{"runc=1.4.1"},
+	// Without libseccomp, and so cgo, no pod with a seccomp profile starts.
+	build: build{
+		module: clusterModule, minutes: 1, cgo: true, packages: []string{"github.com/opencontainers/runc"},
+		flags: []string{"-tags=seccomp,netgo,osusergo", "-ldflags=-s -w -X main.version=1.5.2"},
+	},
+}, {
+	// It runs in an empty image, so a copy in PATH, which may be linked dynamically, is not used.
+	name: "coredns", programs: []string{"coredns"},
+	downloads: []download{besideChecksum(
+		"https://github.com/coredns/coredns/releases/download/v1.15.0/coredns_1.15.0_linux_"+runtime.GOARCH+".tgz", ".sha256")},
+	conda: []string{"coredns=1.8.4"},
+	build: build{module: clusterModule, minutes: 2, packages: []string{"./coredns"}},
+}}
+
+func prefixed(prefix string, names ...string) (all []string) {
+	for _, name := range names {
+		all = append(all, prefix+name)
+	}
+	return all
+}
+
+func besideChecksum(url, suffix string) download { return download{url: url, checksums: url + suffix} }
+
+// release is a file of a GitHub release, and the file there that lists its checksum.
+func release(repository, tag, file, checksums string) download {
+	base := "https://github.com/" + repository + "/releases/download/" + tag + "/"
+	return download{url: base + file, checksums: base + checksums}
+}
+
+func kubernetesDownloads() (all []download) {
+	for _, url := range prefixed("https://dl.k8s.io/release/v"+readyKubernetes+"/bin/linux/"+runtime.GOARCH+"/", kubernetesPrograms...) {
+		all = append(all, besideChecksum(url, ".sha256"))
+	}
+	return all
+}
+
+// kubernetesFlags stamps the version. Without it the API server reports v0.0.0, and version skew
+// checks fail.
+func kubernetesFlags() []string {
+	ldflags := "-ldflags=-s -w"
+	for _, pkg := range []string{"k8s.io/component-base/version", "k8s.io/client-go/pkg/version"} {
+		ldflags += strings.Join(prefixed(" -X "+pkg+".", "gitMajor=1", "gitMinor="+strings.Split(sourceKubernetes, ".")[1],
+			"gitVersion=v"+sourceKubernetes, "gitCommit=module", "gitTreeState=clean", "buildDate=2026-11-01T00:00:00Z"), "")
+	}
+	return []string{"-tags=selinux,grpcnotrace", ldflags}
+}
+
+// quickFlags compile the largest modules without inlining and debug data, which saves minutes.
+// Libraries that the operator uses too are not listed, so Go compiles those only once.
+func quickFlags() (flags []string) {
+	for _, module := range strings.Fields(`k8s.io/kubernetes k8s.io/kubectl k8s.io/apiserver k8s.io/kube-aggregator
+		k8s.io/cloud-provider k8s.io/controller-manager k8s.io/dynamic-resource-allocation
+		github.com/containerd github.com/coredns github.com/google/cel-go go.etcd.io`) {
+		flags = append(flags, "-gcflags="+module+"/...=-l -dwarf=false")
+	}
+	// make bench-scale compares the operator with the StatefulSet controller, which keeps its speed.
+	return append(flags, prefixed("-gcflags=k8s.io/kubernetes/pkg/controller", "=", "/statefulset=", "/history=")...)
+}

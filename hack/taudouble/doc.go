@@ -1,4 +1,0 @@
-// Command taudouble is the double of the Tau binary as a program, for demos and for tests of whole
-// daemons. Package daemon/tau/process/double says how it behaves, and what the environment can
-// order.
-package main

@@ -1,4 +1,0 @@
-// Package tessera checks the ledger's exports with a program that is not ours: the fsck of
-// Tessera, a client of C2SP tlog-tiles. The package is a module of its own, so that the product
-// does not depend on Tessera.
-package tessera

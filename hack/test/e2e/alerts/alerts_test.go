@@ -1,0 +1,318 @@
+package alerts
+
+import (
+	"cmp"
+	"encoding/json"
+	"encoding/pem"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+// trouble is something that goes wrong for an agent, and the alerts that must come of it.
+type trouble struct {
+	agent, cause, spec string
+	alerts             []string
+	// begin lets it go wrong. Without it, the agent is in trouble from the beginning.
+	begin func(*testing.T, *agent)
+}
+
+// troubles returns them all. FEED and EXCHANGE in a spec are the addresses of the outside world.
+func troubles(o *outside) []trouble {
+	return []trouble{
+		{
+			agent: "silent", cause: "its only price source fails for good",
+			spec:   `{oracle: {sources: [{name: feed, http: {url: FEED/silent, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonOracleStale", "TauDaemonUnhealthy", "TauDaemonQuarantined", "TauDaemonQuarantineLasts"},
+			begin:  func(*testing.T, *agent) { o.silent.Store(true) },
+		},
+		{
+			agent: "flapping", cause: "its only price source fails now and then",
+			spec:   `{oracle: {sources: [{name: feed, http: {url: FEED/flapping, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonAnomalies"},
+		},
+		{
+			agent: "slow", cause: "its disk is slow", spec: `{tick: {deadline: 500ms}}`,
+			alerts: []string{"TauDaemonTickSlow"},
+			begin:  func(t *testing.T, a *agent) { delayDisk(t, a, 700*time.Millisecond) },
+		},
+		{
+			agent: "hung", cause: "its disk does not answer", spec: `{}`,
+			alerts: []string{"TauDaemonTickLate"},
+			begin:  func(t *testing.T, a *agent) { delayDisk(t, a, time.Hour) },
+		},
+		{
+			agent: "full", cause: "its disk is nearly full", spec: `{}`,
+			alerts: []string{"TauDaemonDiskLow"}, begin: fillDisk,
+		},
+		{
+			agent: "damaged", cause: "a bit of its ledger flips", spec: `{}`,
+			alerts: []string{"TauDaemonHalted"},
+			begin: func(t *testing.T, a *agent) {
+				a.restart(t, func(ledger string) {
+					segment := filepath.Join(ledger, strings.Repeat("0", 20)+".log")
+					text, err := os.ReadFile(segment)
+					must(t, err)
+					text[len(text)/2] ^= 1
+					must(t, os.WriteFile(segment, text, 0o600))
+				})
+			},
+		},
+		{
+			agent: "forged", cause: "somebody gives its ledger another key", spec: `{}`,
+			alerts: []string{"TauDaemonLedgerRefused"},
+			begin: func(t *testing.T, a *agent) {
+				a.restart(t, func(ledger string) {
+					for _, file := range []string{"ledger.key", "ledger.pub", "checkpoint", "manifest"} {
+						must(t, os.RemoveAll(filepath.Join(ledger, file)))
+					}
+				})
+			},
+		},
+		{
+			agent: "lost", cause: "its node is gone", spec: `{}`,
+			alerts: []string{"TauDaemonReportStale"},
+			begin:  func(t *testing.T, a *agent) { must(t, a.taud.Process.Kill()) },
+		},
+		{
+			agent: "evicted", cause: "its pod is evicted while it holds a position, and finds no other node",
+			spec: `{strategy: {http: {url: FEED/long}},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonPositionUnguarded", "TauDaemonPending"}, begin: evictWithAPosition,
+		},
+		{
+			agent: "cut-off", cause: "it does not reach the API server", spec: `{}`,
+			alerts: []string{"TauDaemonLeaseThin"},
+			begin:  func(_ *testing.T, a *agent) { a.cutOff() },
+		},
+		{
+			agent: "stuck", cause: "the exchange is away while it holds a position",
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: EXCHANGE, secretRef: {name: kraken}}},
+			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonExitOwed", "TauDaemonNoExitPossible"},
+			begin: func(t *testing.T, _ *agent) {
+				until(t, "a position", func() bool { return o.kraken.Balance("XETH") > 0 })
+				o.exchange.CloseClientConnections()
+				must(t, o.exchange.Listener.Close())
+			},
+		},
+		{
+			agent: "refused", cause: "its spec asks for an image that the operator does not allow", spec: `{pod: {image: registry.test/mine}}`,
+			alerts: []string{"TauDaemonStalled"},
+		},
+	}
+}
+
+// outside is the world that the agents ask.
+type outside struct {
+	feed, exchange *httptest.Server
+	kraken         *krakentest.Server
+	silent         atomic.Bool
+}
+
+const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
+
+func newOutside(t *testing.T) *outside {
+	t.Helper()
+	price := fixed.MustParse
+	o := &outside{kraken: krakentest.New(krakentest.Options{
+		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
+		Balances: map[string]fixed.Value{"ZUSD": price("100000")},
+	})}
+	o.kraken.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}},
+		[]krakentest.Level{{Price: price("2001"), Qty: price("50")}})
+	o.exchange = httptest.NewTLSServer(o.kraken)
+	quote := func(fails func() bool) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			if fails() {
+				http.Error(w, "maintenance", http.StatusServiceUnavailable)
+				return
+			}
+			_, _ = fmt.Fprint(w, `{"price":"2000"}`)
+		}
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/price", quote(func() bool { return false }))
+	mux.HandleFunc("/silent", quote(o.silent.Load))
+	mux.HandleFunc("/flapping", quote(func() bool { return time.Now().Unix()%8 < 2 }))
+	mux.HandleFunc("/long", func(w http.ResponseWriter, r *http.Request) { // a strategy that always wants a position
+		var question struct{ Tick uint64 }
+		if json.NewDecoder(r.Body).Decode(&question) == nil {
+			_, _ = fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, question.Tick)
+		}
+	})
+	o.feed = httptest.NewServer(mux)
+	t.Cleanup(o.feed.Close)
+	t.Cleanup(o.exchange.Close)
+	return o
+}
+
+// delayDisk makes every sync of the ledger take longer.
+func delayDisk(t *testing.T, a *agent, by time.Duration) {
+	strace, err := exec.LookPath("strace")
+	must(t, err)
+	a.node.start(t, exec.Command(strace, "-f", "-qq", "-o", "/dev/null", "-p", strconv.Itoa(a.taud.Process.Pid),
+		"-e", "trace=fdatasync", "-e", fmt.Sprintf("inject=fdatasync:delay_enter=%dms", by.Milliseconds())))
+}
+
+// evictWithAPosition ends the agent's pod as soon as its status shows a position.
+func evictWithAPosition(t *testing.T, a *agent) {
+	until(t, "a position", func() bool {
+		td := &v1alpha1.TauDaemon{}
+		must(t, a.node.api.Get(t.Context(), client.ObjectKey{Namespace: a.pod.Namespace, Name: a.name}, td))
+		return td.Status.Position != nil && td.Status.Position.Quantity != "0"
+	})
+	must(t, a.taud.Process.Kill())
+	must(t, a.node.api.Delete(t.Context(), a.pod, client.GracePeriodSeconds(0)))
+}
+
+// fillDisk leaves less than a thirty-second of the disk free.
+func fillDisk(t *testing.T, a *agent) {
+	var disk syscall.Statfs_t
+	must(t, syscall.Statfs(a.ledger(t), &disk))
+	free := int(disk.Bavail) * int(disk.Bsize)
+	must(t, os.WriteFile(filepath.Join(a.ledger(t), "..", "other"), make([]byte, free-int(disk.Blocks)*int(disk.Bsize)/40), 0o600))
+}
+
+func TestEveryAlertArrivesForItsCause(t *testing.T) {
+	n, o := newNode(t), newOutside(t)
+	certificate := filepath.Join(n.dir, "exchange.pem")
+	must(t, os.WriteFile(certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: o.exchange.Certificate().Raw}), 0o600))
+	must(t, n.api.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "kraken"},
+		StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},
+	}))
+	stop := n.operator(t, "--agent-ca-file="+certificate)
+
+	all := troubles(o)
+	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL)
+	n.declare(t, "steady", steady)
+	for _, trouble := range all {
+		n.declare(t, trouble.agent, addresses.Replace(trouble.spec))
+	}
+	n.boot(t, "steady", n.server.Host)
+	agents := map[string]*agent{}
+	for _, trouble := range all {
+		switch trouble.agent {
+		case "refused": // has no pod
+		case "cut-off":
+			address, shut := n.door(t)
+			agents[trouble.agent] = n.boot(t, trouble.agent, address)
+			agents[trouble.agent].cutOff = shut
+		default:
+			agents[trouble.agent] = n.boot(t, trouble.agent, n.server.Host)
+		}
+	}
+	scrapes, service := n.scrapes(t, "config/monitoring", "PodMonitor"), &corev1.Service{}
+	must(t, yaml.Unmarshal([]byte(documents(t, "config/service-monitors", "Service")[0]), service))
+	must(t, n.api.Create(t.Context(), service))
+	if byService := n.scrapes(t, "config/service-monitors", "ServiceMonitor"); !slices.Equal(flat(scrapes), flat(byService)) {
+		t.Errorf("expected ServiceMonitors to find what PodMonitors find:\n%s\nfound:\n%s", strings.Join(flat(scrapes), "\n"),
+			strings.Join(flat(byService), "\n"))
+	}
+	s := n.monitor(t, scrapes)
+
+	expected := map[string]bool{"TauDaemonOperatorDown": true}
+	t.Run("while the operator runs", func(t *testing.T) {
+		t.Run("the dashboards have data", func(t *testing.T) { t.Parallel(); s.dashboards(t) })
+		for _, trouble := range all {
+			for _, name := range trouble.alerts {
+				expected[name] = true
+			}
+			t.Run(trouble.cause, func(t *testing.T) {
+				t.Parallel()
+				if trouble.begin != nil {
+					until(t, "a tick", func() bool { return s.query(t, `taud_ticks_total{pod="`+trouble.agent+`-taud-0"} > 1`) > 0 })
+					trouble.begin(t, agents[trouble.agent])
+				}
+				begun := time.Now()
+				for _, name := range trouble.alerts {
+					s.expect(t, name, trouble.agent, begun)
+				}
+			})
+		}
+	})
+	begun := time.Now()
+	stop()
+	until(t, "an alert about the operator since its end", func() bool { // a busy machine may cause one before
+		a, arrived := s.about("TauDaemonOperatorDown", "")
+		return arrived && a.StartsAt.After(begun)
+	})
+	s.expect(t, "TauDaemonOperatorDown", "", begun)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, a := range s.arrived {
+		if a.Labels["pod"] == "steady-taud-0" || a.Labels["name"] == "steady" {
+			t.Errorf("expected no alert about an agent that trades, found %+v", a)
+		}
+	}
+	rules, err := os.ReadFile("../../../../config/monitoring/alerts.yaml")
+	must(t, err)
+	for _, line := range strings.Split(string(rules), "\n") {
+		if _, name, found := strings.Cut(line, "- alert: "); found && !expected[name] {
+			t.Errorf("%s: expected a cause in this test, found none", name)
+		}
+	}
+}
+
+// expect waits until an alert arrives, and checks what the person on call reads.
+func (s *stack) expect(t *testing.T, name, agent string, begun time.Time) {
+	t.Helper()
+	var a alert
+	until(t, name, func() (arrived bool) { a, arrived = s.about(name, agent); return arrived })
+	t.Logf("%s after %.0f s: %s", name, time.Since(begun).Seconds(), a.Annotations["summary"])
+	_, page, _ := strings.Cut(a.Annotations["runbook_url"], "/blob/main/")
+	if _, err := os.Stat(filepath.Join("../../../..", page)); err != nil || filepath.Base(page) != name+".md" {
+		t.Errorf("%s: expected a link to its page, found %q, %v", name, a.Annotations["runbook_url"], err)
+	}
+	if text := a.Annotations["summary"]; text == "" || strings.Contains(text, "<no value>") || strings.Contains(text, "  ") ||
+		agent != "" && !strings.Contains(text, agent) {
+		t.Errorf("%s: expected a summary that names the agent, found %q", name, text)
+	}
+}
+
+// ill has the panels that are empty for a healthy agent, and an agent that has data for them.
+var ill = map[string]string{"Anomalies by code": "flapping", "Halted because of": "damaged"}
+
+// dashboards runs each query of both dashboards.
+func (s *stack) dashboards(t *testing.T) {
+	for _, file := range []string{"fleet.json", "agent.json"} {
+		text, err := os.ReadFile("../../../../config/monitoring/" + file)
+		must(t, err)
+		var board struct {
+			Panels []struct {
+				Title   string
+				Targets []struct{ Expr string }
+			}
+		}
+		must(t, json.Unmarshal(text, &board))
+		for _, panel := range board.Panels {
+			agent := cmp.Or(ill[panel.Title], "steady")
+			for _, target := range panel.Targets {
+				query := strings.NewReplacer(`=~"$namespace"`, `=~".+"`, `="$namespace"`, `!=""`, `$pod`, agent+"-taud-0").Replace(target.Expr)
+				until(t, file+", "+panel.Title+": data for "+query, func() bool { return s.query(t, query) > 0 })
+			}
+		}
+	}
+}

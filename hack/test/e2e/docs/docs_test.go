@@ -1,0 +1,160 @@
+package docs_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+
+	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+const root = "../../../.."
+
+// given makes what a page takes for granted.
+var given = map[string]string{
+	"docs/backtest.md": "taud init agent\ncd agent",
+	"docs/recovery.md": "taud init agent\ncd agent\ntaud run\nctrl_c",
+}
+
+func TestTheCommandsOfThePagesWork(t *testing.T) {
+	tier.Long(t)
+	for _, program := range []string{"python3", "curl"} {
+		tier.Program(t, program)
+	}
+	pages, repository := docs.Pages(t, root), docs.Repository(t, root)
+	t.Run("in sentences and tables", func(t *testing.T) {
+		t.Parallel()
+		commandsInTextExist(t, pages, repository)
+	})
+	for _, p := range pages {
+		if p.HasCommands(false) {
+			t.Run(p.Name, func(t *testing.T) {
+				t.Parallel()
+				p.Run(t, repository, false, given[p.Name])
+			})
+		}
+	}
+}
+
+var (
+	// inline matches a command in a sentence or a table.
+	inline = regexp.MustCompile("`((?:kubectl tau|taud|make) [^`]+)`")
+	// name matches the name of a command, in contrast to a flag or an argument.
+	name = regexp.MustCompile(`^[a-z][a-z-]*$`)
+)
+
+// commandsInTextExist looks up each command and its flags in the program's own help.
+func commandsInTextExist(t *testing.T, pages []docs.Page, repository string) {
+	makefile, err := os.ReadFile(filepath.Join(repository, "Makefile"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range pages {
+		for _, match := range inline.FindAllStringSubmatch(p.Text, -1) {
+			words := strings.Fields(match[1])
+			if words[0] == "make" {
+				if !strings.Contains(string(makefile), "\n"+words[1]+": ") {
+					t.Errorf("%s: expected a target of the Makefile, found `%s`", p.Name, match[1])
+				}
+				continue
+			}
+			program := words[0]
+			if program == "kubectl" {
+				program, words = "kubectl-tau", words[1:]
+			}
+			command := words[1:]
+			if end := slices.IndexFunc(command, func(w string) bool { return !name.MatchString(w) }); end >= 0 {
+				command = command[:end]
+			}
+			out, err := exec.CommandContext(t.Context(), filepath.Join(repository, "bin", program), append(command, "--help")...).CombinedOutput()
+			help := string(out)
+			if err != nil || strings.Contains(help, strings.Join(command[:len(command)-1], " ")+" [command]") {
+				t.Errorf("%s: expected a command, found `%s`", p.Name, match[1])
+			}
+			for _, word := range words {
+				if word == "--" {
+					break // what follows is for the program in the pod
+				}
+				if flag := strings.Trim(word, "[]"); strings.HasPrefix(flag, "-") && !strings.Contains(help, flag) {
+					t.Errorf("%s: `%s`: expected the flag %s in the command's help, found none", p.Name, match[1], flag)
+				}
+			}
+		}
+	}
+}
+
+var (
+	link    = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	heading = regexp.MustCompile(`(?m)^#+ (.+)$`)
+)
+
+// anchor returns the name that GitHub gives to a heading.
+func anchor(heading string) string {
+	return strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case r == '-' || r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r):
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, heading)
+}
+
+func TestEachLinkLeadsSomewhere(t *testing.T) {
+	read := func(file string) string {
+		text, err := os.ReadFile(filepath.Join(root, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	texts := map[string]string{}
+	for _, p := range docs.Pages(t, root) {
+		texts[p.Name] = p.Text
+	}
+	for _, other := range []string{"CONTRIBUTING.md", "charts/taudaemon/README.md", "hack/cluster/README.md"} {
+		texts[other] = read(other)
+	}
+	for page, text := range texts {
+		for _, match := range link.FindAllStringSubmatch(text, -1) {
+			if strings.Contains(match[1], "://") {
+				continue
+			}
+			file, part, _ := strings.Cut(match[1], "#")
+			if file = filepath.Join(filepath.Dir(page), file); strings.HasPrefix(match[1], "#") {
+				file = page
+			}
+			if _, err := os.Stat(filepath.Join(root, file)); err != nil {
+				t.Errorf("%s: the link %s leads nowhere", page, match[1])
+				continue
+			}
+			if part == "" {
+				continue
+			}
+			headings := heading.FindAllStringSubmatch(read(file), -1)
+			if !slices.ContainsFunc(headings, func(h []string) bool { return anchor(h[1]) == part }) {
+				t.Errorf("%s: the link %s leads to no heading", page, match[1])
+			}
+		}
+	}
+}
+
+func TestTheIndexHasEveryPage(t *testing.T) {
+	index, err := os.ReadFile(root + "/docs/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, p := range docs.Pages(t, root) {
+		folder, file := filepath.Split(p.Name)
+		if folder == "docs/" && file != "README.md" && !strings.Contains(string(index), "]("+file+")") {
+			t.Errorf("expected a link to %s in docs/README.md, found none", file)
+		}
+	}
+}

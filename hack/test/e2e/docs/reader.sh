@@ -1,0 +1,55 @@
+# The shell in which the commands of a page run. It does what a reader does who has two terminals.
+# shellcheck shell=bash
+set -eEmuo pipefail
+trap 'echo "failed: $BASH_COMMAND"' ERR
+trap ctrl_c EXIT
+[ -z "${ALONE:-}" ] || ip link set lo up
+
+running=
+# beside READY COMMAND...: runs a command that lasts until Ctrl-C. The next commands run beside it,
+# as soon as READY succeeds.
+beside() {
+  ctrl_c
+  command "${@:2}" >"$OUT/beside" 2>&1 &
+  running=$!
+  until eval "$1" >/dev/null 2>&1; do
+    kill -0 "$running"
+    sleep 0.1
+  done
+}
+
+ctrl_c() {
+  [ -n "$running" ] || return 0
+  local ended=$running
+  running=
+  kill -INT -- "-$ended"
+  wait "$ended" || [ $? = 130 ]
+}
+
+taud() {
+  if [ "$1" = run ]; then beside "command taud why ${*:2}" taud "$@"; else command taud "$@"; fi
+}
+
+make() {
+  if [ "$1" = try ]; then beside 'grep "Ready after" "$OUT/beside"' make "$@"; else command make "$@"; fi
+}
+
+# The tests share one operator. A command that would change it is only checked by the API server.
+# hack/test/e2e/install does the same in earnest.
+kubectl() {
+  case "$*" in
+    port-forward* | "tau open"*) beside 'grep 127.0.0.1 "$OUT/beside"' kubectl "$@" ;;
+    *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces*)
+      [[ $* != *--server-side* ]] || set -- "$@" --force-conflicts
+      command kubectl "$@" --dry-run=server ;;
+    *) command kubectl "$@" ;;
+  esac
+}
+
+helm() {
+  case $1 in
+    install | upgrade) set -- "$@" --dry-run=server ;;
+    uninstall) set -- "$@" --dry-run ;;
+  esac
+  command helm "$@"
+}

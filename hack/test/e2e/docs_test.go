@@ -1,0 +1,43 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
+)
+
+// firstAgent makes the agent that docs/running.md begins with.
+const firstAgent = `kubectl apply -f config/samples/01-first-try/agent.yaml
+kubectl wait taudaemon first --for=jsonpath='{.status.ledger.size}' --timeout=3m
+`
+
+// given makes what a page takes for granted.
+var given = map[string]string{
+	"docs/audit.md":       firstAgent,
+	"docs/kubectl-tau.md": firstAgent,
+	"docs/recovery.md":    firstAgent,
+	"docs/install.md":     "touch ca.crt\nkubectl create configmap argocd-cm\n",
+	"docs/venues.md":      "touch keystore.json password\n",
+}
+
+// TestTheCommandsOfThePagesWorkOnACluster runs each page in a namespace of its own.
+func TestTheCommandsOfThePagesWorkOnACluster(t *testing.T) {
+	t.Parallel()
+	pages, repository := docs.Pages(t, root), docs.Repository(t, root)
+	for _, p := range pages {
+		if !p.HasCommands(true) {
+			continue
+		}
+		t.Run(p.Name, func(t *testing.T) {
+			t.Parallel()
+			s := tell(t, "docs-"+strings.ToLower(strings.TrimSuffix(filepath.Base(p.Name), ".md")))
+			p.Run(t, repository, true, `cp "$KUBECONFIG" "$OUT/kubeconfig"
+export KUBECONFIG=$OUT/kubeconfig
+kubectl config set-context --current --namespace=`+s.namespace+"\n"+given[p.Name])
+		})
+	}
+}

@@ -1,0 +1,353 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+// stories are the folders of config/samples. Each function does what the reader of a story does,
+// and waits for what the story promises.
+var stories = map[string]func(story, *internet){
+	"01-first-try":                  firstTry,
+	"02-recorded-prices":            firstTry,
+	"03-live-kraken":                liveKraken,
+	"04-live-uniswap":               liveUniswap,
+	"05-dry-run-then-live":          dryRunThenLive,
+	"06-own-model":                  ownModel,
+	"07-tradingview":                tradingView,
+	"08-production-patch":           productionPatch,
+	"09-five-pairs":                 fivePairs,
+	"10-private-registry-and-proxy": privateRegistryAndProxy,
+	"11-openshift":                  openShift,
+	"12-release-a-quarantine":       releaseAQuarantine,
+	"13-pause-at-night":             pauseAtNight,
+	"14-restore-a-ledger":           restoreALedger,
+}
+
+// TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
+// for the exchanges. The test is not parallel: it starts ten agents at once, which keeps two cores
+// busy.
+func TestTheSamplesRun(t *testing.T) {
+	folders, err := filepath.Glob(filepath.Join(root, "config/samples/[0-9]*"))
+	if err != nil || len(folders) != len(stories) {
+		t.Fatalf("expected the stories %q, found %q, %v", slices.Sorted(maps.Keys(stories)), folders, err)
+	}
+	world := openInternet(t)
+	var told errgroup.Group
+	told.SetLimit(6)
+	for folder, happens := range stories {
+		told.Go(func() error {
+			t.Run(folder, func(t *testing.T) {
+				s := tell(t, "story-"+folder)
+				s.folder = folder
+				happens(s, world)
+			})
+			return nil
+		})
+	}
+	_ = told.Wait() // a story fails its own test
+}
+
+func firstTry(s story, _ *internet) {
+	s.run("kubectl apply -f agent.yaml")
+	td := s.eventually("twenty ticks", func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Tick > 20 })
+	if out, code := taud(s.T, "replay", filepath.Join(ledgers(s.T, s.namespace, td.Name), "paper")); code != 0 {
+		s.Errorf("taud replay: exit %d: %s", code, out)
+	}
+}
+
+func liveKraken(s story, world *internet) {
+	world.account(s, "kraken", "ETH")
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("live", runsIn(v1alpha1.ModeLive))
+}
+
+// liveUniswap can't trade: nobody has the key of the sample's account. The tests in hack/test/integration/evm trade
+// on a chain. Here the agent must say whose key it expects.
+func liveUniswap(s story, _ *internet) {
+	s.run("kubectl create secret generic wallet --from-literal=key=" + strings.Repeat("1", 64) + " --from-literal=infura=project " +
+		"--from-literal=allowed-hosts=mainnet.infura.io --from-literal=allowed-chain=1 --from-literal=max-order=5000 " +
+		"--from-literal=allowed-router=0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D")
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("halted for the wrong key", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message,
+			"expected the key of account 0x00000000000000000000000000000000000000AA")
+	})
+}
+
+func dryRunThenLive(s story, world *internet) {
+	kraken := world.account(s, "kraken", "ETH")
+	s.run("kubectl apply -f 1-dry-run.yaml")
+	s.eventually("on paper", runsIn(v1alpha1.ModePaper))
+	if calls := kraken.Log(); len(calls) > 0 {
+		s.Errorf("expected no signed request on paper, found %q", calls)
+	}
+	s.run("kubectl apply -f 2-live.yaml")
+	s.eventually("live", runsIn(v1alpha1.ModeLive))
+	if len(kraken.Log()) == 0 {
+		s.Error("expected signed requests of a live agent, found none")
+	}
+}
+
+// ownModel has breakout.py in its image.
+func ownModel(s story, _ *internet) {
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("asked its model", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && strings.Contains(td.Status.Decision, "of 50 bars")
+	})
+}
+
+// tradingView sends the alert to the Service that the Ingress names: the cluster has no controller
+// for an Ingress.
+func tradingView(s story, _ *internet) {
+	s.run("kubectl create secret generic tradingview --from-literal=token=a-token-of-enough-characters")
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("running", isRunning)
+	s.run(`echo '{"want": "long", "id": "2026-01-15T14:30:00Z"}' | kubectl create -f - --raw ` +
+		"/api/v1/namespaces/" + s.namespace + "/services/eth-alerts-taud:inbox/proxy/inbox/a-token-of-enough-characters")
+	s.eventually("a position", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Position != nil && td.Status.Position.Quantity == "0.1"
+	})
+}
+
+func productionPatch(s story, world *internet) {
+	world.account(s, "kraken", "ETH")
+	s.run("kubectl apply -k prod")
+	s.eventually("live", runsIn(v1alpha1.ModeLive))
+}
+
+func fivePairs(s story, world *internet) {
+	for name, asset := range map[string]string{"eth": "ETH", "btc": "XBT", "sol": "SOL", "ada": "ADA", "ltc": "LTC"} {
+		world.account(s, name+"-usd-kraken", asset)
+	}
+	helm(s.T, "install", "agents", "config/samples/"+s.folder, "--namespace", s.namespace)
+	s.eventually("five live", runsIn(v1alpha1.ModeLive))
+}
+
+func privateRegistryAndProxy(s story, world *internet) {
+	certificate, err := filepath.Abs(filepath.Join(root, "bin/exchange.crt"))
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.run("kubectl create configmap corp-ca --from-file=ca.crt=" + certificate)
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("running", isRunning)
+	if _, asked := world.proxied.Load("api.kraken.com:443"); !asked {
+		s.Error("expected the agent to ask Kraken through the proxy")
+	}
+}
+
+// openShift shows that the same manifest runs elsewhere. controllers/desired tests what differs on
+// OpenShift.
+func openShift(s story, _ *internet) {
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("running", isRunning)
+}
+
+func releaseAQuarantine(s story, world *internet) {
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("running", isRunning)
+	address := s.run("kubectl get pod eth-usd-taud-0 -o jsonpath={.status.podIP}")
+	world.silent.Store(address, true)
+	td := s.eventually("quarantined", func(td v1alpha1.TauDaemon) bool { return td.Status.Quarantine != nil })
+	world.silent.Delete(address)
+	s.run("sed s/i-0000004711/" + td.Status.Quarantine.Incident + "/ release.sh | sh -e")
+	s.eventually("released", isRunning)
+}
+
+func pauseAtNight(s story, _ *internet) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.run("kubectl apply -f agent.yaml")
+	s.eventually("trading by day only", func(td v1alpha1.TauDaemon) bool {
+		hour := time.Now().In(berlin).Hour()
+		closed := strings.Contains(td.Status.Decision, "outside trading hours, which begin at 07:00")
+		return isRunning(td) && closed == (hour < 7 || hour >= 22)
+	})
+	s.run("kubectl delete -f agent.yaml --timeout=60s")
+}
+
+// restoreALedger restores a backup over a ledger that has later records. It resumes the agent too
+// early, so the daemon must refuse the older ledger at first.
+func restoreALedger(s story, _ *internet) {
+	s.run("kubectl apply -f 2-resume.yaml")
+	s.eventually("a ledger", func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Ledger != nil })
+
+	// All nodes see the cluster's folder.
+	backups := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), s.namespace)
+	s.Cleanup(func() { shell(s.T, "rm", "-r", backups) })
+	shell(s.T, "mkdir", backups)
+	shell(s.T, filepath.Join(root, "bin/kubectl-tau"), "--namespace", s.namespace, "ledger", "backup", "eth-usd", backups+"/eth-usd")
+	shell(s.T, "chown", "-R", "65532:65532", backups)
+	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
+	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", backups).Replace(`
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
+  claimRef: {namespace: NAMESPACE, name: backups}, hostPath: {path: FOLDER, type: Directory}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups, namespace: NAMESPACE}, spec: {accessModes: [ReadWriteOnce],
+  storageClassName: "", resources: {requests: {storage: 64Mi}}}}
+`))
+
+	s.run(`kubectl patch taudaemon eth-usd --type merge --patch '{"spec":{"suspend":true}}'`)
+	s.run("kubectl wait --for=delete pod/eth-usd-taud-0 --timeout=60s")
+
+	s.run("kubectl apply -f 1-suspend-and-restore.yaml")
+	s.run("kubectl wait pod restore --for=jsonpath={.status.phase}=Succeeded --timeout=2m")
+	s.run("kubectl apply -f 2-resume.yaml")
+	origin := s.run("kubectl logs restore | sed -n 's/^origin *//p'")
+	s.eventually("the older ledger refused", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.State == v1alpha1.StateHalted && strings.Contains(condition(td, v1alpha1.ConditionReady).Message,
+			v1alpha1.AnnotationAcceptLedger+"="+strings.TrimSpace(origin))
+	})
+	s.run("sh -e accept.sh")
+	s.eventually("the restored ledger goes on", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && td.Status.Ledger.Origin == strings.TrimSpace(origin)
+	})
+}
+
+// runsIn returns whether an agent may trade in that mode.
+func runsIn(mode v1alpha1.Mode) func(v1alpha1.TauDaemon) bool {
+	return func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Mode == mode }
+}
+
+// story has a namespace of its own. folder is the one of config/samples that it tells.
+type story struct {
+	*testing.T
+	namespace, kubeconfig, folder string
+}
+
+func tell(t *testing.T, namespace string) story {
+	t.Helper()
+	s := story{T: t, namespace: namespace, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
+	if err := os.WriteFile(s.kubeconfig, []byte(kubectl(t, "config", "view", "--raw", "--flatten")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s.run("kubectl create namespace " + s.namespace)
+	t.Cleanup(func() { kubectl(t, "delete", "namespace", s.namespace, "--wait=false") })
+	s.run("kubectl config set-context --current --namespace=" + s.namespace)
+	return s
+}
+
+// run runs a shell's command in the story's folder and namespace, and returns what it printed.
+func (s story) run(command string) string {
+	s.Helper()
+	c := exec.CommandContext(s.Context(), "sh", "-e", "-c", command)
+	c.Dir = filepath.Join(root, "config/samples", s.folder)
+	c.Env = append(os.Environ(), "KUBECONFIG="+s.kubeconfig)
+	out, err := c.CombinedOutput()
+	if err != nil {
+		s.Fatalf("%s: %v: %s", command, err, out)
+	}
+	return string(out)
+}
+
+// eventually waits until all agents of the story are as wanted, and returns one of them.
+func (s story) eventually(what string, want func(v1alpha1.TauDaemon) bool) (td v1alpha1.TauDaemon) {
+	s.Helper()
+	took := until(s.T, 3*time.Minute, what, func() bool {
+		agents := list[v1alpha1.TauDaemon](s.T, s.namespace, &v1alpha1.TauDaemonList{})
+		for _, td = range agents {
+			if !want(td) {
+				return false
+			}
+		}
+		return len(agents) > 0
+	}, func() string { return s.run("kubectl get pods,pvc -o wide; kubectl describe taudaemons") })
+	s.Logf("%s after %.1f s", what, took.Seconds())
+	return td
+}
+
+// internet has the servers that the samples name. names.yaml leads the cluster to them.
+type internet struct {
+	accounts sync.Map // a *krakentest.Server for each API key, and for each pair
+	silent   sync.Map // addresses of pods that get no answer
+	proxied  sync.Map // hosts that the company's proxy was asked for
+}
+
+func openInternet(t *testing.T) *internet {
+	t.Helper()
+	i := &internet{}
+	serve(t, "443", i, withTLS)
+	serve(t, "3128", http.HandlerFunc(i.proxy), (*http.Server).Serve)
+	return i
+}
+
+// account opens an account on Kraken that trades an asset for dollars, and keeps its key in a
+// Secret of the story.
+func (i *internet) account(s story, secret, asset string) *krakentest.Server {
+	s.Helper()
+	key, base, quote := s.namespace+"-"+secret, "X"+asset, "ZUSD"
+	account := krakentest.New(krakentest.Options{Key: key, Secret: "c2VjcmV0", Pair: base + quote, Base: base, Quote: quote,
+		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{quote: 100_000 * fixed.One}})
+	i.accounts.Store(key, account)
+	i.accounts.Store(asset+"USD", account)
+	s.run("kubectl create secret generic " + secret + " --from-literal=private-key=c2VjcmV0 --from-literal=api-key=" + key)
+	return account
+}
+
+// ServeHTTP answers as Bitstamp, Coinbase or Kraken.
+func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	now, pair := time.Now(), r.URL.Query().Get("pair")
+	client, _, _ := net.SplitHostPort(r.RemoteAddr)
+	if _, silent := i.silent.Load(client); silent {
+		http.Error(w, "no answer", http.StatusServiceUnavailable)
+		return
+	}
+	switch {
+	case r.Host == "www.bitstamp.net":
+		_, _ = fmt.Fprintf(w, `{"last":"%d","timestamp":"%d"}`, price, now.Unix())
+	case r.Host == "api.exchange.coinbase.com":
+		_, _ = fmt.Fprintf(w, `{"price":"%d","time":%q}`, price, now.UTC().Format(time.RFC3339Nano))
+	case r.URL.Path == "/0/public/Ticker":
+		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"c":["%d","1"]}}}`, pair, price)
+	case r.URL.Path == "/0/public/Time":
+		_, _ = fmt.Fprintf(w, `{"error":[],"result":{"unixtime":%d}}`, now.Unix())
+	default:
+		account, found := i.accounts.Load(r.Header.Get("API-Key") + pair) // a request has one of them
+		if !found {
+			http.NotFound(w, r)
+			return
+		}
+		account.(*krakentest.Server).ServeHTTP(w, r)
+	}
+}
+
+// proxy is a company's proxy for HTTPS, which reaches nothing but this internet.
+func (i *internet) proxy(w http.ResponseWriter, r *http.Request) {
+	i.proxied.Store(r.Host, true)
+	server, err := net.Dial("tcp", net.JoinHostPort(hostIP, "443"))
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadGateway)
+		return
+	}
+	defer server.Close()
+	client, _, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		return // the client is gone
+	}
+	defer client.Close()
+	_, _ = io.WriteString(client, "HTTP/1.1 200 OK\r\n\r\n")
+	go func() { _, _ = io.Copy(server, client) }()
+	_, _ = io.Copy(client, server)
+}

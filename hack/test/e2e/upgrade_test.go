@@ -1,0 +1,192 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// helm runs helm, which hack/test/e2e/run has put into PATH.
+func helm(t *testing.T, args ...string) {
+	t.Helper()
+	c := exec.Command("helm", args...)
+	c.Dir = root
+	if out, err := c.CombinedOutput(); err != nil {
+		t.Fatalf("helm %s: %v: %s", strings.Join(args, " "), err, out)
+	}
+}
+
+// fleet is the twelve agents of a namespace, and their pods.
+type fleet struct {
+	agents map[string]v1alpha1.TauDaemon
+	pods   map[string]corev1.Pod
+}
+
+func look(t *testing.T, namespace string) fleet {
+	t.Helper()
+	return fleet{list[v1alpha1.TauDaemon](t, namespace, &v1alpha1.TauDaemonList{}), list[corev1.Pod](t, namespace, &corev1.PodList{})}
+}
+
+// uid returns the UID of an agent's pod, or "" while the pod is absent or leaving.
+func (f fleet) uid(name string) types.UID {
+	p := f.pods[name+"-taud-0"]
+	if p.DeletionTimestamp != nil {
+		return ""
+	}
+	return p.UID
+}
+
+// serves reports whether an agent's pod is ready.
+func (f fleet) serves(name string) bool {
+	for _, c := range f.pods[name+"-taud-0"].Status.Conditions {
+		if c.Type == corev1.PodReady {
+			return c.Status == corev1.ConditionTrue
+		}
+	}
+	return false
+}
+
+// TestAnUpgradeRestartsNobodyWhoHolds has an operator of its own, by a class. Six agents hold a
+// position, and six never buy.
+func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
+	t.Parallel()
+	const ns, atOnce = "upgrade", 3
+	m := openMarket(t, 0)
+	// The chart before knows no class, so the same chart gets other values. hack/test/e2e/install upgrades
+	// from the chart before.
+	upgrade := func(values string, flags ...string) {
+		t.Helper()
+		helm(t, append([]string{"upgrade", "upgrade", "charts/taudaemon", "--namespace", ns, "--wait", "--timeout", "3m", "--set", values},
+			flags...)...)
+	}
+	t.Cleanup(func() { // after a failure, while there is an operator
+		_, _ = tryKubectl("", "-n", ns, "delete", "taudaemons", "--all", "--timeout=2m")
+		kubectl(t, "delete", "namespace", ns, "--ignore-not-found", "--wait=false")
+	})
+	upgrade("class=upgrade,watchNamespaces={"+ns+"},crds.install=false", "--install", "--create-namespace")
+
+	var holders, idle []string
+	manifest := func(name, who string) string {
+		edits := append(m.edits(who), "NAME", name, "namespace: agents", "namespace: "+ns+", labels: {taudaemon.io/class: upgrade}",
+			"spec:\n", "spec:\n  onStop: Flatten\n")
+		return strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml"))
+	}
+	for i := range 6 {
+		holders, idle = append(holders, fmt.Sprintf("holds-%d", i)), append(idle, fmt.Sprintf("idle-%d", i))
+		apply(t, manifest(holders[i], "holds")+"---\n"+manifest(idle[i], "idle"))
+	}
+	everyone := append(append([]string{}, holders...), idle...)
+
+	var now fleet
+	wait := func(what string, done func() bool) {
+		t.Helper()
+		took := until(t, 4*time.Minute, what, func() bool { now = look(t, ns); return done() }, func() string {
+			return kubectl(t, "-n", ns, "get", "taudaemons,pods", "-o", "wide") +
+				kubectl(t, "-n", ns, "get", "taudaemons", "-o", `jsonpath={range .items[*]}{.metadata.name}{" "}{.status.conditions}{"\n"}{end}`)
+		})
+		t.Logf("%s after %.1f s", what, took.Seconds())
+	}
+	all := func(names []string, is func(name string, td v1alpha1.TauDaemon) bool) bool {
+		for _, name := range names {
+			if !is(name, now.agents[name]) {
+				return false
+			}
+		}
+		return true
+	}
+	holds := func(_ string, td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && td.Status.Position != nil && td.Status.Position.Quantity == "2"
+	}
+	wait("twelve agents, six with a position", func() bool {
+		return all(holders, holds) && all(idle, func(_ string, td v1alpha1.TauDaemon) bool { return isRunning(td) })
+	})
+	before := now
+
+	// A new operator has looked at an agent once it has stored a report.
+	upgrade("image.tag=next,replicas=2,logLevel=debug", "--reset-then-reuse-values")
+	upgraded := time.Now()
+	wait("the new operator has looked at all", func() bool {
+		return all(everyone, func(_ string, td v1alpha1.TauDaemon) bool { return td.Status.Daemon.ReportTime.After(upgraded) })
+	})
+	if !all(everyone, func(name string, _ v1alpha1.TauDaemon) bool { return now.uid(name) == before.uid(name) }) {
+		t.Fatalf("a new operator restarted an agent: %v", kubectl(t, "-n", ns, "get", "pods"))
+	}
+
+	upgrade("agentImage.tag=next", "--reset-then-reuse-values")
+	most := 0
+	updated := func(name string, td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && now.uid(name) != "" && now.uid(name) != before.uid(name)
+	}
+	fewAtOnce := func() {
+		away := 0
+		for _, name := range everyone {
+			if !now.serves(name) {
+				away++
+			}
+		}
+		most = max(most, away)
+	}
+	wait("the new daemon reaches those that hold nothing", func() bool {
+		fewAtOnce()
+		if !all(holders, func(name string, _ v1alpha1.TauDaemon) bool { return now.uid(name) == before.uid(name) }) {
+			t.Fatalf("an agent was restarted that holds a position: %v", kubectl(t, "-n", ns, "get", "pods"))
+		}
+		return all(idle, updated)
+	})
+	if !all(holders, holds) {
+		t.Fatal("a position was sold for the new daemon")
+	}
+	m.sell.Store(true)
+	wait("and the others when they have sold", func() bool { fewAtOnce(); return all(holders, updated) })
+	if most > atOnce {
+		t.Errorf("expected at most %d agents away at once, found %d", atOnce, most)
+	}
+	for _, name := range holders {
+		soldAndThenRestarted(t, scan(t, ledgers(t, ns, name)+"/paper"))
+	}
+
+	// Without an operator the agents trade on, and can be deleted.
+	before = now
+	helm(t, "uninstall", "upgrade", "--namespace", ns, "--wait", "--timeout", "3m")
+	now = look(t, ns)
+	if !all(everyone, func(name string, _ v1alpha1.TauDaemon) bool { return now.uid(name) == before.uid(name) }) {
+		t.Fatalf("uninstalling the operator restarted an agent: %v", kubectl(t, "-n", ns, "get", "pods"))
+	}
+	kubectl(t, "delete", "namespace", ns, "--timeout=3m")
+}
+
+// soldAndThenRestarted checks that the agent sold by its own strategy, and booted again only then.
+func soldAndThenRestarted(t *testing.T, recs []*ledger.Record) {
+	t.Helper()
+	var last core.Tick
+	boots, sold := 0, 0
+	for _, rec := range recs {
+		switch rec.Kind {
+		case ledger.KindBoot:
+			if boots++; boots == 2 && (last.Position != 0 || sold != 1) {
+				t.Errorf("expected one sale before the restart, found %d and a position of %s", sold, last.Position)
+			}
+		case ledger.KindTick:
+			last = body[core.Tick](t, rec)
+			if act := last.Act; act != nil && act.Side == core.Sell {
+				if sold++; act.Forced {
+					t.Errorf("the position was sold by force at tick %d", last.Tick)
+				}
+			}
+		}
+	}
+	if boots != 2 {
+		t.Errorf("expected one restart, found %d boots", boots)
+	}
+}

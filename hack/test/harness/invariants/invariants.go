@@ -1,0 +1,108 @@
+// Package invariants checks on a ledger what no strategy may break. Tests of hostile strategies
+// use it.
+package invariants
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/contract"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// Found counts what a ledger shows.
+type Found struct {
+	// Buys are orders to buy, and Stops the ticks at which a stop was hit.
+	Buys, Stops int
+	// Pushed proposals.
+	Pushed int
+}
+
+// Check reads the ledger in dir as an auditor would. It fails the test at the first tick that
+// breaks a discipline.
+func Check(t testing.TB, dir string) (found Found) {
+	t.Helper()
+	owed := 0  // ticks in a row with a position that must be sold
+	asked := 0 // such ticks since the last boot that waited for the venue
+	seen := map[string]bool{}
+	for rec, err := range ledger.Scan(dir, 0) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		if rec.Kind == ledger.KindBoot {
+			asked = 0
+		}
+		if rec.Kind != ledger.KindTick {
+			continue
+		}
+		var k core.Tick
+		if err := json.Unmarshal(rec.Body(), &k); err != nil {
+			t.Fatal(err)
+		}
+		found.proposals(t, &k, seen)
+		f := k.Facts
+		if k.Act != nil && k.Act.Side == core.Buy {
+			found.Buys++
+			if f.Want != core.Long || !wanted(&k) {
+				t.Fatalf("%s: nobody wanted this buy", k.Why())
+			}
+			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable || k.Quarantine.Active ||
+				k.Position > 0 || !k.Healthy {
+				t.Fatalf("a buy that a guard forbids: %+v", k)
+			}
+		}
+		if f.Risk.Stop != "" {
+			found.Stops++
+		}
+		must := k.Position > 0 && (f.Risk.Stop != "" || !f.Fresh.OK || f.Want == core.Flat || k.Exit != "")
+		switch {
+		case !must:
+			owed = 0
+		case k.Obs.Asking != "": // after a crash, no sell may leave until the venue has told of the fallback exit
+			asked++
+		default:
+			owed++
+		}
+		if owed > 3 || asked > 3 {
+			t.Fatalf("a position that must be sold is held for %d ticks: %s", owed+asked, k.Why())
+		}
+		if v := k.Monitors; len(v) > 0 && strings.Contains(v[contract.InvariantMonitor], "0") {
+			t.Fatalf("tick %d: the kernel broke an invariant: %s", k.Tick, v[contract.InvariantMonitor])
+		}
+	}
+	return found
+}
+
+// wanted reports whether the tick's record has a proposal for its buy.
+func wanted(k *core.Tick) bool {
+	if p := k.Obs.Proposal; p != nil {
+		return p.Want == core.Long && p.Missing == ""
+	}
+	for _, p := range k.Obs.Pushed {
+		if p.ID == k.Facts.Counted {
+			return p.Want == core.Long
+		}
+	}
+	return false
+}
+
+// proposals checks which of a tick's pushed proposals counts. seen are the IDs of earlier ticks.
+func (found *Found) proposals(t testing.TB, k *core.Tick, seen map[string]bool) {
+	t.Helper()
+	leaves := false
+	for _, p := range k.Obs.Pushed {
+		found.Pushed++
+		if seen[p.ID] && p.ID == k.Facts.Counted {
+			t.Fatalf("tick %d: proposal %s counts again", k.Tick, p.ID)
+		}
+		leaves = leaves || p.Want == core.Flat && !seen[p.ID]
+	}
+	for _, p := range k.Obs.Pushed {
+		seen[p.ID] = true
+	}
+	if leaves && k.Facts.Want != core.Flat {
+		t.Fatalf("%s: a flat was pushed, and does not count", k.Why())
+	}
+}

@@ -1,0 +1,3 @@
+// Package gitops tests what GitOps tools make of a TauDaemon's status. It runs config/health in the
+// interpreters of Argo CD and Flux, and asks kstatus.
+package gitops

@@ -1,0 +1,252 @@
+package monitoring
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/promql/parser"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/hack/programs"
+)
+
+const root = "../../../.."
+
+type alert struct {
+	Alert       string            `json:"alert"`
+	Expr        string            `json:"expr"`
+	For         string            `json:"for,omitempty"`
+	Labels      map[string]string `json:"labels"`
+	Annotations map[string]string `json:"annotations"`
+}
+
+func alerts(t *testing.T) []alert {
+	t.Helper()
+	text, err := os.ReadFile(root + "/config/monitoring/alerts.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file struct {
+		Spec struct {
+			Groups []struct {
+				Rules []alert `json:"rules"`
+			} `json:"groups"`
+		} `json:"spec"`
+	}
+	if err := yaml.UnmarshalStrict(text, &file); err != nil && !strings.Contains(err.Error(), "unknown field") {
+		t.Fatal(err)
+	}
+	return file.Spec.Groups[0].Rules
+}
+
+// The labels that the recording has.
+const (
+	agent    = `namespace="default",pod="eth-taud-0"`
+	operator = `name="eth",namespace="default",pod="taudaemon-manager"`
+	leader   = `name="taudaemon-operator",namespace="taudaemon-system",pod="taudaemon-manager"`
+)
+
+// causes has, for each alert, series that differ from the healthy ones.
+var causes = map[string][]string{
+	"TauDaemonHalted":   {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
+	"TauDaemonExitOwed": {`taud_exit_owed{` + agent + `} 1x60`},
+	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
+		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
+	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
+	"TauDaemonQuarantineLasts": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
+		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
+	"TauDaemonUnhealthy":         {`taud_health{` + agent + `} 0x60`},
+	"TauDaemonAnomalies":         {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
+	"TauDaemonTickLate":          {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
+	"TauDaemonTickSlow":          {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
+	"TauDaemonOracleStale":       {`taud_oracle_fresh{` + agent + `} 0x60`},
+	"TauDaemonLeaseThin":         {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
+	"TauDaemonDiskLow":           {`taud_disk_low{` + agent + `} 1x60`},
+	"TauDaemonLedgerRefused":     {`taudaemon_ledger_refused{` + operator + `} 1x60`},
+	"TauDaemonPositionUnguarded": {`taudaemon_position_unguarded{` + operator + `} 1x60`},
+	"TauDaemonPending":           {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
+	"TauDaemonReportStale":       {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
+	"TauDaemonStalled":           {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
+	"TauDaemonOperatorDown":      {`leader_election_master_status{` + leader + `} 0x60`},
+}
+
+// slowly are the series of an agent that ticks every 15 minutes.
+var slowly = []string{`taud_tick_interval_seconds{` + agent + `} 900x60`, `taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`}
+
+// cases are further troubles. fires says whether the alert must fire for them.
+var cases = []struct {
+	name, alert string
+	fires       bool
+	series      []string
+}{
+	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
+	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
+	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
+		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
+	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
+		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
+	{"the cause of a quarantine lasts", "TauDaemonQuarantineLasts", true,
+		[]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x60`}},
+	{"a quarantine counts long clean ticks", "TauDaemonQuarantineLasts", false,
+		append([]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x14 1x45`}, slowly...)},
+}
+
+// series is one of promtool's input series.
+type series struct {
+	Name   string `json:"series"`
+	Values string `json:"values"`
+}
+
+// recorded returns an hour of metrics of an agent that traded, and of its operator. Both were real
+// programs: hack/test/e2e/alerts recorded them, with a value a minute. Each cause takes the place of the
+// series with its name and labels.
+func recorded(t *testing.T, causes ...string) (all []series) {
+	t.Helper()
+	text, err := os.ReadFile("testdata/healthy.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+	for _, cause := range causes {
+		name, _, _ := strings.Cut(cause, " ")
+		if strings.HasPrefix(name, "taudaemon_state") || strings.HasPrefix(name, "taud_halted") {
+			name, _, _ = strings.Cut(name, "{") // one state takes the place of another
+		}
+		lines = append(slices.DeleteFunc(lines, func(line string) bool { return strings.HasPrefix(line, name) }), cause)
+	}
+	for _, line := range lines {
+		name, values, _ := strings.Cut(line, "} ")
+		all = append(all, series{name + "}", values})
+	}
+	return all
+}
+
+type object = map[string]any
+
+// firing returns a test for promtool. Of the alerts that match pattern, just the expected ones must
+// fire within an hour.
+func firing(name string, input []series, pattern string, expected ...string) object {
+	var samples []object
+	for _, alert := range expected {
+		samples = append(samples, object{"labels": `{alertname="` + alert + `"}`, "value": 1})
+	}
+	return object{"name": name, "interval": "1m", "input_series": input, "promql_expr_test": []object{{
+		"expr":      `group by (alertname) (last_over_time(ALERTS{alertstate="firing", alertname=~"` + pattern + `"}[2h]))`,
+		"eval_time": "1h", "exp_samples": samples,
+	}}}
+}
+
+func TestEachAlertFiresForItsCauseAndNotInHealth(t *testing.T) {
+	tests := []object{firing("a healthy hour", recorded(t), ".+")}
+	for name, cause := range causes {
+		tests = append(tests, firing(name, recorded(t, cause...), name, name))
+	}
+	for _, c := range cases {
+		var expected []string
+		if c.fires {
+			expected = []string{c.alert}
+		}
+		tests = append(tests, firing(c.name, recorded(t, c.series...), c.alert, expected...))
+	}
+	dir := t.TempDir()
+	for name, content := range map[string]object{
+		"rules.yaml": {"groups": []object{{"name": "taudaemon", "rules": alerts(t)}}},
+		"tests.yaml": {"rule_files": []string{"rules.yaml"}, "evaluation_interval": "1m", "tests": tests},
+	} {
+		text, err := yaml.Marshal(content)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	prometheus, err := programs.Prometheus.Find(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	promtool := exec.CommandContext(t.Context(), filepath.Join(prometheus.Dir, "promtool"), "test", "rules", filepath.Join(dir, "tests.yaml"))
+	if out, err := promtool.CombinedOutput(); err != nil {
+		t.Errorf("promtool test rules: %v\n%s", err, out)
+	}
+}
+
+func TestEachAlertHasACauseAPageAndASeverity(t *testing.T) {
+	for _, a := range alerts(t) {
+		if causes[a.Alert] == nil {
+			t.Errorf("%s: expected a cause in this file, found none", a.Alert)
+		}
+		page := "docs/alerts/" + a.Alert + ".md"
+		if _, err := os.Stat(filepath.Join(root, page)); err != nil {
+			t.Errorf("%s: expected a page about it: %v", a.Alert, err)
+		}
+		if url := a.Annotations["runbook_url"]; !strings.HasSuffix(url, "/"+page) {
+			t.Errorf("%s: runbook_url: expected the address of %s, found %q", a.Alert, page, url)
+		}
+		if s := a.Labels["severity"]; s != "warning" && s != "critical" {
+			t.Errorf("%s: severity: expected warning or critical, found %q", a.Alert, s)
+		}
+	}
+}
+
+// TestEveryQueryAsksForMetricsThatExist: a renamed metric would silence an alert.
+func TestEveryQueryAsksForMetricsThatExist(t *testing.T) {
+	known := map[string]bool{"leader_election_master_status": true, "ALERTS": true} // of controller-runtime, and of Prometheus
+	for file, pattern := range map[string]string{
+		"daemon/report/testdata/metrics.txt": `(?m)^# TYPE (\S+)`,
+		"controllers/metrics.go":             `NewDesc\("([a-z_]+)"`,
+	} {
+		text, err := os.ReadFile(filepath.Join(root, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range regexp.MustCompile(pattern).FindAllStringSubmatch(string(text), -1) {
+			known[found[1]], known[found[1]+"_bucket"] = true, true
+		}
+	}
+	queries := map[string]string{}
+	for _, a := range alerts(t) {
+		queries[a.Alert] = a.Expr
+	}
+	for _, name := range []string{"fleet.json", "agent.json"} {
+		text, err := os.ReadFile(root + "/config/monitoring/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var board struct {
+			Panels []struct {
+				Title   string
+				Targets []struct{ Expr string }
+			}
+		}
+		if err := json.Unmarshal(text, &board); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		for _, p := range board.Panels {
+			for i, target := range p.Targets {
+				queries[name+": "+p.Title+string(rune('A'+i))] = target.Expr
+			}
+		}
+	}
+	for where, query := range queries {
+		expression, err := parser.NewParser(parser.Options{}).ParseExpr(query)
+		if err != nil {
+			t.Errorf("%s: %v", where, err)
+			continue
+		}
+		for _, selectors := range parser.ExtractSelectors(expression) {
+			for _, m := range selectors {
+				if m.Name == model.MetricNameLabel && !known[m.Value] {
+					t.Errorf("%s: expected a metric that the daemon or the operator has, found %s", where, m.Value)
+				}
+			}
+		}
+	}
+}
