@@ -19,7 +19,7 @@ const (
 	EngineDisagreement Code = "EngineDisagreement"
 	// WitnessDisagreement: a cross-check spec derived another bit than its guard. Always Manual.
 	WitnessDisagreement Code = "WitnessDisagreement"
-	// InvariantBroken: the kernel's streams broke an invariant. Always Manual.
+	// InvariantBroken: the kernel broke an invariant, or held through a required exit. Always Manual.
 	InvariantBroken Code = "InvariantBroken"
 	// Stalled: a position was held too long without progress, or with an exit owed.
 	Stalled Code = "Stalled"

@@ -116,16 +116,15 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	equity := f.Equity
 	if err != nil {
 		equity = f.peak // not known: that is the anomaly, and no drawdown
-	}
-	if err == nil && p.Risk.MaxDailyLossBps > 0 {
-		f.dayStart = s.DayStart.at(p, o, f.Equity)
+	} else {
+		f.dayStart = s.DayStart.at(o, equity)
 	}
 	if s.Position.Qty > 0 {
 		f.TicksHeld = s.Tick + 1 - s.Position.EntryTick
 	}
 	f.Risk, err = guard.Risk(p.Risk, guard.RiskFacts{
 		Quantity: s.Position.Qty, TicksHeld: f.TicksHeld, Equity: equity, Peak: f.peak, DayStart: f.dayStart.Equity,
-		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trips: s.Trips.at(p, o).Count,
+		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trips: s.Trips.at(o).Count,
 	})
 	f.failed("risk", err)
 	if o.Closed != "" {

@@ -31,7 +31,7 @@ import (
 //	orders     the venue has not said what became of one
 //	burn       a share of the last profit waits to be destroyed on the chain: see BurnShareBps
 //	time       the cooldown after a sell, or outside the trading hours
-//	risk       a limit is breached, or the day's number of positions is reached
+//	risk       a limit is breached, equity is 0 or less, or the day's number of positions is reached
 //	commands   flatten is ordered, or the operator forbids buys before it replaces the pod
 //	money      the account can't pay for the buy, or the venue did not say what it has
 //	the Lease  it is lost, or it expires soon: see Loop.thinMargin

@@ -30,7 +30,7 @@ func testParams() core.Params {
 		TradeQty:  one, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000, CooldownTicks: 2,
 		Risk:            guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: one, MaxDrawdownBps: 5000},
 		Signal:          signal.Params{BandWindow: 2, BandBps: -100, TargetBps: 100, VolumeWindow: 1},
-		ExitOnLeaseRisk: true, LimitFollowsFall: true, OnlyTimeEndsDay: true,
+		ExitOnLeaseRisk: true,
 	}
 }
 
@@ -49,6 +49,12 @@ type world struct {
 
 func newWorld(t testing.TB, p core.Params) *world {
 	t.Helper()
+	return newEditedWorld(t, p, nil)
+}
+
+// newEditedWorld is newWorld with edited specs. edits are pairs of old and new text.
+func newEditedWorld(t testing.TB, p core.Params, edits []string) *world {
+	t.Helper()
 	var set [contract.Count]core.Spec
 	for i := range set {
 		name := specs.KernelV35
@@ -59,6 +65,7 @@ func newWorld(t testing.TB, p core.Params) *world {
 		if err != nil {
 			t.Fatal(err)
 		}
+		src = []byte(strings.NewReplacer(edits...).Replace(string(src)))
 		set[i] = core.Spec{Name: path.Base(name), Digest: tau.Digest(src), Text: string(src)}
 	}
 	nine, err := engine.Embedded(set)
@@ -223,7 +230,6 @@ func TestAnExitsLimitFollowsAMarketThatFallsWithoutAQuorum(t *testing.T) {
 		"a source that lies alone":       {nil, [3]string{"", "100", "0.01"}, "100"},
 		"prices that rise":               {nil, [3]string{"105", "107", "109"}, "100"},
 		"a limit of a tick's move":       {func(p *core.Params) { p.MaxMoveBps = 500 }, [3]string{"95", "91", "93"}, "95"},
-		"a ledger from before this rule": {func(p *core.Params) { p.LimitFollowsFall = false }, [3]string{"95", "91", "93"}, "100"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := testParams()
@@ -315,7 +321,6 @@ func TestAManualQuarantineEndsOnlyByTheReleaseOfItsIncident(t *testing.T) {
 // quarantine that the ledger's damage began meanwhile.
 func TestAFurtherManualReasonRenamesTheIncident(t *testing.T) {
 	p := testParams()
-	p.IncidentPerReason = true
 	w := newWorld(t, p)
 	with := func(release string, events ...core.Code) core.Quarantine {
 		o := w.observe("100")
@@ -532,7 +537,7 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := testParams()
 		p.CooldownTicks = uint64(rapid.IntRange(0, 3).Draw(t, "cooldown"))
-		p.ManualRelease, p.IncidentPerReason = rapid.Bool().Draw(t, "manual"), true
+		p.ManualRelease = rapid.Bool().Draw(t, "manual")
 		tb := &fataler{t: t}
 		w := newWorld(tb, p)
 		sinceAnomaly, sinceSell := 100, 100

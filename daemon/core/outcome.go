@@ -202,17 +202,17 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 }
 
 // bestPrice returns the best price that a fill is booked at if reference is the last good price. It
-// returns 0 for no bound.
+// returns 0 for a burn, which has no price.
 //
 // The venue alone says what an order brought, and a share of the profit is burned, which cannot be
 // undone. Without a bound, a node that names a huge sum for a small sale would have the whole
 // balance burned.
 func (p *Params) bestPrice(side Side, reference fixed.Value) fixed.Value {
 	limit := guard.LimitAbove
-	switch {
-	case p.MostGainBps == 0 || side == Burn:
+	switch side {
+	case Burn:
 		return 0
-	case side == Buy:
+	case Buy:
 		limit = guard.LimitBelow
 	}
 	best, err := limit(reference, p.MostGainBps)
@@ -301,14 +301,14 @@ func (s *State) gas(side Side, gas fixed.Value) error {
 }
 
 // burned books a burn. A burn is no loss of the strategy, so the peak of equity falls with it.
-// So does the equity with which the day began.
+// So does the equity from which the daily loss is measured, today and tomorrow.
 func (s *State) burned(amount, gas fixed.Value) error {
 	var m math
 	total := m.add(amount, gas)
 	s.Burned = m.add(s.Burned, amount)
 	s.Cash = m.sub(s.Cash, total)
 	s.Peak = m.sub(s.Peak, total)
-	s.DayStart.Equity = max(m.sub(s.DayStart.Equity, total), 0)
+	s.DayStart.Equity, s.DayStart.Last = m.sub(s.DayStart.Equity, total), m.sub(s.DayStart.Last, total)
 	return m.err
 }
 

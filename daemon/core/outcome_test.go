@@ -123,13 +123,13 @@ func TestANewPositionBeginsANewTrip(t *testing.T) {
 
 func TestABurnIsNoLoss(t *testing.T) {
 	before := open(core.Burn, "3", "0")
-	before.DayStart.Equity = val("1000")
+	before.DayStart = core.DayStart{Equity: val("1000"), Last: val("1010")}
 	got, err := core.ApplyOutcome(before, answer(core.Burn, core.Filled, "0.5"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.DayStart.Equity != val("996.5") {
-		t.Errorf("expected the day's loss to count from 996.5, found %s", got.DayStart.Equity)
+	if got.DayStart != (core.DayStart{Equity: val("996.5"), Last: val("1006.5")}) {
+		t.Errorf("expected the day's loss to count from 996.5, and the next day's from 1006.5, found %+v", got.DayStart)
 	}
 	if got.Cash != val("996.5") || got.Peak != val("996.5") || got.Burned != val("3") || got.Realised != 0 || got.Open != nil {
 		t.Fatalf("%+v", got)

@@ -36,9 +36,8 @@ type Params struct {
 	// EmergencySlippageBps is how far below the last good price a forced exit may sell. See
 	// exitPrice for the lower price that may count instead.
 	EmergencySlippageBps int64 `json:"emergency_slippage_bps"`
-	// MostGainBps bounds how much better than its reference price a fill is booked. 0 is no bound,
-	// as in ledgers made before there was one.
-	MostGainBps int64 `json:"most_gain_bps,omitzero"`
+	// MostGainBps bounds how much better than its reference price a fill is booked.
+	MostGainBps int64 `json:"most_gain_bps"`
 	// CooldownTicks is the number of ticks without an entry after a sell; 0: no cooldown.
 	CooldownTicks uint64 `json:"cooldown_ticks"`
 	// Risk limits.
@@ -56,15 +55,6 @@ type Params struct {
 	// HoldIsProgress: with the long-hold kernel, a position whose time is not up makes progress. So
 	// 05 need not count for as long as a position may be held.
 	HoldIsProgress bool `json:"hold_is_progress,omitempty"`
-	// IncidentPerReason: each further reason that needs a person gives a quarantine's incident a new
-	// name. It is always set, but in ledgers made before there was this rule.
-	IncidentPerReason bool `json:"incident_per_reason,omitempty"`
-	// LimitFollowsFall: without a quorum, the limit of an exit follows a falling market. It is always
-	// set, but in ledgers made before there was this rule.
-	LimitFollowsFall bool `json:"limit_follows_fall,omitempty"`
-	// OnlyTimeEndsDay: a clock that is set begins no new day for the limits of a day. It is always
-	// set, but in ledgers made before there was this rule.
-	OnlyTimeEndsDay bool `json:"only_time_ends_day,omitempty"`
 }
 
 // FreshnessAt returns the freshness limits that apply in a state.

@@ -15,8 +15,7 @@ import (
 //
 // A quarantine is manual for the codes of Code.AlwaysManual. With Params.ManualRelease, every
 // quarantine begins as manual. A further code of AlwaysManual gives the quarantine a new ID, so a
-// release of the old ID does nothing. No release covers a code that the person has not seen. Only
-// old ledgers lack that rule: see Params.IncidentPerReason.
+// release of the old ID does nothing. No release covers a code that the person has not seen.
 //
 // A quarantine survives a restart. But a daemon that starts without a position waits for its first
 // fresh prices. Until then stale prices are no anomaly, so these ticks count towards the end.
@@ -34,7 +33,7 @@ type Quarantine struct {
 	// Reason is the code of the anomaly at that tick.
 	Reason Code `json:"reason,omitempty"`
 	// ManualReasons are the codes of AlwaysManual that the quarantine has had, with spaces between
-	// them. They are kept with Params.IncidentPerReason.
+	// them.
 	ManualReasons string `json:"manual_reasons,omitempty"`
 	// Since is the tick at which the quarantine began.
 	Since uint64 `json:"since,omitempty"`
@@ -78,14 +77,12 @@ func (q Quarantine) after(tick uint64, anomalies []Anomaly, p *Params) Quarantin
 		if !manual {
 			reason, manual = a.Code, true
 		}
-		if p.IncidentPerReason {
-			q.ManualReasons = strings.TrimSpace(q.ManualReasons + " " + string(a.Code))
-		}
+		q.ManualReasons = strings.TrimSpace(q.ManualReasons + " " + string(a.Code))
 	}
 	switch {
 	case !q.Active: // it begins
 		q.Active, q.Since, q.Manual = true, tick, manual || p.ManualRelease
-	case !manual, !p.IncidentPerReason && q.Manual && q.Reason.AlwaysManual(): // the same incident goes on
+	case !manual: // the same incident goes on
 		return q
 	default: // a release of what was known before must not end it
 		q.Manual = true

@@ -14,11 +14,17 @@ import (
 // This file holds the bodies of the ledger's records. They are encoded from structs alone, as
 // encoding/json does it. So the same values always give the same bytes.
 
+// Rules is the version of the decision rules and record formats. Raise it with every change after
+// which an existing ledger would replay to other bytes.
+const Rules = 1
+
 // Boot is the body of a boot record: it says what the process runs. With it, a ledger can be
 // replayed without anything else.
 type Boot struct {
 	// Version of the daemon.
 	Version string `json:"version"`
+	// Rules is the daemon's [Rules]. A record without it has version 0.
+	Rules int `json:"rules"`
 	// Name is the agent's name. PodUID is empty outside Kubernetes. BootID is random.
 	Name   string `json:"name"`
 	PodUID string `json:"pod_uid,omitempty"`
@@ -39,7 +45,7 @@ type Boot struct {
 	Engine string               `json:"engine"`
 	Binary string               `json:"binary,omitempty"`
 	Specs  [contract.Count]Spec `json:"specs"`
-	// Baseline is the venue's balance at this boot. Only the first boot's counts.
+	// Baseline is the venue's balance at this boot. ApplyBoot defines when it counts.
 	Baseline Account `json:"baseline"`
 	// Torn is the size in bytes of the torn tail that this boot cut off. Kept is the file that
 	// holds it.
@@ -57,12 +63,17 @@ type Spec struct {
 
 // ApplyBoot returns the state after a boot.
 //
+// The venue's balance becomes the starting equity while the peak of equity is 0 or less, and
+// nothing is held or ordered. That covers the first boot, and a restart after a late deposit. No
+// other restart resets the loss limits.
+//
 // If any spec changed, all specs start from their initial states, and so do echo and cooldown. The
 // kernel then does not believe that a position is held, so a held position is sold. If the
 // configuration changed, the signal starts with empty windows.
 func ApplyBoot(s State, b *Boot) State {
-	if s.Config == "" {
-		s.Cash, s.Peak = b.Baseline.Quote, b.Baseline.Quote
+	if s.Peak <= 0 && s.Position.Qty == 0 && s.Open == nil && b.Baseline.Err == "" {
+		funds := b.Baseline.Quote
+		s.Cash, s.Peak, s.DayStart.Equity, s.DayStart.Last = funds, funds, funds, funds
 	}
 	var specs [contract.Count]string
 	for i := range specs {

@@ -277,7 +277,6 @@ var (
 			Signal: signal.Params{BandWindow: rapid.Int().Draw(t, "bw"), BandBps: whole.Draw(t, "band"), TargetBps: whole.Draw(t, "target"),
 				TrendWindow: rapid.Int().Draw(t, "tw"), VolumeWindow: rapid.Int().Draw(t, "vw"), MinVolume: amount.Draw(t, "mv")},
 			ExitOnLeaseRisk: flag.Draw(t, "exit"), HoldIsProgress: flag.Draw(t, "progress"),
-			IncidentPerReason: flag.Draw(t, "incident"), LimitFollowsFall: flag.Draw(t, "fall"), OnlyTimeEndsDay: flag.Draw(t, "day"),
 			HeldMaxAgeMS: rapid.SliceOfN(whole, 0, 4).Draw(t, "held ages"),
 			Strategy:     core.StrategyParams{Kind: text.Draw(t, "strategy"), SilentTicks: counts.Draw(t, "silent")},
 		}
@@ -290,7 +289,7 @@ var (
 	anyBoot = rapid.Custom(func(t *rapid.T) core.Boot {
 		return core.Boot{
 			Version: text.Draw(t, "version"), Name: text.Draw(t, "name"), PodUID: text.Draw(t, "pod"), BootID: text.Draw(t, "boot"),
-			Mode: text.Draw(t, "mode"), Market: text.Draw(t, "market"),
+			Mode: text.Draw(t, "mode"), Market: text.Draw(t, "market"), Rules: rapid.Int().Draw(t, "rules"),
 			Config: text.Draw(t, "config"), Params: anyParams.Draw(t, "params"), Engine: text.Draw(t, "engine"), Binary: text.Draw(t, "binary"),
 			Specs: anySpecs.Draw(t, "specs"), Baseline: anyAccount.Draw(t, "baseline"),
 			Torn: whole.Draw(t, "torn"), Kept: text.Draw(t, "kept"), LeaseMS: whole.Draw(t, "lease"),
@@ -307,7 +306,7 @@ var (
 			Position: core.Position{Qty: amount.Draw(t, "qty"), Cost: amount.Draw(t, "cost"), Entry: amount.Draw(t, "entry"),
 				EntryTick: counts.Draw(t, "entry tick"), High: amount.Draw(t, "high")},
 			Trips:    core.Trips{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trips")},
-			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start")},
+			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last")},
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
 				Stopped: flag.Draw(t, "stopped"), Leaving: flag.Draw(t, "leaving")},
 			Exit: text.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TripProfit: amount.Draw(t, "trip"),

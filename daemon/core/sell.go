@@ -1,14 +1,17 @@
 package core
 
 import (
+	"cmp"
+
 	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 // This file holds the whole rule of a sell. A sell is owed when the kernel sells. It is also owed
-// if the kernel gave no verdict or is wrong: see owe. If the position exceeds its limit and
-// the kernel does not sell, the excess is sold. The kernel sells as soon as one of these is true:
+// if the kernel gave no verdict or is wrong: see owe. Specs can be replaced, so core enforces the
+// rows prices, health, risk and commands itself: see requiredExit. The bundled kernels sell as
+// soon as one of these is true:
 //
 //	prices    they are not fresh
 //	health    a quarantine, or an anomaly at this tick or in the last FailHoldTicks ticks
@@ -79,13 +82,13 @@ type sellCheck struct {
 // sell plans an exit. A forced exit needs no fresh price, and has the emergency limit. A live order
 // of ours that is in the way is cancelled first. A sell that has not expired yet is not cancelled:
 // this tick waits for it.
-func (t *step) sell(want fixed.Value) {
+func (t *step) sell() {
 	s, f := t.next, &t.Facts
 	if open := s.Open; open != nil && (open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires) {
 		t.Cancel = open.ID
 	}
 	qty, why := planSell(sellCheck{
-		Position: s.Position.Qty, Balance: t.o.Account.Base, BalanceKnown: t.o.Account.Err == "", Quantity: want,
+		Position: s.Position.Qty, Balance: t.o.Account.Base, BalanceKnown: t.o.Account.Err == "", Quantity: s.Position.Qty,
 		Unresolved: unresolved(s, t.o), LeaseNotLost: t.o.Lease != LeaseLost,
 	})
 	if why != "" {
@@ -93,9 +96,6 @@ func (t *step) sell(want fixed.Value) {
 		return
 	}
 	a := Action{Side: Sell, Qty: qty, Reference: t.exitPrice(), Reason: s.Exit}
-	if a.Reason == "" {
-		a.Reason = "excess"
-	}
 	slippage := t.p.Costs.SlippageBps
 	if a.Forced = !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0; a.Forced {
 		slippage = max(slippage, t.p.EmergencySlippageBps)
@@ -114,7 +114,7 @@ func (t *step) sell(want fixed.Value) {
 // further below the last good price than that.
 func (t *step) exitPrice() fixed.Value {
 	price := t.Facts.Price
-	if t.Facts.Fresh.OK || !t.p.LimitFollowsFall {
+	if t.Facts.Fresh.OK {
 		return price
 	}
 	fallen := guard.FallenTo(t.p.FreshnessAt(t.before), t.o.Quotes, t.o.MS)
@@ -129,8 +129,8 @@ func (t *step) exitPrice() fixed.Value {
 }
 
 // owe notes a sell that is owed until the position is flat. The kernel's sell lasts one tick only.
-// A sell is also owed where the kernel orders none: without a verdict, on flatten, or under a
-// kernel that breaks an invariant.
+// A sell is also owed where the kernel orders none: without a verdict, or under a kernel that
+// breaks an invariant. Holding through a required exit breaks one.
 func (t *step) owe() {
 	s := t.next
 	if s.Position.Qty <= 0 || s.Exit != "" {
@@ -142,10 +142,8 @@ func (t *step) owe() {
 	case t.v.Out.Sell:
 		s.Exit = t.exitReason()
 		s.BurnArmed = t.v.Out.Burn
-	case t.o.Flatten:
-		s.Exit = "flatten"
 	case t.broken:
-		s.Exit = "invariant"
+		s.Exit = cmp.Or(t.requiredExit(), "invariant")
 	case !t.v.Out.Holding: // also while a buy is open: the kernel may sell before the first fill arrives
 		s.Exit = "not believed held"
 	}
@@ -154,8 +152,9 @@ func (t *step) owe() {
 // failureEcho is the reason of a sell after an anomaly.
 const failureEcho = "failure echo"
 
-// exitReason returns why the kernel sold.
-func (t *step) exitReason() string {
+// requiredExit returns why a position must be sold whatever the specs decide, or "". The risk
+// guard covers every limit and stop, including the holding time.
+func (t *step) requiredExit() string {
 	f := &t.Facts
 	switch {
 	case !f.Fresh.OK:
@@ -166,6 +165,16 @@ func (t *step) exitReason() string {
 		return "flatten"
 	case !f.Risk.OK:
 		return "risk: " + f.Risk.Reason
+	}
+	return ""
+}
+
+// exitReason returns why the kernel sold.
+func (t *step) exitReason() string {
+	f := &t.Facts
+	switch required := t.requiredExit(); {
+	case required != "":
+		return required
 	case f.Market.AboveTarget && f.Want != "":
 		return "strategy"
 	case f.Market.AboveTarget:

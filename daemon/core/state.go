@@ -45,8 +45,8 @@ type State struct {
 	BurnArmed bool `json:"burn_armed,omitempty"`
 	// TripProfit is what the sells of this round trip realised, after all costs, in quote units.
 	TripProfit fixed.Value `json:"trip_profit"`
-	// Realised and Burned are sums since the ledger's start. Cash is the first boot's balance plus
-	// all flows. All are in quote units.
+	// Realised and Burned are sums since the ledger's start. Cash is the starting balance (see
+	// ApplyBoot) plus all flows. All are in quote units.
 	Realised fixed.Value `json:"realised"`
 	Burned   fixed.Value `json:"burned"`
 	Cash     fixed.Value `json:"cash"`
@@ -58,8 +58,7 @@ type State struct {
 	Strategy StrategyState `json:"strategy,omitzero"`
 	// Trips counts the positions that were opened today. It is kept while there is a limit of them.
 	Trips Trips `json:"trips,omitzero"`
-	// DayStart is the equity with which the day began. It is kept while there is a limit of a day's
-	// loss.
+	// DayStart tracks the equity from which the daily loss is measured.
 	DayStart DayStart `json:"day_start,omitzero"`
 	// OutcomeAnomalies are those that outcomes showed since the last tick. The next tick takes them
 	// up.
@@ -99,8 +98,8 @@ type Trips struct {
 const dayMS = 24 * 60 * 60 * 1000
 
 // at returns the trips of the observation's day so far.
-func (t Trips) at(p *Params, o *Observation) Trips {
-	if !p.dayGoesOn(t.Day, o) {
+func (t Trips) at(o *Observation) Trips {
+	if !dayGoesOn(t.Day, o) {
 		t.Count = 0
 	}
 	t.Day = o.MS / dayMS
@@ -110,30 +109,34 @@ func (t Trips) at(p *Params, o *Observation) Trips {
 // dayGoesOn reports whether the limits of a day still count as they did on the given day. A clock
 // that is set, back or ahead, does not renew them. Nobody sees that a clock was set ahead while no
 // daemon ran.
-func (p *Params) dayGoesOn(day int64, o *Observation) bool {
+func dayGoesOn(day int64, o *Observation) bool {
 	today := o.MS / dayMS
 	isSet := func(a Anomaly) bool { return a.Code == ClockStep }
-	return today == day || p.OnlyTimeEndsDay && (today < day || slices.ContainsFunc(o.Events, isSet))
+	return today == day || today < day || slices.ContainsFunc(o.Events, isSet)
 }
 
-// DayStart is the equity at the first tick of a day.
+// DayStart is the equity with which a day started: that of the last tick before it. So a loss
+// between two ticks always counts for some day, however far apart they are.
 type DayStart struct {
 	// Day is the number of days of UTC since 1970.
 	Day    int64       `json:"day"`
 	Equity fixed.Value `json:"equity"`
+	// Last is the equity of the latest tick, with which the next day starts.
+	Last fixed.Value `json:"last"`
 }
 
-// at returns the start of the observation's day. A new day starts with equity. If only the clock
-// was set to another day, the higher equity counts.
-func (d DayStart) at(p *Params, o *Observation, equity fixed.Value) DayStart {
-	today := o.MS / dayMS
-	if d.Day == today {
-		return d
+// at returns d after a tick with the given equity. If only the clock was set to another day, the
+// higher starting equity counts.
+func (d DayStart) at(o *Observation, equity fixed.Value) DayStart {
+	switch today := o.MS / dayMS; {
+	case d.Day == today:
+	case dayGoesOn(d.Day, o):
+		d.Day, d.Equity = today, max(d.Equity, d.Last)
+	default:
+		d.Day, d.Equity = today, d.Last
 	}
-	if p.dayGoesOn(d.Day, o) {
-		equity = max(equity, d.Equity)
-	}
-	return DayStart{Day: today, Equity: equity}
+	d.Last = equity
+	return d
 }
 
 // Side of an action.

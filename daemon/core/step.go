@@ -36,7 +36,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 		next.Position.High = max(s.Position.High, s.Position.Entry, f.Price)
 	}
 	if p.Risk.MaxTripsPerDay > 0 {
-		next.Trips = s.Trips.at(p, o)
+		next.Trips = s.Trips.at(o)
 	}
 	if f.Fresh.OK {
 		next.EverFresh, next.LastPrice = true, f.Price
@@ -109,7 +109,13 @@ func (t *step) judge() {
 	t.crossCheck(contract.FreshnessCrossCheck, "freshness", f.Fresh.OK)
 	t.crossCheck(contract.EchoCrossCheck, "failure echo", f.Echo)
 	t.crossCheck(contract.CooldownCrossCheck, "cooldown", f.Cooldown)
-	if broken := zeros(contract.InvariantMonitor, said[contract.InvariantMonitor]); broken != "" {
+	broken := zeros(contract.InvariantMonitor, said[contract.InvariantMonitor])
+	if holds := t.before.Position.Qty > 0 && t.v.Out.Holding && !t.v.Out.Sell; holds && broken == "" {
+		if why := t.requiredExit(); why != "" { // 04 sees no limits, and can be replaced too
+			broken = "the kernel holds a position that must be sold: " + why
+		}
+	}
+	if broken != "" {
 		t.broken = true
 		t.note(InvariantBroken, broken)
 	}
@@ -136,15 +142,11 @@ func zeros(id contract.ID, b contract.Bits) string {
 	return strings.Join(names, ", ")
 }
 
-// act decides on at most one action. An owed or excess sell comes first, then the kernel's buy,
-// then an armed burn.
+// act decides on at most one action. A pending exit comes first, then the kernel's buy, then an
+// armed burn.
 func (t *step) act() {
-	want := t.Facts.Risk.Excess
-	if t.next.Exit != "" {
-		want = t.next.Position.Qty
-	}
-	if want > 0 {
-		t.sell(want)
+	if t.next.Exit != "" && t.next.Position.Qty > 0 {
+		t.sell()
 	}
 	if t.verdict() && t.v.Out.Buy {
 		t.buy()

@@ -193,10 +193,7 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 	expect("the clock is set ahead", "89", 10)
 	w.ms += day
 	expect("the next day", "89", 1, "buy: kernel")
-	w.params.OnlyTimeEndsDay = false
 	expect("the price falls again", "78", 10, "sell: risk: daily loss")
-	w.ms -= day
-	expect("the clock is set back, in a ledger from before this rule", "78", 1, "buy: kernel")
 }
 
 func TestWhySaysWhatHappened(t *testing.T) {

@@ -28,7 +28,7 @@ type RiskFacts struct {
 	// Equity is what we own at the median, and Peak is its highest value, both in quote units.
 	// Without a median the last one is used.
 	Equity, Peak fixed.Value
-	// DayStart is the equity with which the day began.
+	// DayStart is the equity with which the day began. If it is 0 or less, a daily limit is breached.
 	DayStart fixed.Value
 	// Price is the median. Entry is what a unit of the position cost without fees, and High is the
 	// highest price since then.
@@ -76,9 +76,12 @@ func Risk(l RiskLimits, f RiskFacts) (RiskResult, error) {
 		if err != nil {
 			return RiskResult{Reason: "overflow"}, err
 		}
-		if lost >= l.MaxDailyLossBps {
+		if lost >= l.MaxDailyLossBps || f.DayStart <= 0 {
 			r.OK, r.Reason = false, "daily loss"
 		}
+	}
+	if f.Equity <= 0 { // the loss limits are shares of equity, so they fail closed without it
+		r.OK, r.Reason = false, "equity is 0 or less; fund the account, then restart the daemon"
 	}
 	dd, err := drawdownBps(f.Equity, f.Peak)
 	if err != nil {

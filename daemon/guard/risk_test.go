@@ -12,6 +12,7 @@ import (
 )
 
 func TestRisk(t *testing.T) {
+	const noEquity = "equity is 0 or less; fund the account, then restart the daemon"
 	limits := guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: val("10"), MaxDrawdownBps: 200}
 	for _, c := range []struct {
 		name         string
@@ -41,8 +42,9 @@ func TestRisk(t *testing.T) {
 		{"a total loss is 10000 bps", "0", 0, "0", "1000", guard.RiskResult{DrawdownBps: 10_000, Drawdown: true, Reason: "drawdown"}},
 		{"a loss of more than the peak is more than 10000 bps", "0", 0, "-500", "1000",
 			guard.RiskResult{DrawdownBps: 15_000, Drawdown: true, Reason: "drawdown"}},
-		{"a peak of zero has no drawdown", "0", 0, "-5", "0", guard.RiskResult{OK: true}},
-		{"a peak below zero has no drawdown", "0", 0, "-5", "-1", guard.RiskResult{OK: true}},
+		{"an account that was never funded", "0", 0, "0", "0", guard.RiskResult{Reason: noEquity}},
+		{"a peak of zero is a breach", "0", 0, "-5", "0", guard.RiskResult{Reason: noEquity}},
+		{"a peak below zero is a breach", "0", 0, "-5", "-1", guard.RiskResult{Reason: noEquity}},
 		{"a drawdown and an excess are both reported", "11", 12, "980", "1000",
 			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Excess: val("1"), Reason: "drawdown"}},
 	} {
@@ -65,6 +67,16 @@ func TestTheLossOfADayIsLimited(t *testing.T) {
 		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val(equity), Peak: val("1010"), DayStart: val("1000")})
 		if err != nil || got.OK != ok || !ok && got.Reason != "daily loss" {
 			t.Errorf("equity of %s on a day that began with 1000, and may lose 2 %%: expected OK to be %t, found %+v, %v", equity, ok, got, err)
+		}
+	}
+}
+
+func TestADayThatStartsWithoutEquityBreachesTheDailyLimit(t *testing.T) {
+	limits := guard.RiskLimits{MaxDrawdownBps: 10_000, MaxDailyLossBps: 200}
+	for _, start := range []string{"0", "-1"} {
+		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val("10"), Peak: val("10"), DayStart: val(start)})
+		if err != nil || got.OK || got.Reason != "daily loss" {
+			t.Errorf("a day that started with %s: expected a breach of the daily limit, found %+v, %v", start, got, err)
 		}
 	}
 }

@@ -42,6 +42,9 @@ type Options struct {
 	// refuses a ledger that is shorter, or that was different at that size. A zero Leaf or Root is
 	// not compared; a zero Size means that no head is known.
 	Known Head
+	// CheckBoot, if set, gets the newest boot record after the ledger is verified and before Open
+	// writes to it. Open returns its error.
+	CheckBoot func(*Record) error
 	// Space says when the disk counts as full.
 	Space SpaceOptions
 

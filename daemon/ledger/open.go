@@ -93,6 +93,11 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.CheckBoot != nil && found.Boot != nil {
+		if err := o.CheckBoot(found.Boot); err != nil {
+			return nil, err
+		}
+	}
 
 	// Everything is checked. Only from here on does Open change the folder.
 	for _, name := range f.spare {

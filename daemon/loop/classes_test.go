@@ -160,7 +160,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("state.out", 1)
 				}
 			},
-			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell invariant; outcome sell filled; 05 OracleStale; 05 BeliefDiffers; 05 " +
+			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell stale; outcome sell filled; 05 OracleStale; 05 BeliefDiffers; 05 " +
 				"InvariantBroken; " +
 				"06 OracleStale; 06 BeliefDiffers; 06 InvariantBroken; 07 OracleStale; 07 BeliefDiffers; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,

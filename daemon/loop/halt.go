@@ -22,6 +22,8 @@ const (
 	HaltLedgerDamaged    HaltReason = "LedgerDamaged"
 	HaltLedgerLocked     HaltReason = "LedgerLocked"
 	HaltReplayDiverged   HaltReason = "ReplayDiverged"
+	// HaltRulesMismatch: the ledger is intact, but was written under another version of core.Rules.
+	HaltRulesMismatch HaltReason = "RulesMismatch"
 	// HaltLedgerNewOrigin: the folder has another ledger, such as a restored one, and lacks records
 	// that are known. It ends when a person accepts that ledger.
 	HaltLedgerNewOrigin HaltReason = "LedgerNewOrigin"

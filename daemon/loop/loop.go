@@ -90,7 +90,7 @@ type Parts struct {
 	// Redact removes credentials from a text. Whatever venue and sources say passes through it
 	// first.
 	Redact func(string) string
-	// Boot is the boot record. The loop fills in parameters, engine and baseline.
+	// Boot is the boot record. The loop fills in rules, parameters, engine and baseline.
 	Boot core.Boot
 }
 
@@ -183,7 +183,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 // writeBoot commits the boot record and takes it up.
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	info := l.Specs.Info()
-	l.boot.Params, l.boot.Config = Params(l.Config), "sha256:"+l.Config.Digest
+	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, Params(l.Config), "sha256:"+l.Config.Digest
 	l.boot.Engine, l.boot.Binary = info.Engine+" "+info.Version, info.BinaryDigest
 	l.boot.Baseline = l.Venue.Account(ctx)
 	l.boot.Baseline.Err = l.redacted(l.boot.Baseline.Err)

@@ -15,8 +15,7 @@ const mostGainBps = 1_000
 func Params(c *config.Config) core.Params {
 	p := core.Params{
 		FailHoldTicks: uint64(c.Tick.FailHoldTicks), ClearTicks: uint64(c.Quarantine.ClearTicks),
-		ManualRelease: c.Quarantine.Release == config.ReleaseManual, IncidentPerReason: true,
-		LimitFollowsFall: true, OnlyTimeEndsDay: true,
+		ManualRelease: c.Quarantine.Release == config.ReleaseManual,
 		Freshness: guard.FreshnessLimits{
 			MinQuorum: int(c.Oracle.MinQuorum), ToleranceBps: c.Oracle.ToleranceBps, MaxSkewMS: c.Oracle.MaxSkew.Milliseconds(),
 		},

@@ -199,6 +199,11 @@ func (j *judgement) kernel(mem trade, e *evidence) {
 	j.expect(Timeout, !expired || !out.State && !out.TimerB0 && !out.TimerB1 && (!mem.bought || out.Sell),
 		"the kernel does not leave and reset when its time is up")
 
+	// Core sells anyway, so the order alone would not show a spec that ignores a limit.
+	holds := s.Position.Qty > 0 && out.Holding && !out.Sell
+	j.expect(Stops, !holds || !e.stopHit(), "a stop is hit, and the kernel does not sell in the same tick")
+	j.expect(Timeout, !holds || f.TicksHeld < e.params.Risk.MaxPositionTicks, "a position is above its age limit, and the kernel holds it")
+
 	j.expect(Exclusivity, !(out.Buy && out.Sell), "the kernel buys and sells at once")
 	j.expect(Exclusivity, !out.Sell || mem.bought, "the kernel sells what it did not buy")
 

@@ -28,6 +28,7 @@ var kernelMutants = []mutant{
 		"(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1] & ifailure_echo[t]')", Echo},
 	{"enters without looking at the market", kernelAt, "= ostate[t-1]' & iprice[t]' & ivolume[t] & itrend[t]", "= ostate[t-1]'", Freshness},
 	{"stays without freshness", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", Freshness},
+	{"stays when a stop is hit", kernelAt, "(iprice[t] & oholding[t-1])' & " + timerUp, timerUp, Stops},
 	{"stays when the time is up", kernelAt, "(iprice[t] & oholding[t-1])' & " + timerUp, "(iprice[t] & oholding[t-1])'", Timeout},
 	{"a timer that starts one tick late", kernelAt, "(otimer_b0[t]     = ostate[t] & otimer_b0[t-1]')",
 		"(otimer_b0[t]     = ostate[t] & ostate[t-1] & otimer_b0[t-1]')", Timeout},
@@ -102,6 +103,7 @@ var monitorMutants = []mutant{
 		"icooldown_ok[t] &", Agreement},
 	{"08 does not pass the echo on", int(contract.ExitAdapter), "(ofailure_echo[t] = iecho[t] | iquarantined[t])",
 		"(ofailure_echo[t] = iquarantined[t])", Echo},
+	{"08 does not pass a breached limit on", int(contract.ExitAdapter), "| irisk_breached[t])", "| irisk_breached[t] & iposition[t]')", Stops},
 	{"08 passes a profit on under an echo", int(contract.ExitAdapter), "ifresh[t] & iposition[t] & iecho[t]' & iquarantined[t]'",
 		"ifresh[t] & iposition[t] & iquarantined[t]'", Profit},
 	{"08 passes a profit on that the guard denies", int(contract.ExitAdapter), "(oprofit_guard[t] = iprofit_ok[t] & ifresh[t]",
@@ -125,7 +127,19 @@ func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 		{"stays when it is told that the time is up", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'",
 			"ostate[t-1]", Timeout},
 		{"stays without freshness", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", Freshness},
+		{"stays when a stop is hit", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' &", "ostate[t-1] &", Stops},
 	})
+}
+
+// V35 learns of an age limit below its own three ticks only through 08.
+func TestAnExitAdapterThatDropsTheAgeLimitIsRefuted(t *testing.T) {
+	t.Parallel()
+	set, d := bundled(t, specs.KernelV35), Timeout
+	s := &set[contract.ExitAdapter]
+	*s = spec(s.Name, strings.Replace(s.Text, " | irisk_breached[t])", " | irisk_breached[t] & iposition[t]')", 1))
+	if r := prove(t, set, tiny, Options{Only: &d}); r.Verdicts[0].Proven {
+		t.Fatalf("expected %s to be refuted, found it proven over %d states", d, r.States)
+	}
 }
 
 // limitsFor returns small limits, or tiny ones for disciplines that need all states.

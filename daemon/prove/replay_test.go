@@ -264,7 +264,7 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 			own := ticks[i].record.Facts.Want != ""
 			other := !own || says != nil && says.Missing == "" && says.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
-				return hit(last) && !owed || buys && wishes && !other
+				return hit(last) && (!owed || spoke && out.Holding && !out.Sell) || buys && wishes && !other
 			}
 			wishes = own && hit(&ticks[i]) || wishes && !other
 		}

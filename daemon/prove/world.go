@@ -45,9 +45,8 @@ func newWorld(l Limits) *world {
 		autoAnomaly: []core.Anomaly{{Code: core.ClockStep}}, manualAnomaly: []core.Anomaly{{Code: core.LedgerDamaged}},
 		params: core.Params{
 			FailHoldTicks: l.FailHoldTicks, ClearTicks: l.ClearTicks, ManualRelease: l.ManualRelease, ExitOnLeaseRisk: !l.HoldOnLeaseRisk,
-			IncidentPerReason: true, LimitFollowsFall: true, OnlyTimeEndsDay: true,
 			Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000}},
-			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: 200,
+			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000,
 			CooldownTicks: l.CooldownTicks,
 			Risk: guard.RiskLimits{MaxPositionTicks: l.MaxPositionTicks, MaxPositionQty: full, MaxDrawdownBps: 5000,
 				Stops: guard.StopLimits{TrailingBps: 5000}},

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -29,6 +28,7 @@ type Result struct {
 // then, if it is not nil. It gets the bytes read so far, and those that there were at the start.
 //
 // A record that does not follow is a [*DivergedError], and damage is a [*ledger.CorruptionError].
+// A ledger of another rules version is a [*RulesError].
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
@@ -98,11 +98,7 @@ func (a *audit) start(rec *ledger.Record) error {
 		a.result.Passed++
 		return nil
 	}
-	var snap core.Snapshot
-	if err := decode(rec, &snap); err != nil {
-		return err
-	}
-	err := a.replayer.restore(a.dir, rec, &snap)
+	err := a.replayer.restore(a.dir, rec)
 	if errors.As(err, new(*ledger.PrunedError)) {
 		a.replayer = Replayer{}
 		a.result.Passed++

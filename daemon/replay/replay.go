@@ -33,6 +33,35 @@ func (e *DivergedError) Error() string {
 	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
 }
 
+// RulesError reports a ledger that was written under another version of [core.Rules]. Such a ledger
+// can be verified, but neither replayed nor continued. It is no sign of tampering.
+type RulesError struct {
+	// Seq is the boot record's sequence number, and Found is its rules version.
+	Seq   uint64
+	Found int
+}
+
+// Error names both versions and what to do.
+func (e *RulesError) Error() string {
+	return fmt.Sprintf("boot record %d was written under rules version %d, and this taud needs version %d: "+
+		"use the taud that wrote the ledger, or close its position with that taud and start a new ledger", e.Seq, e.Found, core.Rules)
+}
+
+// CheckRules returns a [*RulesError] if a boot record has another rules version. It reads no other
+// field, because their format may differ between versions.
+func CheckRules(boot *ledger.Record) error {
+	var b struct {
+		Rules int `json:"rules"`
+	}
+	if err := decode(boot, &b); err != nil {
+		return err
+	}
+	if b.Rules != core.Rules {
+		return &RulesError{boot.Seq, b.Rules}
+	}
+	return nil
+}
+
 // Replayer runs core and specs on records, one after the other, and compares the results with what
 // the records say, byte by byte. The zero value begins with an empty ledger.
 type Replayer struct {
@@ -101,6 +130,9 @@ func (r *Replayer) boot(rec *ledger.Record) error {
 // useBoot puts a boot record in force: its parameters, and its specs in the embedded engine. It
 // does not change the state.
 func (r *Replayer) useBoot(rec *ledger.Record) (*core.Boot, error) {
+	if err := CheckRules(rec); err != nil {
+		return nil, err
+	}
 	var boot core.Boot
 	if err := decode(rec, &boot); err != nil {
 		return nil, err
@@ -217,11 +249,7 @@ func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
 	}
 	from := uint64(0)
 	if found.Snapshot != nil {
-		var snap core.Snapshot
-		if err := decode(found.Snapshot, &snap); err != nil {
-			return nil, err
-		}
-		if err := r.restore(dir, found.Snapshot, &snap); err != nil {
+		if err := r.restore(dir, found.Snapshot); err != nil {
 			return nil, err
 		}
 		from = found.Snapshot.Seq + 1
@@ -238,7 +266,13 @@ func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
 }
 
 // restore takes the state from a snapshot, under the boot record that the snapshot names.
-func (r *Replayer) restore(dir string, at *ledger.Record, snap *core.Snapshot) error {
+func (r *Replayer) restore(dir string, at *ledger.Record) error {
+	var snap struct {
+		Boot uint64 `json:"boot"`
+	}
+	if err := decode(at, &snap); err != nil {
+		return err
+	}
 	for rec, err := range ledger.Scan(dir, snap.Boot) {
 		if err != nil {
 			return err
@@ -249,7 +283,11 @@ func (r *Replayer) restore(dir string, at *ledger.Record, snap *core.Snapshot) e
 		if _, err := r.useBoot(rec); err != nil {
 			return err
 		}
-		r.State, r.SettledMS = snap.State, at.UnixMilli
+		var whole core.Snapshot // its format is known only now that the rules are checked
+		if err := decode(at, &whole); err != nil {
+			return err
+		}
+		r.State, r.SettledMS = whole.State, at.UnixMilli
 		if open := r.State.Open; open != nil {
 			r.OrderIDs = append(r.OrderIDs, open.ID)
 		}

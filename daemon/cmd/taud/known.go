@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/report/lease"
 )
 
@@ -184,9 +185,11 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 		d.known.report.Ledger, d.known.report.Proof = nil, nil
 		d.log.Info("a ledger of another origin, which a person has accepted", "known", origin, "origin", name)
 	}
-	opened, recovery, err := ledger.Open(dir, ledger.Options{SegmentBytes: d.config.Ledger.SegmentBytes, Known: known, Space: marks(d.config)})
+	opened, recovery, err := ledger.Open(dir, ledger.Options{
+		SegmentBytes: d.config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: marks(d.config),
+	})
 	damaged := errors.As(err, new(*ledger.CorruptionError))
-	d.locked = err == nil || damaged
+	d.locked = err == nil || damaged || errors.As(err, new(*replay.RulesError))
 	if damaged && known.Size > 0 && name != "" && name != origin {
 		d.found = name
 		return nil, &loop.HaltError{Reason: loop.HaltLedgerNewOrigin, Err: fmt.Errorf("expected the ledger %s, found %s; if that is intended, "+

@@ -159,7 +159,7 @@ type daemon struct {
 	ledger *ledger.Ledger
 	// found is the origin of a ledger that was not accepted.
 	found string
-	// locked: this run has the ledger's lock, or had it and found the ledger damaged.
+	// locked: this run has the ledger's lock, or had it and found the ledger unusable.
 	locked bool
 	// epoch and lastBoot are what the ledger knows of earlier daemons. lastBoot is nil until the
 	// ledger was replayed.
@@ -393,6 +393,8 @@ func ledgerReason(err error) loop.HaltReason {
 		return loop.HaltLedgerLocked
 	case errors.As(err, new(*replay.DivergedError)):
 		return loop.HaltReplayDiverged
+	case errors.As(err, new(*replay.RulesError)):
+		return loop.HaltRulesMismatch
 	}
 	return loop.HaltLedgerUnreadable
 }

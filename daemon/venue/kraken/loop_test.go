@@ -618,6 +618,23 @@ func TestAWithdrawalBehindTheDaemonsBackIsNoticed(t *testing.T) {
 	d.reconcile()
 }
 
+func TestAnAgentThatStartedBeforeItsDepositTradesAfterARestart(t *testing.T) {
+	d := newDesk(t, nil)
+	d.must(d.ledger.Close())
+	deposit := d.server.Balance("ZUSD")
+	d.server.Add("ZUSD", -deposit)
+	d.dir = t.TempDir() // a new ledger, on the empty account
+	d.begin()
+	d.server.Add("ZUSD", deposit)
+	d.ticks(10)
+	if orders := d.server.Orders(); len(orders) > 0 {
+		t.Fatalf("expected no order with an equity of 0, found %+v", orders)
+	}
+	d.kill()
+	d.until("a position", 10, d.held)
+	d.reconcile()
+}
+
 func TestALedgerOfAnotherMarketIsNotTraded(t *testing.T) {
 	d := newDesk(t, nil)
 	d.until("a position", 10, d.held)

@@ -1,0 +1,155 @@
+package core_test
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// long runs one tick with a strategy that wants a position.
+func (w *world) long(price string) core.Tick {
+	w.t.Helper()
+	o := w.observe(price)
+	o.Proposal = wish(core.Long)
+	d := w.tick(o)
+	return core.NewTick(&o, &w.said, &w.state, &d)
+}
+
+// restart recovers the state from a snapshot, and boots with the given balance.
+func (w *world) restart(balance core.Account) {
+	w.t.Helper()
+	body, err := core.Encode(core.Snapshot{State: w.state})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	var snap core.Snapshot
+	if err := json.Unmarshal(body, &snap); err != nil {
+		w.t.Fatal(err)
+	}
+	boot := core.Boot{Config: "c", Baseline: balance}
+	for i, digest := range w.state.Specs {
+		boot.Specs[i].Digest = digest
+	}
+	w.state = core.ApplyBoot(snap.State, &boot)
+}
+
+func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
+	// The kernel ignores prices, freshness and failures, and monitor 04 does not notice.
+	edits := []string{
+		"(iprice[t] & oholding[t-1])' & ", "",
+		"& ivolume[t] & ifailure_echo[t]')", ")",
+		"(ofresh_exec[t] = ", "(ofresh_exec[t] = ifresh[t]' | ",
+		"(ofresh_exit[t] = ", "(ofresh_exit[t] = ifresh[t]' | ",
+		"(oecho_exit[t] = ", "(oecho_exit[t] = iecho[t] | ",
+	}
+	for name, c := range map[string]struct {
+		price, reason string
+		edit          func(*core.Params, *core.Observation)
+	}{
+		"stop loss":     {"96", "risk: stop-loss", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.LossBps = 300 }},
+		"trailing stop": {"96", "risk: trailing stop", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
+		"take profit":   {"104", "risk: take-profit", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
+		"daily loss":    {"80", "risk: daily loss", func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
+		"drawdown":      {"80", "failure echo", func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
+		"holding time":  {"100", "risk: held too long", func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
+		"position size": {"100", "risk: position too large", func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
+		"stale prices":  {"", "stale", func(*core.Params, *core.Observation) {}},
+		"an anomaly":    {"100", "failure echo", func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} }},
+		"flatten":       {"100", "flatten", func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newEditedWorld(t, ownStrategy(), edits)
+			w.long("100")
+			w.answer(core.Filled, one)
+			o := w.observe(c.price)
+			c.edit(&w.params, &o)
+			d := w.tick(o)
+			if w.said.Err != "" || w.said.Out.Sell {
+				t.Fatalf("expected the edited kernel to hold on, found %+v", w.said)
+			}
+			wantAction(t, d, core.Sell, true, c.reason)
+			if d.Action.Qty != one {
+				t.Errorf("expected the whole position to be sold, found %s", d.Action.Qty)
+			}
+			want := core.Anomaly{Code: core.InvariantBroken, Detail: "the kernel holds a position that must be sold: " + c.reason}
+			if !slices.Contains(d.Anomalies, want) || !w.state.Quarantine.Manual {
+				t.Errorf("expected %+v and a manual quarantine, found %+v and %+v", want, d.Anomalies, w.state.Quarantine)
+			}
+		})
+	}
+}
+
+// Of an equity of 100000, a day may lose 10.
+func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
+	for name, gap := range map[string]func(*world){
+		"daily ticks":          func(w *world) { w.ms += day },
+		"three days of outage": func(w *world) { w.ms += 3 * day; w.restart(core.Account{Quote: w.quote}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := ownStrategy()
+			p.Risk.MaxDailyLossBps = 1
+			w := newWorld(t, p)
+			w.ms = 1_700_000_000_000
+			w.long("100")
+			w.answer(core.Filled, one)
+			gap(w)
+			if tick := w.long("89"); tick.Facts.Risk.Reason != "daily loss" || tick.Act == nil || tick.Act.Side != core.Sell {
+				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, tick.Why())
+			}
+		})
+	}
+}
+
+func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
+	p := ownStrategy()
+	p.Risk.MaxDailyLossBps = 1
+	w := newWorld(t, p)
+	w.ms = 1_700_000_000_000
+	w.long("100")
+	w.answer(core.Filled, one)
+	w.long("")
+	w.state.Open.Reference = 89 * one // the price of the fill
+	w.answer(core.Filled, one)
+	w.ms += day
+	if risk := w.long("89").Facts.Risk; risk.Reason != "daily loss" {
+		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
+	}
+}
+
+func TestAnUnfundedAgentBuysNothingUntilItRestartsWithFunds(t *testing.T) {
+	p := ownStrategy()
+	p.Risk.MaxDailyLossBps = 200
+	w := newWorld(t, p)
+	w.ms = 1_700_000_000_000
+	w.state = core.State{Specs: w.state.Specs}
+	w.restart(core.Account{})
+	w.quote = 1000 * one // the deposit arrives
+	blocked := func(when string) {
+		t.Helper()
+		const want = "nothing was bought: risk limit: equity is 0 or less; fund the account, then restart the daemon"
+		if tick := w.long("100"); tick.Act != nil || !strings.HasSuffix(tick.Why(), want) {
+			t.Fatalf("%s: expected %q, found %q", when, want, tick.Why())
+		}
+	}
+	blocked("after the deposit")
+	w.restart(core.Account{Err: "no answer"})
+	blocked("after a restart without a balance")
+
+	w.restart(core.Account{Quote: w.quote})
+	if tick := w.long("100"); tick.Act == nil || tick.Facts.Equity != w.quote {
+		t.Fatalf("expected a buy and an equity of %s, found %s: %s", w.quote, tick.Facts.Equity, tick.Why())
+	}
+	w.answer(core.Filled, one)
+	if tick := w.long("80"); tick.Exit != "risk: daily loss" {
+		t.Fatalf("expected the daily limit to count from the deposit, found %s", tick.Why())
+	}
+	w.answer(core.Filled, one)
+
+	w.restart(core.Account{Quote: w.quote})
+	if tick := w.long("80"); tick.Facts.Risk.Reason != "daily loss" {
+		t.Fatalf("expected a restart of a funded agent to keep the day's loss, found %s", tick.Why())
+	}
+}
