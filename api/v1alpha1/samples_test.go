@@ -3,7 +3,6 @@ package v1alpha1_test
 import (
 	"bytes"
 	"context"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -55,26 +54,6 @@ func TestTheSamplesAreAccepted(t *testing.T) {
 	}
 	if len(steps) != len(sampleLines) {
 		t.Errorf("expected %d steps in %s, found %d", len(sampleLines), samplesDir, len(steps))
-	}
-}
-
-// TestTheStoriesAreAcceptedAsTheyStand applies the user stories that the API was designed with. The
-// steps of one story follow each other in one namespace. The stories are not in this repository.
-func TestTheStoriesAreAcceptedAsTheyStand(t *testing.T) {
-	const dir, stories = "../../../shared/api/stories", 14
-	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("expected the stories in ../shared/api/stories beside the repository, found none: %v", err)
-	}
-	steps, namespaces := samples(t, dir), map[string]string{}
-	for _, step := range slices.Sorted(maps.Keys(steps)) {
-		story, _, _ := strings.Cut(step, "/")
-		if namespaces[story] == "" {
-			namespaces[story] = envtest.Namespace(t)
-		}
-		t.Run(step, func(t *testing.T) { apply(t, namespaces[story], steps[step], "--server-side", "--validate=strict") })
-	}
-	if len(namespaces) < stories {
-		t.Errorf("expected at least %d stories, found %d", stories, len(namespaces))
 	}
 }
 

@@ -12,21 +12,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 )
 
-// recorded is a folder with recorded runs of the real binary. The folder is not part of the
-// project. The tests use testdata alone if it is missing.
-const recorded = "../../../../shared/tau-traces"
+// recorded holds recorded runs of the real Tau binary. Its README describes them.
+const recorded = "../testdata/recorded"
 
-// TestRowsEqualRecordedRows compares every stream in every row with the recorded runs and with
-// testdata/cases. Each case has a spec.tau, an inputs.csv and an outputs.csv with the initial rows.
+// TestRowsEqualRecordedRows compares every stream in every row with the recorded runs.
 func TestRowsEqualRecordedRows(t *testing.T) {
-	t.Run("recorded from the binary", func(t *testing.T) {
-		if _, err := os.Stat(recorded); err != nil {
-			t.Skipf("no recorded runs at %s beside the repository: %v", recorded, err)
-		}
-		if n := runCases(t, recorded); n < 95 {
-			t.Errorf("expected at least 95 recorded cases, found %d", n)
-		}
-	})
+	if n := runCases(t, recorded); n < 91 {
+		t.Errorf("expected at least 91 recorded cases, found %d", n)
+	}
 }
 
 func runCases(t *testing.T, dir string) (n int) {

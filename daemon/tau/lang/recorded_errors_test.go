@@ -31,7 +31,7 @@ var beyond = map[string]string{
 func TestAcceptedSpecsGiveTheRowsOfTheBinary(t *testing.T) {
 	f, err := os.Open(filepath.Join(recorded, "errors.csv"))
 	if err != nil {
-		t.Skipf("no recorded runs beside the repository: %v", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()

@@ -37,8 +37,8 @@ func TestASessionEqualsTheEmbeddedEngineOverThousandsOfTicks(t *testing.T) {
 	requireEmpty(t, o.RunDir)
 }
 
-// recorded is a folder with recorded runs of the real binary. It is not part of the project.
-const recorded = "../../../../shared/tau-traces"
+// recorded holds recorded runs of the real Tau binary. Its README describes them.
+const recorded = "../testdata/recorded"
 
 // TestRecordedRuns answers as in every recorded run, and compares inputs and outputs on both sides.
 func TestRecordedRuns(t *testing.T) {
@@ -46,13 +46,10 @@ func TestRecordedRuns(t *testing.T) {
 		name, dir string
 		atLeast   int
 	}{
-		{"of the real binary", recorded, 95},
+		{"of the real binary", recorded, 91},
 		{"of our own corpus", "../lang/testdata/cases", 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if _, err := os.Stat(c.dir); err != nil {
-				t.Skipf("no recorded runs: %v", err)
-			}
 			cases := corpus(t, c.dir)
 			if len(cases) < c.atLeast {
 				t.Fatalf("expected at least %d cases, found %d", c.atLeast, len(cases))

@@ -251,9 +251,9 @@ type recordedRun struct {
 
 func recordedErrors(t *testing.T) (list []recordedRun) {
 	t.Helper()
-	f, err := os.Open("../../../../../shared/tau-traces/errors.csv")
+	f, err := os.Open("../../testdata/recorded/errors.csv")
 	if err != nil {
-		t.Skipf("no recorded errors: %v", err)
+		t.Fatal(err)
 	}
 	defer f.Close()
 	rows, err := csv.NewReader(f).ReadAll()
