@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-
-	"golang.org/x/sys/unix"
 )
 
 // benchBody is 1 KB of the shape of a tick's: short members, decimal strings, a nested list.
@@ -54,7 +52,7 @@ func BenchmarkRawAppend(b *testing.B) {
 		if _, err := f.Write(line); err != nil {
 			b.Fatal(err)
 		}
-		if err := unix.Fdatasync(int(f.Fd())); err != nil {
+		if err := (osFile{f}).datasync(); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -2,8 +2,9 @@
 
 package ledger
 
-// The daemon runs on Linux only. Elsewhere kubectl tau checks copies of ledgers with this package.
-
+// datasync is a full sync. On macOS, os.File.Sync uses F_FULLFSYNC, which unlike fsync also flushes
+// the drive's cache.
 func (f osFile) datasync() error { return f.sync() }
 
+// allocate does nothing, so the reserve file holds no space. The low-space marks still stop buys.
 func (osFile) allocate(int64) error { return nil }

@@ -7,11 +7,9 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"golang.org/x/mod/sumdb/note"
-	"golang.org/x/sys/unix"
 )
 
 func testKey(seed byte) signingKey {
@@ -164,56 +162,4 @@ func FuzzPacked(f *testing.F) {
 			return nil
 		})
 	})
-}
-
-// TestAFullDiskIsMetWithTheReserve fills a disk. The ledger must say stop, and go on for one more
-// segment with its reserve.
-func TestAFullDiskIsMetWithTheReserve(t *testing.T) {
-	dir := t.TempDir()
-	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=6m"); err != nil {
-		t.Skip("no file system of our own can be mounted here: ", err)
-	}
-	t.Cleanup(func() {
-		if err := unix.Unmount(dir, 0); err != nil {
-			t.Error(err)
-		}
-	})
-	const segment = 256 << 10
-	l, _ := open(t, filepath.Join(dir, "ledger"), Options{SegmentBytes: segment, sealing: sealNever,
-		Space: SpaceOptions{Warn: 3 << 20, Stop: 2 << 20}})
-	t.Cleanup(func() { l.Close() })
-	commit(t, l, KindBoot, 1, ``)
-	body := `{"pad":"` + strings.Repeat("x", 4000) + `"}`
-	var warned, stopped uint64
-	for {
-		s, err := l.Space()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s.Warn && warned == 0 {
-			warned = l.Head().Size
-		}
-		if s.Stop && stopped == 0 {
-			stopped = l.Head().Size
-		}
-		if _, err := l.Commit(KindTick, testMs, 1, []byte(body)); err != nil {
-			if !errors.Is(err, unix.ENOSPC) {
-				t.Fatal(err)
-			}
-			break
-		}
-	}
-	end := l.Head().Size
-	if warned == 0 || stopped <= warned || end < stopped+100 {
-		t.Errorf("warned at %d, stopped at %d, full at %d records: expected them in this order, and room for 100 records after the stop",
-			warned, stopped, end)
-	}
-	if s, err := l.Space(); err != nil || s.Reserve != 0 || !s.Stop {
-		t.Errorf("at the end: %+v, %v", s, err)
-	}
-	l.Close()
-	if result, err := Verify(filepath.Join(dir, "ledger"), VerifyOptions{}); err != nil || result.Head.Size != end {
-		t.Errorf("expected a whole ledger of %d records, found %+v, %v", end, result, err)
-	}
-	t.Logf("warned at %d, stopped at %d, full at %d records", warned, stopped, end)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"log/slog"
 	"os"
+	"runtime"
 	"testing"
 	"time"
 
@@ -27,6 +28,9 @@ func TestMain(m *testing.M) {
 // withDouble runs the rig's specs in the double of the Tau binary. orders tells the double what to
 // do, in pairs of name and value.
 func (r *rig) withDouble(e config.Engine, deadline time.Duration, orders ...string) {
+	if runtime.GOOS != "linux" {
+		r.t.Skip("the Tau binary is supported only on Linux")
+	}
 	path, err := double.Path()
 	r.must(err)
 	r.t.Setenv("TAU_DOUBLE", "1")

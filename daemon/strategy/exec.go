@@ -227,14 +227,14 @@ func (s *Exec) begin() error {
 	cmd.Dir = s.Dir
 	cmd.Env = environment()
 	cmd.WaitDelay = time.Second // for a child of the program that holds its standard error open
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = childAttributes()
 	childIn, stdin, err := os.Pipe()
 	if err != nil {
 		return err
 	}
 	defer childIn.Close()
 	var out [2]int
-	if err := unix.Pipe2(out[:], unix.O_CLOEXEC); err != nil {
+	if err := closeOnExecPipe(out[:]); err != nil {
 		return errors.Join(err, stdin.Close())
 	}
 	childOut := os.NewFile(uintptr(out[1]), "strategy")

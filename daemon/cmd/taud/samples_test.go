@@ -209,15 +209,15 @@ func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	}
 	address := free.Addr().String()
 	_ = free.Close()
-	start := func(flags uintptr) (*exec.Cmd, error) {
+	start := func(attributes *syscall.SysProcAttr) (*exec.Cmd, error) {
 		c := exec.CommandContext(t.Context(), python, args...)
 		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:])
-		c.SysProcAttr = &syscall.SysProcAttr{Cloneflags: flags}
+		c.SysProcAttr = attributes
 		return c, c.Start()
 	}
-	service, err := start(syscall.CLONE_NEWPID)
+	service, err := start(asPID1())
 	if errors.Is(err, syscall.EPERM) { // without root it is a process like any other
-		service, err = start(0)
+		service, err = start(nil)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -12,8 +12,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // child is one process of the binary, in a folder of its own.
@@ -67,7 +65,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 	cmd.Dir, cmd.Env = dir, environment()
 	cmd.Stdout, cmd.Stderr = &c.out, &c.out
 	cmd.WaitDelay = time.Second // do not wait for a grandchild that keeps the output open
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	cmd.SysProcAttr = childAttributes()
 	if commands != "" {
 		r, w, err := os.Pipe()
 		if err != nil {
@@ -108,11 +106,27 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 	return c, nil
 }
 
+// environment returns the variables that the binary gets. The daemon's others are none of its
+// business: a proxy's URL may hold a password.
+func environment() (all []string) {
+	for _, each := range os.Environ() {
+		name, _, _ := strings.Cut(each, "=")
+		switch {
+		case strings.HasPrefix(name, "TAU_"), strings.HasPrefix(name, "LC_"):
+		case name == "PATH", name == "LANG", name == "TZ", name == "LD_LIBRARY_PATH":
+		case name == "POD_UID": // so that a person on the node sees whose process it is
+		default:
+			continue
+		}
+		all = append(all, each)
+	}
+	return all
+}
+
 // awaitEnd returns when the process has ended. The process is not reaped yet, so no other process
 // can have its id. It is then safe to kill the process group, which has the same id.
 func (c *child) awaitEnd(pid int) {
-	for unix.Waitid(unix.P_PID, pid, nil, unix.WEXITED|unix.WNOWAIT, nil) == unix.EINTR {
-	}
+	waitWithoutReaping(pid)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = true

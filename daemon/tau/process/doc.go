@@ -35,6 +35,6 @@
 // # What the package does not do
 //
 // It does not check whether the binary's answer is right. Package shadow compares it with the
-// embedded engine. The package runs on Linux only. It needs named pipes that open for both
-// directions, process groups and the signal at the death of a parent.
+// embedded engine. It runs the binary on Linux only, and [New] returns an error elsewhere. It needs
+// named pipes with deadlines, process groups and the parent-death signal.
 package process

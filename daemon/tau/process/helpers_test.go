@@ -31,6 +31,9 @@ func TestMain(m *testing.M) {
 // for a deadline sets its own.
 func useDouble(t testing.TB, protocol Protocol, orders ...string) Options {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("the Tau binary is supported only on Linux")
+	}
 	path, err := double.Path()
 	if err != nil {
 		t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -40,6 +41,9 @@ func embedded(t *testing.T, name string) *tau.Embedded {
 // both returns the stand-in for the binary, compared with the embedded engine.
 func both(t *testing.T, name string, protocol process.Protocol) *shadow.Engine {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("the Tau binary is supported only on Linux")
+	}
 	path, err := double.Path()
 	if err != nil {
 		t.Fatal(err)

@@ -130,20 +130,3 @@ func ownFolder(binary string) string {
 	}
 	return binary
 }
-
-// environment returns the variables that the binary gets. The daemon's others are none of its
-// business: a proxy's URL may hold a password.
-func environment() (all []string) {
-	for _, each := range os.Environ() {
-		name, _, _ := strings.Cut(each, "=")
-		switch {
-		case strings.HasPrefix(name, "TAU_"), strings.HasPrefix(name, "LC_"):
-		case name == "PATH", name == "LANG", name == "TZ", name == "LD_LIBRARY_PATH":
-		case name == "POD_UID": // so that a person on the node sees whose process it is
-		default:
-			continue
-		}
-		all = append(all, each)
-	}
-	return all
-}
