@@ -232,6 +232,9 @@ func (f *fleet) leases(change func(*coordinationv1.Lease, *corev1.Pod)) {
 
 // TestIdleCost measures 100 resources. Under the race detector figures mean little, and fewer do.
 func TestIdleCost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs in make test-long")
+	}
 	resources := 100
 	if race.Enabled {
 		resources = 20

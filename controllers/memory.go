@@ -35,6 +35,8 @@ type memory struct {
 	ungrown, ungrownAt string
 	// specs are the user's own, as last read.
 	specs userSpecs
+	// imageVolume is the last dry run of a template with an image volume.
+	imageVolume imageVolumeCheck
 }
 
 func (m *memories) get(key types.NamespacedName, uid types.UID) memory {

@@ -108,6 +108,11 @@ func (r *Reconciler) observeSpec(ctx context.Context, o *observed) error {
 	if o.WantedErr = specs.err; o.WantedErr == nil {
 		o.Wanted, o.WantedErr = desired.Render(td, r.Settings, specs.set)
 	}
+	if o.WantedErr == nil {
+		if o.WantedErr = r.checkImageVolume(ctx, o); o.WantedErr != nil {
+			o.Wanted = nil
+		}
+	}
 	o.Inputs = inputsOf(td, specs.own)
 	if image := td.Spec.Pod.Image; image != "" && image != r.Settings.Image && !slices.Contains(r.AllowedImages, image) {
 		o.ImageRefused = image

@@ -152,6 +152,9 @@ func requeueAfter(o *observed, p *plan) time.Duration {
 	if onTrial(o.upToDateBefore()) && o.ReportState.current() == nil {
 		sooner(o.probationLeft())
 	}
+	if o.memory.imageVolume.err != nil {
+		sooner(imageVolumeRetry)
+	}
 	if o.TauDaemon.Spec.Engine.Specs != nil {
 		sooner(max(o.memory.specs.expires().Sub(o.Now), time.Second))
 	}

@@ -1,17 +1,28 @@
 package controllers
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	applyapps "k8s.io/client-go/applyconfigurations/apps/v1"
+	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/hack/envtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -150,15 +161,17 @@ func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
 	}
 }
 
+func withTauImage(s *v1alpha1.TauDaemonSpec) {
+	s.Engine.Type, s.Engine.Tau = v1alpha1.EngineBoth, &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1"}
+}
+
 func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {
 	w := newWorld(t)
 	ns := &corev1.Namespace{}
 	w.must(w.c.Get(w.ctx, client.ObjectKey{Name: w.ns}, ns))
 	ns.Labels["pod-security.kubernetes.io/enforce"] = "restricted"
 	w.must(w.c.Update(w.ctx, ns))
-	pod := w.running(func(s *v1alpha1.TauDaemonSpec) {
-		s.Engine.Type, s.Engine.Tau = v1alpha1.EngineBoth, &v1alpha1.TauBinarySpec{Image: "registry.test/tau:1"}
-	})
+	pod := w.running(withTauImage)
 	image := false
 	for _, v := range pod.Spec.Volumes {
 		image = image || v.Image != nil && v.Image.Reference == "registry.test/tau:1"
@@ -170,4 +183,85 @@ func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {
 	if wrote := w.pass(); len(wrote) != 0 {
 		t.Errorf("expected no write, found %v", wrote)
 	}
+}
+
+// disableImageVolumes drops image volumes and their mounts from each StatefulSet that the operator
+// applies, as an API server without the feature gate does. Since Kubernetes 1.36 the real gate can't
+// be turned off.
+func (w *world) disableImageVolumes() (enable func()) {
+	var enabled atomic.Bool
+	cfg := envtest.Config(w.t)
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(req *http.Request) (*http.Response, error) {
+			if enabled.Load() || req.Method != http.MethodPatch || !strings.Contains(req.URL.Path, "/statefulsets/") {
+				return next.RoundTrip(req)
+			}
+			set := &applyapps.StatefulSetApplyConfiguration{}
+			w.must(json.NewDecoder(req.Body).Decode(set))
+			pod := set.Spec.Template.Spec
+			if i := slices.IndexFunc(pod.Volumes, func(v applycore.VolumeApplyConfiguration) bool { return v.Image != nil }); i >= 0 {
+				name, daemon := *pod.Volumes[i].Name, &pod.Containers[0]
+				pod.Volumes = slices.Delete(pod.Volumes, i, i+1)
+				daemon.VolumeMounts = slices.DeleteFunc(daemon.VolumeMounts,
+					func(m applycore.VolumeMountApplyConfiguration) bool { return *m.Name == name })
+			}
+			body, err := json.Marshal(set)
+			w.must(err)
+			req = req.Clone(req.Context())
+			req.Body, req.ContentLength, req.GetBody = io.NopCloser(bytes.NewReader(body)), int64(len(body)), nil
+			return next.RoundTrip(req)
+		})
+	})
+	c, err := client.NewWithWatch(cfg, client.Options{Scheme: w.c.Scheme(), Mapper: w.c.RESTMapper()})
+	w.must(err)
+	w.c = c
+	w.restartOperator()
+	return func() { enabled.Store(true) }
+}
+
+func (w *world) expectNoImageVolumes() {
+	w.t.Helper()
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
+	m := w.condition(v1alpha1.ConditionStalled).Message
+	if !strings.Contains(m, "ImageVolume") || !strings.Contains(m, "spec.engine.tau.claimName") {
+		w.t.Errorf("expected a message that names the feature gate and claimName, found %q", m)
+	}
+}
+
+func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) {
+	w := newWorld(t)
+	enable := w.disableImageVolumes()
+	w.create(withTauImage)
+	w.settle()
+	w.expectNoImageVolumes()
+	if err := w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), &appsv1.StatefulSet{}); !apierrors.IsNotFound(err) {
+		t.Errorf("expected no StatefulSet, found %v", err)
+	}
+	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
+	if err != nil || result.RequeueAfter != imageVolumeRetry {
+		t.Errorf("expected a requeue after %s and no error, found %s and %v", imageVolumeRetry, result.RequeueAfter, err)
+	}
+	enable()
+	w.later(imageVolumeRetry)
+	w.settle()
+	w.expectNo(v1alpha1.ConditionStalled)
+	if volumes := w.set().Spec.Template.Spec.Volumes; !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Image != nil }) {
+		t.Errorf("expected an image volume, found %+v", volumes)
+	}
+}
+
+func TestWithoutImageVolumesARunningPodStaysUntilAClaimIsNamed(t *testing.T) {
+	w := newWorld(t)
+	w.disableImageVolumes()
+	w.running(nil)
+	before := w.set().Generation
+	w.edit(withTauImage)
+	w.expectReplaced("with an image", false)
+	w.expectNoImageVolumes()
+	if orders, _ := w.commands(); orders.Rest || w.set().Generation != before {
+		t.Errorf("expected the agent to keep trading with generation %d of its StatefulSet, found %+v and %d", before, orders, w.set().Generation)
+	}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau = &v1alpha1.TauBinarySpec{ClaimName: "tau"} })
+	w.expectReplaced("with a claim", true)
+	w.expectNo(v1alpha1.ConditionStalled)
 }

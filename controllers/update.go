@@ -46,6 +46,7 @@ import (
 // Under every policy, the pod stays in these cases:
 //
 //   - The spec is invalid, or its image is not allowed.
+//   - The spec needs an image volume, and the cluster has none.
 //   - The volume claim does not fit the spec, or is being deleted.
 //   - Somebody else's object has the name of a child that the pod needs (NameTaken).
 //   - An agent on paper is to go live, and its venue account is in use (AccountInUse).

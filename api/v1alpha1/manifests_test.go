@@ -71,6 +71,9 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 	golden.Compare(t, file, found.String())
 }
 
+// typeNames converts a type error of Kubernetes 1.34 to the wording of 1.37.
+var typeNames = strings.NewReplacer(`type integer: "number"`, `type int32: "float64"`)
+
 // refusals returns what the API server says of each wrong field.
 func refusals(t *testing.T, spec string, err error) []string {
 	t.Helper()
@@ -89,7 +92,7 @@ func refusals(t *testing.T, spec string, err error) []string {
 	for _, cause := range status.Status().Details.Causes {
 		// The API server's remark that it did not check all rules names no field of ours.
 		if cause.Field != "<nil>" && cause.Field != "" {
-			said = append(said, cause.Field+": "+withoutValue(cause.Message))
+			said = append(said, cause.Field+": "+typeNames.Replace(withoutValue(cause.Message)))
 		}
 	}
 	slices.Sort(said)

@@ -81,6 +81,7 @@ func start() {
 		ControlPlaneStartTimeout: startTimeout,
 		ControlPlaneStopTimeout:  startTimeout,
 	}
+	env.ControlPlane.GetAPIServer().Configure().Append("feature-gates", "ImageVolume=true") // off before 1.35, removed in 1.39
 	if _, err := env.Start(); err != nil {
 		plane.err = errors.Join(err, env.Stop())
 		return
