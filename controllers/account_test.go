@@ -12,7 +12,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/hack/envtest"
 )
 
 // onMarket makes a spec Live, with prices of a real market and without a venue.
@@ -39,7 +38,7 @@ func onUniswap(account string) func(*v1alpha1.TauDaemonSpec) {
 
 // neighbour returns another world under the same operator.
 func (w *world) neighbour() *world {
-	other := newWorld(w.t)
+	other := newWorldIn(w.t, w.c, w.scope)
 	other.r, other.writes = w.r, w.writes
 	return other
 }
@@ -54,6 +53,7 @@ func (w *world) expectInUse(by string) {
 }
 
 func TestTheOlderResourceKeepsAVenueAccountAcrossNamespaces(t *testing.T) {
+	t.Parallel()
 	account := "0x" + strings.Repeat("aB", 20)
 	first := newWorld(t)
 	first.running(onUniswap(account))
@@ -97,6 +97,7 @@ func TestTheOlderResourceKeepsAVenueAccountAcrossNamespaces(t *testing.T) {
 // TestAnAgentThatWentToPaperHasNoRightToItsOldAccount: another agent may have taken the account
 // meanwhile.
 func TestAnAgentThatWentToPaperHasNoRightToItsOldAccount(t *testing.T) {
+	t.Parallel()
 	account := "0x" + strings.Repeat("b2", 20)
 	first := newWorld(t)
 	pod := first.running(onUniswap(account))
@@ -129,6 +130,7 @@ func TestAnAgentThatWentToPaperHasNoRightToItsOldAccount(t *testing.T) {
 }
 
 func TestOtherAccountsAreNotInUse(t *testing.T) {
+	t.Parallel()
 	account := "0x" + strings.Repeat("c0", 20)
 	first := newWorld(t)
 	first.running(onUniswap(account))
@@ -149,6 +151,7 @@ func TestOtherAccountsAreNotInUse(t *testing.T) {
 }
 
 func TestTwoKrakenAgentsOfOneSecretAreOneAccount(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(onKraken("kraken"))
 	td := w.manifest()
@@ -185,6 +188,7 @@ func TestTheElderResourceIsTheOneThatWasMadeFirst(t *testing.T) {
 }
 
 func TestANewLeaseNamesTheLongestDurationOfTheAccount(t *testing.T) {
+	t.Parallel()
 	account := "0x" + strings.Repeat("e7", 20)
 	first := newWorld(t)
 	first.running(func(s *v1alpha1.TauDaemonSpec) {
@@ -204,6 +208,7 @@ func TestANewLeaseNamesTheLongestDurationOfTheAccount(t *testing.T) {
 }
 
 func TestOnlyTheFirstLeaseOfAPaperResourceNeedNotBeWaitedFor(t *testing.T) {
+	t.Parallel()
 	released := func(w *world) bool { _, found := w.lease().Annotations[v1alpha1.AnnotationReleased]; return found }
 	w := newWorld(t)
 	w.create(nil)
@@ -226,10 +231,11 @@ func TestOnlyTheFirstLeaseOfAPaperResourceNeedNotBeWaitedFor(t *testing.T) {
 
 // TestNobodyElseStopsALiveAgent: labels on objects that anybody may make have no effect.
 func TestNobodyElseStopsALiveAgent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(onUniswap("0x" + strings.Repeat("d8", 20)))
 	digest := desired.AccountDigest(w.resource())
-	stranger := envtest.Namespace(t)
+	stranger := w.neighbour().ns
 	labels := map[string]string{desired.LabelName: "x", desired.LabelAccount: digest}
 	w.must(w.c.Create(w.ctx, &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: stranger, Name: "x", Labels: labels},
@@ -255,6 +261,7 @@ func TestNobodyElseStopsALiveAgent(t *testing.T) {
 }
 
 func TestTheWayOutOfAnAccountInUseIsOneThatTheAPIServerAccepts(t *testing.T) {
+	t.Parallel()
 	first := newWorld(t)
 	account := "0x" + strings.Repeat("c7", 20)
 	first.running(onUniswap(account))

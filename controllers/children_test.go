@@ -19,6 +19,7 @@ import (
 )
 
 func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.create(nil)
 	w.settle()
@@ -55,6 +56,7 @@ func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
 }
 
 func TestPodIsAdmittedWherePodSecurityIsRestricted(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ns := &corev1.Namespace{}
 	w.must(w.c.Get(w.ctx, client.ObjectKey{Name: w.ns}, ns))
@@ -66,6 +68,7 @@ func TestPodIsAdmittedWherePodSecurityIsRestricted(t *testing.T) {
 }
 
 func TestPassesOverAnUnchangedResourceSendNoWrite(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	for range 2 {
@@ -84,6 +87,7 @@ func TestPassesOverAnUnchangedResourceSendNoWrite(t *testing.T) {
 }
 
 func TestDriftOfAChildIsUndone(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	role := &rbacv1.Role{}
@@ -102,12 +106,14 @@ func TestDriftOfAChildIsUndone(t *testing.T) {
 }
 
 func TestChildThatIsNotOursIsNeverWrittenTo(t *testing.T) {
+	t.Parallel()
 	for name, obj := range map[string]client.Object{
 		"Service":               &corev1.Service{Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 1}}}},
 		"ServiceAccount":        &corev1.ServiceAccount{},
 		"PersistentVolumeClaim": foreignClaim(),
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			obj.SetName(desired.ChildName(agentName))
 			obj.SetNamespace(w.ns)
@@ -138,6 +144,7 @@ func foreignClaim() *corev1.PersistentVolumeClaim {
 }
 
 func TestRetainedClaimOfAnEarlierResourceIsAdopted(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	claim := foreignClaim()
 	claim.Name, claim.Namespace = desired.ChildName(agentName), w.ns
@@ -155,6 +162,7 @@ func TestRetainedClaimOfAnEarlierResourceIsAdopted(t *testing.T) {
 }
 
 func TestOnDeleteDeleteMakesTheClaimTheResources(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete })
 	claim := &corev1.PersistentVolumeClaim{}
@@ -171,6 +179,7 @@ func TestOnDeleteDeleteMakesTheClaimTheResources(t *testing.T) {
 
 // TestAVolumeThatCannotGrowIsNoTrap: the edit can be taken back, and what comes after it arrives.
 func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		expandable bool
 		wantSize   string
@@ -180,6 +189,7 @@ func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
 		"class that refuses it": {false, "10Gi", ReasonVolumeTooSmall},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			class := &storagev1.StorageClass{Provisioner: "test", AllowVolumeExpansion: &test.expandable}
 			class.GenerateName = "class-"

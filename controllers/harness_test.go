@@ -56,6 +56,9 @@ type world struct {
 	writes   *writes
 	// book is the ledger of the daemon.
 	book *witnesstest.Book
+	// scope has the namespaces of this world and its neighbours. The operator lists no others, so
+	// parallel tests share neither venue accounts nor rollout slots.
+	scope *Scope
 }
 
 // writes are the write requests that the operator sent.
@@ -145,9 +148,18 @@ func counting(c client.WithWatch, w *writes) client.WithWatch {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	c := envtest.Client(t)
+	return newWorldIn(t, envtest.Client(t), &Scope{})
+}
+
+func newWorldIn(t *testing.T, c client.Client, scope *Scope) *world {
+	t.Helper()
+	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
+	if err := c.Create(t.Context(), ns); err != nil {
+		t.Fatal(err)
+	}
+	scope.Namespaces = append(scope.Namespaces, ns.Name)
 	w := &world{
-		t: t, ctx: t.Context(), c: c, ns: envtest.Namespace(t),
+		t: t, ctx: t.Context(), c: c, ns: ns.Name, scope: scope,
 		clock:    clocktesting.NewFakePassiveClock(time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)),
 		recorder: events.NewFakeRecorder(100),
 		writes:   &writes{},
@@ -159,7 +171,12 @@ func newWorld(t *testing.T) *world {
 
 // restartOperator forgets all that the operator remembers.
 func (w *world) restartOperator() {
-	counted := counting(w.c.(client.WithWatch), w.writes)
+	scoped := interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
+		List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+			return w.scope.Reader(c).List(ctx, list, opts...)
+		},
+	})
+	counted := counting(scoped, w.writes)
 	w.r = &Reconciler{Client: counted, Live: counted, Recorder: w.recorder, Clock: w.clock,
 		Settings: desired.Settings{Image: testImage}, Specs: testSpecs}
 }

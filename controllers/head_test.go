@@ -69,6 +69,7 @@ const (
 )
 
 func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
@@ -140,6 +141,7 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 }
 
 func TestAReportThatTheOperatorMissedIsAskedForOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.report(w.showing(pod, 12))
@@ -163,6 +165,7 @@ func TestAReportThatTheOperatorMissedIsAskedForOnce(t *testing.T) {
 }
 
 func TestAProofThatDoesNotComeIsRefusedAfterThreeReports(t *testing.T) {
+	t.Parallel()
 	for name, without := range map[string]func(*v1alpha1.Report){
 		"without a proof":                 func(r *v1alpha1.Report) { r.Proof = nil },
 		"with a proof from elsewhere":     func(r *v1alpha1.Report) { r.Proof.From = 3 },
@@ -170,6 +173,7 @@ func TestAProofThatDoesNotComeIsRefusedAfterThreeReports(t *testing.T) {
 		"with a proof and without a head": func(r *v1alpha1.Report) { r.Ledger.Key = "" },
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			pod := w.running(nil)
 			for n := range int64(4) { // the first one did not know yet
@@ -195,6 +199,7 @@ func TestAProofThatDoesNotComeIsRefusedAfterThreeReports(t *testing.T) {
 }
 
 func TestAHaltedDaemonThatCannotProveIsNotRefusedForIt(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	for n := range int64(8) {
@@ -208,6 +213,7 @@ func TestAHaltedDaemonThatCannotProveIsNotRefusedForIt(t *testing.T) {
 }
 
 func TestALedgerOfAnotherOriginIsTakenOnlyByName(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.book = witnesstest.New(t.Name() + " restored")
@@ -245,6 +251,7 @@ func TestALedgerOfAnotherOriginIsTakenOnlyByName(t *testing.T) {
 }
 
 func TestAKeyChangesOnlyByTheWordOfThePinnedOne(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	pinned := w.resource().Status.Ledger.Key
@@ -265,6 +272,7 @@ func TestAKeyChangesOnlyByTheWordOfThePinnedOne(t *testing.T) {
 }
 
 func TestTheAnchorOnTheClaimFollowsAtItsOwnPace(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	if a := w.anchor(); a == nil || a.Size != 9 || a.Root == "" || a.Key != w.resource().Status.Ledger.Key ||
@@ -296,6 +304,7 @@ func TestTheAnchorOnTheClaimFollowsAtItsOwnPace(t *testing.T) {
 }
 
 func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
+	t.Parallel()
 	before := newWorld(t)
 	pod := before.running(nil)
 	before.later(anchorInterval)
@@ -357,6 +366,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 }
 
 func TestALeaseThatIsMadeAnewTellsTheDaemonWhatWasWitnessed(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.must(w.c.Delete(w.ctx, w.lease()))
@@ -370,6 +380,7 @@ func TestALeaseThatIsMadeAnewTellsTheDaemonWhatWasWitnessed(t *testing.T) {
 }
 
 func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	ordered := func(what string, keep time.Duration, size int64) {
@@ -421,6 +432,7 @@ func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.
 }
 
 func TestTheDeletedClaimOfASuspendedAgentShowsUntilALedgerIsRestored(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })

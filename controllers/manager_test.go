@@ -316,6 +316,7 @@ func cpu() time.Duration {
 func mib(bytes uint64) float64 { return float64(bytes) / (1 << 20) }
 
 func TestManagerSeesAForeignChildThatItsCacheDoesNotHold(t *testing.T) {
+	t.Parallel()
 	f := newFleet(t, 1)
 	startManager(t, f)
 	foreign := &corev1.Service{
@@ -339,11 +340,13 @@ func TestManagerSeesAForeignChildThatItsCacheDoesNotHold(t *testing.T) {
 // TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp: the client may wait for a deletion only if
 // its cache shows it.
 func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
+	t.Parallel()
 	for policy, what := range map[v1alpha1.UpdatePolicy]string{
 		v1alpha1.UpdateAutomatic: "replaced, since the agent needs its name",
 		v1alpha1.UpdateManual:    "deleted, since the agent needs it no more",
 	} {
 		t.Run(what, func(t *testing.T) {
+			t.Parallel()
 			f := newFleet(t, 2)
 			startManager(t, f)
 			f.boot()
@@ -380,6 +383,7 @@ func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 // TestRightsOfTheManifestSuffice takes a resource from creation to deletion with the rights that
 // config/rbac gives the operator. So a missing verb shows here, not in a user's cluster.
 func TestRightsOfTheManifestSuffice(t *testing.T) {
+	t.Parallel()
 	const user = "operator-under-test"
 	f := newFleet(t, 1)
 	root, err := envtest.Root()

@@ -53,6 +53,7 @@ taudaemon_state{name="eth",namespace="b",state="Running"} 1
 }
 
 func TestAPositionWithoutADaemonIsUnguardedUnlessAPersonKeptIt(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))
 	holding.Position.Quantity = "2"

@@ -12,6 +12,7 @@ import (
 )
 
 func TestReportIsMirroredByOneStatusWriteAndNothingElse(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	report := w.goodReport(pod)
@@ -36,6 +37,7 @@ func TestReportIsMirroredByOneStatusWriteAndNothingElse(t *testing.T) {
 }
 
 func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	before, generation := w.lease(), w.resource().Generation
@@ -60,6 +62,7 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 }
 
 func TestStaleReportTurnsReadyToUnknownWithoutAnEvent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
@@ -93,6 +96,7 @@ func TestStaleReportTurnsReadyToUnknownWithoutAnEvent(t *testing.T) {
 }
 
 func TestDeletedLeaseComesBackWithTheEpochInStatus(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	report := w.goodReport(pod)
@@ -107,6 +111,7 @@ func TestDeletedLeaseComesBackWithTheEpochInStatus(t *testing.T) {
 }
 
 func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.events()
@@ -137,6 +142,7 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 }
 
 func TestAReportIsStaleByTheLeaseThatRunsAndNotByAHeldEdit(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy, s.Lease.Duration = v1alpha1.UpdateManual, "10m" })
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" })

@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	clocktesting "k8s.io/utils/clock/testing"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -53,12 +54,14 @@ func (w *world) children() []client.Object {
 }
 
 func TestChildrenThatLostTheirResourceAreTakenOver(t *testing.T) {
+	t.Parallel()
 	for name, owners := range map[string][]metav1.OwnerReference{
 		"deleted with --cascade=orphan": nil,
 		"restored with another UID": {{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon", Name: agentName, UID: "before",
 			Controller: ptr.To(true), BlockOwnerDeletion: ptr.To(true)}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			pod := w.running(nil)
 			w.remake(owners, nil)
@@ -84,6 +87,7 @@ func TestChildrenThatLostTheirResourceAreTakenOver(t *testing.T) {
 // TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper: the pass must end, and the Lease must say that
 // the live daemon has to wait for others of its account.
 func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	w.settle()
@@ -99,8 +103,8 @@ func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
 	select {
 	case err := <-ended:
 		w.must(err)
-	case <-time.After(30 * time.Second):
-		t.Fatal("expected the pass to end, found it waiting after 30 s")
+	case <-time.After(patience):
+		t.Fatalf("expected the pass to end, found it waiting after %s", patience)
 	}
 	w.settle()
 	lease := w.lease()
@@ -113,6 +117,7 @@ func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
 }
 
 func TestSuspendAndEditsWorkWhileTheNameOfTheServiceIsTaken(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	service := &corev1.Service{}
@@ -140,6 +145,7 @@ func TestSuspendAndEditsWorkWhileTheNameOfTheServiceIsTaken(t *testing.T) {
 }
 
 func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "full"},
@@ -147,6 +153,11 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 	w.must(w.c.Create(w.ctx, quota))
 	quota.Status.Hard, quota.Status.Used = quota.Spec.Hard, corev1.ResourceList{"count/configmaps": resource.MustParse("1")}
 	w.must(w.c.Status().Update(w.ctx, quota))
+	// Admission reads quotas from a cache, which lags on a busy machine.
+	w.must(wait.PollUntilContextTimeout(w.ctx, 20*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+		probe := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: "probe"}}
+		return apierrors.IsForbidden(w.c.Create(ctx, probe, client.DryRunAll)), nil
+	}))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)); s.Suspend = true })
 	for range 2 {
 		if _, err := w.tryPass(); err == nil || !strings.Contains(err.Error(), "exceeded quota") {
@@ -163,6 +174,7 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 }
 
 func TestAForgedConfigMapIsReplaced(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	cm := &corev1.ConfigMap{}
@@ -180,6 +192,7 @@ func TestAForgedConfigMapIsReplaced(t *testing.T) {
 }
 
 func TestOnlyAllowedImagesRun(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "evil.test/thief:1" })
@@ -202,6 +215,7 @@ func TestOnlyAllowedImagesRun(t *testing.T) {
 }
 
 func TestAClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	w.must(w.c.Delete(w.ctx, w.claim())) // its finalizer holds it while the pod runs
@@ -241,6 +255,7 @@ func TestTheCacheHoldsLittleOfWhatStrangersLabel(t *testing.T) {
 // TestTwoOperatorsAreNoErrors: leader election keeps two operators apart, but a leader that was
 // held up may wake beside the next one.
 func TestTwoOperatorsAreNoErrors(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	stale := w.resource()
@@ -325,8 +340,10 @@ func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 }
 
 func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T) {
+	t.Parallel()
 	for _, policy := range []v1alpha1.UpdatePolicy{v1alpha1.UpdateAutomatic, v1alpha1.UpdateOnQuiet} {
 		t.Run(string(policy), func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			said := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = policy }))
 			// step does a pass, and lets the daemon obey.
@@ -369,6 +386,7 @@ func (c keepsPods) Delete(ctx context.Context, obj client.Object, opts ...client
 }
 
 func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.r.Client = keepsPods{w.r.Client}
@@ -383,6 +401,7 @@ func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
 }
 
 func TestAgentsWhoseNewPodIsRefusedKeepNoTurn(t *testing.T) {
+	t.Parallel()
 	expectOthersGetTheirTurn(t, func(w *world) {
 		w.refuseConfigMaps()
 		w.r.Settings.CABundle = "a new operator, which gives the daemons another ConfigMap"
@@ -390,6 +409,7 @@ func TestAgentsWhoseNewPodIsRefusedKeepNoTurn(t *testing.T) {
 }
 
 func TestAStatefulSetThatADeletedNamespaceRefusesIsNoError(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.must(w.c.Delete(w.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.ns}}))

@@ -15,6 +15,7 @@ import (
 )
 
 func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	td := w.resource()
@@ -32,6 +33,7 @@ func TestEditOfStatusByAnotherNeitherRollsThePodNorStays(t *testing.T) {
 }
 
 func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	old := w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(0)) })
@@ -74,6 +76,7 @@ func TestChangedEconomicsRollThePodExactlyOnce(t *testing.T) {
 }
 
 func TestWhatNeverRollsDoesNot(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		change func(*v1alpha1.TauDaemonSpec)
 		want   []string
@@ -88,6 +91,7 @@ func TestWhatNeverRollsDoesNot(t *testing.T) {
 			[]string{"apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			pod := w.running(nil)
 			w.edit(test.change)
@@ -103,6 +107,7 @@ func TestWhatNeverRollsDoesNot(t *testing.T) {
 }
 
 func TestManualUpdateIsTakenByThePodThatComesAfterADelete(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual })
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]

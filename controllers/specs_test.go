@@ -57,6 +57,7 @@ func withMySpecs(s *v1alpha1.TauDaemonSpec) {
 }
 
 func TestAgentWaitsForItsSpecsAndRunsThemWhenTheyAreThere(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.create(withMySpecs)
 	w.settle()
@@ -81,6 +82,7 @@ func TestAgentWaitsForItsSpecsAndRunsThemWhenTheyAreThere(t *testing.T) {
 }
 
 func TestEditedSpecsRollThePodWithinAMinute(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kernel := specs.Bundled()["v35_integrated.tau"]
 	w.mySpecs(kernel)
@@ -100,6 +102,7 @@ func TestEditedSpecsRollThePodWithinAMinute(t *testing.T) {
 }
 
 func TestBrokenSpecsNeverReachAPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	kernel := specs.Bundled()["v35_integrated.tau"]
 	w.mySpecs(kernel)
@@ -139,6 +142,7 @@ func (c *countedReads) Get(ctx context.Context, key client.ObjectKey, obj client
 }
 
 func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.mySpecs(specs.Bundled()["v35_integrated.tau"])
 	pod := w.running(withMySpecs)
@@ -166,6 +170,7 @@ func withTauImage(s *v1alpha1.TauDaemonSpec) {
 }
 
 func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ns := &corev1.Namespace{}
 	w.must(w.c.Get(w.ctx, client.ObjectKey{Name: w.ns}, ns))
@@ -229,6 +234,7 @@ func (w *world) expectNoImageVolumes() {
 }
 
 func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	enable := w.disableImageVolumes()
 	w.create(withTauImage)
@@ -251,6 +257,7 @@ func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) 
 }
 
 func TestWithoutImageVolumesARunningPodStaysUntilAClaimIsNamed(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.disableImageVolumes()
 	w.running(nil)

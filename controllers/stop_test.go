@@ -19,6 +19,7 @@ import (
 )
 
 func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
@@ -46,6 +47,7 @@ func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
 }
 
 func TestInvalidConfigurationKeepsTheApprovedPodAndStillObeysSuspend(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
@@ -73,6 +75,7 @@ func TestInvalidConfigurationKeepsTheApprovedPodAndStillObeysSuspend(t *testing.
 // TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping: the schema of the resource accepts more
 // than that of a pod.
 func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
@@ -90,6 +93,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 }
 
 func TestSuspendWithFlattenWaitsUntilThePositionIsSold(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	holding := w.goodReport(pod)
@@ -118,6 +122,7 @@ func TestSuspendWithFlattenWaitsUntilThePositionIsSold(t *testing.T) {
 }
 
 func TestSuspendWithFlattenGoesOnAfterItsTime(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
@@ -136,6 +141,7 @@ func TestSuspendWithFlattenGoesOnAfterItsTime(t *testing.T) {
 }
 
 func TestDeletionWithFlattenIsHeldUntilThePositionIsSold(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	td := w.resource()
@@ -160,6 +166,7 @@ func TestDeletionWithFlattenIsHeldUntilThePositionIsSold(t *testing.T) {
 }
 
 func TestDeletionWithoutFlattenNeedsNoOperator(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.must(w.c.Delete(w.ctx, w.resource()))
@@ -169,8 +176,10 @@ func TestDeletionWithoutFlattenNeedsNoOperator(t *testing.T) {
 }
 
 func TestAResourceThatWaitsForAnotherFinalizerDoesNotTradeOn(t *testing.T) {
+	t.Parallel()
 	for policy, want := range map[v1alpha1.StopPolicy]int32{v1alpha1.StopKeep: 0, v1alpha1.StopFlatten: 1} {
 		t.Run(string(policy), func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = policy })
 			td := w.resource()
@@ -193,6 +202,7 @@ func TestAResourceThatWaitsForAnotherFinalizerDoesNotTradeOn(t *testing.T) {
 }
 
 func TestADeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.must(w.c.Delete(w.ctx, w.resource(), client.PropagationPolicy(metav1.DeletePropagationOrphan)))
@@ -203,6 +213,7 @@ func TestADeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
 }
 
 func TestTheWishToSellStandsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.settle()
@@ -219,6 +230,7 @@ func TestTheWishToSellStandsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 // TestTheStopAnnotationHoldsUntilItIsRemovedWhateverGitOpsApplies: Flux and Argo CD apply the
 // manifest again and again, with suspend: false.
 func TestTheStopAnnotationHoldsUntilItIsRemovedWhateverGitOpsApplies(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	manifest := fmt.Sprintf(`{"apiVersion":"taudaemon.io/v1alpha1","kind":"TauDaemon","metadata":{"name":%q,"namespace":%q},
 		"spec":{"suspend":false,"economics":{"tradeQuantity":"10"}}}`, agentName, w.ns)
@@ -265,6 +277,7 @@ func TestTheStopAnnotationHoldsUntilItIsRemovedWhateverGitOpsApplies(t *testing.
 
 // TestAResourceWhoseOperatorIsGoneCanBeDeleted follows docs/recovery.md.
 func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.must(w.c.Delete(w.ctx, w.resource()))
@@ -278,6 +291,7 @@ func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 }
 
 func TestAFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))
 	holding.Position.Quantity = "2"

@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -20,17 +19,14 @@ import (
 
 const nextImage = "registry.test/taud:2"
 
-// upgradeOperator starts a new operator that has another image for the daemons. Agents of other
-// tests must not keep the turns.
+// upgradeOperator starts a new operator that has another image for the daemons.
 func (w *world) upgradeOperator(image string) {
 	w.restartOperator()
 	w.r.Settings.Image = image
-	w.t.Cleanup(func() {
-		w.must(w.c.DeleteAllOf(context.Background(), &v1alpha1.TauDaemon{}, client.InNamespace(w.ns)))
-	})
 }
 
 func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	holding := w.goodReport(pod)
@@ -86,6 +82,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 }
 
 func TestADrainedNodeBringsNoNewVersionToAnAgentThatHolds(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	holding := w.goodReport(pod)
@@ -120,6 +117,7 @@ func TestADrainedNodeBringsNoNewVersionToAnAgentThatHolds(t *testing.T) {
 }
 
 func TestAVersionThatNeverReportsCanBeTakenBack(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	resting := w.goodReport(w.running(nil))
 	w.upgradeOperator(nextImage)
@@ -142,6 +140,7 @@ func TestAVersionThatNeverReportsCanBeTakenBack(t *testing.T) {
 // TestWhoPushesReachesAnAgentUntilItsPodIsReplaced: the update may wait for the very flat that is
 // pushed.
 func TestWhoPushesReachesAnAgentUntilItsPodIsReplaced(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) {
 		s.UpdatePolicy = v1alpha1.UpdateOnQuiet
@@ -172,6 +171,7 @@ func TestWhoPushesReachesAnAgentUntilItsPodIsReplaced(t *testing.T) {
 }
 
 func TestANewOperatorWithTheSameImageRestartsAndWritesNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
 	w.upgradeOperator(testImage)
@@ -181,6 +181,7 @@ func TestANewOperatorWithTheSameImageRestartsAndWritesNothing(t *testing.T) {
 }
 
 func TestAnEditTakesANewVersionAlongAtOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
 	holding := w.goodReport(pod)
@@ -240,6 +241,7 @@ func TestTheFirstAgentThatBecomesUnhealthyStopsTheUpdate(t *testing.T) {
 
 // TestAnAgentThatWasIllBeforeDoesNotStopTheUpdate also if another operator takes over meanwhile.
 func TestAnAgentThatWasIllBeforeDoesNotStopTheUpdate(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ill := w.goodReport(w.running(nil))
 	ill.Healthy, ill.Anomaly = false, &v1alpha1.AnomalyReport{Code: "OracleStale", Detail: "1 of 3 sources agrees, 2 needed"}
@@ -265,6 +267,7 @@ func TestAnAgentThatWasIllBeforeDoesNotStopTheUpdate(t *testing.T) {
 }
 
 func TestFromPaperToLiveAndBack(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { onKraken("kraken-of-mode-test")(s); s.Mode = v1alpha1.ModePaper })
 	w.settle()
@@ -356,6 +359,7 @@ func (w *world) goingLive() *corev1.Pod {
 }
 
 func TestAPositionOnPaperDoesNotShowAsALiveOne(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.goingLive()
 	if s := w.resource().Status; s.Mode != v1alpha1.ModeLive || s.Position != nil || s.Quarantine != nil || s.Tick != 0 || s.Decision != "" {
@@ -366,6 +370,7 @@ func TestAPositionOnPaperDoesNotShowAsALiveOne(t *testing.T) {
 
 // TestAFailedWayToLiveCanBeReverted: a wrong Secret's name or account can only be mended on paper.
 func TestAFailedWayToLiveCanBeReverted(t *testing.T) {
+	t.Parallel()
 	halts := func(position string) func(*world, *corev1.Pod) {
 		return func(w *world, pod *corev1.Pod) {
 			w.send(&v1alpha1.Report{Version: 1, PodUID: string(pod.UID), BootID: "boot-2", Epoch: 1, Phase: v1alpha1.PhaseHalted,
@@ -386,6 +391,7 @@ func TestAFailedWayToLiveCanBeReverted(t *testing.T) {
 		}, v1alpha1.ModeLive},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			c.daemon(w, w.goingLive())
 			w.settle()
@@ -412,6 +418,7 @@ func TestALedgerOfAnEarlierResourceMayHoldAPosition(t *testing.T) {
 }
 
 func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.running(onKraken("kraken"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode, s.Pod.Image = v1alpha1.ModePaper, "registry.test/not-allowed" })
@@ -425,6 +432,7 @@ func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 // TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet: a user may delete it because the
 // agent seems stuck on its way to paper.
 func TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(onKraken("kraken-of-lost-set-test"))
 	holding := w.goodReport(pod)
@@ -464,6 +472,7 @@ func TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet(t *testing.T)
 // TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime plays the cluster for agents of which some hold
 // a position.
 func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
+	t.Parallel()
 	const agents, holding = 6, 2
 	first := newWorld(t)
 	all := []*world{first}
@@ -481,7 +490,6 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 	first.upgradeOperator(nextImage)
 	for _, w := range all {
 		w.r = first.r
-		t.Cleanup(func() { w.must(w.c.DeleteAllOf(context.Background(), &v1alpha1.TauDaemon{}, client.InNamespace(w.ns))) })
 	}
 
 	restarted := map[*world]bool{}
@@ -566,6 +574,7 @@ func (w *world) expectReplaced(when string, expected bool) {
 
 // TestAnEditThatChangesNoPodTakesNoNewVersionAlong: one commit may hold the edit and the operator.
 func TestAnEditThatChangesNoPodTakesNoNewVersionAlong(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.holding(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
@@ -579,6 +588,7 @@ func TestAnEditThatChangesNoPodTakesNoNewVersionAlong(t *testing.T) {
 }
 
 func TestAnEditThatWasStalledIsStillAnEditForTheNextOperator(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.holding(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = nextImage })
@@ -589,6 +599,7 @@ func TestAnEditThatWasStalledIsStillAnEditForTheNextOperator(t *testing.T) {
 }
 
 func TestAnEditThatHasArrivedTakesNoLaterVersionAlong(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.holding(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = ptr.To(int32(300)) })
@@ -605,6 +616,7 @@ func TestAnEditThatHasArrivedTakesNoLaterVersionAlong(t *testing.T) {
 }
 
 func TestAStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.holding(nil)
 	set := w.set()
@@ -658,5 +670,6 @@ func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 }
 
 func TestAgentsThatMustKeepTheirPodsTakeNoTurn(t *testing.T) {
+	t.Parallel()
 	expectOthersGetTheirTurn(t, func(w *world) { w.must(w.c.Delete(w.ctx, w.claim())) })
 }
