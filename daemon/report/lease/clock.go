@@ -12,9 +12,9 @@ import (
 // the machine slept.
 func Boottime() time.Duration {
 	var ts unix.Timespec
-	if err := unix.ClockGettime(bootClock, &ts); err != nil {
+	if err := unix.ClockGettime(bootClockID, &ts); err != nil {
 		// Linux 2.6.39 and macOS 10.12 have it. Without it no deadline can be kept.
-		panic(fmt.Sprintf("lease: clock_gettime(%d): %v", bootClock, err))
+		panic(fmt.Sprintf("lease: clock_gettime(%d): %v", bootClockID, err))
 	}
 	return time.Duration(ts.Nano())
 }

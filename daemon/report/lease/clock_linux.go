@@ -2,4 +2,4 @@ package lease
 
 import "golang.org/x/sys/unix"
 
-const bootClock = unix.CLOCK_BOOTTIME
+const bootClockID = unix.CLOCK_BOOTTIME
