@@ -191,8 +191,8 @@ func TestPodOfTheBinaryIsAdmittedAndAppliedOnlyOnce(t *testing.T) {
 }
 
 // disableImageVolumes drops image volumes and their mounts from each StatefulSet that the operator
-// applies, as an API server without the feature gate does. Since Kubernetes 1.36 the real gate can't
-// be turned off.
+// applies, as an API server without the feature gate does. Since Kubernetes 1.36 the real gate
+// can't be turned off.
 func (w *world) disableImageVolumes() (enable func()) {
 	var enabled atomic.Bool
 	cfg := envtest.Config(w.t)
