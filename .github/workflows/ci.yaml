@@ -1,5 +1,6 @@
-# Runs all tests. .ci/run needs root on Debian 12, and starts a Kubernetes of its own. So it runs in
-# a privileged container: on the runner's cgroups, and with a /var/lib that is no overlay.
+# Runs .ci/run for each change, and `make test-full` and govulncheck nightly. The tests need root on
+# Debian 12 and start a Kubernetes of their own. So they run in a privileged container: on the
+# runner's cgroups, and with a /var/lib that is no overlay.
 #
 # This file was checked with actionlint. It has not run on a hosted runner yet.
 name: ci
@@ -7,15 +8,17 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 permissions:
   contents: read
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -25,12 +28,18 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false
+      - name: govulncheck
+        if: github.event_name == 'schedule'
+        run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
       - name: .ci/run
+        if: ${{ !cancelled() }}
+        env:
+          TARGETS: ${{ github.event_name == 'schedule' && 'test-full' || '' }}
         run: |
           sudo modprobe --all overlay br_netfilter nf_tables
-          docker run --rm --privileged --cgroupns=host --shm-size=1g --volume /var/lib \
+          docker run --rm --privileged --cgroupns=host --shm-size=1g --volume /var/lib --env TARGETS \
             --volume "$PWD:/src" --workdir /src --volume "$(go env GOROOT):/usr/local/go:ro" debian:12 bash -ec '
               apt-get -qq update
               apt-get -qq install -y --no-install-recommends ca-certificates git make >/dev/null
               git config --global --add safe.directory /src
-              PATH=$PATH:/usr/local/go/bin .ci/run'
+              PATH=$PATH:/usr/local/go/bin .ci/run $TARGETS'
