@@ -86,11 +86,9 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 // TestAHostileStrategyBreaksNoDiscipline lets hostile.py trade for 100,000 ticks. Then it reads the
 // ledger, and replays it without the strategy.
 func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
+	tier.Long(t)
 	race.Skip(t)
-	ticks := 100_000
-	if testing.Short() {
-		ticks = 5_000
-	}
+	const ticks = 100_000
 	_, dir := traded(t, "hostile.py", ticks, 50*time.Millisecond)
 	seen := invariants.Check(t, dir)
 	if seen.Buys < ticks/1000 || seen.Stops == 0 {

@@ -174,7 +174,7 @@ func TestWhateverIsPrunedTheNextStartFindsSnapshotAndBoot(t *testing.T) {
 			}
 		}
 	})
-	if pruned == 0 {
+	if pruned == 0 && !testing.Short() { // under -short, rapid draws too few cases to tell
 		t.Error("nothing was ever pruned")
 	}
 }

@@ -83,7 +83,7 @@ func TestCompiledSpecsEqualTheReferenceEvaluator(t *testing.T) {
 		}
 	})
 	t.Logf("%d of %d random specs accepted and compared", accepted, all)
-	if accepted*4 < all {
+	if accepted*4 < all && !testing.Short() { // under -short, rapid draws too few cases to tell
 		t.Errorf("expected at least a quarter to be accepted, found %d of %d: the generator has lost its aim", accepted, all)
 	}
 }

@@ -28,7 +28,7 @@ func TestAReferenceIsDeadExactlyIfNoValueShowsIt(t *testing.T) {
 			}
 		}
 	})
-	if dead == 0 {
+	if dead == 0 && !testing.Short() { // under -short, rapid draws too few cases to tell
 		t.Error("expected some references to cancel, found none: the test shows nothing")
 	}
 }

@@ -225,7 +225,7 @@ func TestRandomSpecsKeepTheirMeaningWhenRendered(t *testing.T) {
 		requireRendered(t, r, model, rng)
 	})
 	t.Logf("%d specs rendered, %d with outputs held back", all, held)
-	if held == 0 {
+	if held == 0 && !testing.Short() { // under -short, rapid draws too few cases to tell
 		t.Error("expected some specs whose groups look back less far than the spec: the generator has lost its aim")
 	}
 }
