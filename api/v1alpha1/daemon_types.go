@@ -17,7 +17,7 @@ type TickSpec struct {
 
 	// deadline of one tick, from the question for prices to the ledger. A tick past it is an anomaly.
 	// If absent, it is the interval, but at least 1s and at most 5s. With venue.kraken it is 5s, with
-	// venue.uniswapV2 30s.
+	// venue.uniswapV2 30s. With engine.tau.protocol File and runs All it is 30s.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10ms') && duration(self) <= duration('150s')",message="must be from 10ms to 150s: the Lease is at least four times as long, and at most 10m"
 	// +optional
 	Deadline Duration `json:"deadline,omitempty"`

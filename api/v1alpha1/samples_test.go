@@ -38,6 +38,8 @@ var sampleLines = map[string]int{
 	"13-pause-at-night/agent.yaml":                   10,
 	"14-restore-a-ledger/1-suspend-and-restore.yaml": 23,
 	"14-restore-a-ledger/2-resume.yaml":              7,
+	"15-tau-binary/from-image.yaml":                  9,
+	"15-tau-binary/from-claim.yaml":                  10,
 }
 
 // TestTheSamplesAreAccepted applies every sample to the API server, as its reader would. It counts

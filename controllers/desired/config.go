@@ -109,7 +109,10 @@ func configFileOf(td *v1alpha1.TauDaemon, kernel string) (config.File, error) {
 	f.Paths.LedgerDir = LedgerDir + "/" + LedgerFolder(td)
 	f.Engine.Type = strings.ToLower(string(s.Engine.Type))
 	if t := s.Engine.Tau; t != nil {
-		f.Paths.TauBin = binaryDir + t.Path
+		f.Paths.TauRoot, f.Paths.TauBin, f.Engine.RootField = binaryDir, t.Path, "claimName"
+		if t.Image != "" {
+			f.Engine.RootField = "image"
+		}
 		f.Engine.Protocol = strings.ToLower(string(t.Protocol))
 		f.Engine.Specs = strings.ToLower(string(t.Runs))
 	}

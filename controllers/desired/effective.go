@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
 // Bounds of what is derived.
@@ -44,7 +45,11 @@ func Effective(td *v1alpha1.TauDaemon) (e v1alpha1.EffectiveStatus) {
 func LeaseDuration(td *v1alpha1.TauDaemon) time.Duration { return Effective(td).Lease.Duration.Value() }
 
 func deadline(s *v1alpha1.TauDaemonSpec) time.Duration {
-	return cmp.Or(needsOf(s).deadline, min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline))
+	d := cmp.Or(needsOf(s).deadline, min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline))
+	if t := s.Engine.Tau; t != nil {
+		return max(d, config.ShortestTick(t.Protocol == v1alpha1.ProtocolFile, t.Runs == v1alpha1.RunsKernel))
+	}
+	return d
 }
 
 // ownStrategy reports whether the strategy is the user's own, and not the built-in signal.

@@ -31,6 +31,10 @@ const (
 	allSpecs          = int64(contract.Supporting) + 1 // and the kernel
 )
 
+// binaryCPU is the CPU request of a container that runs the binary. Next to a busy pod, the kernel
+// got no verdict with 20m and lost none with 500m (docs/engines.md).
+const binaryCPU = "500m"
+
 // binaryMemory returns the memory request and limit of the binary's processes, in bytes, or 0
 // without a binary.
 func binaryMemory(t *v1alpha1.TauBinarySpec) (request, limit int64) {

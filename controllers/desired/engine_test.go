@@ -2,6 +2,7 @@ package desired_test
 
 import (
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -32,14 +33,16 @@ func TestPodOfTheBinaryIsThatOfTheGoldenFile(t *testing.T) {
 func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 	td := withBinary()
 	c := render(t, td).Config
-	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly || c.Paths.TauBin != "/opt/tau/usr/bin/tau" {
+	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly || c.Paths.TauBin != "/usr/bin/tau" ||
+		c.Paths.TauRoot != "/opt/tau" || c.Engine.BinaryField != "spec.engine.tau.path" || c.Engine.RootField != "spec.engine.tau.image" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 	td.Spec.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineTau, Tau: &v1alpha1.TauBinarySpec{
 		ClaimName: "tau", Path: "/tau", Protocol: v1alpha1.ProtocolFile, Runs: v1alpha1.RunsKernel,
 	}}
 	c = render(t, td).Config
-	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly || c.Paths.TauBin != "/opt/tau/tau" {
+	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly || c.Paths.TauBin != "/tau" ||
+		c.Engine.RootField != "spec.engine.tau.claimName" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 	if c := render(t, sample()).Config; c.Engine.Type != config.EngineEmbedded || c.Paths.TauBin != "" {
@@ -86,6 +89,19 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 				t.Errorf("expected a request of %s and a limit of %s, found %s and %s", test.request, test.atMost, request, atMost)
 			}
 		})
+	}
+}
+
+func TestDefaultsFitTheMeasuredBinary(t *testing.T) {
+	td := withBinary()
+	td.Spec.Tick, td.Spec.Lease.Duration = v1alpha1.TickSpec{Interval: "1m"}, ""
+	td.Spec.Engine.Tau.Protocol = v1alpha1.ProtocolFile
+	agent := render(t, td)
+	if cpu := agent.Template.Apply.Spec.Containers[0].Resources.Requests.Cpu().String(); cpu != "500m" {
+		t.Errorf("expected a CPU request of 500m, found %s", cpu)
+	}
+	if c := agent.Config; c.Tick.Deadline != 30*time.Second || c.Engine.StartDeadline != time.Minute {
+		t.Errorf("expected 30s for a tick and 1m for a start, found %v and %v", c.Tick.Deadline, c.Engine.StartDeadline)
 	}
 }
 

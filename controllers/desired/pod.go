@@ -226,8 +226,12 @@ func resources(s *v1alpha1.TauDaemonSpec) *applycore.ResourceRequirementsApplyCo
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {
 		request, limit := binaryMemory(s.Engine.Tau)
 		limit += needsOf(s).memory
+		cpu := ownCPU
+		if s.Engine.Tau != nil {
+			cpu = binaryCPU
+		}
 		r.Requests = corev1.ResourceList{
-			corev1.ResourceCPU:    resource.MustParse(ownCPU),
+			corev1.ResourceCPU:    resource.MustParse(cpu),
 			corev1.ResourceMemory: *resource.NewQuantity(ownMemory+request, resource.BinarySI),
 		}
 		r.Limits = corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(ownMemoryAtMost+limit, resource.BinarySI)}

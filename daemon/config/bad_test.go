@@ -69,6 +69,13 @@ var badFiles = []struct{ name, src, want string }{
 		`taud.toml: paths.tau_bin: expected the path of the Tau binary, found none: engine.type is tau`},
 	{"both engines without a binary", qty + "engine.type = 'both'",
 		`taud.toml: paths.tau_bin: expected the path of the Tau binary, found none: engine.type is both`},
+	{"files with the default deadline", qty + "engine = {type = 'tau', protocol = 'file'}\npaths.tau_bin = '/tau'\ntick.interval_ms = 30000",
+		`taud.toml: daemon.tick_period_ms: expected at least 30000, found 1000: ` +
+			`the Tau binary needs it with engine.protocol file and engine.specs all`},
+	{"a relative binary in a root", qty + "paths = {tau_bin = 'tau', tau_root = '/opt/tau'}\nengine.type = 'tau'",
+		`taud.toml:2: paths.tau_bin: expected an absolute path inside paths.tau_root, found "tau"`},
+	{"a root that would be ignored", qty + "paths.tau_root = '/opt/tau'",
+		`taud.toml: engine.type: expected tau, both or embedded, found auto: auto does not look into paths.tau_root`},
 	{"a protocol that is none", qty + "engine.protocol = 'pipe'", `taud.toml:2: engine.protocol: expected "session" or "file", found "pipe"`},
 	{"a name with capitals", qty + "daemon.name = 'Taud'",
 		`taud.toml:2: daemon.name: expected 1 to 128 characters of a-z, 0-9, -, . and /, the first and last a letter or digit, found "Taud"`},

@@ -120,12 +120,14 @@ type Engine struct {
 	KernelOnly bool
 	// StartDeadline of the binary, 1 s to 2 min.
 	StartDeadline time.Duration
+	// BinaryField and RootField are the user's names for Paths.TauBin and Paths.TauRoot, for errors.
+	BinaryField, RootField string
 }
 
 // Paths of files and folders. TauBin may be empty or not there; the kernel's folders, DataDir and
 // LedgerDir are created where missing.
 type Paths struct {
-	TauBin, KernelSpec, KernelInputs, KernelOutputs, SpecsRoot, DataDir, LedgerDir string
+	TauBin, TauRoot, KernelSpec, KernelInputs, KernelOutputs, SpecsRoot, DataDir, LedgerDir string
 }
 
 // Economics is the size and the costs of a trade. Bps are basis points of a notional, 0 to 5000

@@ -65,6 +65,10 @@ type TickTable struct {
 type PathsTable struct {
 	// TauBin is the Tau binary. It need not be there: the program can run the specs by itself.
 	TauBin string `toml:"tau_bin"`
+	// TauRoot is a mounted or unpacked image in which Tau is installed. If it is set, tau_bin is an
+	// absolute path inside it, and the binary runs with the loader and libraries in it. The binary
+	// can read the whole folder.
+	TauRoot string `toml:"tau_root"`
 	// KernelSpec is the kernel. With a strategy of your own the default is
 	// specs/kernel/v35_long_hold.tau. The program has both, so neither file must exist.
 	KernelSpec string `toml:"kernel_spec" default:"specs/kernel/v35_integrated.tau" form:"path"`
@@ -87,13 +91,17 @@ type EngineTable struct {
 	// embedded engine. With both, the binary decides and the embedded engine checks it.
 	Type string `toml:"type" default:"auto" oneof:"auto embedded tau both"`
 	// Protocol with the binary. session keeps one process for each spec and speaks to it over
-	// pipes. file starts one for each tick, which takes half a second each.
+	// pipes. file starts one for each tick, which takes seconds. docs/engines.md has the shortest tick
+	// for each.
 	Protocol string `toml:"protocol" default:"session" oneof:"session file"`
 	// Specs that the binary runs: all nine, or the kernel alone. docs/engines.md says how much
 	// memory each process needs.
 	Specs string `toml:"specs" default:"all" oneof:"all kernel"`
 	// StartDeadlineMS is how long a process of the binary may take to start.
-	StartDeadlineMS int64 `toml:"start_deadline_ms" default:"10000" min:"1000" max:"120000"`
+	StartDeadlineMS int64 `toml:"start_deadline_ms" default:"60000" min:"1000" max:"120000"`
+	// RootField is set by the operator: the field of spec.engine.tau that paths.tau_root is mounted
+	// from. Errors then name the resource's fields instead of this file's keys.
+	RootField string `toml:"root_field"`
 }
 
 // OracleTable is [oracle].

@@ -245,10 +245,7 @@ func (r *reader) checkTogether(f *File) {
 		r.problem("report.interval_ms", fmt.Sprintf("at most %d, half of report.lease_duration_ms", f.Report.LeaseDurationMS/2),
 			strconv.FormatInt(f.Report.IntervalMS, 10), r.unlessGiven("report.interval_ms"))
 	}
-	if binary := f.Engine.Type == string(EngineTau) || f.Engine.Type == string(EngineBoth); binary && r.good("paths.tau_bin") &&
-		f.Paths.TauBin == "" {
-		r.problem("paths.tau_bin", "the path of the Tau binary", "none", "engine.type is "+f.Engine.Type)
-	}
+	r.checkBinary(f)
 	if r.good("daemon.tick_period_ms", "report.lease_duration_ms") && 4*f.Daemon.TickPeriodMS > f.Report.LeaseDurationMS {
 		r.problem("report.lease_duration_ms", fmt.Sprintf("at least %d, four of daemon.tick_period_ms", 4*f.Daemon.TickPeriodMS),
 			strconv.FormatInt(f.Report.LeaseDurationMS, 10), "two tries of an exit must fit into half of it")

@@ -40,7 +40,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 	expect("mode", c.Mode, ModePaper)
 	expect("tick", c.Tick, Tick{Interval: 250 * time.Millisecond, Deadline: time.Second, FailHoldTicks: 2})
 	expect("quarantine", c.Quarantine, Quarantine{ClearTicks: 10, Release: ReleaseAuto})
-	expect("engine", c.Engine, Engine{Type: EngineAuto, StartDeadline: 10 * time.Second})
+	expect("engine", c.Engine, Engine{Type: EngineAuto, StartDeadline: time.Minute, BinaryField: "paths.tau_bin", RootField: "paths.tau_root"})
 	expect("paths", c.Paths, Paths{
 		TauBin: "/usr/local/bin/tau", KernelSpec: "/srv/agent/specs/kernel/v35_integrated.tau", KernelInputs: "/srv/agent/run/inputs",
 		KernelOutputs: "/srv/agent/run/outputs", SpecsRoot: "/srv/agent/specs", DataDir: "/srv/agent/data", LedgerDir: "/srv/agent/data/ledger",
@@ -78,7 +78,7 @@ func TestEveryKeyIsReadAndAmountsAreConvertedFromTheirScale(t *testing.T) {
 		Name: "shop/eth-usd", Mode: ModePaper,
 		Tick:       Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond, FailHoldTicks: 5},
 		Quarantine: Quarantine{ClearTicks: 7, Release: ReleaseManual},
-		Engine:     Engine{Type: EngineEmbedded, StartDeadline: 10 * time.Second},
+		Engine:     Engine{Type: EngineEmbedded, StartDeadline: time.Minute, BinaryField: "paths.tau_bin", RootField: "paths.tau_root"},
 		Paths: Paths{
 			KernelSpec: "/etc/taud/v35_integrated.tau", KernelInputs: "/etc/taud/run/inputs", KernelOutputs: "/etc/taud/run/outputs",
 			SpecsRoot: "/etc/taud/specs", DataDir: "/etc/taud/data", LedgerDir: "/var/lib/taud/ledger",

@@ -26,6 +26,7 @@ func resolve(f File, dir string) *Config {
 		return filepath.Join(dir, p)
 	}
 	secret := func(p string) credential.Dir { return credential.Dir(path(p)) }
+	binaryField, rootField := f.Engine.fields()
 	c := &Config{
 		Name:       f.Daemon.Name,
 		Mode:       Mode(f.Daemon.Mode),
@@ -33,10 +34,10 @@ func resolve(f File, dir string) *Config {
 		Quarantine: Quarantine{ClearTicks: f.Daemon.QuarantineClearTicks, Release: Release(f.Quarantine.Release)},
 		Engine: Engine{
 			Type: EngineType(f.Engine.Type), FileProtocol: f.Engine.Protocol == "file", KernelOnly: f.Engine.Specs == "kernel",
-			StartDeadline: ms(f.Engine.StartDeadlineMS),
+			StartDeadline: ms(f.Engine.StartDeadlineMS), BinaryField: binaryField, RootField: rootField,
 		},
 		Paths: Paths{
-			TauBin: path(f.Paths.TauBin), KernelSpec: path(f.Paths.KernelSpec),
+			TauBin: path(f.Paths.TauBin), TauRoot: path(f.Paths.TauRoot), KernelSpec: path(f.Paths.KernelSpec),
 			KernelInputs: path(f.Paths.KernelInputs), KernelOutputs: path(f.Paths.KernelOutputs),
 			SpecsRoot: path(f.Paths.SpecsRoot), DataDir: path(f.Paths.DataDir), LedgerDir: path(f.Paths.LedgerDir),
 		},

@@ -16,7 +16,7 @@ var inResource = withLiveVenues(map[string]string{
 	"daemon.quarantine_clear_ticks": "quarantine.clearTicks",
 	"tick.interval_ms":              "tick.interval", "tick.fail_hold_ticks": "quarantine.failHoldTicks",
 	"paths.tau_bin": "", "paths.kernel_spec": "", "paths.kernel_inputs": "", "paths.kernel_outputs": "", "paths.specs_root": "",
-	"paths.data_dir": "", "paths.ledger_dir": "",
+	"paths.data_dir": "", "paths.ledger_dir": "", "paths.tau_root": "", "engine.root_field": "",
 	"engine.type":     "", // auto is the file's alone
 	"engine.protocol": "engine.tau.protocol", "engine.specs": "engine.tau.runs", "engine.start_deadline_ms": "",
 	"oracle.max_age_ms": "oracle.maxAge", "oracle.max_age_held_ms": "oracle.maxAgeHeld", "oracle.min_quorum": "oracle.minQuorum",

@@ -119,6 +119,7 @@ func Start(ctx context.Context, c *config.Config, set [contract.Count]core.Spec,
 		options: process.Options{
 			Binary: c.Paths.TauBin, Protocol: process.ProtocolSession, RunDir: runDir, StepDeadline: c.Tick.Deadline,
 			StartDeadline: c.Engine.StartDeadline, Log: log, Guard: len(c.Credentials()) > 0,
+			Root: c.Paths.TauRoot, BinaryField: c.Engine.BinaryField, RootField: c.Engine.RootField,
 		},
 	}
 	if c.Engine.FileProtocol {

@@ -203,16 +203,15 @@ spec:
                     type: object
                   tau:
                     description: |-
-                      tau: the user's own Tau binary, with type Tau or Both. These figures are of Tau 0.7.0-alpha
-                      on two quiet cores. The kernel's process takes 0.4 s to start and 71 to 75 MB. A tick takes
-                      10 to 12 ms in a session, at most 91, and 0.41 to 0.50 s on files. The other specs together
-                      cost more than the kernel: 11 to 275 ms a tick each on a busy machine, and 36 to 241 MB. See
-                      docs/engines.md.
+                      tau: the user's own Tau binary, with type Tau or Both. The image or claim must hold the binary,
+                      its dynamic loader and its shared libraries, as a system with Tau installed does. It is mounted
+                      at /opt/tau, and the binary starts through that loader. A static binary needs neither. Tau's
+                      licence restricts use for profit. docs/engines.md has the set-up and the measured costs.
                     properties:
                       claimName:
                         description: |-
-                          claimName of a PersistentVolumeClaim in the resource's namespace that holds the binary,
-                          mounted read-only.
+                          claimName of a PersistentVolumeClaim in the resource's namespace that holds the binary with
+                          its loader and libraries, laid out as in an image. It is mounted read-only.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -222,7 +221,8 @@ spec:
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                       image:
                         description: |-
-                          image that holds the binary, mounted read-only as an image volume: Kubernetes 1.35 or later,
+                          image that holds the binary with its loader and libraries.
+                          It is mounted read-only as an image volume: Kubernetes 1.35 or later,
                           and a container runtime that can. It is pulled if the node has it not; best named by digest,
                           so that the binary cannot change beneath a ledger.
                         maxLength: 512
@@ -233,8 +233,9 @@ spec:
                           rule: self.matches(r'^\S*$')
                       path:
                         default: /usr/bin/tau
-                        description: 'path of the binary in the image or volume, absolute.
-                          Default: /usr/bin/tau.'
+                        description: |-
+                          path of the binary in the image or volume, absolute. Symbolic links resolve inside the image or
+                          volume. It must be the ELF file, not a wrapper script. Default: /usr/bin/tau.
                         maxLength: 256
                         type: string
                         x-kubernetes-validations:
@@ -245,8 +246,9 @@ spec:
                       protocol:
                         default: Session
                         description: |-
-                          protocol: Session serves any tick. File takes about 0.45 s a spec a tick. So tick.deadline
-                          and tick.interval must be at least 1s with runs Kernel, and 5s with runs All.
+                          protocol: Session keeps the processes running. File starts them for each tick, which takes
+                          seconds. tick.interval and tick.deadline must be at least 1s with Session (200ms with runs
+                          Kernel), and 30s with File (5s with runs Kernel).
                           Default: Session.
                         enum:
                         - Session
@@ -256,7 +258,7 @@ spec:
                         default: All
                         description: |-
                           runs: All, or the Kernel alone, which takes one process instead of nine. Where pod.resources
-                          names none, the memory limit allows for them. Default: All.
+                          names none, the memory limit allows for them, and the CPU request is 500m. Default: All.
                         enum:
                         - All
                         - Kernel
@@ -2765,7 +2767,7 @@ spec:
                     description: |-
                       deadline of one tick, from the question for prices to the ledger. A tick past it is an anomaly.
                       If absent, it is the interval, but at least 1s and at most 5s. With venue.kraken it is 5s, with
-                      venue.uniswapV2 30s.
+                      venue.uniswapV2 30s. With engine.tau.protocol File and runs All it is 30s.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -3128,7 +3130,8 @@ spec:
               message: must be at most tick.deadline; leave it out for half of that
               rule: '!has(self.strategy) || !has(self.strategy.timeout) || duration(self.strategy.timeout)
                 <= (has(self.tick.deadline) ? duration(self.tick.deadline) : duration(has(self.venue.uniswapV2)
-                ? ''30s'' : ''5s''))'
+                || has(self.engine.tau) && self.engine.tau.protocol == ''File'' &&
+                self.engine.tau.runs == ''All'' ? ''30s'' : ''5s''))'
             - fieldPath: .economics.burnShareBps
               message: must be 0 with venue.kraken, where nothing can be burned
               rule: '!has(self.venue.kraken) || self.economics.burnShareBps == 0'
@@ -3144,13 +3147,15 @@ spec:
               rule: '!has(self.tick.deadline) || !has(self.venue.kraken) || duration(self.tick.deadline)
                 >= duration(''5s'')'
             - fieldPath: .tick
-              message: 'needs interval and deadline of at least 5s with engine.tau.protocol
-                File, or 1s with runs Kernel: the binary takes about 0.45 s a spec
-                a tick'
-              rule: '!has(self.engine.tau) || self.engine.tau.protocol != ''File''
-                || duration(self.tick.interval) >= duration(self.engine.tau.runs ==
-                ''All'' ? ''5s'' : ''1s'') && (!has(self.tick.deadline) || duration(self.tick.deadline)
-                >= duration(self.engine.tau.runs == ''All'' ? ''5s'' : ''1s''))'
+              message: 'needs interval and deadline that fit the Tau binary: at least
+                1s with engine.tau.protocol Session (200ms with runs Kernel), and
+                30s with File (5s with runs Kernel)'
+              rule: '!has(self.engine.tau) || duration(self.tick.interval) >= duration(self.engine.tau.protocol
+                == ''File'' ? (self.engine.tau.runs == ''All'' ? ''30s'' : ''5s'')
+                : (self.engine.tau.runs == ''All'' ? ''1s'' : ''200ms'')) && (!has(self.tick.deadline)
+                || duration(self.tick.deadline) >= duration(self.engine.tau.protocol
+                == ''File'' ? (self.engine.tau.runs == ''All'' ? ''30s'' : ''5s'')
+                : (self.engine.tau.runs == ''All'' ? ''1s'' : ''200ms'')))'
           status:
             default: {}
             description: status is what the operator observed.

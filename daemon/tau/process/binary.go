@@ -18,51 +18,75 @@ import (
 // binary identifies the binary's file. Size and time are compared before each start. The digest
 // goes into the boot record.
 type binary struct {
-	path   string
-	digest string
-	seen   os.FileInfo
+	options *Options
+	digest  string
+	seen    os.FileInfo
 }
 
 // identify computes the digest of the binary.
-func identify(path string) (binary, error) {
-	f, err := os.Open(path)
+func identify(o *Options) (binary, error) {
+	b := binary{options: o}
+	err := b.unchanged()
+	return b, err
+}
+
+// unchanged looks the binary up again, and returns an error if it has changed since identify. The
+// boot record would name the wrong binary.
+func (b *binary) unchanged() error {
+	o := b.options
+	f, err := o.openBinary()
 	if err != nil {
-		return binary{}, fmt.Errorf("binary: %w", err)
+		return err
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil {
-		return binary{}, fmt.Errorf("binary: %w", err)
+		return o.binaryError(err)
 	}
 	if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
-		return binary{}, fmt.Errorf("binary %s: expected an executable file, found mode %v", path, info.Mode())
+		return o.binaryError(fmt.Errorf("expected an executable file, found mode %v", info.Mode()))
+	}
+	if b.seen != nil && os.SameFile(info, b.seen) && info.Size() == b.seen.Size() && info.ModTime().Equal(b.seen.ModTime()) {
+		return nil
 	}
 	h := sha256.New()
 	if _, err := io.Copy(h, f); err != nil {
-		return binary{}, fmt.Errorf("binary %s: %w", path, err)
+		return o.binaryError(err)
 	}
-	return binary{path, "sha256:" + hex.EncodeToString(h.Sum(nil)), info}, nil
+	digest := "sha256:" + hex.EncodeToString(h.Sum(nil))
+	if b.seen != nil && digest != b.digest {
+		return o.binaryError(fmt.Errorf("expected the file that was there at the start, %s, found %s", b.digest, digest))
+	}
+	b.digest, b.seen = digest, info
+	return nil
 }
 
-// unchanged returns an error if the file has changed since identify. The boot record would name the
-// wrong binary.
-func (b *binary) unchanged() error {
-	info, err := os.Stat(b.path)
+func (o *Options) openBinary() (*os.File, error) {
+	if o.Root == "" {
+		f, err := os.Open(o.Binary)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", o.BinaryField, err)
+		}
+		return f, nil
+	}
+	root, err := o.openRoot()
 	if err != nil {
-		return fmt.Errorf("binary: %w", err)
+		return nil, err
 	}
-	if os.SameFile(info, b.seen) && info.Size() == b.seen.Size() && info.ModTime().Equal(b.seen.ModTime()) {
-		return nil
-	}
-	now, err := identify(b.path)
+	defer root.Close()
+	f, _, err := root.open(o.Binary)
 	if err != nil {
-		return err
+		return nil, o.binaryError(err)
 	}
-	if now.digest != b.digest {
-		return fmt.Errorf("binary %s: expected the file that was there at the start, %s, found %s", b.path, b.digest, now.digest)
+	return f, nil
+}
+
+// binaryError reports a problem with the binary's own file, by the settings that the user wrote.
+func (o *Options) binaryError(err error) error {
+	if o.Root == "" {
+		return fmt.Errorf("%s: %s: %w", o.BinaryField, o.Binary, err)
 	}
-	*b = now
-	return nil
+	return fmt.Errorf("%s: %s in %s: %w", o.BinaryField, o.Binary, o.RootField, err)
 }
 
 const (
@@ -77,11 +101,21 @@ const (
 // end within the deadline.
 func Version(ctx context.Context, o Options, deadline time.Duration) (string, error) {
 	path := o.Binary
+	dir, err := os.MkdirTemp(o.RunDir, "tau-version-*")
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // it holds only links
+	line, err := o.commandLine(dir)
+	if err != nil {
+		return "", err
+	}
 	ctx, cancel := context.WithTimeout(ctx, deadline)
 	defer cancel()
-	var out bytes.Buffer
-	cmd := exec.CommandContext(ctx, path, "--version")
-	cmd.Env = environment()
+	var out, stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, line[0], append(line[1:], "--version")...)
+	cmd.Dir, cmd.Env = dir, environment()
+	cmd.Stderr = &limited{w: &stderr, left: showSaid}
 	cmd.Stdout = &limited{w: &out, left: maxVersion + 1}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -97,13 +131,13 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 		}
 		ended <- err
 	}()
-	err := <-ended
+	err = <-ended
 	version := strings.TrimSpace(out.String())
 	switch {
 	case ctx.Err() != nil:
 		return "", fmt.Errorf("%s --version: expected an answer within %v, found none: %w", path, deadline, ctx.Err())
 	case err != nil && version == "":
-		return "", fmt.Errorf("%s --version: %w", path, err)
+		return "", o.startError(err, stderr.String())
 	case version == "":
 		return "", fmt.Errorf("%s --version: expected a version, found no output", path)
 	case out.Len() > maxVersion:
@@ -112,6 +146,19 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 		return "", fmt.Errorf("%s --version: expected one line with a version, found %q", path, version)
 	}
 	return version, nil
+}
+
+// startError reports a binary that failed before it printed its version. The first line of stderr
+// is usually the loader's, and names a missing library.
+func (o *Options) startError(err error, stderr string) error {
+	field := o.BinaryField
+	if o.Root != "" {
+		field, stderr = o.RootField, strings.ReplaceAll(stderr, o.Root+"/", "/")
+	}
+	if line, _, _ := strings.Cut(strings.TrimSpace(stderr), "\n"); line != "" {
+		err = fmt.Errorf("%w: %q", err, line)
+	}
+	return fmt.Errorf("%s: %s --version: %w", field, o.Binary, err)
 }
 
 // limited keeps the first bytes and drops the rest.

@@ -61,7 +61,11 @@ func newFolder(runDir, pattern string) (dir string, err error) {
 func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFail func()) (*child, error) {
 	c := &child{dir: dir, done: make(chan struct{}), failed: make(chan struct{}), onFail: onFail}
 	c.out.onError = func(line string) { c.fail(fmt.Errorf("expected values, found an error of the binary's own: %s", line)) }
-	cmd := exec.Command(o.Binary, args...) //nolint:noctx // it outlives every context of a caller; stop ends it
+	line, err := o.commandLine(dir)
+	if err != nil {
+		return nil, err
+	}
+	cmd := exec.Command(line[0], append(line[1:], args...)...) //nolint:noctx // it outlives every context of a caller; stop ends it
 	cmd.Dir, cmd.Env = dir, environment()
 	cmd.Stdout, cmd.Stderr = &c.out, &c.out
 	cmd.WaitDelay = time.Second // do not wait for a grandchild that keeps the output open

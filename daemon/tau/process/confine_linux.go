@@ -37,7 +37,12 @@ const (
 // Without Landlock it returns errOpen if there are credentials to guard. Else it only logs that the
 // binary runs open.
 func (o *Options) confine() error {
-	err := confine(o.Binary, o.RunDir)
+	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
+	own := []string{o.Root}
+	if o.Root == "" {
+		own = []string{o.Binary, ownFolder(o.Binary)}
+	}
+	err := confine(own, o.RunDir)
 	if errors.Is(err, errOpen) && !o.Guard {
 		o.Log.Warn("tau: the binary can read what the daemon can", "why", err)
 		return nil
@@ -48,7 +53,7 @@ func (o *Options) confine() error {
 	return nil
 }
 
-func confine(binary, runDir string) error {
+func confine(own []string, runDir string) error {
 	version, _, errno := unix.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, 0, 0, unix.LANDLOCK_CREATE_RULESET_VERSION)
 	if errno != 0 {
 		return errOpen
@@ -60,8 +65,8 @@ func confine(binary, runDir string) error {
 	}
 	defer func() { _ = unix.Close(int(fd)) }()
 	all := rights.Handled_access_fs
-	allow := map[string]uint64{runDir: all, "/dev/null": reads | unix.LANDLOCK_ACCESS_FS_WRITE_FILE, binary: reads}
-	for _, path := range append(libraries, ownFolder(binary)) {
+	allow := map[string]uint64{runDir: all, "/dev/null": reads | unix.LANDLOCK_ACCESS_FS_WRITE_FILE}
+	for _, path := range append(own, libraries...) {
 		allow[path] = reads
 	}
 	for path, access := range allow {
@@ -120,9 +125,8 @@ func permit(rules int, path string, access uint64) error {
 	return nil
 }
 
-// ownFolder returns the folder /opt/NAME of a binary below it, where the operator mounts the
-// binary's image with its libraries. Elsewhere it returns the binary: other files beside it may be
-// credentials.
+// ownFolder returns the folder /opt/NAME of a binary below it, where a package keeps its libraries.
+// Elsewhere it returns the binary: other files beside it may be credentials.
 func ownFolder(binary string) string {
 	parts := strings.SplitN(filepath.Clean(binary), "/", 5)
 	if len(parts) > 3 && parts[0] == "" && parts[1] == "opt" {

@@ -18,6 +18,12 @@
 // A spec file with bit vectors may hang. Such specs go through the binary's interactive form. The
 // checker of package lang must accept the written spec.
 //
+// # Where the binary is
+//
+// The binary is installed on the host, or in a mounted image or claim (Options.Root). There it is
+// started through that root's own loader, with that root's libraries, so the daemon's image needs
+// none. Links resolve inside the root. The lookup is repeated for each start.
+//
 // # What the package promises
 //
 // If Step returns nil, every output gave exactly one valid value, and this process wrote it after

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,7 +26,10 @@ const (
 
 // Options are the settings of the binary.
 type Options struct {
-	Binary        string        // the path of the Tau binary
+	Binary        string        // the path of the Tau binary; inside Root, if that is set
+	Root          string        // the absolute path of a mounted image with the binary, its loader and its libraries; empty for the host's
+	BinaryField   string        // what errors call Binary; "binary" by default
+	RootField     string        // what errors call Root; "root" by default
 	Protocol      Protocol      // ProtocolSession by default
 	RunDir        string        // an existing folder for the folders of the processes; the system's temporary folder by default
 	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
@@ -39,6 +43,7 @@ func (o Options) withDefaults() (Options, error) {
 	if o.Binary == "" {
 		return o, errors.New("binary: expected the path of a Tau binary, found none")
 	}
+	o.BinaryField, o.RootField = cmp.Or(o.BinaryField, "binary"), cmp.Or(o.RootField, "root")
 	if o.Protocol == "" {
 		o.Protocol = ProtocolSession
 	}
@@ -118,7 +123,7 @@ func newEngine(ctx context.Context, name string, src []byte, o Options) (*engine
 	if err != nil {
 		return nil, err
 	}
-	b, err := identify(o.Binary)
+	b, err := identify(&o)
 	if err != nil {
 		return nil, err
 	}

@@ -27,7 +27,10 @@ import (
 // withTheDouble makes the agent of agent.yaml run all nine specs in the binary of an image. The
 // embedded engine shadows the binary. The image holds hack/test/harness/faketau, a double of the Tau binary,
 // since the real one may not be shipped. So the test shows everything around the binary.
-var withTheDouble = []string{"spec:\n", "spec:\n  engine: {type: Both, tau: {image: \"localhost/faketau:dev\"}}\n"}
+var withTheDouble = []string{
+	"spec:\n", "spec:\n  engine: {type: Both, tau: {image: \"registry.example/tau:0.7\"}}\n",
+	"interval: 500ms", "interval: 1s", // the shortest for nine specs
+}
 
 func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 	t.Parallel()
@@ -44,7 +47,7 @@ func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 		t.Fatalf("expected spec digest %s, found %s", want, td.Status.Daemon.SpecDigest)
 	}
 	// The binary that the ledger names is the one in the image.
-	program, err := os.ReadFile(filepath.Join(root, "bin", "faketau"))
+	program, err := os.ReadFile(filepath.Join(root, "bin/faketau-root/usr/bin/tau"))
 	if err != nil {
 		t.Fatal(err)
 	}

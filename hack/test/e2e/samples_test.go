@@ -21,6 +21,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
@@ -41,6 +42,7 @@ var stories = map[string]func(story, *internet){
 	"12-release-a-quarantine":       releaseAQuarantine,
 	"13-pause-at-night":             pauseAtNight,
 	"14-restore-a-ledger":           restoreALedger,
+	"15-tau-binary":                 tauBinary,
 }
 
 // TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -194,20 +196,9 @@ func restoreALedger(s story, _ *internet) {
 	s.run("kubectl apply -f 2-resume.yaml")
 	s.eventually("a ledger", func(td v1alpha1.TauDaemon) bool { return isRunning(td) && td.Status.Ledger != nil })
 
-	// All nodes see the cluster's folder.
-	backups := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), s.namespace)
-	s.Cleanup(func() { shell(s.T, "rm", "-r", backups) })
-	shell(s.T, "mkdir", backups)
+	backups := s.claim("backups")
 	shell(s.T, filepath.Join(root, "bin/kubectl-tau"), "--namespace", s.namespace, "ledger", "backup", "eth-usd", backups+"/eth-usd")
 	shell(s.T, "chown", "-R", "65532:65532", backups)
-	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
-	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", backups).Replace(`
-{apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
-  claimRef: {namespace: NAMESPACE, name: backups}, hostPath: {path: FOLDER, type: Directory}}}
----
-{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: backups, namespace: NAMESPACE}, spec: {accessModes: [ReadWriteOnce],
-  storageClassName: "", resources: {requests: {storage: 64Mi}}}}
-`))
 
 	s.run(`kubectl patch taudaemon eth-usd --type merge --patch '{"spec":{"suspend":true}}'`)
 	s.run("kubectl wait --for=delete pod/eth-usd-taud-0 --timeout=60s")
@@ -224,6 +215,35 @@ func restoreALedger(s story, _ *internet) {
 	s.eventually("the restored ledger goes on", func(td v1alpha1.TauDaemon) bool {
 		return isRunning(td) && td.Status.Ledger.Origin == strings.TrimSpace(origin)
 	})
+}
+
+// tauBinary runs the stand-in for the Tau binary, from its image and from a claim with its files.
+func tauBinary(s story, _ *internet) {
+	shell(s.T, "cp", "-a", filepath.Join(root, "bin/faketau-root")+"/.", s.claim("tau"))
+	s.run("kubectl create configmap my-specs --from-file=kernel.tau=../../../specs/kernel/v35_long_hold.tau")
+	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
+	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && td.Status.Tick > 0 && strings.HasPrefix(td.Status.Daemon.Engine, "tau+embedded "+double.Version)
+	})
+	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
+}
+
+// claim creates the story's one PersistentVolumeClaim, and returns its folder on this machine.
+func (s story) claim(name string) string {
+	s.Helper()
+	// All nodes see the cluster's folder.
+	folder := filepath.Join(filepath.Dir(os.Getenv("KUBECONFIG")), s.namespace)
+	s.Cleanup(func() { shell(s.T, "rm", "-r", folder) })
+	shell(s.T, "mkdir", folder)
+	s.Cleanup(func() { kubectl(s.T, "delete", "pv", s.namespace, "--wait=false") })
+	apply(s.T, strings.NewReplacer("NAMESPACE", s.namespace, "FOLDER", folder, "CLAIM", name).Replace(`
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: NAMESPACE}, spec: {capacity: {storage: 64Mi}, accessModes: [ReadWriteOnce],
+  claimRef: {namespace: NAMESPACE, name: CLAIM}, hostPath: {path: FOLDER, type: Directory}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: CLAIM, namespace: NAMESPACE}, spec: {accessModes: [ReadWriteOnce],
+  storageClassName: "", resources: {requests: {storage: 64Mi}}}}
+`))
+	return folder
 }
 
 // runsIn returns whether an agent may trade in that mode.

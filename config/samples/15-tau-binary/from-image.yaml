@@ -1,0 +1,11 @@
+# Your own Tau binary decides, and the embedded engine checks each answer. Read Tau's licence first: see docs/engines.md.
+# The image is any system in which Tau is installed. This project's tests run the sample with a stand-in, not with Tau.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: from-image}
+spec:
+  engine:
+    type: Both
+    tau: {image: "registry.example/tau:0.7", path: /usr/bin/tau}
+  tick: {interval: 5s}
+  economics: {tradeQuantity: "10", feeBpsBuy: 5, feeBpsSell: 5}

@@ -1,0 +1,203 @@
+package process
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// sh runs a script in dir and returns its output.
+func sh(t testing.TB, dir, script string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", script)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s: %v: %s", script, err, out)
+	}
+	return string(out)
+}
+
+// mirror copies a file of this machine into root, with every symbolic link on the way to it.
+func mirror(t *testing.T, root, file string) {
+	t.Helper()
+	at := "/"
+	for rest := file; rest != ""; {
+		var part string
+		part, rest, _ = strings.Cut(rest, "/")
+		next := filepath.Join(at, part)
+		target, err := os.Readlink(next)
+		if err != nil {
+			at = next
+			continue
+		}
+		sh(t, root, "cp -P --parents "+next+" .")
+		if rest = target + "/" + rest; filepath.IsAbs(target) {
+			at = "/"
+		}
+	}
+	sh(t, root, "cp --parents "+at+" .")
+}
+
+// TestADebianProgramRunsInAnEmptyFileSystem runs apt-get, a C++ program with more than ten
+// libraries, as in a pod: under Landlock, with nothing but /opt/tau and a working directory.
+func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
+	tier.Root(t)
+	program, pod := tier.Program(t, "apt-get"), t.TempDir()
+	sh(t, pod, "mkdir -p opt/tau run")
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(program+" "+sh(t, pod, "ldd "+program), -1) {
+		mirror(t, pod+"/opt/tau", file)
+	}
+	o := Options{Root: "/opt/tau", Binary: program, RunDir: "/run", Guard: true}
+	var out []byte
+	ended := make(chan error)
+	go func() {
+		runtime.LockOSThread() // never unlocked: only this thread changes its root
+		ended <- func() error {
+			if err := unix.Unshare(unix.CLONE_FS); err != nil {
+				return err
+			}
+			if err := unix.Chroot(pod); err != nil {
+				return err
+			}
+			line, err := o.commandLine(o.RunDir)
+			if err != nil {
+				return err
+			}
+			if err := o.confine(); err != nil {
+				return err
+			}
+			cmd := exec.CommandContext(t.Context(), line[0], append(line[1:], "--version")...)
+			cmd.Dir, cmd.Stdin = o.RunDir, strings.NewReader("")
+			out, _ = cmd.CombinedOutput() // judged by its output
+			return nil
+		}()
+	}()
+	// It gets as far as looking for dpkg's tables, which are not there.
+	if err := <-ended; err != nil || !regexp.MustCompile(`(?m)^(apt \d|E: )`).Match(out) {
+		t.Errorf("expected output of apt-get, found %v: %s", err, out)
+	}
+}
+
+// dynamicRoot builds a root whose /usr/bin/tau prints a version that it gets from /usr/lib/tau/libouter.so,
+// which gets it from /usr/lib/libinner.so. The host has neither these nor the loader's path.
+func dynamicRoot(t *testing.T) string {
+	t.Helper()
+	tier.Program(t, "gcc")
+	root := t.TempDir()
+	sh(t, root, `mkdir -p usr/bin usr/lib/tau etc/ld.so.conf.d store
+echo 'const char *inner(void) { return "1.0"; }' | gcc -xc - -shared -fPIC -o usr/lib/libinner.so
+echo 'const char *inner(void); const char *outer(void) { return inner(); }' |
+  gcc -xc - -shared -fPIC -o usr/lib/tau/libouter.so -Lusr/lib -linner
+echo 'int puts(const char *); const char *outer(void); int main(void) { puts(outer()); }' | gcc -xc - -c -o main.o
+link() { gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib,--dynamic-linker,/usr/lib/ld-test.so "$@"; }
+link -o usr/bin/tau -Wl,-rpath,/usr/lib/tau
+link -o usr/bin/origin -Wl,--disable-new-dtags,-rpath,'$ORIGIN/../lib/tau'
+cp "$(ldd /bin/sh | grep -o '/[^ ]*/ld-[^ ]*' | head -1)" usr/lib/ld-test.so
+cp "$(ldd /bin/sh | grep -o '/[^ ]*/libc\.[^ ]*')" usr/lib`)
+	return root
+}
+
+func inRoot(t *testing.T, root string) Options {
+	t.Helper()
+	return Options{Root: root, Binary: "/usr/bin/tau", BinaryField: "spec.engine.tau.path", RootField: "spec.engine.tau.image",
+		RunDir: t.TempDir(), Guard: true}
+}
+
+func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
+	built := dynamicRoot(t)
+	const noLoader = `spec.engine.tau.image: /usr/bin/tau needs the loader "/usr/lib/ld-test.so": `
+	const noLibrary = `spec.engine.tau.image: /usr/bin/tau --version: exit status 127: "/usr/bin/tau: error while loading shared libraries: `
+	const noBinary = "spec.engine.tau.path: /usr/bin/tau in spec.engine.tau.image: "
+	for name, test := range map[string]struct{ change, want string }{
+		"an absolute run path": {"", "1.0"},
+		"$ORIGIN behind a link": {"mv usr store; mkdir -p usr/bin usr/lib; mv store/usr/lib/*.so* usr/lib; " +
+			"ln -s /store/usr/bin/origin usr/bin/tau", "1.0"},
+		"a library behind absolute links": {"mv usr/lib/libinner.so store/a; ln -s /store/a etc/b; ln -s /etc/b usr/lib/libinner.so", "1.0"},
+		"a link above the root":           {"mv usr/lib/ld-test.so store/ld; ln -s ../../../../../store/ld usr/lib/ld-test.so", "1.0"},
+		"ld.so.conf that includes itself": {"mv usr/lib/libinner.so store; echo 'include ld.so.conf.d/*.conf' >etc/ld.so.conf; " +
+			`printf 'include /etc/ld.so.conf\n/store # ours\n' >etc/ld.so.conf.d/a.conf`, "1.0"},
+		"pipes in place of files": {"mkfifo etc/ld.so.conf; mkdir usr/lib64; mkfifo usr/lib64/libinner.so", "1.0"},
+		"no library":              {"rm usr/lib/libinner.so", noLibrary + "libinner.so"},
+		"a library outside":       {"ln -sf " + built + "/usr/lib/libinner.so usr/lib", noLibrary + "libinner.so"},
+		"no loader":               {"rm usr/lib/ld-test.so", noLoader + "no such file"},
+		"a loader outside":        {"ln -sf ../../../../../../../.." + built + "/usr/lib/ld-test.so usr/lib", noLoader + "no such file"},
+		"no binary":               {"rm usr/bin/tau", noBinary + "no such file"},
+		"a loop of links":         {"rm usr/bin/tau; ln -s /usr/bin/tau usr/bin/tau", noBinary + "too many levels"},
+		"a script":                {"echo '#!/bin/sh' >usr/bin/tau", noBinary + "not a 64-bit ELF file"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := inRoot(t, t.TempDir())
+			sh(t, o.Root, "cp -a "+built+"/. .; "+test.change)
+			found, err := Version(t.Context(), o, time.Minute)
+			if err != nil {
+				found = err.Error()
+			}
+			if !strings.HasPrefix(found, test.want) {
+				t.Errorf("expected %s, found %s", test.want, found)
+			}
+			requireEmpty(t, o.RunDir)
+		})
+	}
+}
+
+// TestABinaryInARootRunsSpecsAndReadsNoCredential also has a library folder that links to the
+// credential's folder.
+func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
+	root, secrets := t.TempDir(), t.TempDir()
+	sh(t, secrets, "echo secret >key")
+	o := useDouble(t, ProtocolSession, "TAU_DOUBLE_READ="+secrets+"/key:"+root+"/lib64/key")
+	program, err := os.ReadFile(o.Binary)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sh(t, root, "cp "+o.Binary+" real; ln -s /real tau; ln -s "+secrets+" lib64")
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, root, "ldd real || true"), -1) { // with cgo, it is dynamic
+		sh(t, root, "[ ! -L lib64 ] || rm lib64; cp -L --parents "+file+" .")
+	}
+	o.Root, o.Binary, o.Guard, o.Protocol = root, "/tau", true, ProtocolFile
+	e := start(t, specs.KernelV35, spec(t, specs.KernelV35), o)
+	if want := tau.Digest(program); e.Info().BinaryDigest != want {
+		t.Errorf("expected the digest %s, found %s", want, e.Info().BinaryDigest)
+	}
+	sh(t, root, "cp /bin/sh other; ln -sf /other tau")
+	err = e.Step(t.Context(), make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs)))
+	if err == nil || !strings.Contains(err.Error(), "expected the file that was there at the start") {
+		t.Errorf("expected a changed link to be noticed, found %v", err)
+	}
+}
+
+func FuzzReadLinkage(f *testing.F) {
+	file, err := os.Open("/bin/sh")
+	if err != nil {
+		f.Fatal(err)
+	}
+	defer file.Close()
+	head, err := io.ReadAll(io.LimitReader(file, 1024))
+	if err != nil {
+		f.Fatal(err)
+	}
+	for at := 0; at+8 <= len(head); at += 8 { // each field in turn is as large as it can be
+		data := bytes.Clone(head)
+		copy(data[at:], bytes.Repeat([]byte{0xff}, 8))
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		if l, _ := readLinkage(bytes.NewReader(data)); len(l.needed) > maxDynamicEntries || len(l.loader) > maxELFString {
+			t.Errorf("expected a bounded result, found %+v", l)
+		}
+	})
+}
