@@ -16,6 +16,7 @@ import (
 // withBinary returns the sample with the Tau binary from an image.
 func withBinary() *v1alpha1.TauDaemon {
 	td := sample()
+	td.Spec.Tick = v1alpha1.TickSpec{Interval: "1m"}
 	td.Spec.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineBoth, Tau: &v1alpha1.TauBinarySpec{
 		Image: "registry.test/tau:1", Path: "/usr/bin/tau", Protocol: v1alpha1.ProtocolSession, Runs: v1alpha1.RunsAll,
 	}}
@@ -94,7 +95,6 @@ func TestMemoryGrowsWithTheBinarysProcessesUnlessTheSpecNamesResources(t *testin
 
 func TestDefaultsFitTheMeasuredBinary(t *testing.T) {
 	td := withBinary()
-	td.Spec.Tick, td.Spec.Lease.Duration = v1alpha1.TickSpec{Interval: "1m"}, ""
 	td.Spec.Engine.Tau.Protocol = v1alpha1.ProtocolFile
 	agent := render(t, td)
 	if cpu := agent.Template.Apply.Spec.Containers[0].Resources.Requests.Cpu().String(); cpu != "500m" {

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: d174c1606196535a487fd662884ffd7549815f957284c457e2aad8eebbd796fe
+    taudaemon.io/template-digest: ea1e3164ed0388fd6ffe676404f7285ea169e0e4b9a0e497eb2fa4cbe69acd58
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -113,7 +113,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-bc323b0760
+      name: eth-usd-taud-be6e1ade19
     name: config
   - name: data
     persistentVolumeClaim:

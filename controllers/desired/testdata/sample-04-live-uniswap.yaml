@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 3e8d8af245066b817a439b3f4fb6a271e29227ad42202663f46e7cd0294110a5
+    taudaemon.io/template-digest: 4555a24abefa6a00d88ee854f5f9cb2e05e115f732705abf4d434e5020a665e2
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -113,7 +113,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-d8abe80e01
+      name: eth-usdc-taud-5daa89e86b
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: b56942d1bd3a514886c10f3d05a0824c58bf0f673030cb8d6fea571ed362f130
+    taudaemon.io/template-digest: 117df0454012d40fb8bdb56cd6b4ba57947998be2228646ce259870aa17bf01f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +129,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-562dc7dfff
+      name: eth-model-taud-3f4c123fa2
     name: config
   - name: data
     persistentVolumeClaim:

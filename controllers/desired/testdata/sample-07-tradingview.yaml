@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 8d4c62a9955940e9d798362054739e23330118390faa3ad6e964ed90e43242af
+    taudaemon.io/template-digest: 0d999c50958568ceaf2301799fcc0c2727e1620a160f5c669f4f79b475b5440f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -116,7 +116,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-aaf81e874e
+      name: eth-alerts-taud-e70d257ddd
     name: config
   - name: data
     persistentVolumeClaim:

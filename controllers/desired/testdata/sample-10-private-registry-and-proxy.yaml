@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 8d4f0890c775cd98acd739dd0c11e8e2431ca0cddee022fcf3b514e58cd47316
+    taudaemon.io/template-digest: bc2919fd7fc7b62d9a092ebb1b3d6b6d7d6b6252c69c982e01297a639d7d87e9
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -119,7 +119,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-df6f4a2314
+      name: eth-usd-taud-8153a7536f
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: c990b0ce8d3487f20d11c272647be433d568e90c4f4b53042246fcc15aae862c
+    taudaemon.io/template-digest: bbf841f8f6556e21748526fc2adcab8e5cf031d5de066e586571b43a44312c3f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -66,7 +66,7 @@ spec:
       limits:
         memory: 1568Mi
       requests:
-        cpu: 20m
+        cpu: 500m
         memory: 1040Mi
     securityContext:
       allowPrivilegeEscalation: false
@@ -120,7 +120,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-22c745a2aa
+      name: eth-usd-taud-b82dc8f7b0
     name: config
   - name: data
     persistentVolumeClaim:

@@ -15,7 +15,8 @@ import (
 const (
 	maxSegments       = 256
 	maxDynamicEntries = 256
-	maxELFString      = 4096 // in bytes
+	maxELFPath        = 4096 // in bytes
+	maxELFName        = 256
 )
 
 // linkage is what an ELF file needs in order to be loaded.
@@ -23,7 +24,7 @@ type linkage struct {
 	machine elf.Machine
 	loader  string   // PT_INTERP; empty for a static binary
 	needed  []string // DT_NEEDED
-	runPath []string // the entries of DT_RUNPATH and DT_RPATH, unexpanded
+	runPath []string // the entries of DT_RUNPATH or DT_RPATH, unexpanded
 }
 
 // readLinkage parses a 64-bit little-endian ELF file. Like a loader, it reads only the program
@@ -43,7 +44,7 @@ func readLinkage(f io.ReaderAt) (l linkage, err error) {
 	var dynamic []elf.Dyn64
 	for _, s := range segments {
 		if elf.ProgType(s.Type) == elf.PT_INTERP {
-			l.loader, err = stringAt(f, s.Off)
+			l.loader, err = stringAt(f, s.Off, maxELFPath)
 		} else if elf.ProgType(s.Type) == elf.PT_DYNAMIC {
 			dynamic = make([]elf.Dyn64, min(s.Filesz/16, maxDynamicEntries))
 			err = readAt(f, s.Off, dynamic)
@@ -58,17 +59,16 @@ func readLinkage(f io.ReaderAt) (l linkage, err error) {
 		if tag == elf.DT_NULL {
 			break
 		}
-		if tag != elf.DT_NEEDED && tag != elf.DT_RUNPATH && tag != elf.DT_RPATH {
-			continue
+		var text string
+		if tag == elf.DT_NEEDED {
+			text, err = stringAt(f, table+d.Val, maxELFName)
+			l.needed = append(l.needed, text)
+		} else if (tag == elf.DT_RUNPATH || tag == elf.DT_RPATH) && l.runPath == nil {
+			text, err = stringAt(f, table+d.Val, maxELFPath)
+			l.runPath = strings.Split(text, ":")
 		}
-		text, err := stringAt(f, table+d.Val)
 		if err != nil {
 			return l, fmt.Errorf("reading the ELF entry %v: %w", tag, err)
-		}
-		if tag == elf.DT_NEEDED {
-			l.needed = append(l.needed, text)
-		} else {
-			l.runPath = strings.Split(text, ":")
 		}
 	}
 	return l, nil
@@ -95,14 +95,14 @@ func readAt(f io.ReaderAt, offset uint64, data any) error {
 }
 
 // stringAt reads a NUL-terminated string.
-func stringAt(f io.ReaderAt, offset uint64) (string, error) {
-	data, err := io.ReadAll(io.LimitReader(section(f, offset), maxELFString))
+func stringAt(f io.ReaderAt, offset uint64, limit int64) (string, error) {
+	data, err := io.ReadAll(io.LimitReader(section(f, offset), limit))
 	if err != nil {
 		return "", err
 	}
 	text, _, found := bytes.Cut(data, []byte{0})
 	if !found {
-		return "", fmt.Errorf("no string of at most %d bytes at offset %d", maxELFString, offset)
+		return "", fmt.Errorf("no string of at most %d bytes at offset %d", limit, offset)
 	}
 	return string(text), nil
 }

@@ -196,7 +196,7 @@ func FuzzReadLinkage(f *testing.F) {
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if l, _ := readLinkage(bytes.NewReader(data)); len(l.needed) > maxDynamicEntries || len(l.loader) > maxELFString {
+		if l, _ := readLinkage(bytes.NewReader(data)); len(l.needed) > maxDynamicEntries || len(l.loader) > maxELFPath {
 			t.Errorf("expected a bounded result, found %+v", l)
 		}
 	})

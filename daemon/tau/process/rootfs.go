@@ -12,7 +12,7 @@ import (
 
 const (
 	maxLinks   = 40      // symbolic links in one path, as on Linux
-	maxLookups = 100_000 // file system operations for one start
+	maxLookups = 500_000 // file system operations for one start
 	maxConfig  = 16 << 10
 )
 
@@ -37,6 +37,7 @@ func (r *rootFS) spend() bool {
 func (r *rootFS) resolve(name string) (string, error) {
 	resolved := "/"
 	for links := 0; name != ""; {
+		r.lookups += strings.Count(resolved, "/") // os.Root opens each parent
 		if !r.spend() {
 			return "", errTooManyLookups
 		}

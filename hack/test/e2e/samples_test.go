@@ -223,7 +223,8 @@ func tauBinary(s story, _ *internet) {
 	s.run("kubectl create configmap my-specs --from-file=kernel.tau=../../../specs/kernel/v35_long_hold.tau")
 	s.run("kubectl apply -f from-image.yaml -f from-claim.yaml")
 	s.eventually("both engines running", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && td.Status.Tick > 0 && strings.HasPrefix(td.Status.Daemon.Engine, "tau+embedded "+double.Version)
+		return isRunning(td) && td.Status.Tick > 0 && td.Status.Daemon != nil &&
+			strings.HasPrefix(td.Status.Daemon.Engine, "tau+embedded "+double.Version)
 	})
 	s.run("kubectl delete -f from-image.yaml -f from-claim.yaml --timeout=60s") // they request a whole CPU
 }
