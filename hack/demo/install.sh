@@ -17,14 +17,15 @@ build_images() {
 # build_feed makes bin/pricefeed.tar, the image of the price feeds.
 build_feed() { hack/image/build bin/pricefeed.tar localhost/pricefeed:dev hack/test/e2e/feed=/pricefeed; }
 
-# build_double makes bin/faketau.tar, the image of a stand-in for the Tau binary, and bin/faketau-root
-# with the same files. The real binary may not be shipped. Like it, the stand-in starts slowly and
-# needs a loader, libc and a library in /usr/lib/tau. Building it needs gcc.
+# build_double makes bin/faketau.tar, the image of a stand-in for the Tau binary, and the same
+# files in bin/faketau-root. The real binary may not be shipped. Like it, the stand-in starts slowly
+# and needs a loader, libc and a library in /usr/lib/tau. Building it needs gcc.
 build_double() {
   local source=hack/test/harness/faketau tree=bin/faketau-root file files=()
   rm -rf $tree
   mkdir -p $tree/usr/{bin,lib/tau,libexec}
-  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" -o $tree/usr/libexec/tau ./$source
+  GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOWORK=off go build -ldflags "-s -w" \
+    -o $tree/usr/libexec/tau ./$source
   gcc -shared -fPIC -o $tree/usr/lib/tau/libfaketau.so $source/image/library.c
   gcc -o $tree/usr/bin/tau $source/image/launcher.c -L$tree/usr/lib/tau -lfaketau -Wl,-rpath,/usr/lib/tau
   ldd $tree/usr/bin/tau | grep -o '/[^ ]* (' | tr -d ' (' | xargs cp -L --parents -t $tree

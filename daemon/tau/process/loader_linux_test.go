@@ -92,7 +92,7 @@ func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	}
 }
 
-// dynamicRoot builds a root whose /usr/bin/tau prints a version that it gets from /usr/lib/tau/libouter.so,
+// dynamicRoot builds a root whose /usr/bin/tau prints a version from /usr/lib/tau/libouter.so,
 // which gets it from /usr/lib/libinner.so. The host has neither these nor the loader's path.
 func dynamicRoot(t *testing.T) string {
 	t.Helper()

@@ -25,8 +25,8 @@ import (
 )
 
 // withTheDouble makes the agent of agent.yaml run all nine specs in the binary of an image. The
-// embedded engine shadows the binary. The image holds hack/test/harness/faketau, a double of the Tau binary,
-// since the real one may not be shipped. So the test shows everything around the binary.
+// embedded engine shadows the binary. The image holds hack/test/harness/faketau, a stand-in for
+// the Tau binary, which may not be shipped. So the test shows everything around the binary.
 var withTheDouble = []string{
 	"spec:\n", "spec:\n  engine: {type: Both, tau: {image: \"registry.example/tau:0.7\"}}\n",
 	"interval: 500ms", "interval: 1s", // the shortest for nine specs
