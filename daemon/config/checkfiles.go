@@ -15,9 +15,6 @@ func (c *Config) CheckFiles() error {
 	if c.given["paths.kernel_spec"] { // otherwise the bundled kernel serves
 		r.needFile("paths.kernel_spec", c.Paths.KernelSpec)
 	}
-	if c.Engine.Type == EngineTau || c.Engine.Type == EngineBoth {
-		r.needFile("paths.tau_bin", c.Paths.TauBin)
-	}
 	if c.given["paths.specs_root"] {
 		if info, err := os.Stat(c.Paths.SpecsRoot); err != nil || !info.IsDir() {
 			r.problem("paths.specs_root", "a folder at "+c.Paths.SpecsRoot, found(info, err), "")

@@ -53,7 +53,7 @@ type Observation struct {
 	// Lease is the right to act.
 	Lease LeaseState `json:"lease"`
 	// Expires is the Unix time in milliseconds after which the venue must not execute an order of
-	// this tick. It is no later than the Lease's end, as it was known at the gathering.
+	// this tick. It is no later than the Lease's end, as it was known after the specs were asked.
 	Expires int64 `json:"expires,omitempty"`
 	// Asking says which orders of an earlier process are not resolved yet; empty if all are. Until
 	// then one of them may be live, so no other order leaves.

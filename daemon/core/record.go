@@ -41,7 +41,8 @@ type Boot struct {
 	Config string `json:"config"`
 	Params Params `json:"params"`
 	// Engine names the kernel's engine and its version. Binary is the digest of the Tau binary, if
-	// one runs. Specs are in the order of package contract.
+	// one runs. If it has not started, Engine is "none", and the same process writes another boot
+	// record when it has. Specs are in the order of package contract.
 	Engine string               `json:"engine"`
 	Binary string               `json:"binary,omitempty"`
 	Specs  [contract.Count]Spec `json:"specs"`

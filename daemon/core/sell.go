@@ -35,12 +35,12 @@ import (
 //   - The market is below the sell's limit. Then the order ends without a fill. The next tick's
 //     limit follows the market only as far as enough sources confirm the fall: see exitPrice.
 //   - The daemon has ended, or is halted. A person or the operator may halt it. It also halts if it
-//     can't use its configuration, ledger, engine or venue. If a write to the ledger failed, one
-//     last sell may still leave: the fallback exit.
+//     can't use its configuration, ledger or venue. If a write to the ledger failed, one last
+//     sell may still leave: the fallback exit.
 //
 // Nothing else does: no stale price, quarantine, loss or missing verdict. The profit guard decides
-// only about the burn. After a slow tick, or with a thin margin of the Lease, the venue may have
-// too little time for the order. Then the next tick sends it.
+// only about the burn. After a commit that is suddenly slow, or with a thin margin of the Lease, the
+// venue may have too little time for the order. Then the next tick sends it.
 
 // planSell returns how much may be sold now: the least of quantity, position and balance. If that
 // is 0, planSell also returns why. Records hold these words, so they can't be changed.

@@ -3,18 +3,16 @@
 //
 // A Set serves one caller at a time. If a tick lacks a verdict, no spec counts as having seen the
 // tick. The engines that took the step are then set back.
+//
+// A Tau binary that does not start is no error: the Set gives no verdicts, and keeps trying.
 package engine
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
-	"os"
 	"path/filepath"
-	"sync"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/tau"
@@ -34,6 +32,10 @@ type Set struct {
 	tables   [contract.Count]*table // nil for a spec that is asked every time
 	stepped  [contract.Count]bool
 	ctx      context.Context
+
+	// launch is set until the Tau binary has started. Meanwhile engines only hold the state.
+	launch   *launch
+	sessions []*process.Session // the processes behind engines
 }
 
 // New makes a Set of engines in the order of package contract. It refuses an engine whose spec
@@ -92,89 +94,30 @@ func Embedded(set [contract.Count]core.Spec) (*Set, error) {
 	return New(engines)
 }
 
-// Start returns a Set that runs the specs in the engines that the configuration asks for. With
-// engine type "auto" the Tau binary is used where it exists. The binary's processes live until
-// Close. Their folders are made in runDir, which Start empties first.
-func Start(ctx context.Context, c *config.Config, set [contract.Count]core.Spec, runDir string, log *slog.Logger) (*Set, error) {
-	kind := c.Engine.Type
-	if kind == config.EngineAuto {
-		kind = config.EngineEmbedded
-		if info, err := os.Stat(c.Paths.TauBin); c.Paths.TauBin != "" && err == nil && info.Mode().IsRegular() {
-			kind = config.EngineTau
-		}
+// Info returns what the kernel's engine says of itself. Until the Tau binary has started, the
+// engine is "none".
+func (s *Set) Info() tau.Info {
+	info := s.engines[contract.Kernel].Info()
+	if s.launch != nil {
+		info.Engine, info.Version = "none", ""
 	}
-	if kind == config.EngineEmbedded {
-		return Embedded(set)
-	}
-	// A daemon that was killed may have left files here. No other one runs: we hold the ledger's
-	// lock.
-	if err := os.RemoveAll(runDir); err != nil {
-		return nil, err
-	}
-	if err := os.MkdirAll(runDir, 0o750); err != nil {
-		return nil, err
-	}
-	b := binary{
-		both: kind == config.EngineBoth,
-		options: process.Options{
-			Binary: c.Paths.TauBin, Protocol: process.ProtocolSession, RunDir: runDir, StepDeadline: c.Tick.Deadline,
-			StartDeadline: c.Engine.StartDeadline, Log: log, Guard: len(c.Credentials()) > 0,
-		},
-	}
-	if c.Engine.FileProtocol {
-		b.options.Protocol = process.ProtocolFile
-	}
-	// All processes start at the same time: nine starts take about as long as one.
-	var engines [contract.Count]tau.Engine
-	var errs [contract.Count]error
-	var started sync.WaitGroup
-	for i, spec := range set {
-		started.Go(func() {
-			if c.Engine.KernelOnly && i != int(contract.Kernel) {
-				engines[i], errs[i] = tau.NewEmbedded(spec.Name, []byte(spec.Text))
-			} else {
-				engines[i], errs[i] = b.start(ctx, spec)
-			}
-		})
-	}
-	started.Wait()
-	if err := errors.Join(errs[:]...); err != nil {
-		for _, e := range engines {
-			if e != nil {
-				err = errors.Join(err, e.Close())
-			}
-		}
-		return nil, err
-	}
-	return New(engines)
+	return info
 }
-
-// binary starts specs in the user's Tau binary, with the embedded engine beside it if both is set.
-type binary struct {
-	both    bool
-	options process.Options
-}
-
-func (b binary) start(ctx context.Context, spec core.Spec) (tau.Engine, error) {
-	real, err := process.New(ctx, spec.Name, []byte(spec.Text), b.options)
-	if err != nil || !b.both {
-		return real, err
-	}
-	embedded, err := tau.NewEmbedded(spec.Name, []byte(spec.Text))
-	if err != nil {
-		return nil, errors.Join(err, real.Close())
-	}
-	return shadow.New(real, embedded)
-}
-
-// Info returns what the kernel's engine says of itself.
-func (s *Set) Info() tau.Info { return s.engines[contract.Kernel].Info() }
 
 // Close closes all engines.
 func (s *Set) Close() error {
+	if s.launch != nil {
+		return s.launch.abandon() // s.engines are embedded, and hold nothing
+	}
+	return closeAll(s.engines)
+}
+
+func closeAll(engines [contract.Count]tau.Engine) error {
 	var errs []error
-	for _, e := range s.engines {
-		errs = append(errs, e.Close())
+	for _, e := range engines {
+		if e != nil {
+			errs = append(errs, e.Close())
+		}
 	}
 	return errors.Join(errs...)
 }
@@ -201,8 +144,12 @@ func (s *Set) restore(i int, words core.Words) error {
 }
 
 // Consult asks the specs about a tick, under the context's deadline. If a verdict is missing,
-// Consult sets the engines back that took the step.
+// Consult sets the engines back that took the step. That restarts their processes, so no spec is
+// asked unless all are ready.
 func (s *Set) Consult(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
+	if err := s.ready(ctx); err != nil {
+		return core.Verdicts{Err: err.Error()}
+	}
 	s.ctx, s.stepped = ctx, [contract.Count]bool{}
 	v := core.Consult(p, st, o, f, s)
 	if v.Err == "" {

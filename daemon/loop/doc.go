@@ -12,6 +12,9 @@
 // the order is a record of its own. Nothing leaves once the Lease's margin is gone. Every tick
 // leaves a record, also an idle, refused or failed one. Start and crash recovery are one path.
 //
+// No exit depends on the engine. An order's life begins after the specs were asked, and an engine
+// that does not run is a tick without a verdict, which sells.
+//
 // An order is sent once. If an answer does not say what became of it, the venue is asked until it
 // does: see venue.go. A ledger that can't be written ends the ticking. At most one exit may leave
 // then, which was authorised before: see fallback.go.

@@ -40,7 +40,7 @@ func (r *rig) withDouble(e config.Engine, deadline time.Duration, orders ...stri
 	e.StartDeadline, r.real = 20*time.Second, true
 	r.engines = func(c *config.Config, set [contract.Count]core.Spec) (*engine.Set, error) {
 		c.Engine, c.Paths.TauBin, c.Tick.Deadline = e, path, deadline
-		return engine.Start(context.Background(), c, set, r.t.TempDir(), slog.New(slog.DiscardHandler))
+		return engine.Start(context.Background(), c, set, r.recovered, r.t.TempDir(), slog.New(slog.DiscardHandler))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -102,6 +103,13 @@ func (l *Loop) exitWithoutLedger() string {
 	return l.sendFallback(exit, qty)
 }
 
+// fallbackLife returns how long the fallback exit lives. After a crash, other orders wait that
+// long. So it is the tick's deadline, raised towards the 5 s that the configuration reserves for an
+// order at Kraken.
+func (l *Loop) fallbackLife() time.Duration {
+	return min(l.orderLife(), max(l.Config.Tick.Deadline, 5*time.Second))
+}
+
 // sendFallback sends the exit with a deadline of its own, and returns what became of it.
 func (l *Loop) sendFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	if l.Tenure.Margin() <= 0 {
@@ -109,7 +117,7 @@ func (l *Loop) sendFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	}
 	ctx, cancel := l.Clock.within(context.Background(), l.orderTime())
 	defer cancel()
-	order := fallbackOrder(exit, qty, l.Clock.Wall().Add(l.orderTime()).UnixMilli())
+	order := fallbackOrder(exit, qty, l.expires(l.fallbackLife()))
 	a := l.Venue.Do(ctx, order)
 	next, err := l.complete(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, a)
 	if err == nil { // an answer that is not final is an error, and leaves the position as it was

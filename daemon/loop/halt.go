@@ -33,9 +33,8 @@ const (
 	// The folder of people's requests can't be read.
 	HaltCommandsUnreadable HaltReason = "CommandsUnreadable"
 
-	// The engine does not start, or does not take its saved state.
-	HaltEngineFailed HaltReason = "EngineFailed"
-	HaltEngineState  HaltReason = "EngineState"
+	// The specs do not take their saved state.
+	HaltEngineState HaltReason = "EngineState"
 
 	// The venue can't be set up, or does not answer at a ledger's first boot.
 	HaltVenueFailed      HaltReason = "VenueFailed"

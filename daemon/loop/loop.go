@@ -3,6 +3,7 @@ package loop
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -121,6 +122,8 @@ type Loop struct {
 	lastWall  time.Time
 	lastBoot  time.Duration
 	last      lastTick
+	// commitTook is how long the last commit took.
+	commitTook time.Duration
 	// missingSince is the Unix time in milliseconds since which the account lacks coins, or 0.
 	missingSince int64
 }
@@ -159,7 +162,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 		return nil, err
 	}
 	l.last.record.Quarantine = l.state.Quarantine // it survives a restart, so it is no news
-	l.earlier = newEarlierOrders(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), p.Config.Tick.Deadline)
+	l.earlier = newEarlierOrders(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), l.fallbackLife())
 	if err := p.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{HaltEngineState, err}
 	}
@@ -180,17 +183,29 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	return l, nil
 }
 
-// writeBoot commits the boot record and takes it up.
+// writeBoot commits the boot record of this process's start.
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
-	info := l.Specs.Info()
 	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, Params(l.Config), "sha256:"+l.Config.Digest
-	l.boot.Engine, l.boot.Binary = info.Engine+" "+info.Version, info.BinaryDigest
 	l.boot.Baseline = l.Venue.Account(ctx)
 	l.boot.Baseline.Err = l.redacted(l.boot.Baseline.Err)
 	if first && l.boot.Baseline.Err != "" {
 		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's balances: %s", l.boot.Baseline.Err)}
 	}
-	receipt, err := l.commit(ledger.KindBoot, l.Clock.Wall().UnixMilli(), l.boot)
+	return l.commitBoot(l.Clock.Wall().UnixMilli())
+}
+
+// engineStarted commits another boot record, which names the Tau binary that has started late.
+func (l *Loop) engineStarted(obs *core.Observation) error {
+	l.Log.Info("the Tau binary has started", "version", l.Specs.Info().Version)
+	l.boot.Baseline, l.boot.Torn, l.boot.Kept = obs.Account, 0, ""
+	return l.commitBoot(obs.MS)
+}
+
+// commitBoot commits the boot record, with the engine that runs now, and applies it.
+func (l *Loop) commitBoot(ms int64) error {
+	info := l.Specs.Info()
+	l.boot.Engine, l.boot.Binary = strings.TrimSpace(info.Engine+" "+info.Version), info.BinaryDigest
+	receipt, err := l.commit(ledger.KindBoot, ms, l.boot)
 	if err != nil {
 		return err
 	}

@@ -81,8 +81,10 @@ type rig struct {
 	breaks *breaks
 	// engines makes the specs' engines: embedded ones, unless a test says otherwise.
 	engines func(*config.Config, [contract.Count]core.Spec) (*engine.Set, error)
-	inbox   *command.Inbox
-	redact  func(string) string
+	// recovered is the state that engines must start from.
+	recovered *core.State
+	inbox     *command.Inbox
+	redact    func(string) string
 	// strategy and pushes are a strategy of the user's own. It trades with the long-hold kernel.
 	strategy Strategy
 	pushes   *strategy.Inbox
@@ -114,11 +116,6 @@ func (r *rig) begin() error {
 	if r.strategy != nil || r.pushes != nil {
 		set = bundled(r.t, specs.KernelLongHold)
 	}
-	nine, err := r.engines(cfg, set)
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	r.t.Cleanup(func() { r.must(nine.Close()) })
 	led, found, err := ledger.Open(r.dir,
 		ledger.Options{Durability: r.durability, Space: r.space, SegmentBytes: r.segmentBytes, Plain: r.plain})
 	if err != nil {
@@ -129,6 +126,12 @@ func (r *rig) begin() error {
 	if err != nil {
 		return errors.Join(err, led.Close())
 	}
+	r.recovered = &recovered.State
+	nine, err := r.engines(cfg, set)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.t.Cleanup(func() { r.must(nine.Close()) })
 	server, err := report.Listen(report.Options{Listen: "127.0.0.1:0", Interval: time.Second})
 	if err != nil {
 		r.t.Fatal(err)

@@ -15,6 +15,9 @@ const (
 	deletionTime = 15 * time.Second
 	// sellPause is the time between two tries to sell before the end.
 	sellPause = time.Second
+	// maxEngineWait is how long ticks may be skipped for a restart of the engine. The liveness probe
+	// fails after a minute without a tick.
+	maxEngineWait = 30 * time.Second
 )
 
 // Run ticks until ctx ends, then shuts down in order. The position is kept, unless the resource is
@@ -43,7 +46,7 @@ func (l *Loop) Run(ctx context.Context) error {
 			case <-ctx.Done():
 				return l.stop(context.WithoutCancel(ctx))
 			case <-beat.C:
-				waiting = false
+				waiting = l.waitsForEngine()
 			case <-alive.C:
 				l.publish()
 				waiting = !l.commandsWait()
@@ -64,6 +67,12 @@ func (l *Loop) Run(ctx context.Context) error {
 			}
 		}
 	}
+}
+
+// waitsForEngine reports whether to skip a tick that would only fail because a process of the
+// engine is restarting. A tick is never skipped while a position is held or an order is unresolved.
+func (l *Loop) waitsForEngine() bool {
+	return !l.holds() && l.earlier.String() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
 }
 
 // leaseAtRisk returns a channel that fires when the Lease's margin gets thin, unless the Lease is

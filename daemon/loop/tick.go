@@ -33,11 +33,19 @@ func (l *Loop) tick(ctx context.Context) error {
 		return l.endByPerson(ctx, l.requests.halt)
 	}
 	l.askStrategy(ctx, &obs, begun)
+	if l.Specs.Adopt() {
+		if err := l.engineStarted(&obs); err != nil {
+			return err
+		}
+	}
 	// 2. Compute guards and market bits.
 	facts := core.Assess(&l.boot.Params, &l.state, &obs)
 	// 3 to 6. Ask the nine specs: see core.Consult.
 	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, &obs, &facts)
 	// 7. Judge the verdicts: health, quarantine, and what to do.
+	// An order's life begins only now, so that no earlier step can use it up. The commit still lies
+	// ahead, so the order gets as much more time as the last one took.
+	obs.Expires = l.expires(l.orderLife() + l.commitTook)
 	next, decision := core.Decide(&l.boot.Params, l.state, &obs, facts, &verdicts)
 	// 8. Make the tick's record durable. It states the order that is to leave.
 	if !l.Unrecorded {
@@ -80,7 +88,7 @@ func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation,
 	obs.Account, obs.Asking = reply.account, l.earlier.String()
 	obs.Answered = l.asking && obs.Asking == ""
 	l.asking = obs.Asking != ""
-	obs.Lease, obs.Expires = l.leaseState(), l.expires()
+	obs.Lease = l.leaseState()
 	if err := l.takeCommands(&obs); err != nil {
 		return obs, err
 	}
@@ -136,11 +144,15 @@ func (l *Loop) quotes(ctx context.Context, ms int64) []guard.Quote {
 	return quotes
 }
 
-// expires returns the Unix time in milliseconds after which the venue must not execute an order of
-// this tick. It is soon, and no later than the end of the Lease.
-func (l *Loop) expires() int64 {
+// orderLife returns how long the venue may take to execute an order of a tick.
+func (l *Loop) orderLife() time.Duration {
 	t := &l.Config.Tick
-	life := min(max(t.Interval, t.Deadline), 2*t.Deadline)
+	return min(max(t.Interval, t.Deadline), 2*t.Deadline)
+}
+
+// expires returns the Unix time in milliseconds after which the venue must not execute an order
+// with this life. It is no later than the end of the Lease.
+func (l *Loop) expires(life time.Duration) int64 {
 	return l.Clock.Wall().Add(min(life, max(l.Tenure.Margin(), 0))).UnixMilli()
 }
 
@@ -249,8 +261,9 @@ func (l *Loop) commitBody(kind ledger.Kind, ms int64, body []byte) (ledger.Recei
 		}
 		return r, &HaltError{reason, fmt.Errorf("%s record: %w", kind, err)}
 	}
+	l.commitTook = l.Clock.Boot() - begun
 	if l.Server != nil {
-		l.Server.Metrics().LedgerCommit(l.Clock.Boot() - begun)
+		l.Server.Metrics().LedgerCommit(l.commitTook)
 	}
 	return r, nil
 }

@@ -68,12 +68,12 @@ type earlierOrders struct {
 // known, unless a buy is open: a process before the last one may have sold what it filled. If a
 // torn tail was cut off the ledger, the disk may have lost records that it had called durable. Then
 // the venue is asked for all orders since the last outcome, if it can list them.
-func newEarlierOrders(r *replay.Replayer, torn bool, v venue.Venue, boot time.Time, deadline time.Duration) (e earlierOrders) {
+func newEarlierOrders(r *replay.Replayer, torn bool, v venue.Venue, boot time.Time, fallbackLife time.Duration) (e earlierOrders) {
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if r.Stopped && !buying {
 		return e
 	}
-	e.until = boot.Add(deadline + maxVenueSkew).UnixMilli()
+	e.until = boot.Add(fallbackLife + maxVenueSkew).UnixMilli()
 	if exit := r.State.Fallback; exit != nil {
 		e.fallback = exit.ID
 	} else if buying {

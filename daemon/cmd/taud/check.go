@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
@@ -24,6 +25,9 @@ func checkCommand() *cobra.Command {
 		Use: "check", Short: "Say in words what the configuration means, and what is wrong with it; start nothing", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			s, err := load(file)
+			if err == nil {
+				err = engine.Check(s.config)
+			}
 			if err != nil {
 				return err
 			}

@@ -99,12 +99,6 @@ func load(file string, settings ...config.Setting) (*setup, error) {
 	return &setup{config: c, set: set, specs: nine, sources: sources}, nil
 }
 
-// start puts the specs into the configured engines.
-func (s *setup) start(ctx context.Context, log *slog.Logger) (err error) {
-	s.specs, err = engine.Start(ctx, s.config, s.set, runDir(s.config), log)
-	return err
-}
-
 // runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,
 // TMPDIR names a small file system in memory for it. Elsewhere it is in the data folder.
 func runDir(c *config.Config) string {
@@ -299,9 +293,11 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	// The engine starts before the Lease is taken, which would run out if that took long.
 	d.server.Waiting("starting the engine")
-	if err := d.setup.start(ctx, slog.New(logr.ToSlogHandler(d.log.WithName("tau")))); err != nil {
-		return nil, &loop.HaltError{Reason: loop.HaltEngineFailed, Err: err}
+	nine, err := engine.Start(ctx, c, d.set, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
+	if err != nil {
+		return nil, cmp.Or[error](ctx.Err(), &loop.HaltError{Reason: loop.HaltEngineState, Err: err})
 	}
+	d.specs = nine
 	// A wrong credential shows before the wait for the Lease, which may last minutes. The venue is
 	// made anew after that: it reads the credentials then, and measures time from then on.
 	if _, err := newLiveVenue(c); err != nil {

@@ -27,7 +27,8 @@
 // Everything else is an error, which means no verdict. Examples are a process that ends or prints
 // "Error", an answer that is late or has the wrong form, and a mirror that differs. Exit codes do
 // not count, because the binary ends most errors with 0. After an error the state is unchanged. The
-// process is killed, and a new one starts from that state.
+// process is killed, and a new one starts from that state at once. Failed starts are retried with
+// backoff.
 //
 // Every wait has a deadline. Close leaves no process, pipe, folder or goroutine behind. If this
 // process is killed, the binary is killed too, but its folder in RunDir stays.

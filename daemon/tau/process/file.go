@@ -33,7 +33,7 @@ func newFile(ctx context.Context, e *engine) (*File, error) {
 		e.Log.Warn("tau: start failed", "spec", e.info.SpecName, "error", err)
 		if try < e.Tries {
 			select {
-			case <-time.After(backoff(try)):
+			case <-time.After(Backoff(try)):
 			case <-ctx.Done():
 				return nil, err
 			}

@@ -100,6 +100,14 @@ func start(t testing.TB, name string, src []byte, o Options) tau.Engine {
 	return e
 }
 
+// linkOf returns the process of a Session, or nil while one is starting.
+func linkOf(e tau.Engine) *link {
+	s := e.(*Session)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.link
+}
+
 // randomInputs returns a row of inputs. Bits are 1 more often than 0, so that the kernel trades.
 func randomInputs(rng *rand.Rand, info tau.Info) []uint64 {
 	in := make([]uint64, len(info.Inputs))

@@ -31,8 +31,9 @@ type Options struct {
 	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
 	StartDeadline time.Duration // from the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s
 	Guard         bool          // refuse to run the binary where the kernel cannot keep it from reading credentials
-	Tries         int           // how many starts may fail in a row; 3 by default
+	Tries         int           // how often New tries to start the binary; 3 by default
 	Log           *slog.Logger  // gets starts, deaths and failures; nil for none
+	State         []uint64      // the snapshot to start from; the spec's initial state by default
 }
 
 func (o Options) withDefaults() (Options, error) {
@@ -83,6 +84,12 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+	if len(o.State) > 0 {
+		if err := e.checkState(o.State); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		copy(e.state, o.State)
+	}
 	// Do not return a nil *File or *Session as an interface: it would not equal nil, and the caller
 	// would close it.
 	if o.Protocol == ProtocolFile {
@@ -97,6 +104,15 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 		return nil, err
 	}
 	return s, nil
+}
+
+// Check returns an error if the binary is missing or not executable. It starts nothing.
+func Check(o Options) error {
+	o, err := o.withDefaults()
+	if err == nil {
+		_, err = identify(o.Binary)
+	}
+	return err
 }
 
 // engine is what both protocols share: the spec, the state and the identity of the binary.

@@ -128,9 +128,7 @@ func residentBytes(t testing.TB, pid int) int {
 // requireResumed ends the session's process, so that the next one starts from the saved state.
 func requireResumed(t testing.TB, e *Session, model *tau.Embedded, rng *rand.Rand, n int) {
 	t.Helper()
-	if err := e.drop(); err != nil {
-		t.Fatal(err)
-	}
+	linkOf(e).fail(errStopped)
 	sameTicks(t, e, model, rng, n)
 }
 
@@ -210,9 +208,7 @@ func compareRandom(t *testing.T, text string, seed uint64, o Options) (outcome s
 	got, want := make([]uint64, len(info.Outputs)), make([]uint64, len(info.Outputs))
 	for tick := range 30 {
 		if tick == 20 {
-			if err := e.(*Session).drop(); err != nil {
-				t.Fatal(err)
-			}
+			linkOf(e).fail(errStopped)
 		}
 		in := randomInputs(rng, info)
 		if err := model.Step(context.Background(), in, want); err != nil {
@@ -246,7 +242,7 @@ func TestRealBinaryThatIsKilledIsReplaced(t *testing.T) {
 	e, model, rng := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(5, 6))
 	sameTicks(t, e, model, rng, 20)
 	for range 3 {
-		l := e.(*Session).link
+		l := linkOf(e)
 		if err := syscall.Kill(l.pid, syscall.SIGKILL); err != nil {
 			t.Fatal(err)
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/tau"
@@ -14,36 +16,37 @@ import (
 // Session keeps one process of the binary for each spec. Each tick writes a line to every input and
 // reads one from every output. Session implements tau.Engine.
 //
-// After any failure the process is killed, and a new one starts from the saved state in the
-// background. The next Step waits for it as long as its context allows. So a start may take longer
-// than a tick.
+// A supervisor goroutine replaces the process as soon as it fails or dies, also between ticks. The
+// new one starts from the saved state. So a start may take longer than a tick, and neither Step nor
+// Restore waits for a process to end.
 type Session struct {
 	*engine
-	link     *link     // nil if no process runs
-	starting *starting // nil if no process is starting
-	row      []uint64
-	shown    *rendering // what the process of link got
+	stop    context.CancelFunc // ends the supervisor
+	stopped chan error         // the supervisor's result
+
+	mu          sync.Mutex    // guards the fields below and writes to engine.state
+	link        *link         // nil while a process is starting
+	shown       *rendering    // what the process of link got
+	changed     chan struct{} // closed and replaced when a start has ended
+	cancelStart func()        // abandons the start that is under way
+	failures    int           // failed starts and lost processes since the last verdict
+	failure     error         // why no process runs; nil during the first attempt to replace one
+	row         []uint64
 }
 
 var _ tau.Engine = (*Session)(nil)
 
-// starting is a start in the background. Its result is sent once.
-type starting struct {
-	cancel context.CancelFunc
-	result chan started
-}
-
-type started struct {
-	link  *link
-	shown *rendering
-	err   error
-}
-
 func newSession(ctx context.Context, e *engine) (*Session, error) {
-	s := &Session{engine: e}
-	if err := s.ready(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", e.info.SpecName, err), s.Close())
+	l, shown, err := e.startTries(ctx, e.state)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", e.info.SpecName, err)
 	}
+	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
+	s := &Session{
+		engine: e, stop: stop, stopped: make(chan error, 1), link: l, shown: shown, changed: make(chan struct{}), cancelStart: func() {},
+		row: make([]uint64, len(shown.outputs)),
+	}
+	go func() { s.stopped <- s.supervise(ctx, l) }()
 	return s, nil
 }
 
@@ -56,17 +59,18 @@ func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 	if err := ctx.Err(); err != nil {
 		return s.noVerdict(err)
 	}
-	if err := s.ready(ctx); err != nil {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.await(ctx); err != nil {
 		return s.noVerdict(err)
 	}
 	if err := s.ask(ctx, in); err != nil {
-		s.Log.Warn("tau: no verdict", "spec", s.info.SpecName, "pid", s.link.pid, "error", err)
-		err = errors.Join(err, s.drop())
-		s.start() //nolint:contextcheck // a start outlives the tick that found it missing; Close ends it
+		s.link.fail(err)
 		return s.noVerdict(err)
 	}
 	copy(out, s.row)
 	s.advance(out)
+	s.failures = 0
 	return nil
 }
 
@@ -107,52 +111,127 @@ func explain(l *link, err error, deadline time.Time) error {
 	return err
 }
 
-// ready makes sure that a process runs and waits for the next inputs.
-func (s *Session) ready(ctx context.Context) error {
-	if s.link != nil {
-		cause := s.link.err()
-		if cause == nil {
-			return nil
-		}
-		s.Log.Warn("tau: process lost between ticks", "spec", s.info.SpecName, "pid", s.link.pid, "error", cause)
-		if err := s.drop(); err != nil {
-			return errors.Join(cause, err)
-		}
+// Ready returns nil if a process waits for the next inputs. It waits for the first attempt to
+// replace a process, until ctx ends. After a failed attempt it returns that failure at once.
+func (s *Session) Ready(ctx context.Context) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.await(ctx); err != nil {
+		return s.noVerdict(err)
 	}
-	if s.starting == nil {
-		s.start() //nolint:contextcheck // a start outlives the tick that found it missing; Close ends it
-	}
-	select {
-	case r := <-s.starting.result:
-		s.starting.cancel()
-		s.starting = nil
-		s.link, s.shown = r.link, r.shown
-		if r.err == nil {
-			s.row = make([]uint64, len(r.shown.outputs))
-		}
-		return r.err
-	case <-ctx.Done():
-		return fmt.Errorf("expected a process that is ready, found one that is still starting: %w", ctx.Err())
-	}
+	return nil
 }
 
-// start starts a process in the background, from a copy of the state.
-func (s *Session) start() {
-	ctx, cancel := context.WithCancel(context.Background())
-	st := &starting{cancel, make(chan started, 1)}
-	s.starting = st
-	e, state := s.engine, s.Snapshot()
-	go func() {
-		l, r, err := e.startTries(ctx, state)
-		st.result <- started{l, r, err}
-	}()
+// Restarting reports whether Ready would wait.
+func (s *Session) Restarting() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return !s.usable() && s.failure == nil
 }
 
-// drop ends the running process.
-func (s *Session) drop() error {
-	l := s.link
-	s.link = nil
-	return l.end()
+func (s *Session) usable() bool { return s.link != nil && s.link.err() == nil }
+
+// await implements Ready. The caller holds s.mu, which await releases while it waits.
+func (s *Session) await(ctx context.Context) error {
+	for !s.usable() {
+		if s.failure != nil {
+			return s.failure
+		}
+		if err := ctx.Err(); err != nil {
+			return fmt.Errorf("expected a process that is ready, found one that is still starting: %w", err)
+		}
+		changed := s.changed
+		s.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+		s.mu.Lock()
+	}
+	return nil
+}
+
+// supervise keeps a process running until ctx ends, beginning with l. It returns the error of
+// ending the last one.
+func (s *Session) supervise(ctx context.Context, l *link) error {
+	for l != nil {
+		select {
+		case <-ctx.Done():
+			return l.end()
+		case <-l.failed:
+		}
+		s.mu.Lock() // waits for a Step that still uses the pipes
+		s.link = nil
+		if cause := l.err(); !errors.Is(cause, errStopped) {
+			s.Log.Warn("tau: process lost", "spec", s.info.SpecName, "pid", l.pid, "error", cause)
+			if s.failures++; s.failures > 1 { // a crash loop
+				s.setFailure(cause)
+			}
+		}
+		s.mu.Unlock()
+		if err := l.end(); err != nil {
+			s.Log.Error("tau: ending a process", "spec", s.info.SpecName, "error", err)
+		}
+		for l = nil; l == nil && s.pause(ctx); {
+			l = s.restart(ctx)
+		}
+	}
+	return nil
+}
+
+// setFailure stores the result of a start and wakes await. The caller holds s.mu.
+func (s *Session) setFailure(err error) {
+	s.failure = err
+	close(s.changed)
+	s.changed = make(chan struct{})
+}
+
+// pause backs off unless the next start is the first attempt. It returns false if ctx has ended.
+func (s *Session) pause(ctx context.Context) bool {
+	s.mu.Lock()
+	failed, failures := s.failure != nil, s.failures
+	s.mu.Unlock()
+	if failed {
+		select {
+		case <-time.After(Backoff(failures)):
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err() == nil
+}
+
+// restart makes one attempt to start a process from the saved state. It returns nil if that fails,
+// or if Restore changed the state meanwhile.
+func (s *Session) restart(ctx context.Context) *link {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s.mu.Lock()
+	state := s.Snapshot()
+	s.cancelStart = cancel
+	s.mu.Unlock()
+
+	var l *link
+	shown, err := render(s.spec, s.info, state)
+	if err == nil {
+		l, err = s.startOnce(ctx, shown, state)
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch {
+	case ctx.Err() != nil:
+		if l != nil {
+			l.fail(errStopped) // it has an old state, so the supervisor ends it
+		}
+	case err != nil:
+		s.Log.Warn("tau: start failed", "spec", s.info.SpecName, "error", err)
+		s.failures++
+		s.setFailure(fmt.Errorf("restart: %w", err))
+	default:
+		s.link, s.shown = l, shown
+		s.setFailure(nil)
+	}
+	return l
 }
 
 // end stops the process and closes its pipes.
@@ -162,56 +241,35 @@ func (l *link) end() error {
 	return err
 }
 
-// abandon ends a start in the background, with every process that it started.
-func (s *Session) abandon() error {
-	st := s.starting
-	s.starting = nil
-	st.cancel()
-	if r := <-st.result; r.link != nil {
-		return r.link.end()
-	}
-	return nil
-}
-
-// Restore implements tau.Engine. If the running process has another state, Restore ends it and
-// starts a new one in the background.
+// Restore implements tau.Engine. If the process has another state, it is replaced in the
+// background.
 func (s *Session) Restore(state []uint64) error {
 	if err := s.checkState(state); err != nil {
 		return fmt.Errorf("%s: restore: %w", s.info.SpecName, err)
 	}
-	same := true
-	for i := range state {
-		same = same && s.state[i] == state[i]
-	}
-	if same {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if slices.Equal(s.state, state) {
 		return nil
 	}
 	copy(s.state, state)
-	if err := s.end(); err != nil {
-		s.Log.Error("tau: ending a process", "spec", s.info.SpecName, "error", err)
+	s.cancelStart()
+	if s.link != nil {
+		s.link.fail(errStopped)
 	}
-	s.start()
 	return nil
 }
 
 // Close implements tau.Engine. If it returns nil, the session has left no process, pipe, folder or
 // goroutine.
 func (s *Session) Close() error {
-	if err := s.end(); err != nil {
+	s.stop()
+	err := <-s.stopped
+	s.stopped <- nil // for a second Close
+	if err != nil {
 		return fmt.Errorf("%s: close: %w", s.info.SpecName, err)
 	}
 	return nil
-}
-
-func (s *Session) end() error {
-	var errs []error
-	if s.starting != nil {
-		errs = append(errs, s.abandon())
-	}
-	if s.link != nil {
-		errs = append(errs, s.drop())
-	}
-	return errors.Join(errs...)
 }
 
 // startTries starts a process that continues from state. It tries at most Tries times, with longer
@@ -224,7 +282,6 @@ func (e *engine) startTries(ctx context.Context, state []uint64) (*link, *render
 	for try := 1; ; try++ {
 		l, err := e.startOnce(ctx, r, state)
 		if err == nil {
-			e.Log.Debug("tau: process started", "spec", e.info.SpecName, "pid", l.pid, "folder", l.dir, "try", try)
 			return l, r, nil
 		}
 		err = fmt.Errorf("start %d of %d: %w", try, e.Tries, err)
@@ -233,16 +290,16 @@ func (e *engine) startTries(ctx context.Context, state []uint64) (*link, *render
 			return nil, nil, err
 		}
 		select {
-		case <-time.After(backoff(try)):
+		case <-time.After(Backoff(try)):
 		case <-ctx.Done():
 			return nil, nil, err
 		}
 	}
 }
 
-// backoff returns the pause after a failed start: 50 ms, then twice as long each time, up to 2 s.
-func backoff(try int) time.Duration {
-	return min(50*time.Millisecond<<min(try-1, 10), 2*time.Second)
+// Backoff returns the pause after a failed start: 50 ms, then twice as long each time, up to 30 s.
+func Backoff(try int) time.Duration {
+	return min(50*time.Millisecond<<min(try-1, 10), 30*time.Second)
 }
 
 // startOnce starts a process in a folder of its own. It returns when the process waits for the
@@ -281,6 +338,7 @@ func (e *engine) startOnce(ctx context.Context, r *rendering, state []uint64) (*
 	if err != nil {
 		return nil, errors.Join(err, l.end())
 	}
+	e.Log.Debug("tau: process started", "spec", e.info.SpecName, "pid", l.pid, "folder", l.dir)
 	return l, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -218,7 +219,7 @@ func TestAProcessThatDiesBetweenTicksIsReplacedBeforeTheNext(t *testing.T) {
 			src, rng := spec(t, specs.KernelV35), rand.New(rand.NewPCG(7, 8))
 			e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
 			sameTicks(t, e, model, rng, 20)
-			l := e.(*Session).link
+			l := linkOf(e)
 			if how == "killed" {
 				if err := syscall.Kill(l.pid, syscall.SIGKILL); err != nil {
 					t.Fatal(err)
@@ -226,7 +227,7 @@ func TestAProcessThatDiesBetweenTicksIsReplacedBeforeTheNext(t *testing.T) {
 			}
 			<-l.done
 			sameTicks(t, e, model, rng, 20)
-			if e.(*Session).link == l {
+			if linkOf(e) == l {
 				t.Error("expected another process")
 			}
 		})
@@ -240,7 +241,7 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 	src, rng := spec(t, specs.KernelV35), rand.New(rand.NewPCG(9, 10))
 	e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
 	sameTicks(t, e, model, rng, 1)
-	for e.(*Session).link.quiet() == nil { // wait for the line
+	for l := linkOf(e); l.quiet() == nil; { // wait for the line
 		time.Sleep(time.Millisecond)
 	}
 	err := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18))
@@ -255,7 +256,7 @@ func TestAMegabyteOfTextIsIgnored(t *testing.T) {
 	src := spec(t, specs.KernelV35)
 	e := start(t, specs.KernelV35, src, o)
 	sameTicks(t, e, embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(11, 12)), 20)
-	out := &e.(*Session).link.out
+	out := &linkOf(e).out
 	out.mu.Lock() // the process may still print
 	defer out.mu.Unlock()
 	if n := cap(out.kept); n > 1<<17 {
@@ -290,14 +291,14 @@ func TestTheContextEndsAStepOfSession(t *testing.T) {
 	}
 	t.Run("done before the tick: nothing is written and the process stays", func(t *testing.T) {
 		e := start(t, specs.KernelV35, src, useDouble(t, ProtocolSession))
-		l := e.(*Session).link
+		l := linkOf(e)
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		if err := e.Step(ctx, make([]uint64, 5), make([]uint64, 18)); !errors.Is(err, context.Canceled) {
 			t.Errorf("expected %v, found %v", context.Canceled, err)
 		}
 		sameTicks(t, e, embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(15, 16)), 10)
-		if e.(*Session).link != l {
+		if linkOf(e) != l {
 			t.Error("expected the same process")
 		}
 	})
@@ -310,7 +311,7 @@ func TestAStartMayTakeLongerThanATick(t *testing.T) {
 	src := spec(t, specs.KernelV35)
 	e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
 	t.Setenv("TAU_DOUBLE_START", "500ms")
-	l := e.(*Session).link
+	l := linkOf(e)
 	if err := syscall.Kill(l.pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
@@ -322,9 +323,6 @@ func TestAStartMayTakeLongerThanATick(t *testing.T) {
 	}
 	if err := short(); err == nil || !strings.Contains(err.Error(), "still starting") {
 		t.Fatalf("expected a start that goes on, found %v", err)
-	}
-	for st := e.(*Session).starting; len(st.result) == 0; {
-		time.Sleep(time.Millisecond)
 	}
 	sameTicks(t, e, model, rand.New(rand.NewPCG(17, 18)), 10)
 }
@@ -435,5 +433,20 @@ func TestNewRefuses(t *testing.T) {
 	}
 	if _, err := New(context.Background(), "bad.tau", []byte("always"), good); len(lang.Findings(err)) == 0 {
 		t.Errorf("expected the checker's findings, found %v", err)
+	}
+}
+
+func TestADeadProcessIsRestartedWithoutAStep(t *testing.T) {
+	watchLeftovers(t)
+	start(t, specs.KernelV35, spec(t, specs.KernelV35), useDouble(t, ProtocolSession))
+	dead := descendants(t)[0]
+	pid, err := strconv.Atoi(dead)
+	if err = errors.Join(err, syscall.Kill(pid, syscall.SIGKILL)); err != nil {
+		t.Fatal(err)
+	}
+	for begun := time.Now(); !slices.ContainsFunc(descendants(t), func(p string) bool { return p != dead }); time.Sleep(time.Millisecond) {
+		if time.Since(begun) > 20*time.Second {
+			t.Fatal("want a new process, got none")
+		}
 	}
 }

@@ -1,0 +1,237 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// binaryAgent runs taud as a process, on the real clock, with the double as its Tau binary. Its
+// strategy always wants a position.
+type binaryAgent struct {
+	t   *testing.T
+	dir string
+}
+
+// newBinaryAgent configures an agent whose tick deadline equals its interval. daemon has more keys
+// for [daemon], and may go on with other tables.
+func newBinaryAgent(t *testing.T, specs string, intervalMS int, daemon string) *binaryAgent {
+	t.Helper()
+	a := &binaryAgent{t, t.TempDir()}
+	long := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var q struct{ Tick uint64 }
+		_ = json.NewDecoder(r.Body).Decode(&q) // taud rejects the answer if the tick is wrong
+		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, q.Tick)
+	}))
+	t.Cleanup(long.Close)
+	put(t, a.dir, "taud.toml", fmt.Sprintf(`paths.tau_bin = "tau"
+engine = { type = "both", specs = %q, start_deadline_ms = 60000 }
+tick.interval_ms = %d
+economics = { trade_qty = "1", burn_share_bps = 0 }
+strategy.http = %q
+oracle = { min_quorum = 1, sources = [{ name = "feed", http = { url = %q, price = "$.p" } }] }
+report.listen = "127.0.0.1:0"
+cooldown.enabled = false
+log.level = "debug"
+[daemon]
+quarantine_clear_ticks = 2
+tick_period_ms = %[2]d
+%[5]s`, specs, intervalMS, long.URL, prices(t), daemon))
+	a.install()
+	return a
+}
+
+func (a *binaryAgent) path(name string) string { return filepath.Join(a.dir, name) }
+
+func (a *binaryAgent) must(err error) {
+	a.t.Helper()
+	if err != nil {
+		a.t.Fatal(err)
+	}
+}
+
+// install builds the double. This test program can't serve as one: it does not start when confined.
+func (a *binaryAgent) install() {
+	build := exec.CommandContext(a.t.Context(), "go", "build", "-o", a.path("built"), "../../../hack/test/harness/faketau")
+	if out, err := build.CombinedOutput(); err != nil {
+		a.t.Fatalf("%v: %s", err, out)
+	}
+	a.must(os.Rename(a.path("built"), a.path("tau")))
+}
+
+// run runs taud until done accepts the ticks of this run. It returns those ticks and the log.
+func (a *binaryAgent) run(what string, done func([]core.Tick) bool, env ...string) ([]core.Tick, string) {
+	a.t.Helper()
+	before := len(recordsOf[core.Tick](a, ledger.KindTick))
+	ticks := func() []core.Tick { return recordsOf[core.Tick](a, ledger.KindTick)[before:] }
+	c := taud(a.t, "run", "--config", a.path("taud.toml"))
+	c.Env = append(c.Env, env...)
+	var log strings.Builder
+	c.Stdout, c.Stderr = &log, &log
+	a.must(c.Start())
+	ended := make(chan error, 1)
+	go func() { ended <- c.Wait() }()
+	waitFor(a.t, what, func() bool { return len(ended) > 0 || done(ticks()) })
+	_ = c.Process.Signal(os.Interrupt) // it may have ended
+	if err := <-ended; err != nil {
+		a.t.Fatalf("%s: %v\n%s", what, err, &log)
+	}
+	return ticks(), log.String()
+}
+
+// recordsOf returns the bodies of the agent's records of one kind. taud may be writing the last one.
+func recordsOf[T any](a *binaryAgent, kind ledger.Kind) (all []T) {
+	for rec, err := range ledger.Scan(a.path("data/ledger"), 0) {
+		if err != nil {
+			break
+		}
+		if rec.Kind == kind {
+			var body T
+			a.must(json.Unmarshal(rec.Body(), &body))
+			all = append(all, body)
+		}
+	}
+	return all
+}
+
+func (a *binaryAgent) replays() {
+	a.t.Helper()
+	if code, out, stderr := exited(a.t, taud(a.t, "replay", a.path("data/ledger"))); code != 0 {
+		a.t.Errorf("replay: exit %d: %s %s", code, out, stderr)
+	}
+}
+
+func holding(ticks []core.Tick) bool {
+	return len(ticks) > 0 && ticks[len(ticks)-1].Position > 0 && ticks[len(ticks)-1].Exit == ""
+}
+
+func atLeast(n int) func([]core.Tick) bool {
+	return func(ticks []core.Tick) bool { return len(ticks) >= n }
+}
+
+func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
+	tier.Long(t)
+	for name, agent := range map[string]func(*testing.T) *binaryAgent{
+		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "kernel", 1000, "") },
+		"kraken": func(t *testing.T) *binaryAgent {
+			value := fixed.MustParse
+			exchange := krakentest.New(krakentest.Options{
+				Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
+				Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
+			})
+			exchange.SetBook([]krakentest.Level{{Price: value("1999"), Qty: value("50")}},
+				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
+			server := httptest.NewServer(exchange)
+			t.Cleanup(server.Close)
+			a := newBinaryAgent(t, "kernel", 5000, "mode = \"live\"\n"+fmt.Sprintf(krakenVenue, server.URL))
+			put(t, a.dir, credential.APIKey, apiKey)
+			put(t, a.dir, credential.PrivateKey, apiSecret)
+			put(t, a.dir, credential.AllowedHosts, "127.0.0.1")
+			return a
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := agent(t)
+			a.run("a position", holding)
+			ticks, log := a.run("three ticks", atLeast(3), "TAU_DOUBLE_FAULT=hang@0")
+			if ticks[0].Position == 0 || ticks[0].NoVerdict == "" || ticks[2].Position != 0 {
+				t.Errorf("want a position that is sold within two ticks without a verdict, got\n%s", log)
+			}
+			a.replays()
+		})
+	}
+}
+
+func TestTenRestartsKeepThePosition(t *testing.T) {
+	tier.Long(t)
+	a := newBinaryAgent(t, "kernel", 1000, "")
+	a.run("a position", holding)
+	for restart := range 10 {
+		ticks, log := a.run("a tick", atLeast(1), "TAU_DOUBLE_START=1400ms")
+		if slices.ContainsFunc(ticks, func(k core.Tick) bool { return k.Quarantine.Active || k.Act != nil || k.Position == 0 }) {
+			t.Fatalf("restart %d: want no quarantine and no sell, got\n%s", restart, log)
+		}
+		if n := strings.Count(log, "tau: process started"); n != 1 {
+			t.Fatalf("restart %d: want one process, got %d\n%s", restart, n, log)
+		}
+	}
+}
+
+func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
+	tier.Long(t)
+	for fault, cause := range map[double.Fault]string{
+		double.Crash: "the binary died", double.NeverStart: "not started", double.NoVersion: "not started",
+	} {
+		t.Run(string(fault), func(t *testing.T) {
+			a := newBinaryAgent(t, "kernel", 1000, "")
+			a.run("a position", holding)
+			if fault != double.Crash {
+				text, err := os.ReadFile(a.path("taud.toml"))
+				a.must(err)
+				put(t, a.dir, "taud.toml", strings.Replace(string(text), "start_deadline_ms = 60000", "start_deadline_ms = 1000", 1))
+			}
+			ticks, log := a.run("three ticks", atLeast(3), "TAU_DOUBLE_FAULT="+string(fault))
+			if ticks[0].Position == 0 || ticks[2].Position != 0 || ticks[2].Act != nil || !strings.Contains(ticks[0].NoVerdict, cause) {
+				t.Errorf("want a sell, no buy, and the cause %q, got\n%s", cause, log)
+			}
+			a.replays()
+		})
+	}
+}
+
+func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
+	tier.Long(t)
+	a := newBinaryAgent(t, "all", 1000, "")
+	a.must(os.Remove(a.path("tau")))
+	code, _, stderr := exited(t, taud(t, "check", "--config", a.path("taud.toml")))
+	if code != 2 || !strings.Contains(stderr, a.path("tau")) {
+		t.Errorf("check: want exit 2 and the binary's path, got exit %d: %s", code, stderr)
+	}
+	installed := false
+	ticks, _ := a.run("a position", func(ticks []core.Tick) bool {
+		if len(ticks) > 0 && !installed {
+			installed = true
+			a.install()
+		}
+		return holding(ticks)
+	})
+	if why := ticks[0].Why(); strings.Count(why, a.path("tau")) != 1 || !ticks[0].Quarantine.Active {
+		t.Errorf("want a quarantine, and the binary named once, got %s", why)
+	}
+	boots := recordsOf[core.Boot](a, ledger.KindBoot)
+	if len(boots) != 2 {
+		t.Fatalf("want a second boot record when the binary runs, got %d", len(boots))
+	}
+	if before, after := boots[0], boots[1]; before.Engine != "none" || before.Binary != "" ||
+		!strings.Contains(after.Engine, double.Version) || after.Binary == "" {
+		t.Errorf("want no engine and then the binary, got %q %q and %q %q", before.Engine, before.Binary, after.Engine, after.Binary)
+	}
+	a.replays()
+}
+
+// The process needs longer to start than a tick may take.
+func TestOneFailedTickDoesNotFailTheNext(t *testing.T) {
+	tier.Long(t)
+	a := newBinaryAgent(t, "kernel", 1000, "")
+	a.run("a position", holding)
+	ticks, log := a.run("two ticks", atLeast(2), "TAU_DOUBLE_START=3s", "TAU_DOUBLE_FAULT=die@0", "TAU_DOUBLE_ONCE=../once")
+	if ticks[0].NoVerdict == "" || ticks[1].NoVerdict != "" {
+		t.Errorf("want only the first tick without a verdict, got %q and %q\n%s", ticks[0].NoVerdict, ticks[1].NoVerdict, log)
+	}
+}

@@ -1,0 +1,86 @@
+package loop
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/contract"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+)
+
+// slowEngine gives no verdict, after its step has moved the clock.
+type slowEngine struct {
+	tau.Engine
+	step func()
+}
+
+func (e slowEngine) Step(context.Context, []uint64, []uint64) error {
+	e.step()
+	return context.DeadlineExceeded
+}
+
+// slowDisk moves the clock at every commit.
+type slowDisk struct {
+	Ledger
+	commit func()
+}
+
+func (d slowDisk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
+	d.commit()
+	return d.Ledger.Commit(kind, ms, epoch, body)
+}
+
+// holdingLab returns a lab with a position. Its interval and deadline are 1 s.
+func holdingLab(t *testing.T) *lab {
+	l := newLab(t)
+	for l.loop.state.Position.Qty == 0 {
+		l.must(l.ticks(1))
+	}
+	l.loop.Config.Tick.Interval, l.loop.Config.Tick.Deadline = time.Second, time.Second
+	return l
+}
+
+// lifeLeft returns how long the last order has to live.
+func (l *lab) lifeLeft() time.Duration {
+	return time.UnixMilli(l.market.sent[len(l.market.sent)-1].Expires).Sub(l.clock().Wall())
+}
+
+func TestSlowSpecsDoNotShortenAnExitsLifeAndTheLeaseBoundsIt(t *testing.T) {
+	for margin, want := range map[time.Duration]time.Duration{time.Hour: time.Second, 1300 * time.Millisecond: 300 * time.Millisecond} {
+		l := holdingLab(t)
+		l.tenure.margin = margin
+		kernel := l.engines[contract.Kernel]
+		kernel.Engine = slowEngine{kernel.Engine, func() { l.now += time.Second; l.tenure.margin -= time.Second }}
+		l.must(l.ticks(1))
+		if got := l.lifeLeft(); got != want || l.loop.state.Position.Qty != 0 {
+			t.Errorf("margin %v: want a sell with %v to live, got %v and %+v", margin, want, got, l.loop.state.Position)
+		}
+	}
+}
+
+func TestADiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
+	l := holdingLab(t)
+	l.loop.Ledger = slowDisk{l.loop.Ledger, func() { l.now += 3 * time.Second }}
+	l.price = func(uint64) string { return "" }
+	l.must(l.ticks(2))
+	if held := l.loop.state.Position.Qty; held != 0 {
+		t.Errorf("want a sell within two ticks, got a position of %s", held)
+	}
+}
+
+// Kraken accepts this deadline, and rejects an order that has less than 2.5 s to live.
+func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
+	l := holdingLab(t)
+	l.loop.Config.Tick = config.Tick{Interval: 5 * time.Second, Deadline: 2500 * time.Millisecond}
+	l.loop.Ledger = &breaks{Ledger: l.loop.Ledger}
+	if err := l.ticks(1); !ledgerFailed(err) {
+		t.Fatalf("want a failed ledger, got %v", err)
+	}
+	if side, got := l.market.sent[len(l.market.sent)-1].Side, l.lifeLeft(); side != core.Sell || got != 5*time.Second {
+		t.Errorf("want a sell with 5s to live, got a %s with %v", side, got)
+	}
+}

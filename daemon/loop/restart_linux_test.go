@@ -1,0 +1,66 @@
+package loop
+
+import (
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+)
+
+// doubles returns the processes of the double that carry a mark, by the names of their folders.
+func doubles(t *testing.T, mark string) map[string]int {
+	t.Helper()
+	files, err := filepath.Glob("/proc/[0-9]*/environ")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := map[string]int{}
+	for _, file := range files {
+		env, _ := os.ReadFile(file) // the process may be gone, or not ours
+		dir := filepath.Dir(file)
+		if cwd, err := os.Readlink(dir + "/cwd"); err == nil && strings.Contains(string(env), "TAU_DOUBLE_OWNER="+mark+"\x00") {
+			found[filepath.Base(cwd)], _ = strconv.Atoi(filepath.Base(dir))
+		}
+	}
+	return found
+}
+
+// The monitor 05 is asked last, so the other eight specs would have to be set back.
+func TestNoSpecIsAskedWhileOneIsNotReady(t *testing.T) {
+	r, mark := newRig(t), t.TempDir()
+	r.withDouble(config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_OWNER", mark)
+	r.must(r.begin())
+	for r.loop.state.Position.Qty == 0 {
+		r.must(r.ticks(1))
+	}
+	t.Setenv("TAU_DOUBLE_FAULT", "never-start")
+	before := doubles(t, mark)
+	for name, pid := range before {
+		if strings.HasPrefix(name, "tau-05") {
+			r.must(syscall.Kill(pid, syscall.SIGKILL))
+			for syscall.Kill(pid, 0) == nil {
+				time.Sleep(time.Millisecond)
+			}
+			delete(before, name)
+		}
+	}
+	r.loop.Config.Tick.Deadline = time.Second
+	r.must(r.ticks(1))
+	if tick := r.loop.last.record; !strings.Contains(tick.NoVerdict, "still starting") || r.loop.state.Position.Qty != 0 {
+		t.Errorf("want a sell without a verdict, got %s", tick.Why())
+	}
+	after := doubles(t, mark)
+	for name, pid := range before {
+		if after[name] != pid {
+			t.Errorf("%s was restarted", name)
+		}
+	}
+	if len(before) != 8 {
+		t.Errorf("want eight other processes, got %v", before)
+	}
+}
