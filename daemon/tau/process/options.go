@@ -115,7 +115,7 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 func Check(o Options) error {
 	o, err := o.withDefaults()
 	if err == nil {
-		_, err = identify(o.Binary)
+		_, err = identify(&o)
 	}
 	return err
 }
