@@ -450,3 +450,23 @@ func TestADeadProcessIsRestartedWithoutAStep(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedRestartIsReportedAtOnceAndRetriedWithoutAStep(t *testing.T) {
+	watchLeftovers(t)
+	src := spec(t, specs.KernelV35)
+	s := start(t, specs.KernelV35, src, useDouble(t, ProtocolSession)).(*Session)
+	model, rng := embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(23, 24))
+	sameTicks(t, s, model, rng, 20)
+	t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
+	linkOf(s).fail(errStopped)
+	if err := s.Ready(t.Context()); err == nil || !strings.Contains(err.Error(), "exit status 134") || s.Restarting() {
+		t.Fatalf("want the crash, and nothing to wait for, got %v", err)
+	}
+	t.Setenv("TAU_DOUBLE_FAULT", "")
+	for begun := time.Now(); s.Ready(t.Context()) != nil; time.Sleep(time.Millisecond) {
+		if time.Since(begun) > time.Minute {
+			t.Fatal("want a new process, got none")
+		}
+	}
+	sameTicks(t, s, model, rng, 20)
+}
