@@ -77,7 +77,7 @@ func options(c *config.Config) process.Options {
 	o := process.Options{
 		Binary: c.Paths.TauBin, Protocol: process.ProtocolSession, StepDeadline: c.Tick.Deadline,
 		StartDeadline: c.Engine.StartDeadline, Guard: len(c.Credentials()) > 0,
-			Root: c.Paths.TauRoot, BinaryField: c.Engine.BinaryField, RootField: c.Engine.RootField,
+		Root: c.Paths.TauRoot, BinaryField: c.Engine.BinaryField, RootField: c.Engine.RootField,
 	}
 	if c.Engine.FileProtocol {
 		o.Protocol = process.ProtocolFile
