@@ -18,6 +18,12 @@
 // A spec file with bit vectors may hang. Such specs go through the binary's interactive form. The
 // checker of package lang must accept the written spec.
 //
+// # Where the binary is
+//
+// The binary is installed on the host, or in a mounted image or claim (Options.Root). There it is
+// started through that root's own loader, with that root's libraries, so the daemon's image needs
+// none. Links resolve inside the root. The lookup is repeated for each start.
+//
 // # What the package promises
 //
 // If Step returns nil, every output gave exactly one valid value, and this process wrote it after
@@ -27,7 +33,8 @@
 // Everything else is an error, which means no verdict. Examples are a process that ends or prints
 // "Error", an answer that is late or has the wrong form, and a mirror that differs. Exit codes do
 // not count, because the binary ends most errors with 0. After an error the state is unchanged. The
-// process is killed, and a new one starts from that state.
+// process is killed, and a new one starts from that state at once. Failed starts are retried with
+// backoff.
 //
 // Every wait has a deadline. Close leaves no process, pipe, folder or goroutine behind. If this
 // process is killed, the binary is killed too, but its folder in RunDir stays.

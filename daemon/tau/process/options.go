@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,20 +26,25 @@ const (
 
 // Options are the settings of the binary.
 type Options struct {
-	Binary        string        // the path of the Tau binary
+	Binary        string        // the path of the Tau binary; inside Root, if that is set
+	Root          string        // the absolute path of a mounted image with the binary, its loader and its libraries; empty for the host's
+	BinaryField   string        // what errors call Binary; "binary" by default
+	RootField     string        // what errors call Root; "root" by default
 	Protocol      Protocol      // ProtocolSession by default
 	RunDir        string        // an existing folder for the folders of the processes; the system's temporary folder by default
 	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
 	StartDeadline time.Duration // from the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s
 	Guard         bool          // refuse to run the binary where the kernel cannot keep it from reading credentials
-	Tries         int           // how many starts may fail in a row; 3 by default
+	Tries         int           // how often New tries to start the binary; 3 by default
 	Log           *slog.Logger  // gets starts, deaths and failures; nil for none
+	State         []uint64      // the snapshot to start from; the spec's initial state by default
 }
 
 func (o Options) withDefaults() (Options, error) {
 	if o.Binary == "" {
 		return o, errors.New("binary: expected the path of a Tau binary, found none")
 	}
+	o.BinaryField, o.RootField = cmp.Or(o.BinaryField, "binary"), cmp.Or(o.RootField, "root")
 	if o.Protocol == "" {
 		o.Protocol = ProtocolSession
 	}
@@ -83,6 +89,12 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+	if len(o.State) > 0 {
+		if err := e.checkState(o.State); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		copy(e.state, o.State)
+	}
 	// Do not return a nil *File or *Session as an interface: it would not equal nil, and the caller
 	// would close it.
 	if o.Protocol == ProtocolFile {
@@ -97,6 +109,15 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 		return nil, err
 	}
 	return s, nil
+}
+
+// Check returns an error if the binary is missing or not executable. It starts nothing.
+func Check(o Options) error {
+	o, err := o.withDefaults()
+	if err == nil {
+		_, err = identify(&o)
+	}
+	return err
 }
 
 // engine is what both protocols share: the spec, the state and the identity of the binary.
@@ -118,7 +139,7 @@ func newEngine(ctx context.Context, name string, src []byte, o Options) (*engine
 	if err != nil {
 		return nil, err
 	}
-	b, err := identify(o.Binary)
+	b, err := identify(&o)
 	if err != nil {
 		return nil, err
 	}
