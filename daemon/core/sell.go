@@ -39,8 +39,8 @@ import (
 //     sell may still leave: the fallback exit.
 //
 // Nothing else does: no stale price, quarantine, loss or missing verdict. The profit guard decides
-// only about the burn. After a commit that is suddenly slow, or with a thin margin of the Lease, the
-// venue may have too little time for the order. Then the next tick sends it.
+// only about the burn. After a commit that is suddenly slow, or with a thin margin of the Lease,
+// the venue may have too little time for the order. Then the next tick sends it.
 
 // planSell returns how much may be sold now: the least of quantity, position and balance. If that
 // is 0, planSell also returns why. Records hold these words, so they can't be changed.

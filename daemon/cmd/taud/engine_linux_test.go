@@ -94,7 +94,7 @@ func (a *binaryAgent) run(what string, done func([]core.Tick) bool, env ...strin
 	return ticks(), log.String()
 }
 
-// recordsOf returns the bodies of the agent's records of one kind. taud may be writing the last one.
+// recordsOf returns the bodies of the complete records of one kind.
 func recordsOf[T any](a *binaryAgent, kind ledger.Kind) (all []T) {
 	for rec, err := range ledger.Scan(a.path("data/ledger"), 0) {
 		if err != nil {
