@@ -1,5 +1,5 @@
-# Builds the images, and installs the operator and the price feeds. hack/demo/run and hack/test/e2e/run
-# source this file in the top folder.
+# Builds the images, and installs the operator and the price feeds. hack/demo/run and
+# hack/test/e2e/run source this file in the top folder.
 
 # Only a cluster that is there already takes other images.
 [ "${CLUSTER:-}" = current ] || unset IMAGE TAUD_IMAGE FEED_IMAGE STRATEGY_IMAGE

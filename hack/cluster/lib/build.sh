@@ -24,7 +24,8 @@ gather_parts() {
   step_log=$1/build.log
   step "volume provisioner, pause" "${go[@]}" go build -C "$here/parts" -ldflags "-s -w" -o "$1/bin/" ./localpv ./pause
   for program in coredns pause; do
-    step "image of $program" "${go[@]}" "$root/hack/image/build" "$1/images/$program.tar" "localhost/$program:v1" "$1/bin/$program=/$program"
+    step "image of $program" "${go[@]}" "$root/hack/image/build" \
+      "$1/images/$program.tar" "localhost/$program:v1" "$1/bin/$program=/$program"
   done
   step_log=/dev/null
   cp "$here/node/init" "$1/bin/node-init"

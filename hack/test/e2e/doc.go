@@ -2,8 +2,9 @@
 // and delete. The tests have the build tag e2e. `make e2e` starts the cluster, loads the images,
 // installs the operator and runs the tests.
 //
-// Agents run in a namespace that enforces Pod Security "restricted". Three deployments of hack/test/e2e/feed
-// play their prices over HTTP. To make a source fail, a test scales its deployment to 0.
+// Agents run in a namespace that enforces Pod Security "restricted". Three deployments of
+// hack/test/e2e/feed play their prices over HTTP. To make a source fail, a test scales its
+// deployment to 0.
 //
 // The tests read ledgers with taud's own commands, from the files on the volumes.
 package e2e

@@ -83,8 +83,8 @@ func liveKraken(s story, world *internet) {
 	s.eventually("live", runsIn(v1alpha1.ModeLive))
 }
 
-// liveUniswap can't trade: nobody has the key of the sample's account. The tests in hack/test/integration/evm trade
-// on a chain. Here the agent must say whose key it expects.
+// liveUniswap can't trade: nobody has the key of the sample's account. The tests in
+// hack/test/integration/evm trade on a chain. Here the agent must say whose key it expects.
 func liveUniswap(s story, _ *internet) {
 	s.run("kubectl create secret generic wallet --from-literal=key=" + strings.Repeat("1", 64) + " --from-literal=infura=project " +
 		"--from-literal=allowed-hosts=mainnet.infura.io --from-literal=allowed-chain=1 --from-literal=max-order=5000 " +

@@ -24,7 +24,8 @@ var record = flag.Duration("record", 0, "for how long to record the metrics of a
 const steady = `{oracle: {sources: [{name: sp500, replay: {series: sp500-daily}}]}, risk: {maxDrawdownBps: 9000},
   strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}}`
 
-// TestRecordAHealthyHour makes the recording that hack/test/integration/monitoring holds the rules against:
+// TestRecordAHealthyHour makes the recording that hack/test/integration/monitoring holds the rules
+// against:
 //
 //	go test ./hack/test/e2e/alerts -run Record -timeout 2h -record 1h -update
 func TestRecordAHealthyHour(t *testing.T) {

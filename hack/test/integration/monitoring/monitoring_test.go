@@ -105,8 +105,8 @@ type series struct {
 }
 
 // recorded returns an hour of metrics of an agent that traded, and of its operator. Both were real
-// programs: hack/test/e2e/alerts recorded them, with a value a minute. Each cause takes the place of the
-// series with its name and labels.
+// programs: hack/test/e2e/alerts recorded them, with a value a minute. Each cause takes the place
+// of the series with its name and labels.
 func recorded(t *testing.T, causes ...string) (all []series) {
 	t.Helper()
 	text, err := os.ReadFile("testdata/healthy.txt")
