@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/durable"
@@ -149,7 +151,7 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 		rows[n] = make([]uint64, len(r.outputs))
 	}
 	for i, o := range r.outputs {
-		data, err := os.ReadFile(filepath.Join(dir, "out", o.Name))
+		data, err := f.readOutput(dir, o.Name)
 		if err != nil {
 			return nil, fmt.Errorf("output %s: %w", o.Name, err)
 		}
@@ -173,4 +175,28 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 		}
 	}
 	return rows[r.k], r.checkMirrors(in, rows[r.k])
+}
+
+// maxOutput is the largest output file, in bytes. A row has at most 21.
+const maxOutput = 1 << 20
+
+// readOutput reads a file that the binary made. It could be a link to a credential, which an error
+// would then quote. A named pipe would block the tick, and so the exit. The binary can replace
+// anything below RunDir, including dir.
+func (f *File) readOutput(dir, name string) ([]byte, error) {
+	root, err := os.OpenRoot(f.RunDir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	file, err := root.OpenFile(filepath.Join(filepath.Base(dir), "out", name), os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.NewSectionReader(file, 0, maxOutput+1)) // fails for a pipe
+	if len(data) > maxOutput {
+		return nil, fmt.Errorf("expected at most %d bytes, found more", maxOutput)
+	}
+	return data, err
 }
