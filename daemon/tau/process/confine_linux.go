@@ -65,7 +65,8 @@ func confine(own []string, runDir string) error {
 	}
 	defer func() { _ = unix.Close(int(fd)) }()
 	all := rights.Handled_access_fs
-	allow := map[string]uint64{runDir: all, "/dev/null": reads | unix.LANDLOCK_ACCESS_FS_WRITE_FILE}
+	// The daemon writes files in runDir, and a link there could redirect it to the ledger.
+	allow := map[string]uint64{runDir: all &^ unix.LANDLOCK_ACCESS_FS_MAKE_SYM, "/dev/null": reads | unix.LANDLOCK_ACCESS_FS_WRITE_FILE}
 	for _, path := range append(own, libraries...) {
 		allow[path] = reads
 	}
