@@ -22,6 +22,16 @@ func ShortestTick(fileProtocol, kernelOnly bool) time.Duration {
 	return time.Second
 }
 
+// SpecsTime returns how much of a tick's deadline is reserved for the specs. That is an eighth, or
+// as much as the Tau binary was measured to need.
+func (c *Config) SpecsTime() time.Duration {
+	share := c.Tick.Deadline / 8
+	if e := &c.Engine; e.Type == EngineTau || e.Type == EngineBoth {
+		return max(share, ShortestTick(e.FileProtocol, e.KernelOnly)*55/100)
+	}
+	return share
+}
+
 // fields returns the names under which the user set the binary and its root.
 func (t *EngineTable) fields() (binary, root string) {
 	if t.RootField == "" {

@@ -8,6 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/guard"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
@@ -82,5 +83,30 @@ func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
 	}
 	if side, got := l.market.sent[len(l.market.sent)-1].Side, l.lifeLeft(); side != core.Sell || got != 5*time.Second {
 		t.Errorf("want a sell with 5s to live, got a %s with %v", side, got)
+	}
+}
+
+func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
+	for _, c := range []struct {
+		engine         config.Engine
+		deadline, need time.Duration
+	}{
+		{config.Engine{Type: config.EngineEmbedded}, time.Second, 250 * time.Millisecond},
+		{config.Engine{Type: config.EngineBoth}, time.Second, 500 * time.Millisecond},
+		{config.Engine{Type: config.EngineTau, FileProtocol: true, KernelOnly: true}, 5 * time.Second, 2200 * time.Millisecond},
+		{config.Engine{Type: config.EngineTau, FileProtocol: true}, 30 * time.Second, 16 * time.Second},
+	} {
+		l := holdingLab(t)
+		l.loop.Config.Engine, l.loop.Config.Tick.Deadline, l.loop.Clock.Within = c.engine, c.deadline, nil
+		gather, left := l.loop.Gather, time.Duration(0)
+		l.loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+			end, _ := ctx.Deadline()
+			left = c.deadline - time.Until(end)
+			return gather(ctx, tick, ms)
+		}
+		l.must(l.ticks(1))
+		if left < c.need {
+			t.Errorf("%+v: want %v for the specs after the sources' deadline, got %v", c.engine, c.need, left)
+		}
 	}
 }

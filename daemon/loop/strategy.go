@@ -104,8 +104,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, begun tim
 			Profit: strategy.Number(facts.Profit.Profit),
 		}
 	}
-	// The specs need some of the tick's time too.
-	ctx, cancel := l.Clock.within(ctx, max(l.Config.Tick.Deadline*7/8-(l.Clock.Boot()-begun), 0))
+	ctx, cancel := l.Clock.within(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
 	defer cancel()
 	p := l.Strategy.Ask(ctx, &q)
 	p.Why, p.Missing = l.redacted(p.Why), l.redacted(p.Missing)

@@ -72,12 +72,15 @@ func (l *Loop) tick(ctx context.Context) error {
 	return nil
 }
 
-// gather observes. It asks sources and venue at the same time, within three quarters of the tick's
-// deadline. So a slow one leaves time for the specs. No answer is an observation too.
+// inputTime returns how long after a tick's start the specs must have their inputs.
+func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Config.SpecsTime() }
+
+// gather observes. It asks sources and venue concurrently, and leaves a seventh of the input time
+// for the strategy. No answer is an observation too.
 func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation, error) {
 	wall := l.Clock.Wall()
 	obs := core.Observation{MS: wall.UnixMilli()}
-	asking, cancel := l.Clock.within(ctx, l.Config.Tick.Deadline*3/4)
+	asking, cancel := l.Clock.within(ctx, l.inputTime()*6/7)
 	defer cancel()
 	venueReply := l.beside(func() venueReply { return l.observeVenue(asking) })
 	obs.Quotes = l.quotes(asking, obs.MS)

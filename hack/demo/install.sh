@@ -4,14 +4,13 @@
 # Only a cluster that is there already takes other images.
 [ "${CLUSTER:-}" = current ] || unset IMAGE TAUD_IMAGE FEED_IMAGE STRATEGY_IMAGE
 
-# build_images [SOURCE [FILE=/path/in/image...]] makes bin/taudaemon.tar, the operator's image, and
-# bin/taud.tar, the daemon's. Another source folder and more files for the daemon's image may be
-# given.
+# build_images [FILE=/path/in/image...] makes bin/taudaemon.tar, the operator's image, and
+# bin/taud.tar, the daemon's, with the given files added.
+# shellcheck disable=SC2120 # only the end-to-end tests add files
 build_images() {
-  local source=${1:-.}
-  make --no-print-directory -C "$source" build
-  hack/image/build bin/taudaemon.tar localhost/taudaemon:dev "$source/bin/manager=/manager"
-  hack/image/build bin/taud.tar localhost/taud:dev "$source/bin/taud=/taud" "${@:2}"
+  make --no-print-directory build
+  hack/image/build bin/taudaemon.tar localhost/taudaemon:dev bin/manager=/manager
+  hack/image/build bin/taud.tar localhost/taud:dev bin/taud=/taud "$@"
 }
 
 # build_feed makes bin/pricefeed.tar, the image of the price feeds.

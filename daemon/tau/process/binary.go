@@ -23,6 +23,9 @@ type binary struct {
 	seen    os.FileInfo
 }
 
+// maxBinary bounds the time that the digest takes.
+const maxBinary = 1 << 30
+
 // identify computes the digest of the binary.
 func identify(o *Options) (binary, error) {
 	b := binary{options: o}
@@ -45,6 +48,9 @@ func (b *binary) unchanged() error {
 	}
 	if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
 		return o.binaryError(fmt.Errorf("expected an executable file, found mode %v", info.Mode()))
+	}
+	if info.Size() > maxBinary {
+		return o.binaryError(fmt.Errorf("expected at most %d bytes, found %d", maxBinary, info.Size()))
 	}
 	if b.seen != nil && os.SameFile(info, b.seen) && info.Size() == b.seen.Size() && info.ModTime().Equal(b.seen.ModTime()) {
 		return nil

@@ -2,6 +2,7 @@ package process
 
 import (
 	"debug/elf"
+	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -42,6 +43,10 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 		return []string{filepath.Join(o.Root, program.path)}, nil
 	}
 	loader, err := root.object(program.loader)
+	loader.path = filepath.Join(o.Root, loader.path)
+	if errors.Is(err, os.ErrNotExist) && systemHas(program.loader) {
+		loader.path, err = program.loader, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s needs the loader %.200q: %w; install Tau there with its loader and shared libraries", o.RootField,
 			o.Binary, program.loader, err)
@@ -65,7 +70,17 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 			search = append(search, folder)
 		}
 	}
-	return []string{filepath.Join(o.Root, loader.path), "--library-path", strings.Join(search, ":"), filepath.Join(o.Root, program.path)}, nil
+	return []string{loader.path, "--library-path", strings.Join(search, ":"), filepath.Join(o.Root, program.path)}, nil
+}
+
+// systemHas reports whether the daemon's own file system has a loader. The default agent image has
+// none. A user's own image may, and then the root needs only Tau's package.
+func systemHas(loader string) bool {
+	if !strings.HasPrefix(path.Clean(loader), "/lib") { // the binary's author chooses this path
+		return false
+	}
+	_, err := os.Stat(loader)
+	return err == nil
 }
 
 func (o *Options) openRoot() (*rootFS, error) {

@@ -2,6 +2,7 @@ package process
 
 import (
 	"bytes"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -151,6 +152,27 @@ func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
 			}
 			requireEmpty(t, o.RunDir)
 		})
+	}
+}
+
+func TestARootWithOnlyTausPackageUsesTheSystemsLoader(t *testing.T) {
+	o := inRoot(t, dynamicRoot(t))
+	sh(t, o.Root, "gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib,-rpath,/usr/lib/tau -o usr/bin/tau")
+	sh(t, o.Root, "rm usr/lib/ld-test.so usr/lib/libc.*")
+	if found, err := Version(t.Context(), o, time.Minute); found != "1.0" {
+		t.Errorf("expected version 1.0, found %q, %v", found, err)
+	}
+}
+
+func TestCheckReportsAMissingLoaderAndAHugeBinary(t *testing.T) {
+	o := inRoot(t, dynamicRoot(t))
+	for _, step := range [][2]string{
+		{"", "<nil>"}, {"rm usr/lib/ld-test.so", "needs the loader"}, {"truncate -s 2G usr/bin/tau", "expected at most"},
+	} {
+		sh(t, o.Root, step[0])
+		if err := Check(o); !strings.Contains(fmt.Sprint(err), step[1]) {
+			t.Errorf("after %q: expected %s, found %v", step[0], step[1], err)
+		}
 	}
 }
 

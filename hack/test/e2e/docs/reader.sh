@@ -1,5 +1,6 @@
 # The shell in which the commands of a page run. It does what a reader does who has two terminals.
 # shellcheck shell=bash
+# shellcheck disable=SC2016 # beside evaluates its first argument
 set -eEmuo pipefail
 trap 'echo "failed: $BASH_COMMAND"' ERR
 trap ctrl_c EXIT
