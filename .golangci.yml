@@ -74,6 +74,8 @@ linters:
         linters: [forbidigo]
       - path: daemon/prove/ # explores in memory
         linters: [contextcheck]
+      - path: hack/test/model/fencing/ # the linter misses unexported methods behind a generic interface
+        linters: [unused]
       - source: defer .*\.Close\(\) # what was written is closed by hand
         linters: [errcheck]
       - path: _test\.go

@@ -56,12 +56,12 @@ func (d *daemon) remember(ctx context.Context) error {
 // readLease returns what the annotations say. One that can't be read is an error that halts the
 // daemon.
 func readLease(l *coordinationv1.Lease) (k remembered, err error) {
-	unreadable := func(reason loop.HaltReason, annotation string, err error) (remembered, error) {
-		return remembered{}, &loop.HaltError{Reason: reason, Err: fmt.Errorf("annotation %s of the Lease: %w", annotation, err)}
+	unreadable := func(reason loop.HaltReason, annotation string, err error) error {
+		return &loop.HaltError{Reason: reason, Err: fmt.Errorf("annotation %s of the Lease: %w", annotation, err)}
 	}
 	if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
 		if err := json.Unmarshal([]byte(text), &k.report); err != nil {
-			return unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
+			return remembered{}, unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
 		}
 	}
 	if k.report.Position.Quantity == "0" && mayHaveBought(l, &k.report) {
@@ -70,12 +70,12 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 		k.report.Position.Quantity = ""
 	}
 	if k.witnessed, err = lease.WitnessedOn(l); err != nil {
-		return unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
+		return remembered{}, unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
 	}
 	var c v1alpha1.Commands
 	if text := l.Annotations[v1alpha1.AnnotationCommands]; text != "" {
 		if err := json.Unmarshal([]byte(text), &c); err != nil {
-			return unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
+			return remembered{}, unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
 		}
 	}
 	if k.halt = c.Halt; k.halt != "" {

@@ -198,7 +198,7 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 		t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
 
 		scaleFeed(t, 1, feeds...)
-		td, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
+		_, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
 		t.Logf("recovered %.1f s after the sources were back", took.Seconds())
 		recovered(t, records(t, "stale"), 6)
 		if held {

@@ -34,12 +34,12 @@ var withTheDouble = []string{
 
 func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 	t.Parallel()
-	td := create(t, "binary", withTheDouble...)
+	create(t, "binary", withTheDouble...)
 	eventually(t, "binary", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Position != nil && td.Status.Position.Quantity != "0"
 	})
 	eventually(t, "binary", 60*time.Second, "a sale", func(v1alpha1.TauDaemon) bool { return sales(t, "binary") > 0 })
-	td = agent(t, "binary")
+	td := agent(t, "binary")
 	if want := "tau+embedded " + double.Version; !strings.HasPrefix(td.Status.Daemon.Engine, want) || !isReady(td) {
 		t.Fatalf("expected engine %q and Ready, found %q %+v", want, td.Status.Daemon.Engine, condition(td, v1alpha1.ConditionReady))
 	}
@@ -83,7 +83,8 @@ func usersSpecs(t *testing.T, before *corev1.Pod) {
 	})
 	stalled := condition(td, v1alpha1.ConditionStalled)
 	t.Logf("Stalled after %.1f s: %s", took.Seconds(), stalled.Message)
-	line := 1 + strings.Count(string(good)[:strings.Index(string(good), ":= in file")], "\n")
+	head, _, _ := strings.Cut(string(good), ":= in file")
+	line := 1 + strings.Count(head, "\n")
 	place := fmt.Sprintf("my-specs/kernel.tau:%d:", line)
 	if stalled.Reason != v1alpha1.ReasonInvalidConfig || !strings.Contains(stalled.Message, place) {
 		t.Fatalf("expected %s with %s, found %+v", v1alpha1.ReasonInvalidConfig, place, stalled)

@@ -74,7 +74,8 @@ func verified(t *testing.T, name string, size int64) ledger.Head {
 		t.Fatalf("taud ledger verify: exit %d: %s", code, out)
 	}
 	var r ledger.VerifyResult
-	if err := json.Unmarshal([]byte(out[strings.Index(out, "{"):]), &r); err != nil {
+	_, object, _ := strings.Cut(out, "{")
+	if err := json.Unmarshal([]byte("{"+object), &r); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	return r.Head

@@ -119,7 +119,7 @@ func TestPaperToLiveAndBackIsOneWord(t *testing.T) {
 	_, took := eventually(t, name, 3*time.Minute, "a live position", runs(v1alpha1.ModeLive, "2"))
 	t.Logf("live, with a position, %.1f s after the edit", took.Seconds())
 	if held := m.Balance("XETH"); held != coins+2*fixed.One {
-		t.Fatalf("expected the owner's %s and 2 more on the account, found %s", fixed.Value(coins), held)
+		t.Fatalf("expected the owner's %s and 2 more on the account, found %s", coins, held)
 	}
 
 	patch(t, name, `{"spec":{"mode":"Paper"}}`)
