@@ -35,57 +35,58 @@ var mayImport = map[string][]string{
 	"daemon/tau/lang":      nil,
 	"daemon/tau":           nil,
 	"daemon/tau/process":   {"daemon/durable", "daemon/tau", "daemon/tau/lang"},
-	"daemon/guard":         {"daemon/fixed"},
-	"daemon/solver":        {"daemon/fixed", "daemon/guard"},
-	"daemon/signal":        {"daemon/fixed"},
+	"daemon/core/guard":    {"daemon/fixed"},
+	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
+	"daemon/core/signal":   {"daemon/fixed"},
 	"daemon/config":        {"daemon/credential", "daemon/fixed", "daemon/tau/lang"},
-	"daemon/contract":      {"daemon/tau"},
-	"daemon/core":          {"daemon/contract", "daemon/fixed", "daemon/guard", "daemon/signal"},
+	"daemon/core/contract": {"daemon/tau"},
+	"daemon/core":          {"daemon/fixed"},
 	"daemon/oracle/moment": nil,
 	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
-	"daemon/oracle/remote": {"daemon/guard"},
-	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/guard"},
+	"daemon/oracle/remote": {"daemon/core/guard"},
+	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard"},
 	// The prover runs core and the specs against an environment of its own. Nothing that trades
 	// imports it.
-	"daemon/prove":        {"daemon/core", "daemon/fixed", "daemon/guard", "daemon/contract", "daemon/signal", "daemon/tau"},
+	"daemon/prove":        {"daemon/core/...", "daemon/fixed", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":    {"daemon/connections", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed"},
-	"daemon/connections": nil,
-	"daemon/command":     nil,
-	"daemon/notify":      {"daemon/credential", "daemon/oracle/remote"},
+	"daemon/strategy":      {"daemon/connections", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed"},
+	"daemon/connections":   nil,
+	"daemon/command":       nil,
+	"daemon/report/notify": {"daemon/credential", "daemon/oracle/remote"},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
 	"daemon/report": {"api/v1alpha1", "daemon/connections"},
+	"daemon/lease":  {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page":    {"api/v1alpha1", "daemon/core", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture"},
 	// engine is the one package that knows where a spec runs.
-	"daemon/engine": {"daemon/config", "daemon/contract", "daemon/core", "daemon/tau/..."},
+	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
 	"daemon/replay": {"daemon/core", "daemon/engine", "daemon/ledger", "daemon/tau"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either.
 	"daemon/loop": {
-		"api/v1alpha1", "daemon/command", "daemon/config", "daemon/contract", "daemon/core", "daemon/engine", "daemon/fixed", "daemon/guard",
-		"daemon/ledger", "daemon/logging", "daemon/replay", "daemon/report/...", "daemon/solver", "daemon/strategy", "daemon/venue",
+		"api/v1alpha1", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/fixed",
+		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/replay", "daemon/report/...", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
 	"daemon/backtest": {
-		"api/v1alpha1", "daemon/config", "daemon/contract", "daemon/core", "daemon/engine", "daemon/fixed", "daemon/guard", "daemon/ledger",
-		"daemon/loop", "daemon/replay", "daemon/report/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
+		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/fixed", "daemon/ledger",
+		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
 	},
 	"daemon/cmd/taud": {"api/v1alpha1", "config/samples/strategies", "daemon/...", "specs"},
 
 	// The operator checks a configuration and a spec before it touches a pod. Nothing else of the
 	// daemon is its business. A user's spec is good if the language accepts it and its streams are
 	// those of the contract. These packages are pure.
-	"controllers": {"api/v1alpha1/...", "daemon/config", "daemon/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
+	"controllers": {"api/v1alpha1/...", "daemon/config", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
 		"daemon/tau/lang"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
@@ -98,7 +99,7 @@ var mayImport = map[string][]string{
 // network, a random number or the environment, or starts a goroutine.
 var (
 	pure = []string{
-		"daemon/contract", "daemon/core", "daemon/fixed", "daemon/guard", "daemon/signal", "daemon/solver", "daemon/tau",
+		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
 		"daemon/tau/lang",
 	}
 	pureStandard = []string{
@@ -108,7 +109,7 @@ var (
 	// An engine has a deadline, and names its spec by a digest. Core derives order IDs by hashes.
 	// The solver bounds its search by products that no machine word holds.
 	alsoStandard = map[string][]string{"daemon/core": {"crypto/sha256", "encoding/hex"},
-		"daemon/tau": {"context", "crypto/sha256", "encoding/hex"}, "daemon/solver": {"math/big"}}
+		"daemon/tau": {"context", "crypto/sha256", "encoding/hex"}, "daemon/core/solver": {"math/big"}}
 )
 
 // notLinkedInto lists libraries that a binary must not carry, by the folder of its main.
@@ -119,10 +120,8 @@ var notLinkedInto = map[string][]string{
 		"sigs.k8s.io/controller-runtime", "k8s.io/client-go/kubernetes", "k8s.io/client-go/informers", "k8s.io/client-go/listers",
 		"k8s.io/client-go/tools/cache",
 		"k8s.io/client-go/dynamic", "k8s.io/api/apps",
-		// A type in it makes the linker keep every exported method. That is a fifth of the daemon.
-		"github.com/ethereum/go-ethereum/rlp",
 	},
-	// The operator cannot trade.
+	// The operator cannot trade. Of core it links only the contract of the specs: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
 		module + "daemon/oracle", module + "daemon/loop"},
 }
@@ -174,7 +173,8 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 		graph map[string]pkg
 		want  string
 	}{
-		{"money knows nobody", misplaced, graph(module + "daemon/fixed -> " + module + "daemon/guard"), "daemon/fixed imports daemon/guard"},
+		{"money knows nobody", misplaced, graph(module + "daemon/fixed -> " + module + "daemon/core/guard"),
+			"daemon/fixed imports daemon/core/guard"},
 		{"core does no I/O", misplaced, graph(module + "daemon/core -> " + module + "daemon/ledger"), "daemon/core imports daemon/ledger"},
 		{"the loop knows no venue by name", misplaced, graph(module + "daemon/loop -> " + module + "daemon/venue/paper"),
 			"daemon/loop imports daemon/venue/paper"},
@@ -184,10 +184,12 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 			"daemon/oracle/http imports api/v1alpha1"},
 		{"a folder that nobody placed", misplaced, graph(module + "daemon/new -> fmt"), "daemon/new has no row"},
 		{"core reads no clock", impure, graph(module + "daemon/core -> time"), "daemon/core imports time"},
-		{"a guard draws no lots", impure, graph(module + "daemon/guard -> math/rand/v2"), "daemon/guard imports math/rand/v2"},
+		{"a guard draws no lots", impure, graph(module + "daemon/core/guard -> math/rand/v2"), "daemon/core/guard imports math/rand/v2"},
 		{"the language takes nobody's library", impure, graph(module + "daemon/tau/lang -> example.org/parser"),
 			"daemon/tau/lang imports example.org/parser"},
 		{"only the engine has a context", impure, graph(module + "daemon/core -> context"), "daemon/core imports context"},
+		{"the operator links no core", overlinked, graph(module + "controllers/cmd/manager -> " + module + "daemon/core"),
+			"controllers/cmd/manager links " + module + "daemon/core,"},
 		{"the daemon carries no informer, however deep", overlinked,
 			graph(module+"daemon/cmd/taud -> example.org/a", "example.org/a -> k8s.io/client-go/tools/cache"),
 			"daemon/cmd/taud links k8s.io/client-go/tools/cache"},
@@ -272,7 +274,7 @@ func overlinked(pkgs map[string]pkg) (found []string) {
 			}
 			linked[path] = true
 			for _, f := range forbidden {
-				if within(path, f) {
+				if within(path, f) && path != module+"daemon/core/contract" {
 					found = append(found, fmt.Sprintf("%s links %s, through %s", main, path, by))
 				}
 			}

@@ -5,13 +5,13 @@
 // or float. The same input gives the same output.
 //
 //	fixed       money: 64 bits of 1e-9 units, explicit rounding, overflow is an error
-//	guard       freshness, profit, failure echo, cooldown, risk
-//	signal      the built-in market bits: price band, target, volume, trend
-//	solver      break-even price and trade size under all costs, for people
 //	tau/lang    the Tau language: parser, checker, evaluator
 //	tau         the interface of engines that run a spec, and the embedded engine
-//	contract    what the daemon and the nine specs tell each other
 //	core        the tick: from observation and verdicts to state and decision
+//	  guard     freshness, profit, failure echo, cooldown, risk
+//	  signal    the built-in market bits: price band, target, volume, trend
+//	  solver    break-even price and trade size under all costs
+//	  contract  the streams between the daemon and the nine specs
 //
 // What touches the world. These packages decide nothing about risk.
 //
@@ -25,8 +25,8 @@
 //	command     a person's requests on the daemon's machine
 //	strategy    a strategy of the user's own: a program, a service, or those who push
 //	connections bounds the connections of the daemon's servers
-//	notify      news for the trader's own service
-//	report      Lease and epoch, HTTP status, metrics; report/page shows the agent in a browser
+//	lease       leader election and fencing
+//	report      HTTP status, metrics, the web page and notifications
 //	loop        the nine steps of a tick around core
 //
 // What uses the loop or the core for something else.

@@ -34,7 +34,7 @@ import (
 // first waits until no earlier one can act.
 //
 // Give nobody else the right to write the Lease. Whoever can write it can make two daemons act.
-// Which of two daemons may take the Lease is decided in daemon/report/lease/classify.go.
+// Which of two daemons may take the Lease is decided in daemon/lease/classify.go.
 
 // Epoch returns the epoch of the last daemon that reported, or 0.
 func Epoch(td *v1alpha1.TauDaemon) int64 {

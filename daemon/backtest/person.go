@@ -6,7 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
 // person stands in for whoever looks at a quarantine that does not end by itself, such as that of a

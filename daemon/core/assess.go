@@ -3,9 +3,9 @@ package core
 import (
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
-	"github.com/taudaemon/taudaemon/daemon/signal"
 )
 
 // Facts are what is known before the specs run: guards, market bits, and the anomalies so far.

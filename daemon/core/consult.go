@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // Specs runs the specs, one step each. A step that fails is an error, and no answer at all.

@@ -5,8 +5,8 @@ import (
 	"encoding/hex"
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 // This file holds the whole rule of the fallback exit. It says when the exit is authorised, under

@@ -1,8 +1,8 @@
 package core
 
 import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 // LeaseState says how sure the daemon is of its right to act.

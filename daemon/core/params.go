@@ -1,9 +1,9 @@
 package core
 
 import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
-	"github.com/taudaemon/taudaemon/daemon/signal"
 )
 
 // StallLimit is the number of ticks in a row after which 05 calls a stall. It counts ticks without

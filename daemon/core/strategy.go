@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/signal"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
 // Want is what a strategy wants.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 // ownStrategy returns settings with a strategy of the user's own.

@@ -7,8 +7,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/specs"
 )

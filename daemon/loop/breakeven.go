@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
-	"github.com/taudaemon/taudaemon/daemon/solver"
 )
 
 // breakEvenView says what the costs make of a tick's price. It is for people, and decides nothing.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"

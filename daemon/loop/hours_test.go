@@ -7,8 +7,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
 )
 
 // TestAPositionAtTheEndOfTradingHoursIsKeptOrSold: the operator's onStop decides, or at_end. The

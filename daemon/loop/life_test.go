@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )

@@ -3,7 +3,7 @@ package loop
 import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // mostGainBps is how much better than the price of the tick's decision a fill is booked. An order

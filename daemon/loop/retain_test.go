@@ -12,9 +12,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
 )
 
 // commanded is a tenure whose commands may change at any time.

@@ -15,5 +15,5 @@
 // to be asked later. A new kind is a type that is a remote.Asker, a remote.Listener or a Source,
 // and a case in New. Its credentials are credential.Files.
 //
-// The package judges nothing: ages, median, quorum and freshness are daemon/guard's.
+// The package judges nothing: ages, median, quorum and freshness are daemon/core/guard's.
 package oracle

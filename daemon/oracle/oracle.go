@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 )

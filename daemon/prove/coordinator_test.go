@@ -3,9 +3,9 @@ package prove
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/specs"
 )
 

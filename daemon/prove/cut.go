@@ -3,8 +3,8 @@ package prove
 import (
 	"math/rand/v2"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // Long limits are explored as shorter ones, so that a proof takes no longer.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // history is what the disciplines need to know about earlier ticks. It comes from what happened,

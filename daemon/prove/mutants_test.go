@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/specs"
 )
 

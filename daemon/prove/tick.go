@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
 // tickRun is a tick with everything that it changed and broke.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
 // watched is a state of a monitor that gets any row at every tick.

@@ -2,9 +2,9 @@ package prove
 
 import (
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
-	"github.com/taudaemon/taudaemon/daemon/signal"
 )
 
 // The amounts of the explored world. One unit is half a trade, so a position has 0, 1 or 2 units.

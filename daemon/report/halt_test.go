@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
 // halt runs Halt until the returned function is called, which waits for its end.

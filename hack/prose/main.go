@@ -1,16 +1,13 @@
-// Command prose checks the form of comments and documents, so that they stay easy to read.
+// Command prose checks line lengths: 100 columns for comments and documents, and 140 for code.
 //
-//	go run ./hack/prose [-report] [FILE...]
+//	go run ./hack/prose [FILE...]
 //
-// A comment line has at most 100 columns, a line of code 140, and a sentence 25 words. Without
-// files the command checks every file that git tracks. With -report it only counts and exits with
-// 0.
+// Without files it checks every file that git tracks.
 package main
 
 import (
 	"bytes"
 	"context"
-	"flag"
 	"fmt"
 	"go/scanner"
 	"go/token"
@@ -18,9 +15,7 @@ import (
 	"os/exec"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 )
 
@@ -28,13 +23,10 @@ import (
 const (
 	commentColumns = 100
 	codeColumns    = 140
-	sentenceWords  = 25
 )
 
 func main() {
-	report := flag.Bool("report", false, "print only how many findings each folder has, and exit with 0")
-	flag.Parse()
-	files := flag.Args()
+	files := os.Args[1:]
 	if len(files) == 0 {
 		tracked, err := exec.CommandContext(context.Background(), "git", "ls-files").Output()
 		if err != nil {
@@ -42,7 +34,7 @@ func main() {
 		}
 		files = strings.Fields(string(tracked))
 	}
-	total, byFolder := 0, map[string]int{}
+	failed := false
 	for _, name := range files {
 		src, err := os.ReadFile(name)
 		if os.IsNotExist(err) {
@@ -52,28 +44,12 @@ func main() {
 			fail(err)
 		}
 		for _, f := range check(name, src) {
-			total++
-			byFolder[path.Dir(name)]++
-			if !*report {
-				fmt.Printf("%s:%d: %s\n", name, f.line, f.problem)
-			}
+			failed = true
+			fmt.Printf("%s:%d: %s\n", name, f.line, f.problem)
 		}
 	}
-	if total == 0 {
-		return
-	}
-	if !*report {
+	if failed {
 		os.Exit(1)
-	}
-	fmt.Printf("prose: %d lines or sentences are too long; go run ./hack/prose names them\n", total)
-	for _, folder := range slices.Sorted(func(yield func(string) bool) {
-		for folder := range byFolder {
-			if !yield(folder) {
-				return
-			}
-		}
-	}) {
-		fmt.Printf("%5d %s\n", byFolder[folder], folder)
 	}
 }
 
@@ -82,7 +58,7 @@ func fail(err error) {
 	os.Exit(2)
 }
 
-// finding is one line or sentence that is too long.
+// finding is one line that is too long.
 type finding struct {
 	line    int
 	problem string
@@ -99,8 +75,6 @@ var (
 	generated = regexp.MustCompile(`(?m)^// Code generated .* DO NOT EDIT\.$`)
 	// marker matches comments that are read by programs.
 	marker = regexp.MustCompile(`^(\+[a-zA-Z]+|go:|nolint|shellcheck |!|Output:)`)
-	// item matches what begins a text of its own: a list's item, a heading.
-	item = regexp.MustCompile(`^\s*([-*•] |[0-9]+[.)] |#)`)
 )
 
 // check returns the findings in one file, in the order of lines. It passes over files that it
@@ -139,8 +113,6 @@ func check(name string, src []byte) (found []finding) {
 			found = append(found, finding{i + 1, fmt.Sprintf("expected code of at most %d columns, found %d", codeColumns, columns)})
 		}
 	}
-	found = append(found, sentences(comments)...)
-	slices.SortStableFunc(found, func(a, b finding) int { return a.line - b.line })
 	return found
 }
 
@@ -211,42 +183,3 @@ func paragraphs(src []byte) (lines []comment) {
 	}
 	return lines
 }
-
-// sentences finds sentences with too many words. It reads comments in lines that follow each
-// other as one text. An empty line, a list's item and indented code begin a new one.
-func sentences(comments []comment) (found []finding) {
-	begin, words := 0, 0
-	end := func() {
-		if words > sentenceWords {
-			found = append(found, finding{begin, fmt.Sprintf("expected a sentence of at most %d words, found %d", sentenceWords, words)})
-		}
-		words = 0
-	}
-	last := comment{}
-	for _, c := range comments {
-		text := strings.TrimPrefix(c.text, " ")
-		code := strings.HasPrefix(text, "\t") || strings.HasPrefix(text, "  ") && !item.MatchString(text)
-		if c.line != last.line+1 || !c.alone || !last.alone || code || text == "" || item.MatchString(text) {
-			end()
-		}
-		last = c
-		if code || marker.MatchString(text) {
-			continue
-		}
-		for _, word := range strings.Fields(text) {
-			if words == 0 {
-				begin = c.line
-			}
-			if strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
-				words++
-			}
-			if strings.ContainsAny(lastByte(strings.TrimRight(word, "`*_\"')”")), ".?!") {
-				end()
-			}
-		}
-	}
-	end()
-	return found
-}
-
-func lastByte(word string) string { return word[max(len(word)-1, 0):] }

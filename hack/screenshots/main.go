@@ -22,10 +22,10 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/hack/browser"
 )

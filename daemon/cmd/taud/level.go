@@ -4,8 +4,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/logging"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
 )
 
 // logLevel is the log's level: the one that the operator orders on the Lease, or else the daemon's

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/notify"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
 // lateExit is after how many ticks an exit that could not be made is news.

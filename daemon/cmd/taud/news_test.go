@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/notify"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
 func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/report/lease"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
 const requestHelp = "\n\nThe request is left in the data folder of the configuration, for the daemon that runs there, or in a pod:" +

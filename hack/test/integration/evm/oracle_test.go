@@ -13,8 +13,8 @@ import (
 	"github.com/ethereum/go-ethereum/common/math"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
 )
 

@@ -17,5 +17,5 @@
 // step in which the exchange may still accept an order. Once all is well again, everything that can
 // be done is done before time passes. So the longest time that a position is alone is exact.
 //
-// Change a rule here first, and then in daemon/report/lease or in controllers.
+// Change a rule here first, and then in daemon/lease or in controllers.
 package fencing

@@ -3,7 +3,7 @@ package guard_test
 import (
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 func bits(s string) (list []bool) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/signal"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
 // TestTheSignalWithTheMissionsNumbers uses the settings of daemon/config/testdata/mission.toml. The

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 // ErrNone says that the profit guard holds at no price that can be counted.

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 func TestAheadMSReturnsOnlyTheCertainDifference(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // The settings of daemon/config/testdata/mission.toml.

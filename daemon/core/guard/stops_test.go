@@ -3,8 +3,8 @@ package guard_test
 import (
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/guard"
 )
 
 func TestStops(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/signal"
 )
 
 func val(s string) fixed.Value { return fixed.MustParse(s) }
