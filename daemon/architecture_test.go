@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
-	"daemon/report": {"api/v1alpha1", "daemon/connections"},
+	"daemon/report": {"api/v1alpha1", "daemon/connections", "daemon/lease"},
 	"daemon/lease":  {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
