@@ -29,9 +29,8 @@ type Attestation struct {
 // with the last record's leaf hash. So nobody can show another last record with this signature.
 func (a *Attestation) Text() string { return a.text() + "leaf " + a.Leaf.String() + "\n" }
 
-// Attest signs the state of the first size records, which must be durable. It also proves that
-// they begin with the first from records; from is 0 to size. It reads O(log size) hashes and
-// writes nothing.
+// Attest signs the state of the first size records, which must be durable. It also proves that they
+// extend the first from records; from is 0 to size. It reads O(log size) hashes and writes nothing.
 func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 	head, origin := l.durable()
 	if size == 0 || size > head.Size || from > size {

@@ -10,10 +10,10 @@ import (
 	"path/filepath"
 )
 
-// Backup copies the ledger in dir into the new folder out: all records that are committed when it
-// begins, but not the signing key. It needs no lock and may run beside the writer. Before it
-// returns, it verifies every byte of the copy. The copy is not a ledger to go on with; Restore
-// makes one of it.
+// Backup copies the ledger in dir to the new directory out: every record committed when it starts,
+// but not the signing key. It needs no lock and may run concurrently with the writer. It verifies
+// every byte of the copy before it returns. The copy cannot be appended to; Restore turns it into a
+// writable ledger.
 func Backup(dir, out string, progress Progress) (VerifyResult, error) {
 	for range lookTries {
 		m := &meter{progress: progress}
@@ -24,7 +24,8 @@ func Backup(dir, out string, progress Progress) (VerifyResult, error) {
 		if !errors.Is(err, os.ErrNotExist) || !exists(dir) {
 			return VerifyResult{}, err
 		}
-		// A segment was pruned while it was copied. The next look at the folder finds the new state.
+		// A segment was pruned while it was copied. Listing the directory again finds the new
+		// state.
 		if err := os.RemoveAll(out); err != nil {
 			return VerifyResult{}, err
 		}
@@ -38,7 +39,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// copyFolder copies what one look at the folder found, so the copy is one state of the ledger.
+// copyFolder copies the files of a single listing, so the copy is a consistent state of the ledger.
 func copyFolder(dir, out string, m *meter) error {
 	f, err := openFolder(dir)
 	if err != nil {
@@ -127,10 +128,10 @@ type Restored struct {
 // Restore makes a ledger in the new folder dir from the backup in from. ms is the time of the new
 // record, in Unix milliseconds.
 //
-// The ledger has the backup's records, and then a command record that names the backup's head.
-// From that record on the ledger has another origin and another key. So the restored ledger and
-// the original can never both pass as the original. Every checkpoint of the original up to the
-// backup can be shown to be a beginning of both.
+// The ledger has the backup's records, and then a command record that names the backup's head. From
+// that record on the ledger has another origin and another key. So the restored ledger and the
+// original can never both pass as the original. Every checkpoint of the original up to the backup
+// is provably a prefix of both.
 func Restore(from, dir string, ms int64, progress Progress) (Restored, Head, error) {
 	f, err := openFolder(from)
 	if err != nil {
@@ -152,15 +153,16 @@ func Restore(from, dir string, ms int64, progress Progress) (Restored, Head, err
 	r.Nonce = fmt.Sprintf("%x", nonce)
 	head, err := found(dir, &r, ms)
 	if err != nil {
-		// Nobody may take half a restore for a ledger.
+		// A partial restore must not be mistaken for a ledger.
 		return Restored{}, Head{}, errors.Join(err, os.RemoveAll(dir))
 	}
 	return r, head, nil
 }
 
 // Replace restores a backup as Restore does. The parent folder of dir may be missing, and dir may
-// have a ledger already. That ledger is never deleted: Replace moves it to a new folder beside dir,
-// and returns the folder's name in old. Until the restored ledger is whole, dir stays as it is.
+// have a ledger already. That ledger is never deleted: Replace moves it to a new sibling directory
+// of dir, and returns that directory's name in old. Until the restored ledger is complete, dir is
+// unchanged.
 //
 // Errors: [*LockedError] if a daemon has the ledger in dir open.
 func Replace(from, dir string, ms int64, progress Progress) (r Restored, head Head, old string, err error) {
@@ -197,8 +199,8 @@ func Replace(from, dir string, ms int64, progress Progress) (r Restored, head He
 	return r, head, old, osDisk{}.syncDir(parent)
 }
 
-// lockLedger locks a folder that has a ledger, or nothing. It refuses one with other files, because
-// its name may be a mistake.
+// lockLedger locks a directory that holds a ledger or is empty. It rejects one with other files,
+// because the path may be a mistake.
 func lockLedger(dir string) (*os.File, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

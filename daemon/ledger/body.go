@@ -7,14 +7,14 @@ import (
 )
 
 const (
-	maxMembers = 256 // top-level members of a body; the bound keeps the search for a doubled name short
+	maxMembers = 256 // top-level members of a body; the bound keeps the search for duplicate names short
 	maxDepth   = 64  // levels of nesting, counted from the record itself
 )
 
 // checkMembers checks the end of a record: the text from the body's first member to the closing
-// brace. It accepts JSON in valid UTF-8, without whitespace, whose top-level names no reader can
-// mistake (see doc.go). So every JSON reader reads the same object from an accepted line, and the
-// line holds no LF.
+// brace. It accepts JSON in valid UTF-8, without whitespace, whose top-level names are unambiguous
+// (see doc.go). So every JSON reader reads the same object from an accepted line, and the line
+// holds no LF.
 func checkMembers(text []byte) *RecordError {
 	if !utf8.Valid(text) {
 		return &RecordError{"body", "UTF-8", "invalid bytes"}
@@ -26,7 +26,7 @@ func checkMembers(text []byte) *RecordError {
 }
 
 // readMembers reads names and values up to the brace that closes the record. At the first error it
-// returns the place, and what was expected there; without an error, expected is "". It does not
+// returns the offset and what was expected there; without an error, expected is "". It does not
 // recurse, so a hostile line cannot exhaust the stack.
 func readMembers(text []byte) (at int, expected string) {
 	var names nameSet
@@ -82,7 +82,7 @@ next:
 		if expected != "" {
 			return at, expected
 		}
-		// A value has ended. Now come the ends of its containers, and a comma before the next value.
+		// A value has ended. Expect closing brackets, then a comma before the next value.
 		for {
 			end := closer(objects, depth)
 			switch {
@@ -120,8 +120,8 @@ type nameSet struct {
 	seen  uint64 // bits of the names, see nameBit
 }
 
-// add adds the name text[from:to]. It returns what was expected if the name is not plain ASCII,
-// is a name of the header, or is there already.
+// add adds the name text[from:to]. It returns what was expected if the name is not plain ASCII, is
+// a name of the header, or is a duplicate.
 func (s *nameSet) add(text []byte, from, to int) (expected string) {
 	name := text[from:to]
 	for _, c := range name {
@@ -159,7 +159,8 @@ func nameBit(name []byte) uint64 {
 	return 1 << (uint(7*len(name)+3*int(name[0])+int(name[len(name)-1])) % 64)
 }
 
-// readString reads a string whose text begins at at, and returns the place after the closing quote.
+// readString reads a string whose text begins at at, and returns the offset after the closing
+// quote.
 func readString(text []byte, at int) (end int, expected string) {
 	for {
 		at = skipPlain(text, at)
@@ -180,7 +181,7 @@ func readString(text []byte, at int) (end int, expected string) {
 	}
 }
 
-// skipPlain returns the place of the first quote, backslash or control character from at on. It
+// skipPlain returns the offset of the first quote, backslash or control character from at on. It
 // looks at eight bytes at a time, because most of a record is strings.
 func skipPlain(text []byte, at int) int {
 	const every, top = 0x0101010101010101, 0x8080808080808080
@@ -223,7 +224,7 @@ func escapeLength(b []byte) int {
 	return 0
 }
 
-// readWord reads true, false or null, and returns the place after the word.
+// readWord reads true, false or null, and returns the offset after the word.
 func readWord(text []byte, at int, word string) (end int, expected string) {
 	if len(text)-at < len(word) || string(text[at:at+len(word)]) != word {
 		return at, "a JSON value"
@@ -231,7 +232,7 @@ func readWord(text []byte, at int, word string) (end int, expected string) {
 	return at + len(word), ""
 }
 
-// readNumber reads a number, and returns the place after it.
+// readNumber reads a number, and returns the offset after it.
 func readNumber(text []byte, at int) (end int, expected string) {
 	if text[at] == '-' {
 		at++
@@ -260,7 +261,7 @@ func readNumber(text []byte, at int) (end int, expected string) {
 	return at, ""
 }
 
-// skipDigits returns the place of the first byte from at on that is no decimal digit.
+// skipDigits returns the offset of the first non-digit at or after at.
 func skipDigits(text []byte, at int) int {
 	for at < len(text) && text[at]-'0' <= 9 {
 		at++

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// part is one segment, as Verify and Scrub check it. Parts are checked by themselves, and so
-// several at a time. A joiner then checks that each part follows from the one before it.
+// part is one segment, as Verify and Scrub check it. Parts are checked independently, so they can
+// be checked in parallel. A joiner then checks that each part follows from the one before it.
 type part struct {
 	dir   string
 	name  string
@@ -201,7 +201,7 @@ func (p *part) openTree() (*treeFile, error) {
 	return &treeFile{name: treeName(p.first), file: f, in: bufio.NewReaderSize(f, 64<<10)}, nil
 }
 
-// treeFile is a tree file that is compared from its beginning to its end.
+// treeFile is a tree file that is compared sequentially.
 type treeFile struct {
 	name string
 	file *os.File
@@ -232,7 +232,7 @@ func (t *treeFile) compare(want tlog.Hash, level uint8, seq uint64) error {
 }
 
 func (t *treeFile) skip(n int) {
-	_, _ = t.in.Discard(n * tlog.HashSize) // peek or the check of the file's length finds an end that is too early
+	_, _ = t.in.Discard(n * tlog.HashSize) // peek or the length check detects a truncated file
 	t.at += int64(n) * tlog.HashSize
 }
 
@@ -241,8 +241,8 @@ func wrongNode(name string, at int64, seq uint64, level uint8, want, got tlog.Ha
 		Expected: Hash(want).String(), Found: Hash(got).String()}
 }
 
-// slowReader calls slow with the bytes that it read, and slow may wait. So Scrub leaves the disk
-// to the ticks.
+// slowReader calls slow with the number of bytes read, and slow may block. This throttles Scrub so
+// that it does not starve ticks of disk I/O.
 type slowReader struct {
 	in   io.Reader
 	slow func(int) error

@@ -28,7 +28,7 @@ func (c Checkpoint) sign(k signingKey) ([]byte, error) {
 	return note.Sign(&note.Note{Text: c.text()}, k.signer(c.Origin))
 }
 
-// SignatureError reports a text that is not signed by the expected key, or is no signed text at
+// SignatureError reports a text that is not signed by the expected key, or is not a signed note at
 // all.
 type SignatureError struct {
 	What     string // the file, or the kind of text

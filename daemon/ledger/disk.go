@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// disk is the interface through which the ledger changes the file system. Each step that
-// durability depends on has a name of its own, so a test can let any of them fail.
+// disk is the interface through which the ledger changes the file system. Each step that durability
+// depends on is a separate method, so a test can inject a fault into any of them.
 type disk interface {
 	// create makes a new file to append to, and fails if the name is taken. Neither file nor name is
 	// durable yet.
@@ -27,8 +27,8 @@ type file interface {
 	io.Writer
 	sync() error     // fsync: content and all metadata
 	datasync() error // fdatasync: content and the size needed to read it back
-	// allocate reserves room for a content of n bytes without changing the length. It does nothing
-	// on a file system that cannot do this.
+	// allocate reserves space for n bytes without changing the length. It does nothing on a file
+	// system that cannot do this.
 	allocate(n int64) error
 	io.Closer
 }
@@ -88,7 +88,7 @@ func writeTemp(d disk, path string, content []byte, perm fs.FileMode) error {
 		err = f.sync()
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
-		_ = d.remove(path + tempSuffix) // the file would only take room, and the error is already known
+		_ = d.remove(path + tempSuffix) // the file would only waste space, and the first error is the one to return
 	}
 	return err
 }

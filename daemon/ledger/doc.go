@@ -1,11 +1,12 @@
-// Package ledger is the daemon's append-only record of everything that it decided and did.
+// Package ledger is the daemon's append-only, tamper-evident log of every decision and action.
 //
-// Somebody who does not trust us can check a ledger with standard tools. docs/verify.py is a
-// whole verifier in a few pages of Python. It was written from this text alone.
+// A third party can verify a ledger with standard tools, without trusting the daemon.
+// docs/verify.py is a complete verifier in a few pages of Python. It was written from this
+// specification alone.
 //
 // # Format
 //
-// A ledger is a folder. A segment is a file whose name is the sequence number of its first
+// A ledger is a directory. A segment is a file whose name is the sequence number of its first
 // record, in 20 decimal digits, and ".log". The first segment is 00000000000000000000.log.
 //
 // A segment is UTF-8 text with one record a line. Each line ends with a single LF and is a JSON
@@ -19,15 +20,15 @@
 //	prev   leaf hash of record seq-1 in lowercase hexadecimal; 64 zeros for record 0
 //	kind   boot, tick, outcome, command, snapshot or shutdown; record 0 is a boot
 //	ms     Unix time in milliseconds by the writer's clock, which may step back
-//	epoch  the writer's fencing epoch; it never falls from one record to the next
+//	epoch  the writer's fencing epoch; it never decreases from one record to the next
 //
 // The header's numbers are decimal, without sign or leading zeros, and at most 2^53-1, so that
 // every JSON reader reads them exactly. The body's members follow, if there are any, and the
 // closing brace.
 //
 // The body's top-level names are unique, and none of the six names above. They are plain ASCII
-// without escapes, and there are at most 256. So no two readers can read one line differently. A
-// record nests less than 64 levels deep.
+// without escapes, and there are at most 256. This keeps JSON parsers from disagreeing about a
+// line. A record nests less than 64 levels deep.
 //
 // The leaf hash of a record is SHA-256(0x00 || line without LF), as in RFC 6962. It is not stored
 // in the record but in the next one, as prev. The root over the first n records is the RFC 6962
@@ -40,13 +41,13 @@
 //
 // # Sealed segments
 //
-// A full segment is sealed: two files take the place of N.log. While the manifest does not list
-// N.log.zst, N.log counts. The last segment is never sealed.
+// A full segment is sealed: two files replace N.log. N.log is authoritative until the manifest
+// lists N.log.zst. The last segment is never sealed.
 //
 //   - N.log.zst has the same lines as one zstd frame with a checksum. The window is at most 8 MiB.
 //   - N.tree has the tree's hashes that are stored with these records, 32 bytes each. They have the
 //     order of golang.org/x/mod/sumdb/tlog: the leaf, then each subtree that it completes, smallest
-//     first. [tlog.StoredHashIndex] returns the place in the whole tree.
+//     first. [tlog.StoredHashIndex] returns the index in the whole tree.
 //
 // manifest is a signed note (C2SP signed-note). Its first two lines are the origin and "ledger
 // manifest v1". A line of JSON follows for each sealed segment, in order and without gaps from
@@ -65,63 +66,65 @@
 // decimal, the root in base64. It covers only durable records. It is written after each snapshot
 // record, before a segment is sealed, at Close, and on request.
 //
-// ledger.key is the Ed25519 key: "taudaemon ledger key v1 " and the seed in base64. It is made
+// ledger.key is the Ed25519 key: "taudaemon ledger key v1 " and the seed in base64. It is generated
 // with the ledger and never copied. ledger.pub is the note verifier key with the origin as its
-// name. Both signed files are always replaced as a whole. [RotateKey] makes a new key. The old
+// name. Both signed files are always replaced atomically. [RotateKey] generates a new key. The old
 // key signs for the new one in ledger.rotation. This signed note has three lines: the origin,
 // "ledger key rotation v1" and the new verifier key.
 //
 // The daemon's reports about its ledger ([Ledger.Attest]) are signed in the same way. They have
 // one C2SP extension line after the root: "leaf " and the last record's leaf hash.
 //
-// The folder also holds LOCK (see below), and reserve, which keeps room for the end on a full
-// disk. Files in .broken are torn tails that were cut, or damaged files that a repair replaced.
-// Files in .tmp were left half-written by a crash, and the next Open removes them. Other names
-// that look like segments are refused; names that do not are ignored.
+// The directory also holds LOCK (see below), and reserve, which holds back space for the final
+// records on a full disk. Files in .broken are torn tails that were truncated, or damaged files
+// that a repair replaced. Files in .tmp were left half-written by a crash, and the next Open
+// removes them. Other names that look like segments are rejected; all remaining files are ignored.
 //
 // A proof ([Proof]) is a C2SP tlog-proof with the record's line as extra data. An export
 // ([Export]) is C2SP tlog-tiles.
 //
-// # What is promised
+// # Guarantees
 //
-// Durability. [Ledger.Commit] returns without an error only when the record is on the disk, after
-// a write and an fdatasync. Before a segment's first record, the segment and its folder are
-// fsynced. After a failed write or sync nobody knows what the disk holds. The ledger is then
-// poisoned: no later Commit tries that file again. Opening the ledger settles it. Open copies the
-// last segment to a new file, and fsyncs and renames that file before any record in it counts.
-// With [AtSeal] (backtests), records become durable only when a segment is full and at Close.
+// Durability. [Ledger.Commit] returns without an error only when the record is on the disk, after a
+// write and an fdatasync. Before a segment's first record, the segment and its directory are
+// fsynced. After a failed write or sync the content on disk is unknown. The ledger is then
+// poisoned: no later Commit retries that file. Reopening the ledger resolves the uncertainty: Open
+// copies the last segment to a new file, and fsyncs and renames that file before it relies on any
+// record in it. With [AtSeal] (backtests), records become durable only when a segment is full and
+// at Close.
 //
-// Damage. [Verify] checks every byte. [Open] checks the signatures and all records from the
-// newest snapshot on, and that these records end the tree that the checkpoint signs.
+// Corruption. [Verify] checks every byte. [Open] checks the signatures and all records from the
+// newest snapshot on, and that these records are the end of the tree that the checkpoint signs.
 // [Ledger.Scrub] checks the sealed segments before them. Only an unterminated last line is a torn
-// tail, the trace of a crash during a write. Open cuts it, keeps it in a file and reports it.
-// Anything else is a [CorruptionError], and Open then changes nothing on disk. Examples are a
-// wrong hash, a gap, and a line out of order or out of form. Others are a missing, doubled or
-// misnamed segment, and a ledger shorter than what is known outside.
+// tail, left by a crash during a write. Open truncates it, saves it to a file and reports it.
+// Anything else is a [CorruptionError], and Open then changes nothing on disk. Examples are a wrong
+// hash, a gap, and a reordered or malformed line. Others are a missing, duplicated or misnamed
+// segment, and a ledger shorter than an externally known head.
 //
-// Retention. [Ledger.Prune] deletes sealed segments that a checkpoint kept outside covers, and
-// never what a start needs. Their leaf hashes and their part of the tree stay. So the ledger
-// still leads to the same roots, and every kept record has its proof, but the content of the
-// deleted records is gone. The signed manifest says that retention deleted them, and not a thief.
+// Retention. [Ledger.Prune] deletes sealed segments that an externally stored checkpoint covers,
+// and never those that startup needs. Their leaf hashes and their part of the tree stay. The roots
+// are therefore unchanged and every retained record can still be proven, but the content of the
+// deleted records is gone. The signed manifest attests that retention deleted them, not an
+// attacker.
 //
 // One writer. Open takes an exclusive flock on LOCK, and a second opener gets a [LockedError].
-// Readers need no lock and may run beside the writer. They see a consistent beginning of the
-// ledger, perhaps with a last record whose Commit has not returned yet.
+// Readers need no lock and may run concurrently with the writer. They see a consistent prefix of
+// the ledger, perhaps with a last record whose Commit has not returned yet.
 //
-// # Where it ends
+// # Limitations
 //
-// A hash chain protects only records that have a successor. Beyond the checkpoint, somebody can
-// change the last record's time, epoch and body, or cut off the newest records at a line's end.
+// A hash chain protects only records that have a successor. Beyond the checkpoint, an attacker can
+// change the last record's time, epoch and body, or truncate the newest records at a line boundary.
 //
-// Somebody with the signing key, which lies in the folder, can write a whole new ledger. Somebody
-// with an older copy of the volume can put it back. The folder itself does not show either.
-// Against both you need a head, a checkpoint and the verifier key that are known outside: give
-// them to [Open] and [Verify]. docs/tamper-matrix.md lists the cases.
+// An attacker with the signing key, which is stored in the directory, can forge an entire ledger.
+// One with an older copy of the volume can roll the ledger back. Neither is detectable from the
+// directory alone. To detect both, keep a head, a checkpoint and the verifier key externally, and
+// pass them to [Open] and [Verify]. docs/tamper-matrix.md lists the cases.
 //
-// Space. The room for a segment is reserved before its first record, so a full disk is noticed
-// between two segments. Then the reserve is given up, and [Ledger.Space] says stop. When that
-// room is used up too, Commit fails.
+// Disk space. A segment's space is preallocated before its first record, so a full disk is detected
+// between two segments. The reserve is then released, and [Ledger.Space] sets Stop. When that space
+// is used up too, Commit fails.
 //
 // flock does not work across machines on every file system; there the epoch and the Lease fence
-// writers. A disk that reports a sync and did not do it loses the records that it lied about.
+// writers. A disk that acknowledges a sync without performing it can lose the affected records.
 package ledger

@@ -6,27 +6,27 @@ import (
 )
 
 var (
-	// ErrPoisoned is returned by every Commit after a failed write or sync. Nobody knows then
-	// whether the last record is on the disk. Open the ledger again to find out.
+	// ErrPoisoned is returned by every Commit after a failed write or sync. Whether the last record
+	// reached the disk is then unknown; reopen the ledger to find out.
 	ErrPoisoned = errors.New("ledger is poisoned by a failed write")
 
 	// ErrClosed is returned by Commit after Close.
 	ErrClosed = errors.New("ledger is closed")
 )
 
-// CorruptionError reports damage that a crash of the daemon cannot explain. Nothing was changed
+// CorruptionError reports corruption that a crash of the daemon cannot explain. Nothing was changed
 // on disk.
 type CorruptionError struct {
 	Segment string // file name; "" if the problem concerns the whole ledger
 	// byte offset in the segment; for a damaged line, of its first byte
 	Offset   int64
-	Seq      uint64 // the record that was expected at this place
+	Seq      uint64 // the record that was expected at this position
 	Problem  string
 	Expected string
 	Found    string
 }
 
-// Error returns the place, the problem, and what was expected and found.
+// Error returns the location, the problem, and what was expected and found.
 func (e *CorruptionError) Error() string {
 	where := e.Segment
 	if where == "" {

@@ -21,9 +21,9 @@ type Exported struct {
 	From       uint64     `json:"from"` // first exported record: those before it were pruned
 }
 
-// Export writes the ledger in dir, up to its checkpoint, as C2SP tlog-tiles into the new folder
+// Export writes the ledger in dir, up to its checkpoint, as C2SP tlog-tiles into the new directory
 // out. Any client of such logs can read it. Export checks that the tiles lead to the checkpoint's
-// root. It needs no lock and may run beside the writer.
+// root. It needs no lock and may run concurrently with the writer.
 func Export(dir, out string, progress Progress) (Exported, error) {
 	for range lookTries {
 		x, err := export(dir, out, &meter{progress: progress})
@@ -31,7 +31,7 @@ func Export(dir, out string, progress Progress) (Exported, error) {
 		if !errors.As(err, &gone) {
 			return x, err
 		}
-		// Records were pruned while they were exported. The next look at the folder finds the new
+		// Records were pruned while they were exported. Listing the directory again finds the new
 		// state.
 		if err := os.RemoveAll(out); err != nil {
 			return Exported{}, err
@@ -81,7 +81,7 @@ func export(dir, out string, progress *meter) (Exported, error) {
 	if err := x.entries(f, h); err != nil {
 		return Exported{}, err
 	}
-	// The checkpoint is written last, so a folder that has one is a whole export.
+	// The checkpoint is written last, so a directory that has one is a complete export.
 	if err := x.write("checkpoint", f.signed); err != nil {
 		return Exported{}, err
 	}

@@ -13,8 +13,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// folder is what a reader found in a ledger's folder: which file holds which records, and what
-// was signed about them. The signatures are checked, the records are not yet.
+// folder is what a reader found in a ledger's folder: which file holds which records, and the
+// signed files that describe them. The signatures are checked, the records are not yet.
 type folder struct {
 	dir        string
 	public     string // the verifier key in ledger.pub; "" if there is none
@@ -38,7 +38,7 @@ func (f *folder) sealedEnd() uint64 {
 // errMoving reports that a writer changed the folder while it was listed.
 var errMoving = errors.New("the folder changes while it is read")
 
-// lookTries is how often a reader looks again after errMoving. Sealing takes milliseconds, once
+// lookTries is how many times a reader retries after errMoving. Sealing takes milliseconds, once
 // for each segment.
 const lookTries = 100
 
@@ -81,7 +81,7 @@ func tryFolder(dir string) (*folder, error) {
 		err = f.arrange(found)
 	}
 	if err != nil {
-		// The writer may have pruned a segment between the two looks.
+		// The writer may have pruned a segment between the two reads.
 		if now, again := readOptional(dir, manifestName); again == nil && string(now) != string(manifest) {
 			return nil, errMoving
 		}
@@ -90,13 +90,13 @@ func tryFolder(dir string) (*folder, error) {
 	return f, nil
 }
 
-// list finds the segments' files. The writer may go on meanwhile, and a listing is not atomic: it
-// may or may not show a file that comes or goes. So list reads the folder twice, and then the
-// manifest again.
+// list finds the segments' files. The writer may be running, and a listing is not atomic: it may or
+// may not show a file that is being created or removed. So list reads the folder twice, and then
+// the manifest again.
 //
 // Segments that only the newer manifest has were sealed meanwhile. They are returned as plain
-// segments, and openSegment finds them packed. Other plain segments count up to the last one of
-// the first listing: all of these were there before the second listing and have stayed. So no
+// segments, and openSegment finds them packed. Other plain segments are included up to the last one
+// of the first listing: all of these were there before the second listing and have stayed. So no
 // record is missing that was there before list began.
 func (f *folder) list() (files, error) {
 	first, err := listFiles(f.dir)
@@ -219,7 +219,7 @@ func (f *folder) arrange(found files) error {
 		delete(trees, e.First)
 	}
 	// The other files belong to a segment that was being sealed at a crash. Its plain file is still
-	// there and counts.
+	// there and is authoritative.
 	for _, list := range [][]segment{found.packed, found.trees} {
 		for _, s := range list {
 			_, isPacked := packed[s.first]

@@ -13,50 +13,50 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// Durability says when a committed record is on the disk.
+// Durability selects when a committed record reaches the disk.
 type Durability int
 
 const (
 	// Always makes a record durable before Commit returns. Everything that trades needs this.
 	Always Durability = iota
-	// AtSeal makes records durable when their segment is full, and at Close. It is for backtests and
-	// replays, whose ledgers can be made again.
+	// AtSeal makes records durable when their segment is full, and at Close. It is for backtests
+	// and replays, whose ledgers can be regenerated.
 	AtSeal
 )
 
 // DefaultSegmentBytes is the segment size if Options.SegmentBytes is 0.
 const DefaultSegmentBytes = 4 << 20
 
-// Options configure Open. The zero value is good for trading.
+// Options configure Open. The zero value is suitable for trading.
 type Options struct {
-	// SegmentBytes is the most bytes that a segment grows to. A larger record gets a segment of its
-	// own. 0 means DefaultSegmentBytes.
+	// SegmentBytes is the maximum size of a segment. A larger record gets a segment of its own. 0
+	// means DefaultSegmentBytes.
 	SegmentBytes int64
 	// Durability is Always by default.
 	Durability Durability
-	// Plain leaves full segments as text. It is for a backtest's ledger, which is read at once:
+	// Plain leaves full segments as text. It is for a backtest's ledger, which is read immediately:
 	// packing would take as long as the backtest. A later Open without Plain packs the segments.
-	// Together with AtSeal, Plain also writes many records at a time.
+	// Together with AtSeal, Plain also batches writes.
 	Plain bool
-	// Known is the highest head that is known outside the folder, from a Lease or a checkpoint. Open
-	// refuses a ledger that is shorter, or that was different at that size. A zero Leaf or Root is
-	// not compared; a zero Size means that no head is known.
+	// Known is the highest externally known head, from a Lease or a checkpoint. Open rejects a
+	// ledger that is shorter, or that was different at that size. A zero Leaf or Root is not
+	// compared; a zero Size means that no head is known.
 	Known Head
-	// CheckBoot, if set, gets the newest boot record after the ledger is verified and before Open
-	// writes to it. Open returns its error.
+	// CheckBoot, if set, is called with the newest boot record after the ledger is verified and
+	// before Open writes to it. Open returns its error.
 	CheckBoot func(*Record) error
-	// Space says when the disk counts as full.
+	// Space sets the low-disk-space thresholds.
 	Space SpaceOptions
 
 	disk    disk     // nil means the real disk
 	sealing sealMode // for tests
 }
 
-// sealMode says when full segments are compressed.
+// sealMode selects when full segments are compressed.
 type sealMode int
 
 const (
-	sealBeside sealMode = iota // in a goroutine of its own, beside Commit
+	sealBeside sealMode = iota // in a goroutine, concurrently with Commit
 	// sealInLine seals in the Commit that begins the next segment, so that fault tests see one order
 	// of steps.
 	sealInLine
@@ -83,7 +83,7 @@ type Ledger struct {
 	first  uint64     // its first record
 	size   int64      // its length in bytes
 	buf    []byte
-	failed error // what every later Commit returns; nil while all is well
+	failed error // what every later Commit returns; nil while the ledger is usable
 
 	// state is held only to read or replace the fields below, never during I/O, so Head does not
 	// wait for the disk.
@@ -113,9 +113,9 @@ type Receipt struct {
 // struct. Its top-level names are unique, plain ASCII, and none of v, seq, prev, kind, ms and
 // epoch. The first record is a KindBoot. The line has at most MaxRecord bytes.
 //
-// A *[RecordError] means that the record was refused and nothing was written. Any other error is
+// A *[RecordError] means that the record was rejected and nothing was written. Any other error is
 // [ErrPoisoned] or [ErrClosed], and every later Commit returns it too. Whether this record is on
-// the disk is then unknown until the ledger is opened again.
+// the disk is then unknown until the ledger is reopened.
 func (l *Ledger) Commit(kind Kind, ms int64, epoch uint64, body []byte) (Receipt, error) {
 	l.commit.Lock()
 	defer l.commit.Unlock()
@@ -193,11 +193,11 @@ func (l *Ledger) write(seq uint64) error {
 	return l.out.datasync()
 }
 
-// gatherBytes is how much is written at once with Plain and AtSeal. Then nothing must be on the
-// disk before the segment is full, and nobody reads the ledger while it is written.
+// gatherBytes is the write batch size with Plain and AtSeal. In that mode nothing has to be on disk
+// before the segment is full, and there are no concurrent readers.
 const gatherBytes = 256 << 10
 
-// flush writes the gathered records.
+// flush writes the buffered records.
 func (l *Ledger) flush() error {
 	if len(l.gathered) == 0 {
 		return nil
@@ -208,8 +208,8 @@ func (l *Ledger) flush() error {
 }
 
 // rotate ends the current segment and begins the next. The old segment is durable before the new
-// name exists, because a reader that finds a second segment takes the first one for whole. The
-// room for the next segment is reserved before anything is changed.
+// name exists, because a reader that finds a second segment assumes that the first is complete. The
+// space for the next segment is reserved before anything is changed.
 func (l *Ledger) rotate(first uint64) error {
 	var next file
 	err := l.makeRoom(func() (err error) {
@@ -242,8 +242,8 @@ func (l *Ledger) rotate(first uint64) error {
 	return nil
 }
 
-// prepareSegment makes an empty segment under its temporary name, with room for all that it will
-// hold. So a full disk is noticed here, where no record is lost.
+// prepareSegment makes an empty segment under its temporary name, and preallocates its full size. A
+// full disk is thus detected here, where no record is lost.
 func (l *Ledger) prepareSegment(first uint64) (file, error) {
 	path := filepath.Join(l.dir, segmentName(first))
 	out, err := createTemp(l.disk, path, filePerm)
@@ -252,7 +252,7 @@ func (l *Ledger) prepareSegment(first uint64) (file, error) {
 	}
 	if err := errors.Join(out.allocate(l.segmentBytes), out.sync()); err != nil {
 		err = errors.Join(err, out.Close())
-		_ = l.disk.remove(path + tempSuffix) // it would take room; the error is told already
+		_ = l.disk.remove(path + tempSuffix) // it would waste space; the first error is the one to return
 		return nil, err
 	}
 	return out, nil
@@ -288,9 +288,9 @@ func (l *Ledger) Origin() string {
 	return Origin(l.tally.founder)
 }
 
-// Close seals full segments, makes all records durable, writes a checkpoint and gives up the
-// lock. A poisoned ledger only gives up the lock. Close writes no shutdown record; the caller
-// does that. A second Close does nothing.
+// Close seals full segments, makes all records durable, writes a checkpoint and releases the lock.
+// A poisoned ledger only releases the lock. Close writes no shutdown record; the caller does that.
+// A second Close does nothing.
 func (l *Ledger) Close() error {
 	l.commit.Lock()
 	defer l.commit.Unlock()

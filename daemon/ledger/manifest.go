@@ -8,8 +8,8 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// manifestHeader is the manifest's second line. A checkpoint has a number there, so neither can
-// be taken for the other.
+// manifestHeader is the manifest's second line. A checkpoint has a number there, so neither can be
+// mistaken for the other.
 const manifestHeader = "ledger manifest v1"
 
 // entry is the manifest's description of one sealed segment. All of it follows from the segment's
@@ -59,7 +59,7 @@ func (e *entry) note(r *Record) {
 func (e *entry) line() []byte {
 	b, err := json.Marshal(e)
 	if err != nil {
-		panic(err) // numbers, booleans and hexadecimal text: nothing can fail
+		panic(err) // numbers, booleans and hexadecimal text: marshaling cannot fail
 	}
 	return b
 }
@@ -104,8 +104,8 @@ func parseManifestText(text, origin string) ([]entry, error) {
 	next := uint64(0)
 	for _, line := range lines[2:] {
 		var e entry
-		// Each entry has one spelling. Another spelling is refused, because another reader could read
-		// it differently.
+		// Only the canonical encoding of an entry is accepted, because parsers could disagree about
+		// any other.
 		if json.Unmarshal([]byte(line), &e) != nil || !bytes.Equal(e.line(), []byte(line)) {
 			return bad("a segment's entry in its one spelling", line)
 		}

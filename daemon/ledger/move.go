@@ -11,14 +11,14 @@ import (
 // movingSuffix ends the name of the folder that a ledger is being moved to.
 const movingSuffix = ".moving"
 
-// MoveDown moves a ledger that lies directly in the parent folder of dir to dir. Versions before
-// there was a ledger for each mode and market kept their only ledger there. MoveDown does nothing
-// if dir has files already, or if belongs says by the ledger's first boot record that the ledger
+// MoveDown moves a ledger stored directly in the parent folder of dir to dir. Versions before there
+// was a ledger for each mode and market kept their only ledger there. MoveDown does nothing if dir
+// has files already, or if belongs, given the ledger's first boot record, reports that the ledger
 // is not for dir.
 //
-// The files first go to a folder of another name beside dir, which one rename then turns into dir.
-// So dir has the whole ledger or none. If a crash interrupts the move, the next call finishes it,
-// for whatever dir that call is.
+// The files first go to a temporary sibling of dir, which one rename then turns into dir. So dir
+// has the whole ledger or none. If a crash interrupts the move, the next call finishes it, for
+// whatever dir that call is.
 //
 // Errors are those of Open and Scan.
 func MoveDown(dir string, belongs func(boot *Record) bool) error {
@@ -78,8 +78,8 @@ func finishMove(d disk, parent, name string) error {
 	return d.syncDir(parent)
 }
 
-// movable returns the files of the ledger that lies directly in dir, without its lock, and the
-// folders of moves that have begun.
+// movable returns the files of the ledger stored directly in dir, without its lock, and the folders
+// of moves that have begun.
 func movable(dir string) (files, begun []string, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -30,10 +30,10 @@ const (
 	rotationName = "ledger.rotation"
 )
 
-// named lists the files that are no segments, without the lock.
+// named lists the files other than segments and the lock.
 var named = []string{manifestName, checkpointName, keyName, publicName, reserveName, nextKeyName, rotationName}
 
-// isPart reports whether a file of that name is a part of a ledger. The lock is none.
+// isPart reports whether a file of that name is a part of a ledger. The lock file is not.
 func isPart(name string) bool {
 	_, _, numbered := parseName(name)
 	return numbered || slices.Contains(named, strings.TrimSuffix(name, tempSuffix))
@@ -71,8 +71,8 @@ func parseName(name string) (first uint64, suffix string, ok bool) {
 	return first, name[nameDigits:], err == nil
 }
 
-// listFiles lists the segment files in dir. It refuses a name that looks like a segment's but is
-// none, because a copied or renamed segment must not be ignored in silence.
+// listFiles lists the segment files in dir. It rejects a name that resembles a segment's but is
+// invalid, because a copied or renamed segment must not be silently ignored.
 func listFiles(dir string) (files, error) {
 	entries, err := os.ReadDir(dir) // os.ReadDir sorts by name, and so by sequence number
 	if err != nil {

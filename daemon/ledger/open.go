@@ -17,7 +17,7 @@ type Recovery struct {
 	Head     Head
 	Origin   string    // "" when the ledger is new
 	Segments int       // number of segments, the unsealed one included
-	TornTail *TornTail // the half-written record that Open cut off; nil after a clean end
+	TornTail *TornTail // the half-written record that Open truncated; nil if there was none
 	Last     *Record   // the newest record; nil when the ledger is new
 	Boot     *Record   // the newest boot record; nil when the ledger is new
 	// Snapshot is the newest snapshot record, nil if there is none. The state is this record plus
@@ -31,21 +31,21 @@ type TornTail struct {
 	Segment string `json:"segment"`
 	Offset  int64  `json:"offset"`         // where the line begins
 	Bytes   int64  `json:"bytes"`          // its length
-	Kept    string `json:"kept,omitempty"` // the file in the ledger's folder that keeps the cut line
+	Kept    string `json:"kept,omitempty"` // the file in the ledger's folder that holds the truncated line
 }
 
 // Open opens the ledger in dir for writing. It creates the folder, the key and the first segment
 // if they are missing.
 //
-// Open takes the writer's lock and checks the signatures and every record from the newest
-// snapshot to the head. It checks that these records end a tree that begins as the signed
-// checkpoint and Options.Known say. It then cuts a torn tail, which it keeps in a .broken file,
+// Open takes the writer's lock and checks the signatures and every record from the newest snapshot
+// to the head. It checks that these records end a tree that is consistent with the signed
+// checkpoint and Options.Known. It then truncates a torn tail, which it saves to a .broken file,
 // and rewrites the unsealed segment, so that all it reports is durable. The older sealed segments
 // are left to Scrub and Verify.
 //
-// Errors: [*LockedError] if another writer has the ledger. [*CorruptionError] for damage, or for
-// a ledger that does not agree with Options.Known; then nothing was changed on disk. Otherwise
-// those of the file system.
+// Errors: [*LockedError] if another writer has the ledger. [*CorruptionError] for corruption, or
+// for a ledger that does not agree with Options.Known; then nothing was changed on disk. Anything
+// else is a file system error.
 func Open(dir string, o Options) (*Ledger, *Recovery, error) {
 	l := &Ledger{dir: dir, disk: o.disk, segmentBytes: o.SegmentBytes, durability: o.Durability, gathers: o.Plain && o.Durability == AtSeal}
 	if l.disk == nil {
@@ -118,7 +118,7 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	return found, nil
 }
 
-// examineAll does the checks that Open promises. It fills found and the ledger's state.
+// examineAll runs the checks that Open documents. It fills found and the ledger's state.
 func (l *Ledger) examineAll(f *folder, known Head, found *Recovery) (*TornTail, error) {
 	j := joiner{dir: l.dir, marks: []mark{known.mark()}}
 	if f.checkpoint != nil {
@@ -221,7 +221,7 @@ func (f *folder) checkSealed(i int, slow func(int) error) error {
 	return nil
 }
 
-// rebuildTrees makes the missing tree files again from the records.
+// rebuildTrees regenerates missing tree files from the records.
 func (l *Ledger) rebuildTrees(f *folder) error {
 	for i := range f.missing {
 		e := &f.missing[i]
@@ -250,7 +250,7 @@ func (l *Ledger) rebuildTrees(f *folder) error {
 	return nil
 }
 
-// continueTail prepares the last segment for new records: it cuts a torn tail and rewrites the
+// continueTail prepares the last segment for new records: it truncates a torn tail and rewrites the
 // segment. The full segments before it wait for the sealer.
 func (l *Ledger) continueTail(f *folder, torn *TornTail, found *Recovery) (err error) {
 	n := len(f.tail)
@@ -302,8 +302,8 @@ func (f *Recovery) settle(t *tally) {
 	}
 }
 
-// keepTail copies a torn tail to a file of its own. The file is durable before the tail is cut.
-// After a crash between these steps, the next Open finds the same tail and its file.
+// keepTail copies a torn tail to a file of its own. The file is durable before the tail is
+// truncated. After a crash between these steps, the next Open finds the same tail and its file.
 func (l *Ledger) keepTail(torn *TornTail) (string, error) {
 	tail, err := readRange(filepath.Join(l.dir, torn.Segment), torn.Offset, torn.Bytes)
 	if err != nil {
@@ -339,9 +339,9 @@ func (l *Ledger) writeNew(path string, content io.Reader) error {
 	return errors.Join(err, f.sync(), f.Close(), l.disk.syncDir(l.dir))
 }
 
-// rewrite replaces a segment by a durable copy of its first whole bytes, and returns the copy for
-// appending. The original cannot be trusted: after a failed sync, the page cache may hold bytes
-// that the disk does not.
+// rewrite replaces a segment by a durable copy of its complete lines (length whole), and returns
+// the copy for appending. The original cannot be trusted: after a failed sync, the page cache may
+// hold bytes that the disk does not.
 func (l *Ledger) rewrite(name string, whole int64) (_ file, err error) {
 	path := filepath.Join(l.dir, name)
 	temp := path + tempSuffix

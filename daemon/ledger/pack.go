@@ -13,7 +13,7 @@ import (
 )
 
 // packLevel is the compression of sealed segments: klauspost's "better", about level 7 of zstd.
-// With one encoder at a time, equal lines give equal files.
+// With one encoder at a time, the output is deterministic.
 const packLevel = zstd.SpeedBetterCompression
 
 const (
@@ -25,9 +25,8 @@ const (
 	unpackWindow = 8 << 20
 )
 
-// packers keeps the encoders of short segments for the next one, by the window's bits. An encoder
-// for a segment of the default size is not kept: it takes 10 MiB and is needed again only hours
-// later.
+// packers pools the encoders of short segments, keyed by window bits. An encoder for a segment of
+// the default size is not kept: it takes 10 MiB and is needed again only hours later.
 var packers [packWindowBits]sync.Pool
 
 // pack compresses the lines of a segment into one zstd frame with a checksum.
@@ -77,8 +76,7 @@ func openPacked(path string, sum hash.Hash) (io.ReadCloser, error) {
 	return p, nil
 }
 
-// unpackers keeps the decoders for the next segment, because their windows are as large as a
-// segment.
+// unpackers pools decoders, because their windows are as large as a segment.
 var unpackers = sync.Pool{New: func() any {
 	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(unpackWindow))
 	if err != nil {
@@ -91,10 +89,10 @@ type packedFile struct {
 	file    *os.File
 	in      *bufio.Reader
 	decoder *zstd.Decoder
-	failed  error // an error of the file system, which is no damage
+	failed  error // an I/O error, as opposed to corruption
 }
 
-// readErrors remembers an error of the file itself, so that nobody takes it for damage.
+// readErrors records I/O errors, so that they are not mistaken for corruption.
 type readErrors struct {
 	f *os.File
 	p *packedFile

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// storedIndex returns the place of record seq's leaf hash in tlog's order of stored hashes. This
-// is also the number of hashes that are stored with the records before it.
+// storedIndex returns the index of record seq's leaf hash in tlog's order of stored hashes. This is
+// also the number of hashes that are stored with the records before it.
 func storedIndex(seq uint64) int64 { return tlog.StoredHashCount(int64(seq)) }
 
 // treeFileSize returns the length in bytes of the tree file for the records first to next-1.

@@ -1,7 +1,7 @@
 package ledger
 
-// Progress is called during a long task with the bytes that are done and those of the whole task.
-// It must return fast. It may be nil.
+// Progress is called during a long task with the bytes done so far and the total. It must return
+// quickly. It may be nil.
 type Progress func(done, total int64)
 
 // meter counts the work of several steps towards one total.
@@ -23,8 +23,8 @@ func (m *meter) step() Progress {
 	return func(done, _ int64) { m.add(before + done - m.done) }
 }
 
-// lines returns the number of bytes of lines in the folder, without pruned records. A
-// verification reads so many.
+// lines returns the number of bytes of lines in the folder, without pruned records. This is how
+// much a verification reads.
 func (f *folder) lines() (n int64) {
 	for i := range f.entries {
 		if !f.entries[i].Pruned {

@@ -14,7 +14,8 @@ import (
 // proofHeader is the first line of a C2SP tlog-proof.
 const proofHeader = "c2sp.org/tlog-proof@v1"
 
-// Proof shows offline, without the ledger, that one record is in a ledger that a key has signed.
+// Proof is an inclusion proof: it shows offline, without the ledger, that a record is part of a
+// ledger signed by a given key.
 type Proof struct {
 	Seq        uint64
 	Line       []byte // the record, without LF
@@ -22,9 +23,9 @@ type Proof struct {
 	Checkpoint []byte // the signed checkpoint, verbatim
 }
 
-// Prove proves one record of the ledger in dir against the checkpoint in the folder. A record
-// that is newer than the checkpoint has no proof yet. Prove needs no lock and may run beside the
-// writer.
+// Prove proves one record of the ledger in dir against the checkpoint in the folder. A record that
+// is newer than the checkpoint has no proof yet. Prove needs no lock and may run concurrently with
+// the writer.
 func Prove(dir string, seq uint64) (*Proof, error) {
 	f, err := openFolder(dir)
 	if err != nil {
@@ -138,8 +139,7 @@ func ParseProof(text []byte) (*Proof, error) {
 	return p, nil
 }
 
-// decodeBase64 accepts only the spelling that the encoder gives. The decoder alone would skip
-// line breaks.
+// decodeBase64 accepts only the canonical encoding. The decoder alone would skip line breaks.
 func decodeBase64(s string) ([]byte, error) {
 	b, err := base64.StdEncoding.Strict().DecodeString(s)
 	if err == nil && base64.StdEncoding.EncodeToString(b) != s {
@@ -149,7 +149,8 @@ func decodeBase64(s string) ([]byte, error) {
 }
 
 // Verify checks the proof against a verifier key, and returns the record and the checkpoint. It
-// needs nothing else. Errors: [*SignatureError], and [*RecordError] for a line that is no record.
+// needs nothing else. Errors: [*SignatureError], and [*RecordError] for a line that is not a valid
+// record.
 func (p *Proof) Verify(key string) (*Record, Checkpoint, error) {
 	c, err := ParseCheckpoint(p.Checkpoint, key)
 	if err != nil {

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// PruneOptions say which segments Prune may delete.
+// PruneOptions select which segments Prune may delete.
 type PruneOptions struct {
 	// BeforeMS permits segments whose records are all older than this time, in Unix milliseconds.
 	BeforeMS int64
-	// Anchor is a checkpoint of this ledger that is kept outside its folder. Only segments that it
-	// covers are deleted, so nobody can deny later what they held. The caller must have checked its
+	// Anchor is a checkpoint of this ledger that is stored externally. Only segments that it covers
+	// are deleted, so their content cannot be repudiated later. The caller must have checked its
 	// signature; Prune compares it with the ledger's tree.
 	Anchor Checkpoint
-	// BytesPerSecond bounds how fast lines are read, so that the ticks keep the disk. 0 means no
-	// bound.
+	// BytesPerSecond limits the read rate, so that ticks are not starved of disk I/O. 0 means no
+	// limit.
 	BytesPerSecond int64
 }
 
@@ -24,20 +24,20 @@ type PruneOptions struct {
 type Pruned struct {
 	Segments int    `json:"segments"`
 	Records  uint64 `json:"records"`
-	Bytes    int64  `json:"bytes"` // that the files took on the disk
+	Bytes    int64  `json:"bytes"` // disk space that the files used
 }
 
 // Prune deletes the sealed segments that o permits. Their part of the tree stays, so roots and
-// proofs of the kept records still work. The signed manifest says which segments were deleted.
+// proofs of the kept records still work. The signed manifest records which segments were deleted.
 //
-// Prune always keeps what a start needs: the segments from the newest sealed snapshot on, and
-// those of the boot records that belong to it. Without a sealed snapshot it keeps all. It checks
-// each segment as Scrub does before it deletes one: damage is evidence and stays. Commit does not
-// wait for Prune.
+// Prune always keeps what startup needs: the segments from the newest sealed snapshot on, and those
+// of the boot records that belong to it. Without a sealed snapshot it keeps all. It checks each
+// segment as Scrub does before it deletes one: a corrupt segment is evidence and is kept. Commit
+// does not wait for Prune.
 //
 // Errors, with nothing deleted: [*SignatureError] for an anchor of another ledger,
-// [*CorruptionError] for damage, and ctx's error. After an error of the file system, files of
-// deleted segments may remain until the next Open.
+// [*CorruptionError] for corruption, and ctx's error. After a file system error, files of deleted
+// segments may remain until the next Open.
 func (l *Ledger) Prune(ctx context.Context, o PruneOptions) (Pruned, error) {
 	if err := l.anchored(o.Anchor); err != nil {
 		return Pruned{}, err
@@ -58,7 +58,7 @@ func (l *Ledger) Prune(ctx context.Context, o PruneOptions) (Pruned, error) {
 	return l.prune(gone)
 }
 
-// anchored checks that the ledger begins with the anchor's records.
+// anchored checks that the ledger is consistent with the anchor.
 func (l *Ledger) anchored(anchor Checkpoint) error {
 	if origin := l.Origin(); anchor.Origin != origin {
 		return &SignatureError{"anchor", "the origin " + origin, anchor.Origin}
@@ -77,8 +77,8 @@ func (l *Ledger) anchored(anchor Checkpoint) error {
 	return nil
 }
 
-// prunable returns the places in entries of the segments that may be deleted. They end before
-// record `before`, are older than beforeMS, and no start needs them.
+// prunable returns the indexes in entries of the segments that may be deleted. They end before
+// record `before`, are older than beforeMS, and startup does not need them.
 func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 	snapshot, boot, underSnapshot := 0, -1, -1
 	for i := range entries {
@@ -100,13 +100,13 @@ func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 	return gone
 }
 
-// prune deletes the segments at these places. The manifest says so durably before a file is
+// prune deletes the segments at these indexes. The manifest is updated durably before any file is
 // removed.
 func (l *Ledger) prune(places []int) (done Pruned, err error) {
 	l.pruning.Lock()
 	defer l.pruning.Unlock()
 	l.state.Lock()
-	entries := append([]entry(nil), l.entries...) // a copy: l.entries may have grown, but the places are the same
+	entries := append([]entry(nil), l.entries...) // a copy: l.entries may have grown, but the indexes are the same
 	l.state.Unlock()
 	var gone []uint64
 	for _, i := range places {
@@ -135,9 +135,9 @@ func (l *Ledger) prune(places []int) (done Pruned, err error) {
 	return done, err
 }
 
-// slowly returns a function that a reader calls with the number of bytes it has read. The
-// function waits so that the reader gets at most bytesPerSecond; 0 is no bound. It returns ctx's
-// error when ctx has ended.
+// slowly returns a function that a reader calls with the number of bytes it has read. The function
+// blocks to limit the rate to bytesPerSecond; 0 means no limit. It returns ctx's error when ctx is
+// done.
 func slowly(ctx context.Context, bytesPerSecond int64) func(int) error {
 	begun, read := time.Now(), int64(0)
 	return func(n int) error {

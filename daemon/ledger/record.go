@@ -27,12 +27,12 @@ type Kind string
 const (
 	KindBoot Kind = "boot" // a process opened the ledger: its program, specs and settings
 	// KindTick holds one tick: facts, verdicts, decision and intent. It is written before an order
-	// leaves the process.
+	// is submitted.
 	KindTick     Kind = "tick"
-	KindOutcome  Kind = "outcome"  // what became of an order
-	KindCommand  Kind = "command"  // an order of a person or of the operator to the daemon
+	KindOutcome  Kind = "outcome"  // an order's status and fills
+	KindCommand  Kind = "command"  // a command from the user or the operator
 	KindSnapshot Kind = "snapshot" // the whole state of the core
-	KindShutdown Kind = "shutdown" // the process ended as intended
+	KindShutdown Kind = "shutdown" // the process shut down cleanly
 )
 
 // kinds lists every kind. Decoding compares bytes with these, so it allocates no strings.
@@ -80,8 +80,8 @@ func ParseHash(s string) (Hash, error) {
 	return h, nil
 }
 
-// parseHex sets h from 64 lowercase hexadecimal digits. It refuses uppercase digits, so a hash
-// has one spelling.
+// parseHex sets h from 64 lowercase hexadecimal digits. It rejects uppercase digits, so a hash has
+// one encoding.
 func parseHex(h *Hash, digits []byte) bool {
 	for i := range h {
 		hi, lo := hexValue[digits[2*i]], hexValue[digits[2*i+1]]
@@ -116,7 +116,7 @@ type Record struct {
 	Line      []byte // the exact bytes without the LF, of which Leaf is the hash
 	Leaf      Hash
 
-	body int // place in Line of the body's first member, or of the closing brace
+	body int // offset in Line of the body's first member, or of the closing brace
 }
 
 // Body returns the body's members as a JSON object, {} if there are none. To decode a record into
@@ -199,7 +199,7 @@ func decodeRecord(line []byte) (Record, *RecordError) {
 	return r, nil
 }
 
-// decodeHeader does what decodeRecord does, but does not look into the body.
+// decodeHeader does what decodeRecord does, but does not validate the body.
 func decodeHeader(line []byte) (Record, *RecordError) {
 	if len(line) > MaxRecord {
 		return Record{}, &RecordError{"line", "at most 65535 bytes", strconv.Itoa(len(line))}

@@ -10,20 +10,20 @@ import (
 
 // Repaired is the result of Repair.
 type Repaired struct {
-	Trees    []string `json:"trees"`    // tree files made again from the records
+	Trees    []string `json:"trees"`    // tree files regenerated from the records
 	Segments []string `json:"segments"` // sealed segments taken from the backup
 	Kept     []string `json:"kept"`     // damaged files, set aside
 	Head     Head     `json:"head"`
 }
 
-// Repair mends the sealed part of the ledger in dir, as far as it can prove that the result is
-// right. It makes a damaged tree file again from the segment's records. It takes a damaged sealed
-// segment from the folder backup ("" for none), if the copy there has exactly the bytes that the
-// signed manifest names. It renames damaged files to end in .broken.
+// Repair fixes the sealed part of the ledger in dir, as far as it can prove the result correct. It
+// regenerates a damaged tree file from the segment's records. It restores a damaged sealed segment
+// from the directory backup ("" for none), if the copy there matches the signed manifest exactly.
+// Damaged files are renamed to end in .broken.
 //
-// Repair does not mend other damage: in the unsealed records, the manifest, the checkpoint or the
-// key. For that, Restore makes a new lineage from a backup. Repair verifies the whole ledger at
-// the end. progress is that of a verification, and begins anew after each mended file.
+// Repair does not fix other damage: in the unsealed records, the manifest, the checkpoint or the
+// key. For that, Restore makes a new lineage from a backup. Repair verifies the whole ledger at the
+// end. progress tracks the verification, and restarts after each repaired file.
 func Repair(dir, backup string, progress Progress) (Repaired, error) {
 	lock, err := lockFolder(dir)
 	if err != nil {
@@ -31,7 +31,7 @@ func Repair(dir, backup string, progress Progress) (Repaired, error) {
 	}
 	defer lock.Close()
 	var done Repaired
-	// Each round mends one file, and no file is mended twice.
+	// Each round repairs one file, and no file is repaired twice.
 	mended := map[string]bool{}
 	for {
 		result, err := Verify(dir, VerifyOptions{Progress: progress})

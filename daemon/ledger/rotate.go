@@ -10,13 +10,13 @@ import (
 	"golang.org/x/mod/sumdb/note"
 )
 
-// RotateKey gives the ledger in dir a new signing key and returns both verifier keys. Use it if
-// somebody else may have seen the old key. The old key signs for the new one and is then deleted.
-// No daemon may have the ledger open.
+// RotateKey gives the ledger in dir a new signing key and returns both verifier keys. Use it if the
+// old key may be compromised. The old key signs for the new one and is then deleted. No daemon may
+// have the ledger open.
 //
-// Checkpoint and manifest are first signed by both keys, so they are valid under the published
-// key at every moment. If RotateKey was cut short, call it again to finish. Only the last
-// rotation is kept, so whoever pinned a key must see every rotation.
+// Checkpoint and manifest are first signed by both keys, so they are valid under the published key
+// at every moment. If RotateKey was interrupted, call it again to finish. Only the last rotation is
+// kept, so a verifier that pinned a key must see every rotation.
 func RotateKey(dir string) (before, after string, err error) { return rotateKey(dir, osDisk{}) }
 
 func rotateKey(dir string, d disk) (before, after string, err error) {
@@ -82,7 +82,7 @@ type replacement struct {
 	perm    os.FileMode
 }
 
-// endRotation finishes a rotation that was cut short after the new key was published. before is
+// endRotation finishes a rotation that was interrupted after the new key was published. before is
 // the old key, or "" if there was no such rotation.
 func endRotation(dir string, d disk, f *folder) (before string, err error) {
 	text, err := readOptional(dir, nextKeyName)
@@ -95,7 +95,7 @@ func endRotation(dir string, d disk, f *folder) (before string, err error) {
 	}
 	public, err := next.verifierKey(f.checkpoint.Origin)
 	if err != nil || public != f.public {
-		return "", err // the new key was not published yet, so the rotation begins anew
+		return "", err // the new key was not published yet, so the rotation starts over
 	}
 	old, err := readOptional(dir, keyName)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-// PrunedError reports that retention has deleted records that were asked for.
+// PrunedError reports that retention has deleted the requested records.
 type PrunedError struct {
 	From, To uint64 // the first missing record, and the first one after it that is there
 }
@@ -19,12 +19,12 @@ func (e *PrunedError) Error() string {
 }
 
 // Scan returns the records of the ledger in dir from sequence number from on, in order. It checks
-// each record's form and place in the hash chain. For the link of the first segment to the one
-// before, it believes the manifest; [Verify] checks that link too.
+// each record's format and position in the hash chain. For the link of the first segment to the one
+// before, it trusts the manifest; [Verify] checks that link too.
 //
-// Scan needs no lock and may run beside the writer. A torn tail ends it without an error. An
-// error comes with a nil Record and ends it; pruned records are a [*PrunedError]. The records are
-// copies and stay valid.
+// Scan needs no lock and may run concurrently with the writer. A torn tail ends it without an
+// error. An error comes with a nil Record and ends it; pruned records are a [*PrunedError]. The
+// records are copies and stay valid.
 func Scan(dir string, from uint64) iter.Seq2[*Record, error] {
 	return func(yield func(*Record, error) bool) {
 		f, err := openFolder(dir)
@@ -83,8 +83,8 @@ func (f *folder) gap(i int, from uint64) *PrunedError {
 	return gone
 }
 
-// prunedSince looks again at a segment whose file has disappeared. It returns the manifest's
-// entry if the segment was pruned, and nil if not.
+// prunedSince rechecks a segment whose file has disappeared. It returns the manifest's entry if the
+// segment was pruned, and nil if not.
 func prunedSince(dir string, first uint64) (*entry, error) {
 	f, err := openFolder(dir)
 	if err != nil {
@@ -97,7 +97,7 @@ func prunedSince(dir string, first uint64) (*entry, error) {
 	return &f.entries[i], nil
 }
 
-// pruned returns the place of the sealed segment that begins with record first, and whether it is
+// pruned returns the index of the sealed segment that begins with record first, and whether it is
 // pruned.
 func (f *folder) pruned(first uint64) (at int, pruned bool) {
 	for i := range f.entries {
@@ -146,8 +146,8 @@ func (f *folder) record(seq uint64) (*Record, error) {
 	return found, nil
 }
 
-// Bytes returns the number of bytes of lines in the ledger in dir, without pruned records. Scan
-// reads so many, so a caller can show progress.
+// Bytes returns the number of bytes of lines in the ledger in dir, without pruned records. This is
+// how much Scan reads, so a caller can show progress.
 func Bytes(dir string) (int64, error) {
 	f, err := openFolder(dir)
 	if err != nil {

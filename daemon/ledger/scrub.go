@@ -2,10 +2,10 @@ package ledger
 
 import "context"
 
-// Scrub reads every sealed segment once and checks it as Verify does. It reads at most
-// bytesPerSecond of lines, so that the ticks keep the disk. It returns nil after a whole pass, a
-// [*CorruptionError] for the first damage, and ctx's error if ctx ended. Call it regularly: a
-// disk loses bits in files that nobody reads.
+// Scrub reads every sealed segment once and checks it as Verify does. It limits reads to
+// bytesPerSecond of lines, so that ticks are not starved of disk I/O. It returns nil after a
+// complete scrub, a [*CorruptionError] for the first corruption found, and ctx's error if ctx is
+// done. Call it regularly to detect bit rot in files that are otherwise never read.
 func (l *Ledger) Scrub(ctx context.Context, bytesPerSecond int64) error {
 	l.state.Lock()
 	f := &folder{dir: l.dir, entries: l.entries}

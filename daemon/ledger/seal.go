@@ -19,8 +19,8 @@ import (
 // because the waiting segments' hashes take memory.
 const maxWaiting = 4
 
-// sealer compresses full segments beside Commit. A segment that it could not seal stays whole and
-// readable, and is tried again with the next one. Sealing only saves room.
+// sealer compresses full segments concurrently with Commit. A segment that it could not seal stays
+// intact and readable, and is retried with the next one. Sealing only saves space.
 type sealer struct {
 	mode  sealMode
 	mu    sync.Mutex
@@ -41,7 +41,7 @@ func (s *sealer) start(l *Ledger, mode sealMode) {
 	go s.run(l)
 }
 
-// wake tells the sealer that a segment waits.
+// wake signals the sealer that a segment is queued.
 func (s *sealer) wake(l *Ledger) {
 	switch s.mode {
 	case sealNever:
@@ -68,7 +68,7 @@ func (s *sealer) run(l *Ledger) {
 		end := s.done
 		s.mu.Unlock()
 		s.failed(l.sealWaiting())
-		tried = l.waitingCount() // what failed waits for the next segment
+		tried = l.waitingCount() // failed segments are retried with the next one
 		if end {
 			return
 		}
@@ -109,7 +109,7 @@ func (l *Ledger) waitingCount() int {
 	return len(l.waiting)
 }
 
-// sealWaiting seals what waits, oldest first.
+// sealWaiting seals the queued segments, oldest first.
 func (l *Ledger) sealWaiting() error {
 	for {
 		l.state.Lock()
@@ -128,9 +128,9 @@ func (l *Ledger) sealWaiting() error {
 	}
 }
 
-// seal compresses a full segment and writes its part of the tree. It writes these two files
-// first, then the manifest that names them, and then removes the plain segment. After a crash in
-// between, either the plain segment or the sealed one counts.
+// seal compresses a full segment and writes its part of the tree. It writes these two files first,
+// then the manifest that names them, and then removes the plain segment. After a crash in between,
+// either the plain segment or the sealed one is authoritative.
 func (l *Ledger) seal(s segment) error {
 	lines, err := os.ReadFile(filepath.Join(l.dir, s.name))
 	if err != nil {
@@ -245,7 +245,7 @@ func unpacksTo(packed, lines []byte) error {
 	return nil
 }
 
-// removeIfThere removes a file. A file that does not exist is no error.
+// removeIfThere removes a file. A file that does not exist is not an error.
 func removeIfThere(d disk, path string) error {
 	if err := d.remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

@@ -15,8 +15,8 @@ type chain struct {
 	next  uint64 // the next record's sequence number
 	leaf  Hash   // the next record's prev
 	epoch uint64 // the next record's epoch is at least this
-	// free is true at the beginning of a reading that starts within a ledger. Nothing there can
-	// check the first record's prev.
+	// free is true when reading starts in the middle of a ledger, where the first record's prev
+	// cannot be checked.
 	free bool
 }
 
@@ -52,12 +52,12 @@ func fallingEpoch(least, got uint64) *RecordError {
 // readBuffer is the size of the buffer that lines are read into: more than the longest record.
 const readBuffer = 256 << 10
 
-// errStop is returned by a visit function to end the reading without an error.
+// errStop is returned by a visit function to stop reading without an error.
 var errStop = errors.New("stop")
 
 // readSegment calls visit with the records of one segment, in order, after it has checked each
 // against c. A record's Line is valid only during the call. readSegment returns the length of the
-// whole lines, and that of an unterminated last line.
+// complete lines, and that of an unterminated last line.
 func readSegment(in *bufio.Reader, name string, c *chain, visit func(*Record) error) (whole, rest int64, err error) {
 	var r Record
 	for {

@@ -27,8 +27,8 @@ type ShowFilter struct {
 	JSON     bool   // write the exact lines of the segments instead of a table
 }
 
-// Show writes records of the ledger in dir to w, oldest first. It passes over pruned records, and
-// the table says so. It returns the error that Scan ends with, after it has written all records
+// Show writes records of the ledger in dir to w, oldest first. It skips pruned records, and notes
+// that in the table. It returns the error that Scan ends with, after it has written all records
 // before it.
 func Show(w io.Writer, dir string, filter ShowFilter) error {
 	s := shower{filter: filter, out: bufio.NewWriter(w)}
@@ -36,7 +36,7 @@ func Show(w io.Writer, dir string, filter ShowFilter) error {
 	return errors.Join(s.all(dir, filter.From), s.out.Flush())
 }
 
-// Follow does what Show does, and then writes new records until ctx ends. It looks for them at
+// Follow does what Show does, and then writes new records until ctx is done. It polls for them at
 // the interval every.
 func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, every time.Duration) error {
 	s := shower{filter: filter, out: bufio.NewWriter(w), next: filter.From}
@@ -71,7 +71,7 @@ func (s *shower) header() {
 
 func (s *shower) full() bool { return s.filter.Limit > 0 && s.shown == s.filter.Limit }
 
-// all writes the records from sequence number from on, and passes over pruned ones.
+// all writes the records from sequence number from on, and skips pruned ones.
 func (s *shower) all(dir string, from uint64) error {
 	for {
 		err := s.some(dir, from)

@@ -32,7 +32,7 @@ func (l *Ledger) Checkpoint() ([]byte, error) {
 	return l.signed.sign(l.key)
 }
 
-// durable returns the head that a power loss cannot take away, and the origin.
+// durable returns the newest head that survives a power loss, and the origin.
 func (l *Ledger) durable() (head Head, origin string) {
 	l.state.Lock()
 	defer l.state.Unlock()
@@ -94,7 +94,7 @@ func (l *Ledger) loadKey(f *folder) error {
 			return missingFile(keyName, "the key that signs for "+f.public+
 				": copy it from the volume that this one was copied from, or run taud ledger restore to begin a new lineage")
 		}
-		return nil // makeKey makes it after all checks
+		return nil // makeKey generates it after all checks
 	}
 	if l.key, err = parseSigningKey(text); err != nil {
 		return &CorruptionError{Segment: keyName, Problem: "not a signing key", Expected: strings.TrimPrefix(err.Error(), "expected "),
@@ -115,7 +115,7 @@ func (l *Ledger) loadKey(f *folder) error {
 	return err
 }
 
-// hintRotation returns what to do if a rotation was cut short, and "" otherwise.
+// hintRotation returns what to do if a rotation was interrupted, and "" otherwise.
 func hintRotation(dir string) string {
 	if !exists(filepath.Join(dir, nextKeyName)) {
 		return ""
@@ -149,8 +149,8 @@ func (l *Ledger) ProveInclusion(seq, size uint64) ([]Hash, error) {
 	return toHashes(p), err
 }
 
-// ProveConsistency returns the RFC 6962 proof that the tree of the first size records begins with
-// the tree of the first old ones. The proof is empty if old is 0 or equals size.
+// ProveConsistency returns the RFC 6962 proof that the tree of the first size records extends the
+// tree of the first old ones. The proof is empty if old is 0 or equals size.
 func (l *Ledger) ProveConsistency(old, size uint64) ([]Hash, error) {
 	h, err := l.tree(size)
 	if err != nil || old == 0 || old == size {
@@ -181,7 +181,7 @@ func toHashes(in []tlog.Hash) []Hash {
 	return out
 }
 
-// CheckInclusion checks that proof shows the record with leaf hash leaf at place seq of the tree
+// CheckInclusion checks that proof shows the record with leaf hash leaf at index seq of the tree
 // with this size and root.
 func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash) error {
 	if size > maxNumber || seq >= size {
@@ -193,8 +193,8 @@ func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash)
 	return nil
 }
 
-// CheckConsistency checks that the tree of the newer size and root begins with the tree of the
-// older. Every tree begins with the empty tree and with itself; both cases need an empty proof.
+// CheckConsistency checks that the tree of the newer size and root extends the older tree. Every
+// tree extends the empty tree and itself; both cases need an empty proof.
 func CheckConsistency(proof []Hash, older uint64, olderRoot Hash, newer uint64, newerRoot Hash) error {
 	bad := &SignatureError{"consistency proof", "a proof that the tree " + newerRoot.String() + " begins with " + olderRoot.String(),
 		"one that does not show it"}

@@ -9,33 +9,33 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// SpaceOptions say when the disk counts as full. A zero field means its default.
+// SpaceOptions set the low-disk-space thresholds. A zero field means its default.
 type SpaceOptions struct {
 	// Warn is the free space in bytes below which Space.Warn is set. Default: 16 segments.
 	Warn int64
 	// Stop is the free space in bytes below which Space.Stop is set: no new risk. Default: 4 segments.
 	Stop int64
-	// NoReserve makes no reserve file. Use it for ledgers that can be made again.
+	// NoReserve disables the reserve file. Use it for ledgers that can be regenerated.
 	NoReserve bool
 }
 
-// Space is the room that the ledger has left.
+// Space describes the disk space left for the ledger.
 type Space struct {
 	Free    uint64 `json:"free"`    // bytes free on the file system
 	Reserve int64  `json:"reserve"` // bytes that the reserve file holds; 0 after it was needed
-	Warn    bool   `json:"warn"`    // free space is below the warning mark
-	// Stop is true if free space is below the stop mark, or the reserve is in use. Then take no new
-	// risk.
+	Warn    bool   `json:"warn"`    // free space is below the warning threshold
+	// Stop is true if free space is below the stop threshold, or the reserve is in use. The caller
+	// must then take no new risk.
 	Stop bool `json:"stop"`
 }
 
-// space manages the reserve: a file with the room of one more segment. It is given up when the
-// disk has no other room. So the exit and the shutdown record still fit on a full disk.
+// space manages the reserve: a file that holds the space of one more segment. It is released when
+// the disk is otherwise full, so that the exit and the shutdown record still fit.
 type space struct {
 	mu      sync.Mutex
 	options SpaceOptions
 	reserve int64 // bytes held back
-	used    bool  // the reserve was given up
+	used    bool  // the reserve was released
 }
 
 // start makes the reserve file, if there is room for it.
@@ -53,7 +53,7 @@ func (s *space) start(l *Ledger, o SpaceOptions) error {
 	return s.hold(l)
 }
 
-// hold makes the reserve file anew. If the disk has no room for it, the reserve counts as used.
+// hold recreates the reserve file. If the disk has no room for it, the reserve counts as used.
 func (s *space) hold(l *Ledger) error {
 	path := filepath.Join(l.dir, reserveName)
 	if err := removeIfThere(l.disk, path); err != nil {
@@ -74,10 +74,10 @@ func (s *space) hold(l *Ledger) error {
 	return err
 }
 
-// smallFiles is the room for checkpoint and manifest beside the segment.
+// smallFiles is the space needed for the checkpoint and manifest, in addition to the segment.
 const smallFiles = 1 << 20
 
-// Space returns how much room is left. A caller takes no new risk while Stop is set.
+// Space returns the remaining disk space. A caller takes no new risk while Stop is set.
 func (l *Ledger) Space() (Space, error) {
 	var at unix.Statfs_t
 	if err := unix.Statfs(l.dir, &at); err != nil {
@@ -87,7 +87,7 @@ func (l *Ledger) Space() (Space, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if free := at.Bavail * uint64(at.Bsize); s.used && free >= uint64(s.options.Stop+l.segmentBytes+smallFiles) {
-		// Others have freed space: the reserve is held again, and what it takes is not free.
+		// Space was freed elsewhere. The reserve is allocated again, and no longer counts as free.
 		if err := s.hold(l); err != nil {
 			return Space{}, err
 		}
@@ -101,8 +101,8 @@ func (l *Ledger) Space() (Space, error) {
 	return out, nil
 }
 
-// makeRoom runs a step. If the disk is full, it gives up the reserve and runs the step once more.
-// A failed step must leave nothing behind.
+// makeRoom runs a step. If the disk is full, it releases the reserve and retries once. A failed
+// step must leave nothing behind.
 func (l *Ledger) makeRoom(step func() error) error {
 	err := step()
 	if !errors.Is(err, unix.ENOSPC) && !errors.Is(err, unix.EDQUOT) {

@@ -15,7 +15,7 @@ type Head struct {
 }
 
 // Origin returns a ledger's name, made from the leaf hash of its founding record. It has the URL
-// form without a scheme that C2SP checkpoints ask for. The founding record is record 0, or the
+// form without a scheme that C2SP checkpoints require. The founding record is record 0, or the
 // newest restore record of a restored ledger.
 func Origin(founder Hash) string { return originPrefix + founder.String() }
 

@@ -13,28 +13,28 @@ import (
 // checkpoint and the key in it.
 type VerifyOptions struct {
 	// Size, if not 0, ends the verification after that many records, to find an earlier head. A
-	// ledger with fewer records is refused.
+	// ledger with fewer records is rejected.
 	Size uint64
-	// Known is a head that is known outside the folder; see Options.Known.
+	// Known is an externally known head; see Options.Known.
 	Known Head
-	// Checkpoint is a signed checkpoint that is known outside the folder. The ledger must contain
-	// its records.
+	// Checkpoint is an externally stored signed checkpoint. The ledger must contain its records.
 	Checkpoint []byte
-	// Key is the verifier key that is known outside (the content of ledger.pub). Without it, Verify
-	// uses the folder's own key. That finds damage, but not that somebody replaced the whole folder.
+	// Key is the pinned verifier key (the content of ledger.pub). Without it, Verify uses the
+	// folder's own key. That detects corruption, but not an attacker who replaced the whole
+	// directory.
 	Key string
-	// SinceMS, in Unix milliseconds, leaves out the sealed segments whose records are all older.
-	// Verify then takes their hashes from the tree files, which the signed checkpoint binds. 0
-	// leaves out nothing.
+	// SinceMS, in Unix milliseconds, skips the sealed segments whose records are all older. Verify
+	// then takes their hashes from the tree files, which the signed checkpoint binds. 0 skips
+	// nothing.
 	SinceMS int64
-	// Workers is how many segments are checked at a time. 0 means one for each processor.
+	// Workers is how many segments are checked in parallel. 0 means one per CPU.
 	Workers int
-	// Progress is called after each segment with the bytes of lines checked so far, and of all to
-	// check. It may be nil.
+	// Progress is called after each segment with the bytes of lines checked so far, and the total.
+	// It may be nil.
 	Progress Progress
 }
 
-// VerifyResult describes a ledger that Verify found whole.
+// VerifyResult describes a ledger that Verify found intact.
 type VerifyResult struct {
 	Head       Head            `json:"head"`
 	Origin     string          `json:"origin,omitempty"`     // "" when there is no record
@@ -50,11 +50,11 @@ type VerifyResult struct {
 }
 
 // Verify checks every byte of the ledger in dir, its signatures and its tree. It changes nothing,
-// needs no lock and may run beside the writer. A torn tail is no damage, because the next Open
-// cuts it; the result reports it, and the number of pruned records.
+// needs no lock and may run concurrently with the writer. A torn tail is not corruption, because
+// the next Open truncates it; the result reports it, and the number of pruned records.
 //
-// Errors: [*CorruptionError] for damage, [*SignatureError] for a given checkpoint or key that
-// does not fit, otherwise those of the file system.
+// Errors: [*CorruptionError] for corruption, [*SignatureError] for a given checkpoint or key that
+// does not match, otherwise a file system error.
 func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 	if o.Size != 0 && o.Known.Size > o.Size {
 		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d", o.Known.Size, o.Size)
@@ -197,8 +197,8 @@ func (f *folder) founderBefore(n int, h *hashes) (Hash, error) {
 	return Hash{}, &CorruptionError{Segment: manifestName, Problem: "founding record", Expected: "record 0 in the first entry", Found: "none"}
 }
 
-// runParts checks several parts at a time and joins them in order. It returns the first damage in
-// the ledger's order.
+// runParts checks parts in parallel and joins them in order. It returns the first damage in the
+// ledger's order.
 func runParts(parts []*part, o *VerifyOptions, j *joiner, result *VerifyResult) error {
 	workers := o.Workers
 	if workers <= 0 {
