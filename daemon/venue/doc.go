@@ -1,8 +1,7 @@
-// Package venue is the small interface behind which every venue stands: what we have there, doing
-// one thing, and asking what became of it.
+// Package venue defines the interface that every trading venue implements: read the balances,
+// submit an order, and query its status.
 //
-// A venue answers with a result that says only what it knows. A time-out is not a refusal: it is
-// Ambiguous, and stays open until Query says otherwise. An order carries our client order id, and
-// is executed at most once. Query may send the same bytes again where the venue can't execute them
-// twice.
+// A venue reports only what it knows. A timeout is not a rejection: the result is Ambiguous, and
+// the order stays open until Query resolves it. An order carries our client order ID and is
+// executed at most once. Query may resubmit the same bytes if the venue cannot execute them twice.
 package venue

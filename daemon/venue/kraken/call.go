@@ -19,22 +19,22 @@ import (
 )
 
 const (
-	// maxAnswerBytes bounds an answer before it is decoded. The longest, 50 closed orders, has about
-	// 50 KiB.
+	// maxAnswerBytes bounds a response before it is decoded. The longest, 50 closed orders, has
+	// about 50 KiB.
 	maxAnswerBytes = 256 << 10
 	connectTimeout = 5 * time.Second
 	// requestTimeout is for a caller whose context has no deadline.
 	requestTimeout = 30 * time.Second
-	// idleTimeout after which a connection is not used again. If the exchange closed it while an order
-	// is sent, the order would be ambiguous.
+	// idleTimeout is how long an idle connection may be reused. If the exchange closed it during a
+	// submission, the order's status would be unknown.
 	idleTimeout = 15 * time.Second
 )
 
-// client signs a request, sends it once, and decodes the answer. It does one call at a time.
+// client signs a request, sends it once, and decodes the response. It makes one call at a time.
 type client struct {
 	url                 string
 	keyFile, secretFile credential.File
-	last                credentials // the last that could be read
+	last                credentials // the last credentials that were read successfully
 	nonces              nonces
 	now                 func() time.Time
 	http                *http.Client
@@ -47,7 +47,7 @@ func newClient(url string, keyFile, secretFile credential.File, now func() time.
 	}
 	return &client{url: url, keyFile: keyFile, secretFile: secretFile, last: last, now: now, http: &http.Client{
 		Timeout: requestTimeout,
-		// A redirect would send a signed order to a host that nobody allowed.
+		// A redirect would send a signed order to a host outside the allowlist.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyFromEnvironment,
@@ -114,7 +114,7 @@ func (c *client) send(request *http.Request, into any) *failure {
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		_, _ = io.CopyN(io.Discard, response.Body, 4<<10) // so that the connection can be used again
+		_, _ = io.CopyN(io.Discard, response.Body, 4<<10) // so that the connection can be reused
 		return &failure{sent: true, limited: response.StatusCode == http.StatusTooManyRequests, text: fmt.Sprintf("expected status 200, found %d",
 			response.StatusCode)}
 	}
@@ -128,7 +128,7 @@ func (c *client) send(request *http.Request, into any) *failure {
 	return decode(body, into)
 }
 
-// reason returns why the HTTP client failed. It takes over only known parts of the error.
+// reason returns why the HTTP client failed. It copies only known parts of the error.
 func reason(err error) string {
 	var (
 		inner  *url.Error

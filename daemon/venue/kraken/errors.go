@@ -9,30 +9,30 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// failure says why a call has no result.
+// failure describes why a call returned no result.
 type failure struct {
 	// sent reports whether the request may have reached the exchange.
 	sent bool
-	// refused reports whether the exchange itself said that it did not do what was asked.
+	// refused reports whether the exchange itself confirmed that it did not execute the request.
 	refused bool
 	// replay reports that the exchange has seen the nonce or the client order ID before.
 	replay bool
-	// limited reports that the exchange was asked too often.
+	// limited reports that the rate limit was exceeded.
 	limited bool
-	// gone reports that there is no such order, or no longer.
+	// gone reports that the order does not exist or is already closed.
 	gone bool
-	// tooSmall reports that the order is below the least that the exchange takes.
+	// tooSmall reports that the order is below the exchange's minimum size.
 	tooSmall bool
 
-	// text is in our words and those of the exchange's documentation, never in those of an answer.
+	// text is our own wording or a documented error of the exchange, never text from a response.
 	text string
 }
 
 // Error implements error.
 func (f *failure) Error() string { return f.text }
 
-// answer returns what an order's failure says of the order. The order is refused only if the
-// request did not leave, or if the exchange said for certain that it did nothing.
+// answer converts the failure to an order status. The order is Refused only if the request was
+// never sent, or if the exchange stated definitively that it did nothing.
 func (f *failure) answer() venue.Answer {
 	switch {
 	case !f.sent:
@@ -43,8 +43,8 @@ func (f *failure) answer() venue.Answer {
 	return venue.Answer{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
 }
 
-// The lists below have the beginnings of the exchange's documented errors, by what they mean for a
-// request. An error in no list is uncertain: the order may have been carried out in spite of it.
+// The lists below hold prefixes of the exchange's documented errors, grouped by what they mean for
+// a request. An error in no list is uncertain: the order may have been executed anyway.
 var (
 	// refusals mean that nothing was done.
 	refusals = []string{
@@ -60,17 +60,18 @@ var (
 		"EService:Market in limit_only mode",
 		"EService:Market in", "ETrade:Invalid request",
 	}
-	// minimums are those of the refusals that say that an order is too small.
+	// minimums are the rejections of an order below the minimum size.
 	minimums = []string{"EOrder:Cost minimum not met", "EOrder:Order minimum not met"}
-	// limits are refusals of a caller that asks too often. Asking on would make them last longer.
+	// limits are rate-limit errors. Further calls would prolong the limit.
 	limits = []string{
 		"EAPI:Rate limit exceeded", "EAuth:Rate limit exceeded", "EAuth:Too many requests", "EGeneral:Temporary lockout",
 		"EGeneral:Too many requests",
 		"EOrder:Domain rate limit exceeded", "EOrder:Rate limit exceeded", "EService:Throttled",
 	}
-	// gone answer the cancelling of an order that is closed, or never was.
+	// gone are returned when canceling an order that is closed or never existed.
 	gone = []string{"EOrder:Invalid order", "EOrder:Unknown order"}
-	// uncertain come from between us and the exchange's engine, which may have carried out the order.
+	// uncertain come from a layer in front of the matching engine, which may have executed the
+	// order.
 	uncertain = []string{
 		"EService:Unavailable", "EService:Busy", "EService:Timeout", "EService:Deadline elapsed", "EGeneral:Internal error",
 	}
@@ -78,8 +79,8 @@ var (
 
 const invalidNonce = "EAPI:Invalid nonce"
 
-// classify returns what the errors of an answer mean together, and nil if there are none. Errors
-// that begin with W are warnings. One uncertain error makes the whole answer uncertain.
+// classify returns the combined meaning of a response's errors, or nil if there are none. Errors
+// that begin with W are warnings. One uncertain error makes the whole response uncertain.
 func classify(list []string) *failure {
 	f := &failure{sent: true, refused: true}
 	var texts []string
@@ -89,7 +90,7 @@ func classify(list []string) *failure {
 		}
 		text := begins(each, limits)
 		switch {
-		case strings.Contains(each, "uplicate"): // the order is there
+		case strings.Contains(each, "uplicate"): // the order exists
 			text, f.refused, f.replay = "a duplicate client order ID", false, true
 		case text != "":
 			f.limited = true
@@ -118,7 +119,7 @@ func classify(list []string) *failure {
 	return f
 }
 
-// begins returns the first of the list that text begins with, and "" if there is none.
+// begins returns the first list entry that is a prefix of text, or "".
 func begins(text string, list []string) string {
 	for _, each := range list {
 		if strings.HasPrefix(text, each) {

@@ -16,44 +16,46 @@ import (
 )
 
 const (
-	// balanceAge for which balances are not read again, unless an order was sent. The exchange lets
-	// its lowest tier read them every 3 s.
+	// balanceAge is how long balances are cached, unless an order was submitted. The exchange's
+	// lowest tier may read them every 3 s.
 	balanceAge = 4 * time.Second
-	// limitedPause for which nothing is asked after the exchange said that it is asked too often.
-	// Orders do not wait.
+	// limitedPause is how long queries are suspended after a rate-limit error. Orders are not
+	// delayed.
 	limitedPause = 10 * time.Second
-	// missingPause for which an order is not asked for again after the exchange did not show it. A
-	// question costs up to 3 of the lowest tier's 15 calls, and only one call comes back in 3 s.
+	// missingPause is the delay before querying again for an order that the exchange did not list.
+	// A query costs up to 3 of the lowest tier's 15 calls, and the budget refills by only one call
+	// every 3 s.
 	missingPause = 5 * time.Second
-	// leastLead and mostLead bound an order's deadline from now. The exchange takes 2 to 60 s; the
-	// rest is for the way there.
+	// leastLead and mostLead bound an order's deadline from now. The exchange accepts 2 to 60 s;
+	// the margin covers network latency.
 	leastLead = 2500 * time.Millisecond
 	mostLead  = 55 * time.Second
 	// listsLag is how long a new order may be missing in the exchange's lists.
 	listsLag = 10 * time.Second
-	// idLength of a client order ID: 32 hex digits, the exchange's short form of a UUID.
+	// idLength is the length of a client order ID: 32 hex digits, the exchange's short form of a
+	// UUID.
 	idLength = 32
 	// remembered is how many client order IDs are kept.
 	remembered = 64
 )
 
-// looks are the pauses before each question about an order that the exchange has accepted. An
-// immediate-or-cancel order is closed at once, and shows as closed a moment later.
+// looks are the delays before each poll of an accepted order. An immediate-or-cancel order closes
+// immediately, but is listed as closed a moment later.
 var looks = []time.Duration{0, 100 * time.Millisecond, 400 * time.Millisecond}
 
-// Venue is the market of one pair. Only one goroutine may use it.
+// Venue trades one pair. It is not safe for concurrent use.
 type Venue struct {
 	config config.KrakenVenue
 	client *client
 	begun  time.Time
 
-	pair        *pair // as the exchange describes it; nil until it has
+	pair        *pair // the exchange's metadata; nil until fetched
 	account     core.Account
 	accountAt   time.Time // when it was read; zero when it must be read again
 	pausedUntil time.Time
 	renewedAt   time.Time
 	sent        []string             // the last client order IDs
-	askAgain    map[string]time.Time // when to ask again for an order that the exchange did not show
+	askAgain    map[string]time.Time // when to query again for an order that the exchange did not list
 }
 
 var (
@@ -62,8 +64,8 @@ var (
 	_ venue.OrderLister    = (*Venue)(nil)
 )
 
-// New reads the credentials and asks nobody yet. An error names a credential's file and never shows
-// its content. Nonces and deadlines come from now, the wall clock.
+// New reads the credentials and makes no request. An error names a credential's file and never
+// shows its content. Nonces and deadlines come from now, the wall clock.
 func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
 	client, err := newClient(c.URL, c.KeyFile, c.SecretFile, now)
 	if err != nil {
@@ -75,8 +77,8 @@ func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
 // Name implements venue.Venue.
 func (*Venue) Name() string { return "kraken" }
 
-// Account implements venue.Venue. It returns the balances that no order holds, and the exchange's
-// clock.
+// Account implements venue.Venue. It returns the balances not held by open orders, and the
+// exchange's clock.
 func (v *Venue) Account(ctx context.Context) core.Account {
 	if err := v.resting(); err != nil {
 		return core.Account{Err: err.Error()}
@@ -116,7 +118,7 @@ func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 	return a, nil
 }
 
-// paused notes that the exchange is asked too often, if f says so. It returns f.
+// paused starts the rate-limit pause if f is a rate-limit error. It returns f.
 func (v *Venue) paused(f *failure) *failure {
 	if f != nil && f.limited {
 		v.pausedUntil = v.client.now().Add(limitedPause)
@@ -124,7 +126,7 @@ func (v *Venue) paused(f *failure) *failure {
 	return f
 }
 
-// resting returns an error while the exchange must not be asked.
+// resting returns an error during the rate-limit pause.
 func (v *Venue) resting() error {
 	if v.client.now().Before(v.pausedUntil) {
 		return fmt.Errorf("asked too often: no question before %s", v.pausedUntil.UTC().Format(time.TimeOnly))
@@ -132,7 +134,7 @@ func (v *Venue) resting() error {
 	return nil
 }
 
-// serverTime returns the exchange's clock in Unix milliseconds. It shows whole seconds.
+// serverTime returns the exchange's clock in Unix milliseconds. Its resolution is one second.
 func (v *Venue) serverTime(ctx context.Context) (int64, error) {
 	var t serverTime
 	if f := v.paused(v.client.public(ctx, "Time", nil, &t)); f != nil {
@@ -145,11 +147,12 @@ func (v *Venue) serverTime(ctx context.Context) (int64, error) {
 	return t.UnixTime * 1000, nil
 }
 
-// asset is the form of an asset's name. Errors show such a name, and no other text of an answer.
+// asset matches an asset's name. Such a name is the only text from a response that errors may
+// include.
 var asset = regexp.MustCompile(`^[\w.-]{1,32}$`)
 
-// learnPair asks the exchange for the pair's own name, its assets and its decimals, until it has
-// answered once.
+// learnPair fetches the pair's canonical name, assets and precision, and caches them after the
+// first success.
 func (v *Venue) learnPair(ctx context.Context) error {
 	if v.pair != nil {
 		return nil
@@ -172,8 +175,8 @@ func (v *Venue) learnPair(ctx context.Context) error {
 	return nil
 }
 
-// Renew implements venue.DeadMansSwitch. It moves the dead man's switch, which cancels every order
-// of the account, to DeadMan from now. It asks at most four times in that time.
+// Renew implements venue.DeadMansSwitch. It resets the dead man's switch, which cancels every order
+// of the account, to DeadMan from now. It makes at most four calls in that period.
 func (v *Venue) Renew(ctx context.Context) error {
 	now := v.client.now()
 	if age := now.Sub(v.renewedAt); v.config.DeadMan == 0 || !v.renewedAt.IsZero() && 0 <= age && age < v.config.DeadMan/4 {

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Do implements venue.Venue. It places the order once, and asks what became of it.
+// Do implements venue.Venue. It submits the order once, then polls its status.
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	var form url.Values
 	err := v.learnPair(ctx)
@@ -41,8 +41,9 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	return v.look(ctx, o, p.TxIDs[0])
 }
 
-// leave answers for a sell that the exchange refused as too small. The coins are given up only if
-// the pair's description says the same. So leave asks for that again: a minimum may change.
+// leave handles a sell that the exchange rejected as too small. The coins are written off as dust
+// only if the pair's metadata agrees. leave fetches the metadata again, because the minimum may
+// change.
 func (v *Venue) leave(ctx context.Context, o venue.Order, f *failure) venue.Answer {
 	v.pair = nil
 	if err := v.learnPair(ctx); err != nil {
@@ -54,7 +55,7 @@ func (v *Venue) leave(ctx context.Context, o venue.Order, f *failure) venue.Answ
 	return f.answer()
 }
 
-// form returns the order as AddOrder takes it. An error says why it must not be sent.
+// form returns the order as AddOrder parameters. An error means that it must not be submitted.
 func (v *Venue) form(o venue.Order) (url.Values, error) {
 	round := floorTo // for a buy's limit; a sell's is rounded up
 	switch {
@@ -74,7 +75,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	}
 	limit, err := round(o.Limit, v.pair.PairDecimals)
 	if o.Side == core.Sell && limit == 0 && err == nil {
-		limit = step(v.pair.PairDecimals) // any price will do, and the exchange takes no limit of 0
+		limit = step(v.pair.PairDecimals) // any price will do, and the exchange rejects a limit of 0
 	}
 	if err != nil || limit == 0 {
 		return nil, fmt.Errorf("expected a limit of at least %s, found %s", step(v.pair.PairDecimals), o.Limit)
@@ -92,8 +93,8 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	}, nil
 }
 
-// deadline returns the time from which the exchange must refuse the order. It is no later than
-// expires, in Unix milliseconds. With 0 it is as late as the exchange takes.
+// deadline returns the time from which the exchange must reject the order. It is no later than
+// expires, in Unix milliseconds. With 0 it is the latest that the exchange accepts.
 func (v *Venue) deadline(expires int64) (string, error) {
 	now := v.client.now()
 	until := now.Add(mostLead)
@@ -106,8 +107,8 @@ func (v *Venue) deadline(expires int64) (string, error) {
 	return until.UTC().Format("2006-01-02T15:04:05.000Z"), nil
 }
 
-// look asks for an order that the exchange has accepted until the order is closed, at most once for
-// each of looks. Query asks again later.
+// look polls an accepted order until it is closed, at most once for each entry of looks. After
+// that, Query takes over.
 func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Answer {
 	last := venue.Answer{Result: core.Pending, Reason: "accepted; what became of it is not known yet"}
 	for _, pause := range looks {
@@ -134,8 +135,8 @@ func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Answ
 	return last
 }
 
-// Query implements venue.Venue. It asks for open orders first. So it finds an order that is closed
-// in between among the closed ones. While the exchange must not be asked, the order stays pending.
+// Query implements venue.Venue. It lists open orders first, so that an order that closes between
+// the two calls is found among the closed ones. During a rate-limit pause the order stays pending.
 func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 	unknown := func(f *failure) venue.Answer {
 		a := venue.Answer{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + f.text, Replay: f.replay}
@@ -181,9 +182,9 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 	return venue.Answer{Result: core.Ambiguous, Reason: fmt.Sprintf("the exchange has %d orders under our ID", len(found)), Replay: true}
 }
 
-// absent returns the answer for an order that the exchange does not show. Until the order's
-// deadline has passed and the exchange's lists had time to catch up, the order may still be on its
-// way. Then the exchange has no such order.
+// absent returns the status of an order that the exchange does not list. The order may still be in
+// flight until its deadline has passed and the exchange's lists have had time to catch up. After
+// that it is not found.
 //
 // An order with an unknown deadline (0) can only have been sent by an earlier process. So the time
 // counts from when this process began.
@@ -205,8 +206,8 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.Answer {
 	return venue.Answer{Result: core.NotFound, Reason: "the exchange has no such order"}
 }
 
-// Cancel implements venue.Venue. It cancels the order, and asks what became of it whatever the
-// exchange answered.
+// Cancel implements venue.Venue. It cancels the order, then queries its status regardless of the
+// response.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
 	v.accountAt = time.Time{}
 	var c cancelled
@@ -224,8 +225,8 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
 // mostPages bounds how many pages of closed orders are read. A page has 50 orders.
 const mostPages = 40
 
-// OrdersSince implements venue.OrderLister. It leaves out orders without a client order ID: they
-// are not ours.
+// OrdersSince implements venue.OrderLister. It omits orders without a client order ID: they are not
+// ours.
 func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 	if err := v.resting(); err != nil {
 		return nil, err
@@ -253,7 +254,7 @@ func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 	if err := note(open.Open); err != nil {
 		return nil, err
 	}
-	start := strconv.FormatInt(max(ms/1000-1, 0), 10) // the exchange leaves out this second itself
+	start := strconv.FormatInt(max(ms/1000-1, 0), 10) // the exchange's start is exclusive
 	for page, seen := 0, int64(0); ; page++ {
 		if page == mostPages {
 			return nil, fmt.Errorf("closed orders: expected at most %d since %s, found more", seen, start)

@@ -10,9 +10,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// settle returns what became of our order o, which the exchange describes as x. It returns fills
-// once the exchange has closed the order. If x is not the order that we sent, the answer is
-// ambiguous, and a person has to look.
+// settle returns the status of our order o, which the exchange describes as x. It returns fills
+// once the exchange has closed the order. If x does not match the order that we submitted, the
+// result is ambiguous and needs manual investigation.
 func settle(o venue.Order, x *order, quantityDecimals int64) venue.Answer {
 	unclear := func(format string, args ...any) venue.Answer {
 		return venue.Answer{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
@@ -66,15 +66,15 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.Answer {
 	return a
 }
 
-// reasons are those that the exchange gives for an order that it closed unfilled. Others are not
-// shown.
+// reasons are those that the exchange gives for closing an order unfilled. Any other reason is
+// omitted.
 var reasons = []string{"User requested", "IOC order canceled", "Dead man's switch", "Out of funds", "Order replaced", "Deadline elapsed"}
 
-// newFill returns the fill of what was executed since the last answer. Its price is the average.
-// What rounding the price leaves is in the fee, so that price, quantity and fee together give the
-// exchange's cash exactly.
+// newFill returns the fill of what was executed since the last response. Its price is the average.
+// The price's rounding remainder goes into the fee, so that price, quantity and fee together give
+// the exchange's cash exactly.
 //
-// The exchange rounds costs to their last written place. A price that is beyond the limit by no
+// The exchange rounds costs to their last printed digit. A price that is beyond the limit by no
 // more than that rounding counts as the limit.
 func newFill(o venue.Order, x *order, executed fixed.Value) (f core.Fill, err error) {
 	buy := o.Side == core.Buy
@@ -86,7 +86,7 @@ func newFill(o venue.Order, x *order, executed fixed.Value) (f core.Fill, err er
 	cost, fee := m.keep(read(x.Cost)), m.keep(x.Fee.up())
 	f.Qty = m.sub(executed, o.Booked.Qty)
 	notional := m.sub(cost, o.Booked.Notional)
-	// cash is what a buy paid or a sell brought with this fill, fees included.
+	// cash is what a buy paid or a sell received with this fill, fees included.
 	cash := m.sub(m.add(cost, sign*fee), m.add(o.Booked.Notional, sign*o.Booked.Fee))
 	if m.err != nil {
 		return f, m.err

@@ -25,8 +25,8 @@ func (credentials) String() string { return "(credentials)" }
 func (credentials) GoString() string { return "(credentials)" }
 
 // readCredentials reads both files, for requests to the exchange at that URL. An error names the
-// file and never shows its content. If the owner of a credential does not allow that URL, it is a
-// *credential.RefusedError.
+// file and never includes its content. If the owner of a credential does not allow that URL, it is
+// a *credential.RefusedError.
 func readCredentials(url string, keyFile, secretFile credential.File) (c credentials, err error) {
 	if c.key, err = keyFile.Token(url, config.KrakenHost); err != nil {
 		return credentials{}, err
@@ -51,7 +51,7 @@ func (c credentials) sign(path, nonce, body string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// nonces makes numbers of which each is above the one before.
+// nonces generates strictly increasing numbers.
 type nonces struct{ last int64 }
 
 func (n *nonces) next(now time.Time) int64 {

@@ -48,7 +48,7 @@ func (a amount) up() (fixed.Value, error) {
 	return v, nil
 }
 
-// exact returns the amount. It is an error if it is no whole number of 1e-9 units.
+// exact returns the amount. It is an error if it is not a whole number of 1e-9 units.
 func (a amount) exact() (fixed.Value, error) {
 	if _, err := a.down(); err != nil {
 		return 0, err
@@ -56,8 +56,8 @@ func (a amount) exact() (fixed.Value, error) {
 	return fixed.ParseJSONNumber(string(a))
 }
 
-// lastPlace returns what the amount's last written digit is worth, at most 1. The exchange rounds
-// its sums to it.
+// lastPlace returns the value of the amount's last printed digit, at most 1. The exchange rounds
+// its totals to it.
 func (a amount) lastPlace() fixed.Value {
 	_, fraction, _ := strings.Cut(string(a), ".")
 	place := fixed.One
@@ -67,7 +67,7 @@ func (a amount) lastPlace() fixed.Value {
 	return max(place, 1)
 }
 
-// words returns the amount for an error. A text that is no amount is not shown.
+// words formats the amount for an error message. Text that is not a valid amount is omitted.
 func (a amount) words() string {
 	v, err := fixed.ParseTruncate(string(a))
 	if err != nil {
@@ -102,7 +102,7 @@ type (
 		Held    amount `json:"hold_trade"`
 	}
 	pair struct {
-		name string // what orders call it
+		name string // the pair's name in orders
 
 		Base           string `json:"base"`
 		Quote          string `json:"quote"`
@@ -130,8 +130,8 @@ type (
 	}
 )
 
-// decode reads an answer. It returns the exchange's own error, or decodes the result into into. An
-// answer of another form than the documented one is uncertain.
+// decode parses a response. It returns the exchange's own error, or decodes the result into into. A
+// response in an undocumented format is uncertain.
 func decode(body []byte, into any) *failure {
 	var envelope struct {
 		Errors *[]string       `json:"error"`
@@ -146,7 +146,7 @@ func decode(body []byte, into any) *failure {
 	f := classify(*envelope.Errors)
 	hasResult := len(envelope.Result) > 0 && !bytes.Equal(envelope.Result, []byte("null")) && !bytes.Equal(envelope.Result, []byte("{}"))
 	if f != nil {
-		f.refused = f.refused && !hasResult // an error beside a result is no certain refusal
+		f.refused = f.refused && !hasResult // an error together with a result is not a definite rejection
 		return f
 	}
 	if err := json.Unmarshal(envelope.Result, into); err != nil || !hasResult {
@@ -155,7 +155,7 @@ func decode(body []byte, into any) *failure {
 	return nil
 }
 
-// tooSmall says why the exchange takes no order for a quantity at a price, or "" if it takes one.
+// tooSmall returns why a quantity at a price is below the exchange's minimums, or "" if it is not.
 func (p *pair) tooSmall(qty, price fixed.Value) string {
 	if least, err := p.OrderMinimum.up(); err == nil && qty < least {
 		return fmt.Sprintf("the exchange takes no order below %s", least)
@@ -167,11 +167,11 @@ func (p *pair) tooSmall(qty, price fixed.Value) string {
 	return ""
 }
 
-// normal returns a client order ID as we write it. The exchange may write it as a long UUID.
+// normal returns a client order ID in our format. The exchange may return it as a long UUID.
 func normal(id string) string { return strings.ToLower(strings.ReplaceAll(id, "-", "")) }
 
-// split returns the part of the balance that no order holds, and the rest. Both are 0 for an asset
-// that the exchange does not list.
+// split returns the part of the balance that is available, and the part held by open orders. Both
+// are 0 for an asset that the exchange does not list.
 func (b balance) split() (free, held fixed.Value, err error) {
 	if b == (balance{}) {
 		return 0, 0, nil

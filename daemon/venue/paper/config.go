@@ -7,31 +7,31 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Config of the venue. The zero value fills everything at once and for nothing.
+// Config configures the venue. The zero value fills every order immediately and at no cost.
 type Config struct {
-	// SlippageBps by which each fill is worse than the reference price, in basis points.
+	// SlippageBps is how much worse each fill is than the reference price, in basis points.
 	SlippageBps int64
-	// FeeBpsBuy and FeeBpsSell of the notional, in basis points, rounded up.
+	// FeeBpsBuy and FeeBpsSell are the fees in basis points of the notional, rounded up.
 	FeeBpsBuy, FeeBpsSell int64
-	// Gas of each action, in quote units.
+	// Gas is the cost of each action, in quote units.
 	Gas fixed.Value
 
-	// Seed of what happens to orders.
+	// Seed determines the simulated outcome of each order.
 	Seed int64
-	// Latency until an order is carried out, in whole milliseconds.
+	// Latency is the delay until an order is executed, in whole milliseconds.
 	Latency time.Duration
-	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
-	// refused, answered ambiguously; 0 to 10000 each.
+	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are partially filled,
+	// rejected, and given an ambiguous response; 0 to 10000 each.
 	PartialBps, RejectBps, AmbiguousBps int64
-	// Now is the venue's clock; nil is one that stands still.
+	// Now is the venue's clock; nil means a frozen clock.
 	Now func() time.Time
 	// Market is a recorded market; nil fills at the reference price of the decision. It returns the
-	// first price that an order meets which left and arrives at these times, and when that price is
+	// fill price for an order with these submission and arrival times, and when that price becomes
 	// known. All times are Unix milliseconds.
 	Market func(left, arrives int64) (price fixed.Value, known int64)
 }
 
-// Configured is what a configuration says of the venue.
+// Configured returns the venue's Config from the daemon's configuration.
 func Configured(c *config.Config, now func() time.Time) Config {
 	e, p := &c.Economics, &c.Venue.Paper
 	return Config{

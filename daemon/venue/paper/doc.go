@@ -1,22 +1,22 @@
-// Package paper is a simulated venue inside the daemon. It is not a market. It fills every order at
-// the reference price of the decision, worsened by a configured slippage, and takes the configured
-// fee and gas. It keeps what real venues promise: an ID is carried out once, an expired order is
-// dropped, and a fill is told once.
+// Package paper is the in-process simulated venue for paper trading. It has no order book. It fills
+// every order at the reference price of the decision, worsened by a configured slippage, and
+// charges the configured fee and gas. It gives the same guarantees as real venues: an ID is
+// executed once, an expired order is dropped, and a fill is reported once.
 //
-// A backtest gives the venue a recorded market. An order is then filled at the first price that the
-// market shows after the order arrived. If that price is beyond the limit, the order is cancelled.
+// A backtest gives the venue a recorded market. An order is then filled at the first price recorded
+// after the order arrived. If that price is beyond the limit, the order is cancelled.
 //
-// # What can go wrong on purpose
+// # Fault injection
 //
-// With a latency, an order is pending until that time has passed on the venue's clock. Shares of
-// all orders are filled in part, in two parts, refused, or answered ambiguously. In an ambiguous
-// answer the reply is lost, the order is lost, or it comes late.
+// With a latency, an order is pending until that time has passed on the venue's clock. Configurable
+// shares of orders are partially filled, filled in two parts, rejected, or left ambiguous. An
+// ambiguous order has a lost reply, is itself lost, or arrives late.
 //
-// What happens to an order follows from the seed and the order's ID alone, never from the order of
-// calls. So a run can be repeated.
+// An order's outcome depends only on the seed and the order's ID, never on the sequence of calls,
+// so runs are reproducible.
 //
-// # Where it ends
+// # Limitations
 //
-// The balances are made from the ledger's fills at every boot. An order that the venue does not
+// The balances are rebuilt from the ledger's fills at every boot. An order that the venue does not
 // know was never executed: only this process could have executed it.
 package paper

@@ -9,22 +9,22 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// fate is what is going to happen to an order. It is drawn from the seed and the client order id.
+// fate is an order's predetermined outcome. It is derived from the seed and the client order id.
 type fate struct {
 	rejected bool
-	// part is what of the quantity is filled first, in basis points; 10000 is all of it. The rest
-	// follows, or is cancelled.
+	// part is the share of the quantity that is filled first, in basis points; 10000 is all of it.
+	// The rest follows, or is cancelled.
 	part    int64
 	follows bool
-	// lost: the order never comes. late: it comes so much later, and until then the venue has not got
-	// it. Either way, and where only the reply is lost, who sent it hears nothing. silent: nor does
-	// who asks, for so long.
+	// lost: the order never arrives. late: it arrives this much later, and is unknown to the venue
+	// until then. In both cases, and if only the reply is lost, the submitter gets no response.
+	// silent: queries get none either, for this long.
 	ambiguous, lost bool
 	late, silent    time.Duration
 }
 
-// minDoubt is the least time for which an ambiguous order may be late, or the venue silent about
-// it. It counts if there is no latency to measure by.
+// minDoubt is the minimum time for which an ambiguous order may be late, or the venue silent about
+// it. It applies if there is no latency to scale by.
 const minDoubt = 2 * time.Second
 
 func (c *Config) fate(id string) fate {
@@ -63,7 +63,7 @@ func (f *fate) first(a core.Action) fixed.Value {
 		return a.Qty
 	}
 	part, err := a.Qty.MulBps(f.part, fixed.Floor)
-	if err != nil { // cannot be: a factor below 1
+	if err != nil { // unreachable: the factor is below 1
 		return a.Qty
 	}
 	return max(part, 1)

@@ -8,12 +8,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// order is one that was sent, with its fate and what has become of it. Times are Unix milliseconds.
+// order is a submitted order with its predetermined outcome and current status. Times are Unix
+// milliseconds.
 type order struct {
 	venue.Order
 	fate fate
-	// comes is when the venue gets it, due when the next part of it is carried out, silent until when
-	// nobody is told. known is when its price is known: due, or later in a recorded market.
+	// comes is when the venue receives it, due when the next part of it is executed, and silent
+	// until when its status is withheld. known is when its price is known: due, or later in a
+	// recorded market.
 	comes, due, known, silent int64
 
 	result core.Result
@@ -27,7 +29,7 @@ type order struct {
 func (o *order) answer(booked core.Booked) venue.Answer {
 	a := venue.Answer{Result: o.result, Reason: o.reason}
 	if booked.Qty == 0 {
-		a.Gas = o.gas // it is told with the first of the fills
+		a.Gas = o.gas // reported with the first fill
 	}
 	for _, f := range o.fills {
 		switch {

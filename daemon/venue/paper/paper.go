@@ -17,12 +17,12 @@ type Venue struct {
 	config      Config
 	base, quote fixed.Value
 	orders      map[string]*order
-	live        []*order // in the order in which they came
+	live        []*order // in arrival order
 	ids         []string // of the last remembered orders, the oldest first
 }
 
-// remembered is how many finished orders the venue knows at least, and half of how many at most.
-// The daemon has one open at a time, so an older id is never asked for.
+// remembered is the minimum number of finished orders that the venue retains; the maximum is twice
+// that. The daemon has one open at a time, so an older ID is never queried.
 const remembered = 4096
 
 var _ venue.Venue = (*Venue)(nil)
@@ -73,7 +73,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 }
 
 // drawnFrom returns what an order's fate is drawn from: its ID. In a recorded market it is the
-// time, so that two backtests of one market have the same luck.
+// time, so that two backtests of one market see the same random outcomes.
 func (v *Venue) drawnFrom(id string, now int64) string {
 	if v.config.Market == nil {
 		return id
@@ -81,7 +81,7 @@ func (v *Venue) drawnFrom(id string, now int64) string {
 	return strconv.FormatInt(now, 10)
 }
 
-// schedule says when the next part of an order is carried out, and at which price.
+// schedule determines when the next part of an order is executed, and at which price.
 func (v *Venue) schedule(o *order, left, arrives int64) {
 	o.due, o.known = arrives, arrives
 	if v.config.Market != nil && o.Side != core.Burn {
@@ -113,8 +113,8 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
 	return v.Query(ctx, o)
 }
 
-// advance carries out what is due by now, one after the other as it became due, and says what time
-// it is in Unix milliseconds.
+// advance executes everything that is due, in the order in which it became due, and returns the
+// current time in Unix milliseconds.
 func (v *Venue) advance() (now int64) {
 	now = v.config.Now().UnixMilli()
 	for {
@@ -131,7 +131,7 @@ func (v *Venue) advance() (now int64) {
 	}
 }
 
-// execute carries out the part of an order that is due.
+// execute fills the part of an order that is due.
 func (v *Venue) execute(o *order) {
 	rest := o.Qty - o.filled
 	switch {
@@ -149,7 +149,7 @@ func (v *Venue) execute(o *order) {
 	}
 	fill, err := v.settle(o, qty)
 	if err != nil {
-		if o.filled > 0 || v.config.Market != nil && errors.Is(err, errBeyondLimit) { // a market moves: nobody is to blame
+		if o.filled > 0 || v.config.Market != nil && errors.Is(err, errBeyondLimit) { // the market moved, so this is not a rejection
 			v.end(o, err.Error())
 			return
 		}
@@ -171,7 +171,7 @@ func (v *Venue) execute(o *order) {
 	}
 }
 
-// end closes an order with what it has got.
+// end closes an order with the fills that it has so far.
 func (v *Venue) end(o *order, why string) {
 	if o.result, o.reason = core.Cancelled, why; o.filled > 0 {
 		o.result = core.Partial
@@ -179,7 +179,7 @@ func (v *Venue) end(o *order, why string) {
 	v.drop(o)
 }
 
-// forget makes room for the order that has come.
+// forget evicts old orders to make room for a new one.
 func (v *Venue) forget(id string) {
 	if v.ids = append(v.ids, id); len(v.ids) <= 2*remembered {
 		return
@@ -204,7 +204,7 @@ func (v *Venue) drop(o *order) {
 	}
 }
 
-// settle moves the balances by qty of an order, and its gas with the first of it.
+// settle applies qty of an order to the balances, and charges gas with the first fill.
 func (v *Venue) settle(o *order, qty fixed.Value) (core.Fill, error) {
 	gas := v.config.Gas
 	if o.filled > 0 {
@@ -280,7 +280,7 @@ func (v *Venue) trade(a core.Action, qty, gas fixed.Value, factorBps int64, agai
 	return core.Fill{Qty: qty, Price: price, Fee: fee}, nil
 }
 
-// settled is what the balances would be after a trade.
+// settled returns the balances after a trade.
 func (v *Venue) settled(side core.Side, qty, notional, fee, gas fixed.Value) (base, quote fixed.Value, err error) {
 	if side == core.Sell {
 		qty, notional = -qty, -notional

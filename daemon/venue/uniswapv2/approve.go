@@ -14,13 +14,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Approve lets the router take up to these amounts of the account's tokens, and waits until that is
-// final. Every swap counts against them. An amount of nil leaves a token's allowance as it is, and
-// 0 takes it back. A person gives this order: it moves nothing, and is in no ledger.
+// Approve sets the router's allowances for the account's tokens, and waits until they are final.
+// Every swap draws on them. A nil amount leaves a token's allowance unchanged, and 0 revokes it.
+// Approval is a manual action: it moves no funds and is not recorded in the ledger.
 //
-// Some tokens want an allowance to be 0 before it is changed, so Approve sets it to 0 first. Run it
-// while no daemon uses the account. The transaction uses the account's next nonce, and an order
-// that a daemon makes at that moment is refused.
+// Some tokens require an allowance to be 0 before it is changed, so Approve sets it to 0 first. Run
+// it while no daemon uses the account. The transaction uses the account's next nonce, and an order
+// that a daemon submits at that moment fails.
 func (v *Venue) Approve(ctx context.Context, base, quote *fixed.Value, progress func(string)) error {
 	if err := v.ready(ctx); err != nil {
 		return err
@@ -81,7 +81,7 @@ func (v *Venue) approve(ctx context.Context, name string, token common.Address, 
 	return err
 }
 
-// transact sends a call of a contract with the account's next nonce.
+// transact sends a contract call with the account's next nonce.
 func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (common.Hash, error) {
 	var (
 		chain, nonce, waiting, gas hexutil.Uint64
@@ -123,7 +123,7 @@ func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (c
 	return tx.Hash, v.client.One(ctx, &hash, "eth_sendRawTransaction", tx.Raw)
 }
 
-// await asks until the transaction's receipt is final, or ctx ends.
+// await polls until the transaction's receipt is final, or ctx is done.
 func (v *Venue) await(ctx context.Context, hash common.Hash) error {
 	for {
 		var head *evm.Head

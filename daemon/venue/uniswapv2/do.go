@@ -35,11 +35,11 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	return v.send(ctx, &o, m)
 }
 
-// errKnown means that the node has the very same transaction.
+// errKnown means that the node already has this exact transaction.
 var errKnown = errors.New("the node has it already")
 
-// usedError says that the ticket's nonce, which was free when the ticket was made, is used.
-// Somebody else acts for the account.
+// usedError reports that the ticket's nonce, which was free when the ticket was created, has been
+// used. Another client is using the account.
 type usedError struct{ expected, found uint64 }
 
 // Error names both nonces.
@@ -47,7 +47,7 @@ func (e *usedError) Error() string {
 	return fmt.Sprintf("expected the account's next nonce to be the ticket's %d, found %d", e.expected, e.found)
 }
 
-// make returns the order's transaction. It looks at the chain first, if that is still unknown.
+// make returns the order's transaction. It first loads the chain's metadata if necessary.
 func (v *Venue) make(ctx context.Context, o *venue.Order) (*made, error) {
 	if err := v.ready(ctx); err != nil {
 		return nil, err
@@ -55,8 +55,8 @@ func (v *Venue) make(ctx context.Context, o *venue.Order) (*made, error) {
 	return v.market.make(o, v.key)
 }
 
-// preflight returns an error if the transaction would not succeed. It asks before anything leaves.
-// For a buy it also checks that the position could be sold again.
+// preflight returns an error if the transaction would not succeed. It runs before submission. For a
+// buy it also checks that the position could be sold again.
 func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *made) error {
 	var (
 		chain, nonce, gas hexutil.Uint64
@@ -114,7 +114,7 @@ func (v *Venue) askAllowance(token common.Address) *evm.Read {
 	return evm.AskContract(token, evm.Allowance, v.market.account, v.market.router)
 }
 
-// inTime returns an error if the next block cannot have the transaction.
+// inTime returns an error if the next block cannot include the transaction.
 func (v *Venue) inTime(m *made, head *evm.Head) error {
 	if err := v.current(head); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (v *Venue) inTime(m *made, head *evm.Head) error {
 
 // enough returns an error if the account has too little of the native coin or of the token, or the
 // router too small an allowance. A buy also needs the gas of its exit, at mostPrice: gas may cost
-// that much when the exit leaves.
+// that much when the exit is submitted.
 func enough(o *venue.Order, m *made, mostPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read) error {
 	gas, what := new(big.Int).Mul(new(big.Int).SetUint64(m.gas), m.price), ""
 	if o.Side == core.Buy {
@@ -209,14 +209,15 @@ func (v *Venue) allowed(side core.Side, m *made) error {
 	return v.config.KeyFile.Sign(t)
 }
 
-// transaction returns a swap of this market that spends nothing, as the key's owner limits it.
+// transaction returns a swap of this market that spends nothing, for checking against the key
+// owner's limits.
 func (v *Venue) transaction() credential.Transaction {
 	m := &v.market
 	return credential.Transaction{ChainID: v.config.ChainID, Router: m.router.Hex(), Tokens: []string{m.base.Hex(), m.quote.Hex()}}
 }
 
-// send gives the transaction to the node. The answer is ambiguous if the node may have the
-// transaction and did not say so.
+// send submits the transaction to the node. The result is ambiguous if the node may have accepted
+// the transaction without confirming it.
 func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer {
 	if err := v.allowed(o.Side, m); err != nil {
 		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error()}
@@ -238,17 +239,17 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 		}
 	case evm.Lost:
 	}
-	if result != core.Refused || evm.Says(err, "underpriced") != "" { // then the node has another one of this nonce
+	if result != core.Refused || evm.Says(err, "underpriced") != "" { // the node has another transaction with this nonce
 		v.remember(m)
 	}
 	return venue.Answer{Result: result, Reason: reason}
 }
 
-// known are the words with which nodes (geth, erigon, nethermind, besu, reth) say that they have a
-// transaction already.
+// known are the phrases with which nodes (geth, erigon, nethermind, besu, reth) report that they
+// already have a transaction.
 var known = []string{"already known", "known transaction", "alreadyknown", "already imported", "already exists"}
 
-// refusals are the words with which they refuse one. It goes nowhere then.
+// refusals are the phrases with which they reject one. A rejected transaction is not broadcast.
 var refusals = []string{
 	"insufficient funds", "underpriced", "intrinsic gas", "block gas limit", "invalid sender", "chain id", "chainid", "max fee per gas",
 	"max priority fee",
@@ -259,9 +260,9 @@ var refusals = []string{
 	"does not exist/is not available", "nonce too high", "gapped",
 }
 
-// verdict returns what becomes of a transaction that the node answered with an error, and the words
-// that say so. It is Refused only if the node is known not to have taken the transaction. "nonce
-// too low" is ambiguous, because the transaction may have been mined since.
+// verdict returns the status of a transaction for which the node returned an error, and the
+// matching phrase. It is Refused only if the node is known not to have accepted the transaction.
+// "nonce too low" is ambiguous, because the transaction may have been mined since.
 func verdict(err error) (core.Result, string) {
 	if words := evm.Says(err, known...); words != "" {
 		return core.Pending, words

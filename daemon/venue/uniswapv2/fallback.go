@@ -17,9 +17,9 @@ import (
 // other order with the same quantity, limit and deadline.
 const fallbackGas = 1
 
-// Next implements venue.ResendTokens: the ticket of the fallback exit that may leave after o, if
-// what o's answer says is all that is known. It pays as much for gas as is allowed at all: it is
-// used in an emergency, at a time that is not known.
+// Next implements venue.ResendTokens. It returns the ticket for a fallback exit submitted after o,
+// based only on o's last known status. The ticket offers the maximum gas price allowed, because it
+// is used in an emergency at an unknown time.
 func (v *Venue) Next(o venue.Order, _ venue.Answer) string {
 	t := v.last
 	if made, err := parseTicket(o.ResendToken); err == nil {
@@ -29,8 +29,8 @@ func (v *Venue) Next(o venue.Order, _ venue.Answer) string {
 		return ""
 	}
 	next := *t
-	// Of a transaction that is not known to be mined the nonce is used again: then at most one of the
-	// two is executed.
+	// Reuse the nonce of a transaction that is not known to be mined, so that at most one of the
+	// two executes.
 	next.nonce = max(next.nonce, v.next)
 	next.tip, next.price = raised(t.tip), v.mostPrice()
 	next.tip = smaller(next.tip, next.price)
@@ -39,8 +39,8 @@ func (v *Venue) Next(o venue.Order, _ venue.Answer) string {
 	return next.String()
 }
 
-// askUndated answers for a fallback exit. Nobody knows whether it left, so its hash is not known
-// either. It is found by its nonce: see exitIn.
+// askUndated returns the status of a fallback exit. Whether it was submitted is unknown, and so is
+// its hash. It is found by its nonce: see exitIn.
 func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.Answer {
 	if err := v.ready(ctx); err != nil {
 		return pending("%v", err)
@@ -74,8 +74,7 @@ func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.Answer {
 	return venue.Answer{Result: core.NotFound, Reason: "its nonce is not used"}
 }
 
-// findUndated looks for the transaction that used the nonce, among those that took of the base
-// token.
+// findUndated looks for the transaction that used the nonce, among those that spent the base token.
 func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.Answer {
 	final, ok := v.final(head)
 	if !ok || final < t.block {
@@ -114,8 +113,9 @@ func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head
 
 // exitIn reports whether the transaction with this hash and data is the fallback exit o, and
 // returns it. Only the ticket must be o's. The account may have held less than o's quantity, and
-// the ledger may have a later limit than the one that the exit left with. So exitIn signs the data
-// with the ticket, and compares the hashes. It sets o's quantity and expiry to those in the data.
+// the ledger may have a later limit than the one that the exit was submitted with. So exitIn signs
+// the data with the ticket, and compares the hashes. It sets o's quantity and expiry to those in
+// the data.
 func (v *Venue) exitIn(o *venue.Order, t *ticket, hash common.Hash, data []byte) (*made, bool) {
 	const selector, word, arguments = 4, 32, 5
 	if len(data) < selector+arguments*word {

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// receipt is what a node says of a mined transaction.
+// receipt is the node's receipt for a mined transaction.
 type receipt struct {
 	TxHash      common.Hash    `json:"transactionHash"`
 	BlockHash   common.Hash    `json:"blockHash"`
@@ -23,14 +23,14 @@ type receipt struct {
 	// Status is 1 for success, 0 for a revert.
 	Status  hexutil.Uint64 `json:"status"`
 	GasUsed hexutil.Uint64 `json:"gasUsed"`
-	// GasPrice paid for a unit, and L1Fee what a rollup took beside (nil elsewhere); in the native
-	// coin's smallest units.
+	// GasPrice is the price paid per unit of gas, and L1Fee a rollup's additional fee (nil
+	// elsewhere). Both are in the native coin's smallest units.
 	GasPrice *hexutil.Big `json:"effectiveGasPrice"`
 	L1Fee    *hexutil.Big `json:"l1Fee"`
 	Logs     []logEntry   `json:"logs"`
 }
 
-// logEntry is what a contract wrote into the log of a transaction.
+// logEntry is an event that a contract emitted in a transaction.
 type logEntry struct {
 	Address common.Address `json:"address"`
 	Topics  []common.Hash  `json:"topics"`
@@ -38,8 +38,8 @@ type logEntry struct {
 	TxHash  common.Hash    `json:"transactionHash"`
 }
 
-// UnmarshalJSON implements json.Unmarshaler. It refuses an entry that lacks a field: a transfer
-// must not go unseen.
+// UnmarshalJSON implements json.Unmarshaler. It rejects an entry that lacks a field: a transfer
+// must not be missed.
 func (l *logEntry) UnmarshalJSON(text []byte) error {
 	type plain logEntry
 	if err := json.Unmarshal(text, (*plain)(l)); err != nil {
@@ -55,7 +55,7 @@ func (l *logEntry) UnmarshalJSON(text []byte) error {
 // value).
 var transferTopic = evm.Keccak([]byte("Transfer(address,address,uint256)"))
 
-// gained is what the receipt's logs say that the account got of the token, less what it gave.
+// gained returns the account's net inflow of the token, according to the receipt's logs.
 func (r *receipt) gained(token, account common.Address) *big.Int {
 	sum := new(big.Int)
 	for _, l := range r.Logs {
@@ -74,8 +74,9 @@ func (r *receipt) gained(token, account common.Address) *big.Int {
 }
 
 // fill returns the fill of a successful swap. Quantity and cash are exact: what was paid is rounded
-// up to 1e-9, and what came in is rounded down. The price is without the pool's fee. It is rounded
-// our way, so that it is beyond the limit only if the swap was. The fee is the rest.
+// up to 1e-9, and what was received is rounded down. The price excludes the pool's fee. It is
+// rounded in our favor, so that it is beyond the limit only if the swap was. The fee is the
+// remainder.
 func (m *market) fill(o *venue.Order, made *made, r *receipt) (core.Fill, error) {
 	base, quote := r.gained(m.base, m.account), r.gained(m.quote, m.account)
 	fee, paid, got := made.feeBuy, new(big.Int).Neg(quote), base
@@ -108,15 +109,16 @@ func (m *market) fill(o *venue.Order, made *made, r *receipt) (core.Fill, error)
 	return m.charge(f, got, fixed.Floor)
 }
 
-// price of a unit of base: quote times over/under for base, both in their tokens' units.
+// price returns the price of a unit of base: quote times over/under for base, both in their tokens'
+// units.
 func (m *market) price(quote, base *big.Int, over, under int64, r fixed.Rounding) (fixed.Value, error) {
 	return evm.ToValue(evm.MulDiv(r,
 		[]*big.Int{quote, big.NewInt(fixed.Scale), big.NewInt(over), evm.Pow10(m.baseDecimals)},
 		[]*big.Int{base, evm.Pow10(m.quoteDecimals), big.NewInt(under)}))
 }
 
-// charge sets the fill's fee to the difference between its worth, as the ledger counts it, and what
-// was paid (Ceil) or got (Floor).
+// charge sets the fill's fee to the difference between its notional, as the ledger computes it, and
+// what was paid (Ceil) or received (Floor).
 func (m *market) charge(f core.Fill, quote *big.Int, r fixed.Rounding) (core.Fill, error) {
 	flow, err := evm.FromUnits(quote, m.quoteDecimals, r)
 	if err != nil {
@@ -145,7 +147,7 @@ func (m *market) burned(made *made, r *receipt) error {
 	return nil
 }
 
-// cost is the gas that the transaction took, in the native coin's smallest units.
+// cost returns the transaction's gas cost, in the native coin's smallest units.
 func (r *receipt) cost() (*big.Int, error) {
 	if r.GasPrice == nil {
 		return nil, errors.New("expected a receipt with the price of its gas, found none")
@@ -157,10 +159,10 @@ func (r *receipt) cost() (*big.Int, error) {
 	return cost, nil
 }
 
-// nativeDecimals of every EVM chain's own coin.
+// nativeDecimals is the precision of every EVM chain's native coin.
 const nativeDecimals = 18
 
-// inQuote is an amount of the native coin at a price in quote units, rounded up.
+// inQuote converts an amount of the native coin at a price to quote units, rounded up.
 func inQuote(native *big.Int, price fixed.Value) (fixed.Value, error) {
 	return evm.ToValue(evm.MulDiv(fixed.Ceil, []*big.Int{native, big.NewInt(int64(price))}, []*big.Int{evm.Pow10(nativeDecimals)}))
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/evm"
 )
 
-// readKey reads the private key of the account want, for transactions that the node at that URL is
-// given. The file has 64 hex digits, or an encrypted keystore (Web3 Secret Storage, version 3)
-// whose password is in another file. No error shows a byte of either file.
+// readKey reads the private key of the account want, for transactions submitted to the node at that
+// URL. The file has 64 hex digits, or an encrypted keystore (Web3 Secret Storage, version 3) whose
+// password is in another file. No error includes any part of either file.
 //
 // Decrypting a keystore of the usual strength takes 256 MiB of memory for a second. One of light
 // strength (geth account new --lightkdf) takes 4 MiB.
@@ -55,7 +55,7 @@ func decrypt(text, node string, keyFile, passwordFile credential.File) (*evm.Key
 	if err != nil {
 		return nil, fmt.Errorf("the keystore's password: %w", err)
 	}
-	defer debug.FreeOSMemory() // gives back what decrypting took
+	defer debug.FreeOSMemory() // release the memory that decryption used
 	key, err := evm.OpenKeystore([]byte(text), password)
 	switch {
 	case errors.Is(err, evm.ErrPassword):

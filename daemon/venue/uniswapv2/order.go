@@ -23,8 +23,8 @@ var (
 	approveMethod  = evm.NewMethod("approve(address,uint256)")
 )
 
-// market is what a transaction depends on besides its order and ticket: settings, and what was
-// learned of the tokens.
+// market is what a transaction depends on besides its order and ticket: settings, and token
+// metadata.
 type market struct {
 	chainID             *big.Int
 	router, base, quote common.Address
@@ -34,7 +34,8 @@ type market struct {
 	quoteDecimals       uint8
 }
 
-// fingerprint of all that must be the same for an order to give the same transaction again.
+// fingerprint hashes every setting that must be unchanged for an order to produce the same
+// transaction again.
 func (m *market) fingerprint() string {
 	burn := "burn"
 	if m.burnTo != nil {
@@ -48,8 +49,8 @@ func (m *market) fingerprint() string {
 type made struct {
 	*ticket
 	tx *evm.Signed
-	// spends is the token that leaves the account, most what of it at most, and gets (of a swap) what
-	// must come in at least.
+	// spends is the token that leaves the account, most is the maximum amount spent, and gets is a
+	// swap's minimum output.
 	spends     common.Address
 	most, gets *big.Int
 	// deadline in Unix seconds of the chain's time; 0 for a burn, which has none.
@@ -57,9 +58,11 @@ type made struct {
 }
 
 var (
-	// errImpossible: the order can be no transaction, so it never left.
+	// errImpossible means that the order cannot be encoded as a transaction, so it was never
+	// submitted.
 	errImpossible = errors.New("cannot be sent")
-	// errOtherSettings: the order was made under other settings, so its transaction is not known here.
+	// errOtherSettings means that the order was created under other settings, so its transaction
+	// cannot be reconstructed.
 	errOtherSettings = errors.New("the order was made with another chain, router, token, account or burn address: configure those until it " +
 		"is settled")
 )

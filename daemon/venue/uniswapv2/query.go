@@ -22,13 +22,12 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 	return v.ask(ctx, &o, o.Resend)
 }
 
-// Cancel implements venue.Venue: a transaction that left can't be taken back, so it says what
-// became of it. Its deadline ends it.
+// Cancel implements venue.Venue. A submitted transaction cannot be withdrawn, so Cancel only
+// returns its status. The transaction expires at its deadline.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer { return v.ask(ctx, &o, false) }
 
-// pending returns an answer that leaves the intent open. It is also the answer if the node is away.
-// The transaction is known by its hash, so the chain will tell, and Account reports that the node
-// is away.
+// pending returns a status that leaves the intent open. It is also used if the node is unreachable:
+// the transaction can be looked up by its hash later, and Account reports the outage.
 func pending(format string, args ...any) venue.Answer {
 	return venue.Answer{Result: core.Pending, Reason: fmt.Sprintf(format, args...)}
 }
@@ -50,7 +49,7 @@ func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.Answ
 	return v.became(ctx, o, m, resend)
 }
 
-// became says what became of the order's transaction.
+// became returns the status of the order's transaction.
 func (v *Venue) became(ctx context.Context, o *venue.Order, m *made, resend bool) venue.Answer {
 	var (
 		chain, nonce hexutil.Uint64
@@ -77,13 +76,13 @@ func askReceipt(hash common.Hash, into **receipt) *evm.Call {
 	return &evm.Call{Method: "eth_getTransactionReceipt", Args: []any{hash}, Result: into}
 }
 
-// final is the newest block that is as deep as the confirmations; false if there is none yet.
+// final returns the newest block with enough confirmations, or false if there is none yet.
 func (v *Venue) final(head *evm.Head) (uint64, bool) {
 	depth := uint64(v.config.Confirmations) - 1
 	return uint64(head.Number) - depth, uint64(head.Number) >= depth
 }
 
-// mined is an order with a receipt: once that is final, its outcome.
+// mined returns the status of an order with a receipt: its outcome, once the receipt is final.
 func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, head *evm.Head) venue.Answer {
 	if final, ok := v.final(head); !ok || uint64(r.BlockNumber) > final {
 		return pending("in block %d, the newest is %d", r.BlockNumber, head.Number)
@@ -120,14 +119,15 @@ func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, 
 	return a
 }
 
-// usedUp is the share of the gas limit, in percent, from which on a revert is taken for a lack of
+// usedUp is the share of the gas limit, in percent, at or above which a revert is treated as out of
 // gas.
 const usedUp = 95
 
-// whyReverted also takes up that the gas was too little.
+// whyReverted returns the reason for a revert. If it ran out of gas, it also raises the next gas
+// limit.
 func (v *Venue) whyReverted(m *made, r *receipt, block *evm.Head) string {
 	switch {
-	case uint64(r.GasUsed) >= m.gas/100*usedUp: // what a call inside may not use is left, a 64th
+	case uint64(r.GasUsed) >= m.gas/100*usedUp: // a 64th is withheld from inner calls and stays unused
 		v.need = min(max(v.need, 2*m.gas), mostGas)
 		return fmt.Sprintf("reverted: it ran out of gas, %d of %d were used; the next has twice as much", r.GasUsed, m.gas)
 	case m.deadline != 0 && uint64(block.Time) > m.deadline:
@@ -136,8 +136,8 @@ func (v *Venue) whyReverted(m *made, r *receipt, block *evm.Head) string {
 	return "reverted: the price had moved beyond the limit, or the router refused"
 }
 
-// gas is what a receipt cost, in quote units. Without a configured price of the native coin it is
-// the order's reference price, or for a burn, which has none, the pool's own.
+// gas returns a receipt's gas cost, in quote units. Without a configured price of the native coin
+// it uses the order's reference price, or for a burn, which has none, the pool's spot price.
 func (v *Venue) gas(ctx context.Context, o *venue.Order, r *receipt) (fixed.Value, error) {
 	cost, err := r.cost()
 	if err != nil {
@@ -179,8 +179,8 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 	return v.market.price(quote, base, 1, 1, fixed.Ceil)
 }
 
-// missing is an order without a receipt: it waits, or it can no longer be executed, or the node
-// does not know it.
+// missing returns the status of an order without a receipt: pending, no longer executable, or
+// unknown to the node.
 func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.Head, nonce uint64, resend bool) venue.Answer {
 	final, ok := v.final(head)
 	if !ok {
@@ -215,8 +215,8 @@ func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.
 	return pending("the node did not know it, and was given it again: %s: %s", a.Result, a.Reason)
 }
 
-// lapsed returns the answer for an order that can no longer be executed. A node may know of a block
-// before it has the block's receipts. So lapsed also asks for the transfers that the order would
+// lapsed returns the status of an order that can no longer be executed. A node may know of a block
+// before it has the block's receipts. So lapsed also queries the transfers that the order would
 // have made.
 func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint64, spent bool) venue.Answer {
 	hash := m.tx.Hash
@@ -241,12 +241,12 @@ func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint6
 	return a
 }
 
-// logsAtOnce is how many blocks' logs are asked for at a time. A node that refuses is asked for a
-// tenth of it.
+// logsAtOnce is the block range of one log query. If the node rejects it, a tenth of the range is
+// tried.
 const logsAtOnce = 1_000
 
-// moved says whether the transaction took anything from the account in a block after its ticket's,
-// up to the final one. Where that is far, it goes on at the next call.
+// moved reports whether the transaction spent anything from the account in a block after its
+// ticket's, up to the final one. If the range is long, it resumes at the next call.
 func (v *Venue) moved(ctx context.Context, m *made, final uint64) (bool, error) {
 	hash := m.tx.Hash
 	found := false
@@ -259,8 +259,8 @@ func (v *Venue) moved(ctx context.Context, m *made, final uint64) (bool, error) 
 	return found, err
 }
 
-// transfers calls each for every transaction of these blocks that took of the token from the
-// account. After each part it calls upTo with the block at which it goes on.
+// transfers calls each for every transaction in these blocks that spent the token from the account.
+// After each batch it calls upTo with the block at which to resume.
 func (v *Venue) transfers(ctx context.Context, token common.Address, from, final uint64, each func(tx common.Hash),
 	upTo func(next uint64)) error {
 	for span := uint64(logsAtOnce); from <= final; {
@@ -286,8 +286,8 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 	return nil
 }
 
-// gasOfOthers is what transactions of ours with this nonce took that had been given up before,
-// once: nobody else would book it. It is false if none of them is the one that used the nonce.
+// gasOfOthers returns, once, the gas spent by our abandoned transactions with this nonce, which
+// would otherwise never be booked. It returns false if none of them used the nonce.
 func (v *Venue) gasOfOthers(ctx context.Context, o *venue.Order, m *made) (sum fixed.Value, ours bool, err error) {
 	kept := v.sent[:0:0]
 	for _, s := range v.sent {

@@ -8,18 +8,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/evm"
 )
 
-// ticket is what an order's transaction is made of besides the order. Package core calls its text
-// the resend token. The tick's record has it, so it is durable before the transaction leaves. After
-// a crash it gives the same transaction.
+// ticket holds the inputs of an order's transaction other than the order. Package core calls its
+// text the resend token. The tick's record has it, so it is durable before the transaction is
+// submitted. After a crash it reproduces the same transaction.
 type ticket struct {
-	// nonce of the account that the transaction uses.
+	// nonce is the account nonce that the transaction uses.
 	nonce uint64
-	// tip and price are the most paid for a unit of gas: to the block's maker, and in all. In the
+	// tip and price are the maximum priority fee and the maximum total fee per unit of gas, in the
 	// native coin's smallest units.
 	tip, price *big.Int
 	// gas is the gas limit.
 	gas uint64
-	// block is the newest at the time: the transaction is in none up to it.
+	// block is the newest block when the ticket was created. The transaction can only be in a later
+	// one.
 	block uint64
 	// feeBuy and feeSell are the pool's fee in basis points.
 	feeBuy, feeSell int64
@@ -36,7 +37,7 @@ func (t *ticket) String() string {
 
 var errNoTicket = errors.New("there is no ticket: the account could not be read at its tick")
 
-// parseTicket reads what String wrote, and nothing else. Without a text it is errNoTicket.
+// parseTicket accepts only the output of String. For empty text it returns errNoTicket.
 func parseTicket(text string) (*ticket, error) {
 	if text == "" {
 		return nil, errNoTicket
@@ -53,12 +54,13 @@ func parseTicket(text string) (*ticket, error) {
 const (
 	// baseFeeFactor: the price covers a base fee that doubles, which takes six full blocks in a row.
 	baseFeeFactor = 2
-	// raiseBps by which a transaction replaces another of its nonce: nodes ask for at least 10 %.
+	// raiseBps is the fee bump for replacing a transaction with the same nonce. Nodes require at
+	// least 10 %.
 	raiseBps = 2_500
 )
 
 // fees returns what the next transaction pays for a unit of gas, at most the cap. replaced is an
-// earlier transaction of the same nonce that may still wait to be mined, or nil.
+// earlier transaction of the same nonce that may still be pending, or nil.
 func fees(baseFee, suggestedTip, mostPrice *big.Int, replaced *ticket) (tip, price *big.Int) {
 	tip = new(big.Int).Set(suggestedTip)
 	price = new(big.Int).Mul(baseFee, big.NewInt(baseFeeFactor))

@@ -17,56 +17,57 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Config of the venue.
+// Config configures the venue.
 type Config struct {
-	// RPCURL of the node. $(KEY) in it stands for a key of Secret.
+	// RPCURL is the node's URL. $(KEY) in it stands for a key of Secret.
 	RPCURL string
 	Secret credential.Dir
-	// ChainID that the node must be of, above 0.
+	// ChainID is the chain that the node must serve, above 0.
 	ChainID int64
-	// Router, Base and Quote token, and the Account, whose key is in KeyFile: addresses.
+	// Router, Base, Quote and Account are the addresses of the router, the two tokens, and the
+	// account whose key is in KeyFile.
 	Router, Base, Quote, Account string
-	// BurnAddress is where a burn is sent; empty: the quote token's own burn(uint256).
+	// BurnAddress is where a burn is sent. If it is empty, a burn calls the quote token's own
+	// burn(uint256).
 	BurnAddress string
 	// KeyFile has a private key in hex, or an encrypted keystore whose password is in PasswordFile.
 	KeyFile, PasswordFile credential.File
 	// FeeBpsBuy and FeeBpsSell are the pool's fee, 0 to 5000.
 	FeeBpsBuy, FeeBpsSell int64
-	// TradeQty of a buy: the base token must be able to show it.
+	// TradeQty is the quantity of a buy. It must be representable in the base token's decimals.
 	TradeQty fixed.Value
-	// Confirmations after which a receipt is final, its own block counted, 1 to 256. Nodes that are no
-	// archive know the states of the last 128 blocks only: with more confirmations than that, use an
-	// archive node.
+	// Confirmations is the depth at which a receipt is final, counting its own block, 1 to 256.
+	// Non-archive nodes keep the state of only the last 128 blocks, so use an archive node above
+	// that.
 	Confirmations int64
-	// GasMarginBps on top of the node's estimate must fit the gas limit.
+	// GasMarginBps is the margin on top of the node's estimate that the gas limit must cover.
 	GasMarginBps int64
-	// MaxGasPriceGwei is the most paid for a unit of gas.
+	// MaxGasPriceGwei is the maximum price per unit of gas.
 	MaxGasPriceGwei int64
-	// NativePrice is one native coin in quote units, to book gas; 0: base must be the wrapped native
-	// coin, and its price counts.
+	// NativePrice is the price of one native coin in quote units, for booking gas. If it is 0, base
+	// must be the wrapped native coin, and its price is used.
 	NativePrice fixed.Value
-	// Now is the wall clock, which tells a node that has stood still; nil is time.Now.
+	// Now is the wall clock, used to detect a stalled node; nil means time.Now.
 	Now func() time.Time
 }
 
 const (
-	// firstGas is the gas limit until an estimate asks for more. A first swap was estimated at
+	// firstGas is the gas limit until an estimate requires more. A first swap was estimated at
 	// 476,000; with the default margin that is within it.
 	firstGas = 1_200_000
-	// mostGas that a transaction is given, however much the node asks for.
+	// mostGas caps a transaction's gas limit, whatever the node estimates.
 	mostGas = 16_000_000
 )
 
-// Venue is the pair of a router. Only the loop calls it, so it has no lock.
+// Venue trades one pair through a router. Only the loop calls it, so it has no lock.
 type Venue struct {
 	config Config
 	market market
 	key    *evm.Key
 	client *evm.Client
-	// pair is the pool's address, known once the chain has been looked at; until then nothing is done.
+	// pair is the pool's address, set by ready; nothing is submitted until then.
 	pair *common.Address
-	// blockTime between two blocks of the chain, as it was on average before it was looked at, and at
-	// least a second.
+	// blockTime is the chain's average block interval as measured by ready, and at least a second.
 	blockTime time.Duration
 	// need is the gas limit that the next ticket has.
 	need uint64
@@ -74,9 +75,9 @@ type Venue struct {
 	// still use, as far as is known.
 	last *ticket
 	next uint64
-	// sent are the last transactions that may have left this process.
+	// sent are the last transactions that this process may have submitted.
 	sent []*made
-	// looked says up to which block there is no transfer by a transaction.
+	// looked records up to which block a transaction is known to have made no transfer.
 	looked map[common.Hash]uint64
 }
 
@@ -85,7 +86,7 @@ var (
 	_ venue.ResendTokens = (*Venue)(nil)
 )
 
-// New reads the key and checks the settings; the node is asked at the first call.
+// New reads the key and checks the settings; the node is first contacted at the first call.
 func New(c Config) (*Venue, error) {
 	v := &Venue{config: c, need: firstGas, looked: map[common.Hash]uint64{}}
 	v.market.chainID = big.NewInt(c.ChainID)
@@ -134,15 +135,15 @@ func New(c Config) (*Venue, error) {
 // Name implements venue.Venue.
 func (*Venue) Name() string { return "uniswapV2" }
 
-// What of a router and its factory is read.
+// The router and factory methods that are read.
 var (
 	factoryMethod = evm.NewMethod("factory()", "address")
 	wethMethod    = evm.NewMethod("WETH()", "address")
 	getPairMethod = evm.NewMethod("getPair(address,address)", "address")
 )
 
-// ready looks at the chain once. It checks the chain's ID and the pair, and reads the decimals of
-// the tokens.
+// ready loads the chain's metadata once. It checks the chain's ID and the pair, and reads the
+// decimals of the tokens.
 func (v *Venue) ready(ctx context.Context) error {
 	if v.pair != nil {
 		return nil
@@ -206,8 +207,8 @@ func (v *Venue) ready(ctx context.Context) error {
 	return nil
 }
 
-// averageOver so many blocks the time between two is taken; the first block's is left out, since
-// the genesis block before it has any time.
+// averageOver is the number of blocks over which the block time is averaged. The first block's
+// interval is excluded, because the genesis block's timestamp is arbitrary.
 const averageOver = 64
 
 func decimals(name string, r *evm.Read) (uint8, error) {
@@ -275,11 +276,11 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 	return a, nil
 }
 
-// oldestBlock: a node whose newest block is older has lost its peers or stands still. Ten blocks,
-// for the chance of empty slots, and at least this.
+// oldestBlock is the lower bound of the block age at which a node counts as stalled or cut off from
+// its peers. The limit is ten block times, to allow for empty slots, but at least this.
 const oldestBlock = 30 * time.Second
 
-// current: the newest block is of a kind that is served, and new.
+// current checks that the newest block is recent and of a supported kind.
 func (v *Venue) current(head *evm.Head) error {
 	if head == nil || head.BaseFee == nil {
 		return errors.New("expected a newest block with a base fee (EIP-1559), found none")
@@ -311,10 +312,10 @@ func (v *Venue) mostPrice() *big.Int {
 	return new(big.Int).Mul(big.NewInt(v.config.MaxGasPriceGwei), gwei)
 }
 
-// mostSent is how many transactions are remembered: far more than can wait at a time.
+// mostSent is how many transactions are remembered: far more than can be pending at once.
 const mostSent = 32
 
-// remember notes that the transaction may be with the node.
+// remember records that the node may have the transaction.
 func (v *Venue) remember(m *made) {
 	for _, s := range v.sent {
 		if s.tx.Hash == m.tx.Hash {

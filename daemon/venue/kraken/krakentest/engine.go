@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// costDecimals to which costs and fees are rounded.
+	// costDecimals is the precision to which costs and fees are rounded.
 	costDecimals = 5
-	// orderMinimum is the least quantity of an order.
+	// orderMinimum is the minimum order quantity.
 	orderMinimum = fixed.One / 500
 )
 
@@ -94,7 +94,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		form.Get("price")}, "txid": []string{o.TxID}}, nil
 }
 
-// need is what an order takes at most, and of which asset.
+// need returns the most that an order can spend, and of which asset.
 func (s *Server) need(o *Order) (fixed.Value, string) {
 	if o.Side == "sell" {
 		return o.Volume, s.options.Base
@@ -158,7 +158,7 @@ func (s *Server) cancelAfter(form url.Values) (any, []string) {
 	return answer, nil
 }
 
-// deadMan cancels what is open when the switch was not renewed in time.
+// deadMan cancels the open orders when the switch was not renewed in time.
 func (s *Server) deadMan() {
 	if s.trigger.IsZero() || s.options.Now().Before(s.trigger) {
 		return
@@ -171,7 +171,7 @@ func (s *Server) deadMan() {
 	}
 }
 
-// shown are the orders that the exchange's answers know.
+// shown returns the orders that are visible in responses.
 func (s *Server) shown() []*Order { return s.orders[:max(0, len(s.orders)-s.hidden)] }
 
 func (s *Server) queryOrders(form url.Values) (any, []string) {
@@ -193,10 +193,10 @@ type listed struct {
 	body any
 }
 
-// pageSize of the closed orders.
+// pageSize is the number of closed orders per page.
 const pageSize = 50
 
-// list is what of the open or the closed orders the form asks for, newest first.
+// list returns the open or closed orders that match the form, newest first.
 func (s *Server) list(form url.Values, open bool) (all []listed) {
 	id := form.Get("cl_ord_id")
 	after, _ := strconv.ParseInt(form.Get("start"), 10, 64)
@@ -261,7 +261,7 @@ func step(decimals int) fixed.Value {
 	return s
 }
 
-// cost of a quantity at a price, rounded half up to the decimals of costs.
+// cost returns the cost of a quantity at a price, rounded half up to costDecimals.
 func cost(qty, price fixed.Value) fixed.Value {
 	exact, _ := qty.Mul(price, fixed.Floor) // a test's numbers are in range
 	return round(exact)
@@ -277,7 +277,8 @@ func round(v fixed.Value) fixed.Value {
 	return (v + unit/2) / unit * unit
 }
 
-// decimal writes v with exactly so many digits after the point; those beyond the ninth are zeros.
+// decimal writes v with exactly the given number of digits after the point; those beyond the ninth
+// are zeros.
 func decimal(v fixed.Value, digits int) string {
 	whole, fraction, _ := strings.Cut(v.String(), ".")
 	fraction += strings.Repeat("0", max(digits, fixed.Digits)-len(fraction))

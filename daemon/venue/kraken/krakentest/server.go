@@ -18,29 +18,29 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Options of a Server.
+// Options configure a Server.
 type Options struct {
-	// Key and Secret (base64) that requests are signed with.
+	// Key and Secret (base64) are the credentials that requests must be signed with.
 	Key, Secret string
-	// Pair that is traded, with its assets and decimals.
+	// Pair is the traded pair, with its assets and decimals.
 	Pair, Base, Quote         string
 	LotDecimals, PairDecimals int
-	// FeeBps of the cost.
+	// FeeBps is the fee in basis points of the cost.
 	FeeBps int64
-	// CostMinimum is the least that an order must cost at its limit; 0 is no minimum.
+	// CostMinimum is the minimum notional of an order at its limit price; 0 means no minimum.
 	CostMinimum fixed.Value
 	// Balances by asset.
 	Balances map[string]fixed.Value
-	// Now is the exchange's clock; time.Now where nil.
+	// Now is the exchange's clock; nil means time.Now.
 	Now func() time.Time
-	// Calls that may be made before a pause is needed, and how fast their count falls, per second; 0
-	// is no limit.
+	// Calls is the rate limit's burst size, and the next field is the counter's decay per second; 0
+	// means no limit.
 	Calls, CallsPerSecond float64
-	// LongIDs: client order ids are shown as UUIDs with dashes.
+	// LongIDs formats client order IDs as UUIDs with dashes.
 	LongIDs bool
 }
 
-// Server is an http.Handler. Its methods may be called at any time.
+// Server is an http.Handler. It is safe for concurrent use.
 type Server struct {
 	options Options
 	secret  []byte
@@ -61,7 +61,7 @@ type Server struct {
 	log      []string
 }
 
-// Level of the book: a quantity that others trade at a price.
+// Level is one price level of the order book.
 type Level struct{ Price, Qty fixed.Value }
 
 // Order is an order that the exchange accepted.
@@ -71,25 +71,26 @@ type Order struct {
 	Opened                                      time.Time
 }
 
-// Fault is what happens to calls.
+// Fault is a failure to inject into calls.
 type Fault struct {
-	// Method it happens to, such as AddOrder; "" is any.
+	// Method is the affected method, such as AddOrder; "" matches any.
 	Method string
-	// Times that it happens; 0 is once, below 0 ever.
+	// Times is how often the fault fires; 0 means once, and a negative value forever.
 	Times int
-	// Before is called before the exchange acts, After between its act and its answer.
+	// Before is called before the exchange executes the call, After between execution and the
+	// response.
 	Before, After func()
-	// Unexecuted: the exchange does not act.
+	// Unexecuted makes the exchange skip the call.
 	Unexecuted bool
-	// Cut: the connection is reset instead of an answer. Else Status, Errors or Body are the answer
-	// where one is set.
+	// Cut resets the connection instead of responding. Otherwise Status, Errors or Body, if set,
+	// form the response.
 	Cut    bool
 	Status int
 	Errors []string
 	Body   string
 }
 
-// New returns a server with an empty book. It panics on a secret that is no base64.
+// New returns a server with an empty book. It panics on a secret that is not base64.
 func New(o Options) *Server {
 	secret, err := base64.StdEncoding.DecodeString(o.Secret)
 	if err != nil {
@@ -122,21 +123,21 @@ func (s *Server) Fail(f Fault) {
 	s.faults = append(s.faults, &f)
 }
 
-// Heal takes all faults away.
+// Heal removes all faults.
 func (s *Server) Heal() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.faults = nil
 }
 
-// Hold makes the engine stop: orders that it accepts stay open, until Resume.
+// Hold pauses the matching engine: accepted orders stay open until Resume.
 func (s *Server) Hold() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hold = true
 }
 
-// Resume executes what was held.
+// Resume executes the held orders.
 func (s *Server) Resume() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,14 +149,15 @@ func (s *Server) Resume() {
 	}
 }
 
-// Hide keeps the newest n orders out of the exchange's lists and answers, until it is called again.
+// Hide keeps the newest n orders out of the exchange's lists and responses, until it is called
+// again.
 func (s *Server) Hide(n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hidden = n
 }
 
-// Orders are the accepted orders so far.
+// Orders returns the orders accepted so far.
 func (s *Server) Orders() []Order {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -166,28 +168,28 @@ func (s *Server) Orders() []Order {
 	return all
 }
 
-// Balance of an asset.
+// Balance returns the balance of an asset.
 func (s *Server) Balance(asset string) fixed.Value {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.balances[asset]
 }
 
-// Add changes a balance: a deposit, or below zero a withdrawal.
+// Add changes a balance: a deposit, or a withdrawal if negative.
 func (s *Server) Add(asset string, v fixed.Value) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.balances[asset] += v
 }
 
-// Log is each private call that came in, in order, as "METHOD form", with what was answered to it.
+// Log returns each private call received, in order, as "METHOD form", with its response.
 func (s *Server) Log() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return append([]string(nil), s.log...)
 }
 
-// Renewals of the dead man's switch.
+// Renewals returns how often the dead man's switch was renewed.
 func (s *Server) Renewals() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -294,7 +296,7 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 	return nil, []string{"EGeneral:Unknown method"}
 }
 
-// private checks who asks, and what for.
+// private authenticates a private call and dispatches it.
 func (s *Server) private(method string, r *http.Request, body string) (answer any, errs []string) {
 	form, err := url.ParseQuery(body)
 	if err != nil {
