@@ -25,7 +25,7 @@ type chainlink struct {
 	node *node
 	feed common.Address
 	// decimals of the answers, as configured or as first seen, and -1 until then. A feed whose
-	// decimals change is refused: it is another feed.
+	// decimals change is rejected: it is a different feed.
 	decimals atomic.Int64
 }
 
@@ -82,8 +82,8 @@ func (s *chainlink) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failur
 	return q, nil
 }
 
-// judge returns why a round is of no use, or nil. A good round has a price above 0 that was
-// answered in this very round, and was updated by the newest block.
+// judge returns why a round is unusable, or nil. A valid round has a price above 0 that was
+// answered in the same round, and was updated by the newest block.
 func judge(roundID, answer, updatedAt, answeredIn *big.Int, newest uint64) *remote.Failure {
 	refused := func(code remote.Code, format string, args ...any) *remote.Failure {
 		return &remote.Failure{Code: code, Detail: fmt.Sprintf(format, args...), Answered: true}

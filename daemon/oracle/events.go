@@ -14,8 +14,9 @@ import (
 // data of every event. It returns why it ended: the stream's end, an event of more than
 // MaxDocumentBytes, or what each returned.
 //
-// As the standard says, it passes over comments and the fields event, id and retry. It joins
-// several data lines of an event by line feeds. It drops an event that the stream's end cuts.
+// Following the standard, it skips comments and the fields event, id and retry. It joins several
+// data lines of an event by line feeds. It drops an event that is incomplete at the end of the
+// stream.
 func events(r io.Reader, each func(data []byte) *remote.Failure) *remote.Failure {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(make([]byte, 0, 4096), remote.MaxDocumentBytes)

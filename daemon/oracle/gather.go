@@ -6,15 +6,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
 
-// Gather polls all sources at the same time and returns one quote for each, in their order. It
-// returns at the latest when ctx is done. A source that has not answered by then has the reason
-// "deadline", and its later answer is dropped.
+// Gather polls all sources concurrently and returns one quote for each, in their order. It returns
+// at the latest when ctx is done. A source that has not responded by then has the reason
+// "deadline", and its late response is dropped.
 func Gather(ctx context.Context, sources []Source, tick uint64, nowMS int64) []Quote {
 	type answer struct {
 		index int
 		quote Quote
 	}
-	// The channel has room for all, so that a late source can end without a reader.
+	// The channel is buffered for all sources, so that a late goroutine can exit without a reader.
 	answers := make(chan answer, len(sources))
 	quotes := make([]Quote, len(sources))
 	for i, source := range sources {
@@ -28,7 +28,7 @@ func Gather(ctx context.Context, sources []Source, tick uint64, nowMS int64) []Q
 			continue
 		case <-ctx.Done():
 		}
-		// An answer that came at the same time as the deadline still counts.
+		// A response that arrived at the same time as the deadline still counts.
 		for {
 			select {
 			case a := <-answers:
@@ -42,8 +42,8 @@ func Gather(ctx context.Context, sources []Source, tick uint64, nowMS int64) []Q
 	return quotes
 }
 
-// poll polls one source. If the source panics, its quote says so: a bug in a source must not end
-// the daemon while a position is held.
+// poll polls one source. If the source panics, its quote reports the panic: a bug in a source must
+// not crash the daemon while a position is open.
 func poll(ctx context.Context, source Source, tick uint64, nowMS int64) (q Quote) {
 	name := source.Name()
 	defer func() {

@@ -17,11 +17,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
 
-// httpSource asks for a JSON document.
+// httpSource fetches a JSON document.
 type httpSource struct {
 	name                string
 	secret              credential.Dir
-	url                 string // with $(KEY), as the headers
+	url                 string // may contain $(KEY), as may the headers
 	headers             map[string]string
 	price, time, volume *path // time and volume may be nil
 	client              *http.Client
@@ -63,8 +63,8 @@ func (s *httpSource) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failu
 	return s.read(q, body)
 }
 
-// answered returns the quote of an answer that came now, with nothing in it but its times. The time
-// to the answer is measured on the monotonic clock, so that a step of the wall clock does not show.
+// answered returns a quote for a response that has just arrived, with only its times set. Latency
+// is measured on the monotonic clock, so a wall clock step does not affect it.
 func answered(nowMS int64, began time.Time, serverMS int64) Quote {
 	q := Quote{Received: nowMS + time.Since(began).Milliseconds(), Server: serverMS}
 	if serverMS != 0 {
@@ -104,7 +104,7 @@ func (s *httpSource) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	return q, nil
 }
 
-// decode keeps the digits of numbers as they are written. It refuses anything after the document.
+// decode keeps the digits of numbers as they are written. It rejects anything after the document.
 func decode(body []byte) (document any, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
@@ -117,7 +117,7 @@ func decode(body []byte) (document any, err error) {
 	return document, nil
 }
 
-// wordedJSON says where a document is not as expected. Go's own errors quote from the document.
+// wordedJSON describes where a document is malformed without quoting it, as Go's own errors would.
 func wordedJSON(err error) error {
 	var syntax *json.SyntaxError
 	var kind *json.UnmarshalTypeError

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// path is a place in a JSON document: $.name, $['any name'], $[0] and $.*, in any depth. $.* is the
-// only member of an object, whatever its name. Other forms of JSONPath are refused.
+// path is a location in a JSON document: $.name, $['any name'], $[0] and $.*, in any depth. $.* is
+// the only member of an object, whatever its name. Other forms of JSONPath are rejected.
 type path struct {
 	text  string
 	steps []step

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
 
-// node is a node of an EVM chain that a source asks.
+// node is the EVM node that a source queries.
 type node struct {
 	client  *evm.Client
 	chainID int64
@@ -27,8 +27,8 @@ func newNode(url string, secret credential.Dir, chainID int64) (*node, error) {
 	return &node{client, chainID}, nil
 }
 
-// ask asks for the newest block and for these reads of contracts, in one request. It fails if the
-// node is of another chain. Whether a read succeeded stands in the read.
+// ask fetches the newest block and these contract reads in one batch. It fails if the node serves
+// another chain. Each read carries its own error.
 func (n *node) ask(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.Failure) {
 	var (
 		chain hexutil.Uint64
@@ -53,7 +53,7 @@ func (n *node) ask(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.
 	return head, nil
 }
 
-// unanswered returns the failure that a call's error stands for.
+// unanswered converts a call's error to a failure.
 func unanswered(err error) *remote.Failure {
 	var e *evm.Error
 	if !errors.As(err, &e) {

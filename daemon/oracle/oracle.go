@@ -13,21 +13,21 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 )
 
-// Quote is what one source said in one tick: either a price, or why there is none. Err is empty for
-// a price. Else it is a reason code of package remote, a colon and a short text. It is the guards'
-// own type, so that nothing is lost on the way to them.
+// Quote is one source's result for one tick: either a price, or why there is none. Err is empty for
+// a price. Otherwise it is a reason code of package remote, a colon and a short text. It is the
+// guards' own type, so that nothing is lost in conversion.
 type Quote = guard.Quote
 
 // Source is one source of the price. One goroutine at a time polls it, once a tick.
 type Source interface {
 	// Name returns the configured name.
 	Name() string
-	// Poll asks for the price at a tick whose time is nowMS, in Unix milliseconds. It returns by the
+	// Poll fetches the price at a tick whose time is nowMS, in Unix milliseconds. It returns by the
 	// deadline of ctx and does not panic.
 	Poll(ctx context.Context, tick uint64, nowMS int64) Quote
 }
 
-// Close ends the connections that sources keep between polls. They must not be polled afterwards.
+// Close closes the connections that sources keep between polls. They must not be polled afterwards.
 func Close(sources []Source) error {
 	var errs []error
 	for _, s := range sources {
@@ -38,8 +38,8 @@ func Close(sources []Source) error {
 	return errors.Join(errs...)
 }
 
-// New makes the configured sources, in their order. It asks no server yet. It reads recorded
-// series, so that a bad one stops the start and not a tick.
+// New creates the configured sources, in their order. It makes no request. It reads recorded
+// series, so that a bad one fails at startup rather than in a tick.
 func New(configured []config.Source) ([]Source, error) {
 	files := map[string]*series.Series{}
 	sources := make([]Source, 0, len(configured))

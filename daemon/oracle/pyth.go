@@ -17,26 +17,27 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
 
-// The paths of Hermes' interface.
+// The paths of the Hermes API.
 const (
 	hermesLatest = "v2/updates/price/latest"
 	hermesStream = "v2/updates/price/stream"
 )
 
-// quietFor is how long a stream may be quiet. Hermes sends several prices a second, so a connection
-// that is quiet for longer is dead.
+// quietFor is the stream's idle timeout. Hermes sends several prices a second, so a connection that
+// is quiet for longer is dead.
 const quietFor = 15 * time.Second
 
-// pyth asks a Hermes server for one feed of the Pyth network.
+// pyth reads one Pyth feed from a Hermes server.
 type pyth struct {
 	name, feed string
 	url        string // of the document, or of the stream
 	maxBps     int64
-	token      credential.File // empty if the server wants none
+	token      credential.File // empty if the server requires none
 	client     *http.Client
 }
 
-// newPyth makes the source. It listens to the stream, or asks at every poll.
+// newPyth creates the source, which either subscribes to the stream or sends a request at every
+// poll.
 func newPyth(name string, c config.PythSource) (Source, error) {
 	base, err := url.Parse(c.URL)
 	if err != nil || base.Host == "" {
@@ -47,7 +48,7 @@ func newPyth(name string, c config.PythSource) (Source, error) {
 		path = hermesStream
 	}
 	at := base.JoinPath(path)
-	query := at.Query() // keeps what the server's URL carries
+	query := at.Query() // preserves the URL's own parameters
 	query.Set("ids[]", "0x"+c.Feed)
 	query.Set("parsed", "true")
 	at.RawQuery = query.Encode()
@@ -87,7 +88,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 	defer cancel(nil)
 	quiet := time.AfterFunc(quietFor, func() { cancel(errQuiet) })
 	defer quiet.Stop()
-	response, _, failure := remote.Open(ctx, p.client, p.url, header) // its Date says the time of the connection, which is of no use later
+	response, _, failure := remote.Open(ctx, p.client, p.url, header) // its Date header is the connection time, which soon goes stale
 	if failure != nil {
 		return failure
 	}
@@ -100,7 +101,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 		q, failure := p.read(Quote{}, data)
 		onQuote(q, failure)
 		if failure != nil && !failure.Answered {
-			return failure // the server sends something else than was asked for: connect again
+			return failure // not the data that was requested: reconnect
 		}
 		return nil
 	})
@@ -112,8 +113,8 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 
 var errQuiet = fmt.Errorf("nothing came for %v", quietFor)
 
-// header returns a header with the token. The token is read each time, so that a new one counts at
-// once.
+// header returns a header with the token. The token is read each time, so that a rotation takes
+// effect immediately.
 func (p *pyth) header() (http.Header, *remote.Failure) {
 	header := http.Header{}
 	if p.token == "" {
@@ -165,9 +166,9 @@ func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	return q, nil
 }
 
-// price reads price and confidence, each a whole number times ten to the exponent. It refuses a
-// confidence that is too wide. Digits beyond the ninth after the point are dropped from the price,
-// and round the confidence up. So rounding lets no price pass that is not sure enough.
+// price reads price and confidence, each a whole number times ten to the exponent. It rejects a
+// confidence interval that is too wide. Digits beyond the ninth after the point are dropped from
+// the price, and round the confidence up. So rounding never admits a price that is too uncertain.
 func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f *remote.Failure) {
 	failed := func(code remote.Code, format string, args ...any) (fixed.Value, fixed.Value, *remote.Failure) {
 		return 0, 0, remote.Failed(code, fmt.Errorf(format, args...))

@@ -60,14 +60,14 @@ type stepped struct {
 
 func (s stepped) Name() string { return s.name }
 
-// Poll gives the tick's time as publish time: what is stepped never grows old.
+// Poll uses the tick's time as the publish time, so a stepped price never goes stale.
 func (s stepped) Poll(_ context.Context, tick uint64, nowMS int64) Quote {
 	row, _ := s.series.At(s.offset, tick)
 	return Quote{Source: s.name, Price: row.Price, Volume: row.Volume, Published: nowMS, Received: nowMS}
 }
 
 // recorded plays a recording by the clock: the last row that is due, published at its own time,
-// moved by shiftMS. After the last row nothing comes, and it grows old.
+// moved by shiftMS. After the last row the price goes stale.
 type recorded struct {
 	name    string
 	series  *series.Series
@@ -83,7 +83,7 @@ const unplayed = -2
 func (r *recorded) Name() string { return r.name }
 
 // Poll implements Source. The volume is that of the rows that became due since the last poll. It is
-// 0 if the row was shown before, and that of the row alone at the first poll.
+// 0 if the row was returned before, and that of the row alone at the first poll.
 func (r *recorded) Poll(_ context.Context, _ uint64, nowMS int64) Quote {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	// halfBlock: the walk goes so many steps away from its start and then back on the same way, again
-	// and again with other steps. So the price at any tick is computed from at most so many steps
-	// (microseconds), and a restarted daemon sees the same market.
+	// halfBlock is the number of steps that the walk takes from its start before it retraces them.
+	// The cycle then repeats with different steps. The price at any tick can thus be computed in at
+	// most this many steps (microseconds), and a restarted daemon sees the same market.
 	halfBlock = 512
-	// noiseBps is the most by which a source lies beside the walk.
+	// noiseBps is a source's maximum deviation from the walk.
 	noiseBps = 1
 )
 
 // simulated is a seeded random walk: a pure function of seed, start, step and tick. It stays
-// between half of its start and one and a half of it. Sources of one walk differ by a noise of at
-// most 1 bps each, made from their names.
+// between half of its start and 1.5 times its start. Sources of one walk differ by a noise of at
+// most 1 bps each, derived from their names.
 type simulated struct {
 	name             string
 	salt             uint64
@@ -50,7 +50,7 @@ func newSimulated(name string, c config.SimulatedSource) (*simulated, error) {
 
 func (s *simulated) Name() string { return s.name }
 
-// Poll gives the tick's time as publish time, and one to ten units as volume.
+// Poll uses the tick's time as publish time, and one to ten units as volume.
 func (s *simulated) Poll(_ context.Context, tick uint64, nowMS int64) Quote {
 	price, err := s.walk(tick)
 	if err == nil {
@@ -82,14 +82,14 @@ func (s *simulated) walk(tick uint64) (fixed.Value, error) {
 	return price, nil
 }
 
-// nudge moves a price by at most parts/whole of it, as random says, and the other way where it
-// would leave the bounds.
+// nudge moves a price by at most parts/whole of it, as determined by random, and reverses direction
+// if it would leave the bounds.
 func (s *simulated) nudge(price, parts, whole fixed.Value, random uint64) (fixed.Value, error) {
 	most, err := fixed.MulDiv(price, parts, whole, fixed.TowardZero)
 	if err != nil {
 		return 0, err
 	}
-	// The high word of the product is even over 0 to 2*most, without a division.
+	// The high word of the product is uniform over 0 to 2*most, without a division.
 	high, _ := bits.Mul64(random, 2*uint64(most)+1)
 	move := fixed.Value(high) - most
 	next, err := price.Add(move)

@@ -18,9 +18,9 @@ import (
 // uniswapV2 reads the spot price of a Uniswap V2 pair: its reserve of quote divided by that of
 // base, at the newest block.
 //
-// Whoever has enough capital for one transaction can set this price to anything within a block. So
-// it must never be the only source. In a quorum, at least as many sources of another kind must
-// agree with it.
+// An attacker with enough capital for one transaction can manipulate this price arbitrarily within
+// a block. So it must never be the only source. In a quorum, at least as many sources of another
+// kind must agree with it.
 type uniswapV2 struct {
 	name       string
 	node       *node
@@ -77,8 +77,8 @@ func (s *uniswapV2) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failur
 	if q.Price, failure = t.price(base, quote, s.minReserve); failure != nil {
 		return q, failure
 	}
-	// The reserves hold as of the newest block, however long ago somebody traded: a swap would meet
-	// them now.
+	// The reserves are current as of the newest block, however old the last trade is: a swap would
+	// execute against them now.
 	q.Published = int64(head.Time) * 1000
 	return q, nil
 }
@@ -106,7 +106,7 @@ func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Valu
 	return price, nil
 }
 
-// learn returns the pair's tokens and their decimals. It asks for them once.
+// learn returns the pair's tokens and their decimals. It fetches them once.
 func (s *uniswapV2) learn(ctx context.Context) (*tokens, *remote.Failure) {
 	if t := s.tokens.Load(); t != nil {
 		return t, nil

@@ -8,28 +8,28 @@ import (
 	"sync/atomic"
 )
 
-// The paths of Hermes' interface, below whatever the server's URL carries.
+// The paths of the Hermes API, relative to the server's URL.
 const (
 	latestPath = "/v2/updates/price/latest"
 	streamPath = "/v2/updates/price/stream"
 )
 
-// Server is an http.Handler of one feed. Its fields are set before it is asked.
+// Server is an http.Handler for one feed. Set its fields before the first request.
 type Server struct {
 	// Feed is the ID of the feed that it has: 64 hex digits, in lower case.
 	Feed string
-	// Token that a question must carry; empty for none.
+	// Token is the token that a request must carry; empty for none.
 	Token string
-	// Latest answers a good question for the newest price.
+	// Latest handles a valid request for the latest price.
 	Latest func(w http.ResponseWriter)
-	// Stream answers a good question for the stream: the connection-th connection, counted from 1. The
-	// stream ends when it returns.
+	// Stream handles a valid stream request. connection numbers the connections from 1. The stream
+	// ends when it returns.
 	Stream func(w http.ResponseWriter, r *http.Request, connection int64)
 
 	asked atomic.Int64
 }
 
-// Asked is how many good questions came so far.
+// Asked returns the number of valid requests so far.
 func (s *Server) Asked() int64 { return s.asked.Load() }
 
 // ServeHTTP implements http.Handler.
@@ -68,7 +68,7 @@ func Update(id, price, conf string, expo, publishTime int64) string {
 		id, price, conf, expo, publishTime, publishTime, publishTime+1, publishTime)
 }
 
-// Send writes an event as Hermes does, and sees to it that it leaves.
+// Send writes an event as Hermes does, and flushes it.
 func Send(w http.ResponseWriter, data string) {
 	_, _ = io.WriteString(w, "data:"+data+"\n\n")
 	_ = http.NewResponseController(w).Flush()

@@ -1,4 +1,4 @@
-// Package moment reads times as price sources and recordings write them.
+// Package moment parses the timestamp formats of price sources and recordings.
 package moment
 
 import (

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// MaxDocumentBytes is the longest answer that is read.
+// MaxDocumentBytes is the largest response that is read.
 const MaxDocumentBytes = 64 << 10
 
 const (
@@ -23,16 +23,16 @@ const (
 	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
 )
 
-// LongestWait bounds how long a server can ask not to be asked.
+// LongestWait caps the delay that a server can request.
 const LongestWait = 10 * time.Minute
 
 // DefaultWait is the wait after "too many requests" without Retry-After. Hermes sends no such
-// header, and lets nobody in for a minute.
+// header, and blocks the client for a minute.
 const DefaultWait = time.Minute
 
-// NewClient makes an HTTP client with connections of its own: a source that hangs must not take
-// those of another. It follows a redirect only on the same host and never out of TLS, because
-// another host would see the URL's and the header's credentials.
+// NewClient returns an HTTP client with its own connection pool, so that a hanging source cannot
+// starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
+// because another host would see the URL's and the header's credentials.
 func NewClient() *http.Client {
 	return &http.Client{
 		CheckRedirect: checkRedirect,
@@ -63,9 +63,9 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// Get asks for a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
-// It is 0 if no header says the time of the answer, and is also returned beside a failure of the
-// status.
+// Get fetches a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
+// It is 0 if no header gives the time of the response, and is also returned with an HTTP status
+// failure.
 func Get(ctx context.Context, client *http.Client, address string, header http.Header) (body []byte, serverMS int64, f *Failure) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -84,7 +84,7 @@ func Get(ctx context.Context, client *http.Client, address string, header http.H
 	return body, serverMS, nil
 }
 
-// Open is Get without reading the body. The answer has status 200, ends with ctx, and must be
+// Open is Get without reading the body. The response has status 200, ends with ctx, and must be
 // closed.
 func Open(ctx context.Context, client *http.Client, address string, header http.Header) (*http.Response, int64, *Failure) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
@@ -108,8 +108,7 @@ func Open(ctx context.Context, client *http.Client, address string, header http.
 	return response, serverMS, nil
 }
 
-// serverClock reads the Date header. It returns 0 for an answer from a cache, whose date is an old
-// one.
+// serverClock reads the Date header. It returns 0 for a cached response, whose date is stale.
 func serverClock(h http.Header) int64 {
 	if age := h.Get("Age"); age != "" && age != "0" {
 		return 0
@@ -153,8 +152,8 @@ func retryAfter(h http.Header) (wait time.Duration, ok bool) {
 	return until.Sub(now), true
 }
 
-// Worded returns the failure for an HTTP client's error. It takes over only known parts, because
-// the error's own text has the URL.
+// Worded converts an HTTP client's error to a failure. It copies only known parts, because the
+// error's own text contains the URL.
 func Worded(err error) *Failure {
 	var (
 		inner  *url.Error

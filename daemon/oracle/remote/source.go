@@ -15,30 +15,30 @@ import (
 
 // The settings of the breaker and of the retries within a tick.
 const (
-	// TripAfter is how many failed polls in a row open the breaker.
+	// TripAfter is the number of consecutive failed polls that opens the breaker.
 	TripAfter = 3
 	// OpenFor is how long the breaker stays open.
 	OpenFor = 5 * time.Second
-	// MaxTries is how often one poll asks at most.
+	// MaxTries is the maximum number of attempts in one poll.
 	MaxTries = 3
 
 	firstPause = 50 * time.Millisecond
 	growth     = 3
-	jitter     = 0.5 // the random part of a pause
+	jitter     = 0.5 // the random part of a backoff delay
 )
 
-// Asker asks a source once.
+// Asker makes a single request to a source.
 type Asker interface {
 	// Name returns the configured name.
 	Name() string
-	// Ask asks once and returns by the deadline of ctx. nowMS is the current time in Unix
-	// milliseconds. After a failure, the quote still holds what is known: when we asked, when the
-	// answer came, and the server's clock.
+	// Ask makes one request and returns by the deadline of ctx. nowMS is the current time in Unix
+	// milliseconds. After a failure, the quote still holds what is known: the request time, the
+	// response time, and the server's clock.
 	Ask(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
 }
 
-// Source adds retries, a breaker and the server's own pauses to an Asker. It is safe for concurrent
-// use.
+// Source adds retries, a circuit breaker and Retry-After handling to an Asker. It is safe for
+// concurrent use.
 type Source struct {
 	asker   Asker
 	breaker *gobreaker.CircuitBreaker[guard.Quote]
@@ -63,10 +63,10 @@ func New(a Asker) *Source {
 	})}
 }
 
-// Name returns the name of the asker.
+// Name returns the name of the Asker.
 func (s *Source) Name() string { return s.asker.Name() }
 
-// Poll asks, or returns at once with the reason why it does not.
+// Poll fetches a quote, or returns immediately with the reason if requests are suspended.
 func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	began := time.Now()
 	not := func(code Code, detail string) guard.Quote {
@@ -91,8 +91,8 @@ func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	return q
 }
 
-// try asks, and asks again if that may help and there is time. It keeps what a failed try found out
-// about the server's clock.
+// try makes a request, and retries transient failures while time remains. It keeps the server clock
+// reading from a failed attempt.
 func (s *Source) try(ctx context.Context, began time.Time, nowMS int64) (guard.Quote, error) {
 	pauses := &backoff.ExponentialBackOff{InitialInterval: firstPause, RandomizationFactor: s.jitter, Multiplier: growth,
 		MaxInterval: time.Second}
@@ -119,7 +119,7 @@ func (s *Source) try(ctx context.Context, began time.Time, nowMS int64) (guard.Q
 	return q, nil
 }
 
-// failed notes the reason, and how long the source wants to be left alone.
+// failed records the reason, and how long to wait before the next request.
 func (s *Source) failed(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -10,14 +10,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// The pauses between two connections of a stream. They grow until something arrives.
+// The reconnect backoff of a stream. It grows until data arrives.
 const (
 	firstReconnect   = 500 * time.Millisecond
 	longestReconnect = 30 * time.Second
 	reconnectGrowth  = 2
 )
 
-// Listener is a source that sends prices by itself.
+// Listener is a source that pushes prices.
 type Listener interface {
 	// Name returns the configured name.
 	Name() string
@@ -28,12 +28,12 @@ type Listener interface {
 
 // Stream is a source that returns the last quote of a Listener. It is safe for concurrent use.
 //
-// The stream connects at the first poll. If the connection ends, it connects again after a pause.
-// The pause grows, or is as long as the server wants. Only the very first poll waits for an answer.
-// So the stream needs no circuit breaker.
+// The stream connects at the first poll. If the connection ends, it reconnects with backoff, or
+// after the delay that the server requests. Only the very first poll waits for a quote. So the
+// stream needs no circuit breaker.
 //
-// While a new connection is made, the last price stays and grows old. It is dropped if the
-// connection fails, or if something else than a price arrives.
+// During a reconnect the last price is kept and ages. It is dropped if the connection fails, or if
+// anything other than a price arrives.
 type Stream struct {
 	listener Listener
 	jitter   float64
@@ -42,7 +42,7 @@ type Stream struct {
 	ended    chan struct{}
 
 	mu       sync.Mutex
-	answered chan struct{} // closed when there is an answer
+	answered chan struct{} // closed at the first quote or failure
 	quote    guard.Quote
 	failure  *Failure
 	arrived  time.Time // by Go's monotonic clock
@@ -57,7 +57,7 @@ func NewStream(l Listener) *Stream {
 // Name returns the name of the listener.
 func (s *Stream) Name() string { return s.listener.Name() }
 
-// Poll returns the last answer.
+// Poll returns the latest quote.
 func (s *Stream) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	s.start.Do(s.run)
 	select {
@@ -75,7 +75,8 @@ func (s *Stream) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	return q
 }
 
-// Close ends the connection and waits for its end. The stream must not be polled afterwards.
+// Close closes the connection and waits for the listener to return. The stream must not be polled
+// afterwards.
 func (s *Stream) Close() error {
 	s.start.Do(func() { close(s.ended) })
 	if s.stop != nil {
@@ -115,8 +116,8 @@ func (s *Stream) listen(ctx context.Context) {
 	}
 }
 
-// once listens on one connection. It catches a panic, because a bug in a listener must not end a
-// daemon that holds a position.
+// once listens on one connection. It recovers from a panic, because a bug in a listener must not
+// crash a daemon that holds a position.
 func (s *Stream) once(ctx context.Context, onQuote func(guard.Quote, *Failure)) (f *Failure) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -127,7 +128,7 @@ func (s *Stream) once(ctx context.Context, onQuote func(guard.Quote, *Failure)) 
 	return s.listener.Listen(ctx, onQuote)
 }
 
-// say sets the answer from now on.
+// say sets the quote that Poll returns.
 func (s *Stream) say(q guard.Quote, f *Failure, received bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -4,5 +4,5 @@
 //
 // Recordings are for tests, demos and paper trading only. They are played one row a tick, or by
 // their own times. Prices and volumes are exact up to nine digits after the point. Further digits
-// are cut off.
+// are truncated.
 package series

@@ -17,15 +17,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/moment"
 )
 
-// MaxBytes is the longest recording that Read takes.
+// MaxBytes is the longest recording that Read accepts.
 const MaxBytes = 64 << 20
 
-// Read reads a recording. A text that begins with { is JSONL, with an object a line. Any other is
-// CSV, with a header and then a row an observation.
+// Read reads a recording. A text that begins with { is JSONL, with one object per line. Any other
+// is CSV, with a header and then one row per observation.
 //
 // The columns or members are price or close, and optionally volume or quantity. A time is in ts_ms
 // (Unix milliseconds), time (Unix seconds, milliseconds or RFC 3339) or date (a day, in UTC). Other
-// columns are passed over. A member of JSONL is a number or a string. Errors have the name and the
+// columns are ignored. A member of JSONL is a number or a string. Errors include the name and the
 // line.
 func Read(name string, r io.Reader) (*Series, error) {
 	limited := &io.LimitedReader{R: r, N: MaxBytes + 1}
@@ -47,7 +47,7 @@ func Read(name string, r io.Reader) (*Series, error) {
 	return s, nil
 }
 
-// begins says what the first byte is that is no space.
+// begins returns the first non-whitespace byte.
 func begins(r *bufio.Reader, with byte) bool {
 	for n := 1; ; n++ {
 		seen, err := r.Peek(n)
@@ -77,7 +77,7 @@ func readCSV(s *Series, r io.Reader) error {
 	}
 	at := map[string]int{}
 	for i, name := range slices.Backward(header) {
-		at[name] = i // of two columns of a name, the first counts
+		at[name] = i // the first of two columns with the same name wins
 	}
 	for {
 		record, err := rows.Read()
@@ -159,10 +159,10 @@ func object(line []byte) (map[string]string, error) {
 	return members, nil
 }
 
-// columns are the names of those that are there.
+// columns are the names of the columns that are present.
 type columns struct{ price, volume, time, date string }
 
-// findColumns finds them among the names of a header or of an object's members.
+// findColumns finds the columns among the names of a header or of an object's members.
 func findColumns(names []string) (c columns, err error) {
 	one := func(wanted ...string) string {
 		var found []string
@@ -178,7 +178,7 @@ func findColumns(names []string) (c columns, err error) {
 	}
 	c.price, c.volume, c.time, c.date = one("price", "close"), one("volume", "quantity"), one("ts_ms", "time"), one("date")
 	if c.price == "" && err == nil {
-		err = errors.New("expected a column price or close, found none") // the file may be anything, also a key, so nothing of it is shown
+		err = errors.New("expected a column price or close, found none") // the file could be a key, so do not quote it
 	}
 	return c, err
 }
@@ -211,7 +211,7 @@ func (s *Series) add(line int, c columns, field func(name string) string) error 
 	if c.date != "" {
 		row.Date = strings.Clone(field(c.date))
 		if c.time == "" {
-			row.MS, _ = moment.ParseDate(row.Date) // a label, unless it is played by
+			row.MS, _ = moment.ParseDate(row.Date) // only a label, unless playback is by time
 		}
 	}
 	s.Rows, s.lines = append(s.Rows, row), append(s.lines, line)

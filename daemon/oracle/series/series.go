@@ -15,7 +15,7 @@ import (
 type Series struct {
 	// Name is the name of the recording in this package, or of the file.
 	Name string
-	// Symbol says what was recorded. It is empty for a file.
+	// Symbol names what was recorded. It is empty for a file.
 	Symbol string
 	// Rows are in the order of the recording.
 	Rows []Row
@@ -25,8 +25,8 @@ type Series struct {
 
 // Row is one price.
 type Row struct {
-	// MS is when the price was published, in Unix milliseconds. It is 0 if the recording does not
-	// say it.
+	// MS is when the price was published, in Unix milliseconds. It is 0 if the recording has no
+	// times.
 	MS int64
 	// Date is the text of the recording's date column. It is empty if there is none.
 	Date string
@@ -36,7 +36,7 @@ type Row struct {
 	Volume fixed.Value
 }
 
-// At returns the row for a tick, and its place. After the last row the recording starts again.
+// At returns the row for a tick, and its index. After the last row the recording starts again.
 func (s *Series) At(offset, tick uint64) (row Row, index int) {
 	length := uint64(len(s.Rows))
 	// The sum of two remainders cannot overflow. The sum of two ticks could.
@@ -65,7 +65,7 @@ func (s *Series) Timed() error {
 	return nil
 }
 
-// Due returns the place of the last row that was published by ms. It returns -1 before the first
+// Due returns the index of the last row that was published by ms. It returns -1 before the first
 // row. The recording must be Timed.
 func (s *Series) Due(ms int64) int {
 	return sort.Search(len(s.Rows), func(i int) bool { return s.Rows[i].MS > ms }) - 1
