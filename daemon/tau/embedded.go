@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 )
 
-// EmbeddedVersion is the version of the embedded engine. It changes when a spec could give another
-// result than before, so that old and new records can be told apart.
+// EmbeddedVersion is the version of the embedded engine. It changes when a spec could give a
+// different result, so that old and new records can be told apart.
 const EmbeddedVersion = "tau-subset/1"
 
 // Embedded runs a spec inside this process. A Step takes well under a microsecond and allocates
@@ -21,8 +21,8 @@ type Embedded struct {
 
 var _ Engine = (*Embedded)(nil)
 
-// NewEmbedded compiles a spec. name appears in messages and in Info. The error holds everything
-// that is wrong with the spec, each finding with its place; see lang.Findings.
+// NewEmbedded compiles a spec. name appears in messages and in Info. The error lists every finding
+// about the spec with its position; see lang.Findings.
 func NewEmbedded(name string, src []byte) (*Embedded, error) {
 	p, err := lang.Load(name, src)
 	if err != nil {
@@ -45,7 +45,7 @@ func (e *Embedded) Info() Info { return e.info }
 // InitialRows returns the rows before the first input line, for callers that print a whole run.
 func (e *Embedded) InitialRows() [][]uint64 { return e.program.InitialRows() }
 
-// Step implements Engine. It fails if ctx has ended, although it never waits. So a caller whose
+// Step implements Engine. It fails if ctx is done, although it never blocks. So a caller whose
 // deadline has passed gets no verdict from any engine.
 func (e *Embedded) Step(ctx context.Context, in, out []uint64) error {
 	if err := ctx.Err(); err != nil {

@@ -37,7 +37,7 @@ type Info struct {
 // values. An engine has passed these rows when the caller gets it: the first Step reads the first
 // input line.
 type Engine interface {
-	// Info describes the engine and its spec. It never changes.
+	// Info describes the engine and its spec. The result is constant.
 	Info() Info
 
 	// Step runs one tick. It reads one value for each input stream from in, and writes one for each
@@ -54,7 +54,7 @@ type Engine interface {
 	// if a value does not fit its stream. The state is then unchanged.
 	Restore(state []uint64) error
 
-	// Close ends the engine. No other method may be called after it.
+	// Close releases the engine's resources. No other method may be called after it.
 	Close() error
 }
 

@@ -98,14 +98,14 @@ func files(ports []Port) string {
 // Has reports whether the spec reads input port i.
 func (w *Wiring) Has(i int) bool { return w.has[i] }
 
-// Encode copies the values of the input ports to the places of their streams.
+// Encode copies the values of the input ports to the positions of their streams.
 func (w *Wiring) Encode(ports, streams []uint64) {
 	for i, p := range w.in {
 		streams[i] = ports[p]
 	}
 }
 
-// Decode copies the values of the output streams to the places of their ports. It fails if the
+// Decode copies the values of the output streams to the positions of their ports. It fails if the
 // number of values is wrong or if a value does not fit its type. The error names the stream.
 func (w *Wiring) Decode(streams, ports []uint64) error {
 	if len(streams) != len(w.out) {

@@ -1,6 +1,6 @@
 package lang
 
-// Dir says whether a stream is read or written.
+// Dir indicates whether a stream is read or written.
 type Dir bool
 
 // The two directions. An input's name must start with i and an output's with o, because the binary
@@ -37,7 +37,7 @@ type Decl struct {
 // Spec is a parsed spec. Check reports whether it is valid.
 type Spec struct {
 	Decls   []Decl // in the order of the text
-	Formula *Node  // what stands after "always"
+	Formula *Node  // the formula after "always"
 	src     *source
 }
 
@@ -70,7 +70,7 @@ const (
 type Node struct {
 	Op      Op
 	A, B, C *Node // operands; for a conditional the condition, the then part and the else part
-	Pos     Pos   // the place of the operator, the name or the constant
+	Pos     Pos   // the position of the operator, the name or the constant
 	Paren   bool  // the node is in parentheses
 
 	Name string // the stream, for OpRef

@@ -25,7 +25,7 @@ type node struct {
 	stream  int    // for input and past
 	back    int    // for past
 	op      opcode // for computed
-	a, b, c int    // the operands' places in nodes
+	a, b, c int    // the operands' indexes in nodes
 }
 
 func newBuilder(m *model) *builder {

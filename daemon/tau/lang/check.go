@@ -21,7 +21,7 @@ type expr struct {
 // ref is a stream at one time.
 type ref struct {
 	dir    Dir
-	stream int // its place among the inputs or the outputs
+	stream int // its index among the inputs or the outputs
 	back   int // how many ticks ago
 }
 
@@ -38,8 +38,8 @@ type model struct {
 
 type row struct{ output, row int }
 
-// Check reports whether both engines run the spec alike. The error holds everything that is wrong
-// with the spec; Findings returns each finding with its place.
+// Check reports whether both engines run the spec alike. The error lists every problem in the spec;
+// Findings returns each with its position.
 func (s *Spec) Check() error {
 	_, err := s.resolve()
 	return err
@@ -72,7 +72,7 @@ func (c *checker) errorf(pos Pos, format string, args ...any) {
 	c.errs = append(c.errs, c.spec.src.errorf(pos, format, args...))
 }
 
-// reserved holds the names that the binary's grammar could read as something else than a stream.
+// reserved holds the names that the binary's grammar could read as something other than a stream.
 var reserved = map[string]bool{"in": true, "out": true, "i": true, "o": true}
 
 func (c *checker) declarations() {
@@ -114,7 +114,7 @@ func (c *checker) declarations() {
 	}
 }
 
-// definition is the value of an output and the place of its equation.
+// definition is the value of an output and the position of its equation.
 type definition struct {
 	value *expr
 	pos   Pos

@@ -1,7 +1,7 @@
 package lang
 
-// Program is a compiled spec: a list of instructions that work on 64-bit registers. It never
-// changes, and any number of machines may run it at the same time.
+// Program is a compiled spec: a list of instructions that work on 64-bit registers. It is
+// immutable, and any number of machines may run it concurrently.
 type Program struct {
 	info    Info
 	initial [][]uint64 // the rows before the first input line
@@ -56,8 +56,8 @@ const (
 	opCount
 )
 
-// history says where the past values of an output are. The value of one tick ago is in register
-// first, and the oldest one in register first+depth-1.
+// history locates the past values of an output. The value of one tick ago is in register first, and
+// the oldest one in register first+depth-1.
 type history struct {
 	output, first, depth int
 }

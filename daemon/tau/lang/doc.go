@@ -22,13 +22,13 @@
 // no input and follow no equation. Their outputs have their initial values, or 0. Row k reads the
 // first input line. A [Machine] starts there; Program.InitialRows returns the rows before.
 //
-// # What the package promises
+// # Guarantees
 //
 // A spec that Check accepts gives the same rows here and in the real binary, bit for bit. This was
 // tested against recorded runs of Tau 0.7.0-alpha with a mirror output for every input. Check
-// refuses what the binary computes wrongly or leaves to chance, and says why:
+// rejects, with an explanation, what the binary computes incorrectly or leaves unspecified:
 //
-//   - an output without an equation, or outputs of one tick that depend on each other in a circle
+//   - an output without an equation, or outputs of one tick that depend on each other cyclically
 //   - a look-back at an input
 //   - a bit vector that is looked back at and has no initial value
 //   - a sum with the same stream twice, or with bitwise operators
@@ -39,10 +39,10 @@
 // Evaluation depends only on state and inputs. It uses no clock and no randomness, and allocates
 // nothing. It cannot fail if the inputs fit their types.
 //
-// # What the package does not do
+// # Limitations
 //
-// The binary accepts more, such as implications, quantifiers and other types. The binary also calls
-// a few specs unsatisfiable, or never starts on them, although Check accepts them. Whether a
-// look-back cancels is decided exactly for bits. A comparison or a sum of bit vectors counts as one
-// unknown value.
+// The binary accepts more, such as implications, quantifiers and other types. The binary also
+// reports a few specs as unsatisfiable, or never starts on them, although Check accepts them.
+// Whether a look-back cancels is decided exactly for bits. A comparison or a sum of bit vectors
+// counts as one unknown value.
 package lang

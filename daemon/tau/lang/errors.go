@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Pos is a place in a text. Lines and columns count from 1. A column is one character.
+// Pos is a position in a text. Lines and columns count from 1. A column is one character.
 type Pos struct{ Line, Col int }
 
 // Error is one finding about a spec.
@@ -106,7 +106,7 @@ func (s *source) errorf(pos Pos, format string, args ...any) *Error {
 	return e
 }
 
-// sorted orders the findings by place. It returns nil if there are none.
+// sorted orders the findings by position. It returns nil if there are none.
 func (l specErrors) sorted() error {
 	if len(l) == 0 {
 		return nil

@@ -37,7 +37,7 @@ func (t token) String() string {
 }
 
 // punctuation lists all operators, the longest first. Some are not in the subset. The parser knows
-// them so that it can say what to write instead.
+// them so that it can suggest a replacement.
 var punctuation = []string{
 	"<->", ":=", "&&", "||", "^^", "->", "<-", "!=", "<=", ">=", "==", "<<", ">>",
 	":", ".", ",", "[", "]", "(", ")", "'", "&", "^", "|", "+", "-", "=", "<", ">", "?", "!", "*", "/", "%", "~",

@@ -20,7 +20,7 @@ func (p *Program) NewMachine() *Machine {
 	return m
 }
 
-// ValueError says that an input value does not fit its stream.
+// ValueError reports that an input value does not fit its stream.
 type ValueError struct {
 	Stream Stream
 	Value  uint64
@@ -30,7 +30,7 @@ func (e *ValueError) Error() string {
 	return fmt.Sprintf("input %s: expected 0 to %d (%s), found %d", e.Stream.Name, e.Stream.Max(), typeName(e.Stream.Bits), e.Value)
 }
 
-// ShapeError says that the number of values is wrong.
+// ShapeError reports that the number of values is wrong.
 type ShapeError struct {
 	What        string // "inputs", "outputs" or "snapshot values"
 	Want, Found int
@@ -138,7 +138,7 @@ func (m *Machine) Snapshot(dst []uint64) []uint64 {
 	return dst
 }
 
-// Restore sets the state to an earlier Snapshot. It refuses a wrong number of values and a value
+// Restore sets the state to an earlier Snapshot. It rejects a wrong number of values and a value
 // that does not fit its output. The state is then unchanged.
 func (m *Machine) Restore(state []uint64) error {
 	if len(state) != len(m.p.info.State) {

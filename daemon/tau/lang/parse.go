@@ -16,7 +16,7 @@ const (
 	MaxLookback = 4096    // the largest J in oX[t-J]
 )
 
-// Parse reads a spec. Findings returns the places of its errors.
+// Parse reads a spec. Findings returns the positions of its errors.
 func Parse(file string, src []byte) (*Spec, error) {
 	s := newSource(file, src)
 	if len(src) > MaxSource {
@@ -41,7 +41,7 @@ type parser struct {
 	lexer
 	tok   token
 	depth int
-	begun bool // whether the text has shown to be a spec
+	begun bool // whether the text is known to be a spec
 }
 
 func (p *parser) spec() (spec *Spec, err error) {
@@ -50,7 +50,7 @@ func (p *parser) spec() (spec *Spec, err error) {
 		case nil:
 		case *Error:
 			if !p.begun {
-				// The file may be anything, also a key, so nothing of it is shown.
+				// The file could be a key, so do not quote it.
 				e = &Error{File: e.File, Pos: e.Pos,
 					Msg: `expected a Tau spec, which begins with a declaration such as i1 : sbf := in file("i1.in"). or with "always"; found another text`}
 			}
@@ -149,7 +149,7 @@ func (p *parser) width() int {
 }
 
 // formula reads a formula or a term. Its operators show which one it is. The operators of formulas
-// bind less tightly than those of terms. So one function reads both and never has to go back.
+// bind less tightly than those of terms. So one function reads both and never has to backtrack.
 func (p *parser) formula() *Node {
 	p.enter()
 	defer p.leave()
@@ -314,7 +314,7 @@ func (p *parser) constant() *Node {
 
 func isBinary(op Op) bool { b := op.binding(); return b >= 1 && b <= 7 }
 
-// outside says what to write instead of an operator that the subset does not have.
+// outside suggests a replacement for an operator that the subset does not have.
 var outside = map[kind]string{
 	"->":  "write an implication as a conditional, ((c) ? (a) : (b)), that defines the output in both branches",
 	"<->": "write o[t] = term for bits, or a conditional",

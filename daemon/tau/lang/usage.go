@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// usage says which references can change the value of an equation (live) and which cancel (dead).
-// Each stream at each time is listed once, at its first place in the text.
+// usage records which references can change the value of an equation (live) and which cancel
+// (dead). Each stream at each time is listed once, at its first position in the text.
 type usage struct{ live, dead []*expr }
 
 // findUsage builds a binary decision diagram for each bit of the value. A reference matters exactly
@@ -121,7 +121,7 @@ func (f *finder) support(root int32, seen map[int32]bool) bool {
 	return true
 }
 
-// mark notes what a variable stands for. For a comparison, it looks into both sides, because
+// mark records what a variable stands for. For a comparison, it looks into both sides, because
 // references may cancel there.
 func (f *finder) mark(e *expr) {
 	switch {
@@ -165,7 +165,8 @@ func key(e *expr) string {
 	return b.String()
 }
 
-// bdd is a reduced ordered binary decision diagram. It can only say what a function depends on.
+// bdd is a reduced ordered binary decision diagram. It is only used to find what a function depends
+// on.
 type bdd struct {
 	nodes  []bddNode
 	unique map[bddNode]int32

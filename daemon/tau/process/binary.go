@@ -96,8 +96,8 @@ func (o *Options) binaryError(err error) error {
 }
 
 const (
-	// The binary answers in about 10 ms, but a busy machine may take longer. A longer StartDeadline
-	// is used instead.
+	// The binary responds in about 10 ms, but a busy machine may take longer. A longer
+	// StartDeadline is used instead.
 	versionDeadline = 5 * time.Second
 	maxVersion      = 256 // in bytes
 )
@@ -128,10 +128,10 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	cmd.WaitDelay = time.Second
 	ended := make(chan error, 1)
 	go func() {
-		runtime.LockOSThread() // for good: see confine
+		runtime.LockOSThread() // never unlocked: see confine
 		err := o.confine()
 		if err == nil {
-			// The exit code says nothing. An error matters only if the process could not start or
+			// The exit code is meaningless. An error matters only if the process could not start or
 			// was killed.
 			err = cmd.Run()
 		}

@@ -24,16 +24,16 @@ type child struct {
 	out   said
 
 	mu     sync.Mutex
-	ended  bool          // after that, another process may get its id
-	cause  error         // the first reason why the process cannot be used any more
+	ended  bool          // after that, its PID may be reused
+	cause  error         // the first reason why the process is unusable
 	failed chan struct{} // closed with cause
 	onFail func()        // wakes the caller that waits for the process
 }
 
-// errStopped is the cause of a process that we ended ourselves.
+// errStopped is the cause of a process that we stopped deliberately.
 var errStopped = errors.New("the process was stopped")
 
-// deathError is the cause of a process that ended by itself.
+// deathError is the cause of a process that exited unexpectedly.
 type deathError struct{ text string }
 
 func (e *deathError) Error() string { return e.text }
@@ -42,7 +42,7 @@ func (e *deathError) Error() string { return e.text }
 // longer.
 const killWait = 5 * time.Second
 
-// newFolder makes the folder of one process.
+// newFolder creates the working directory of one process.
 func newFolder(runDir, pattern string) (dir string, err error) {
 	dir, err = os.MkdirTemp(runDir, pattern)
 	if err != nil {
@@ -98,7 +98,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 	}()
 	if err := <-started; err != nil {
 		if c.stdin != nil {
-			_ = c.stdin.Close() // it may be closed already, and holds no data back
+			_ = c.stdin.Close() // it may be closed already, and is unbuffered
 		}
 		return nil, fmt.Errorf("the binary did not start: %w", err)
 	}
@@ -110,15 +110,15 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 	return c, nil
 }
 
-// environment returns the variables that the binary gets. The daemon's others are none of its
-// business: a proxy's URL may hold a password.
+// environment returns the variables that the binary gets. The rest of the daemon's environment is
+// withheld: a proxy's URL may hold a password.
 func environment() (all []string) {
 	for _, each := range os.Environ() {
 		name, _, _ := strings.Cut(each, "=")
 		switch {
 		case strings.HasPrefix(name, "TAU_"), strings.HasPrefix(name, "LC_"):
 		case name == "PATH", name == "LANG", name == "TZ", name == "LD_LIBRARY_PATH":
-		case name == "POD_UID": // so that a person on the node sees whose process it is
+		case name == "POD_UID": // so that an administrator on the node can identify its pod
 		default:
 			continue
 		}
@@ -127,17 +127,17 @@ func environment() (all []string) {
 	return all
 }
 
-// awaitEnd returns when the process has ended. The process is not reaped yet, so no other process
-// can have its id. It is then safe to kill the process group, which has the same id.
+// awaitEnd returns when the process has exited. The process is not reaped yet, so no other process
+// can have its PID. It is then safe to kill the process group, which has the same ID.
 func (c *child) awaitEnd(pid int) {
 	waitWithoutReaping(pid)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.ended = true
-	_ = syscall.Kill(-pid, syscall.SIGKILL) // an empty group is no error
+	_ = syscall.Kill(-pid, syscall.SIGKILL) // an empty group is not an error
 }
 
-// kill ends the process and its group, unless it has ended.
+// kill kills the process and its group, unless it has exited.
 func (c *child) kill() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -158,11 +158,11 @@ func (c *child) feed(commands string, keepOpen bool) {
 		c.fail(fmt.Errorf("writing the spec to the binary: %w", err))
 	}
 	if !keepOpen {
-		_ = c.stdin.Close() // it may be closed already, and holds no data back
+		_ = c.stdin.Close() // it may be closed already, and is unbuffered
 	}
 }
 
-// ending describes how the process ended. Even exit code 0 is unexpected.
+// ending describes how the process exited. Even exit code 0 is unexpected.
 func ending(cmd *exec.Cmd, err error) string {
 	if cmd.ProcessState == nil {
 		return err.Error()
@@ -170,7 +170,7 @@ func ending(cmd *exec.Cmd, err error) string {
 	return cmd.ProcessState.String()
 }
 
-// fail notes why the process cannot be used any more, and wakes the waiting caller.
+// fail records why the process is unusable, and wakes the waiting caller.
 func (c *child) fail(cause error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -191,15 +191,15 @@ func (c *child) err() error {
 	return c.cause
 }
 
-// stop ends the process and removes its folder.
+// stop kills the process and removes its directory.
 func (c *child) stop() error { return errors.Join(c.halt(), os.RemoveAll(c.dir)) }
 
-// halt kills the process and everything that it started, and waits for its end.
+// halt kills the process and everything that it started, and waits for it to exit.
 func (c *child) halt() error {
 	c.fail(errStopped)
 	errs := []error{c.kill()}
 	if c.stdin != nil {
-		_ = c.stdin.Close() // it may be closed already, and holds no data back
+		_ = c.stdin.Close() // it may be closed already, and is unbuffered
 		<-c.fed
 	}
 	timer := time.NewTimer(killWait)
@@ -212,9 +212,9 @@ func (c *child) halt() error {
 	return errors.Join(errs...)
 }
 
-// said keeps the end of what a process printed. It calls onError for the first line that contains
-// "Error". The binary ends most errors with exit code 0, and after some it does not end. So its
-// text is the only evidence.
+// said keeps the tail of a process's output. It calls onError for the first line that contains
+// "Error". The binary exits with code 0 after most errors, and does not exit at all after some. So
+// its output is the only evidence.
 type said struct {
 	mu      sync.Mutex
 	kept    []byte
@@ -257,14 +257,14 @@ func (s *said) endLine() {
 	}
 }
 
-// finish searches a last line that has no line end.
+// finish searches a last line that has no trailing newline.
 func (s *said) finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.endLine()
 }
 
-// tail returns what was printed, for a message about the end of the process.
+// tail returns what was printed, for a message about the process's exit.
 func (s *said) tail() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

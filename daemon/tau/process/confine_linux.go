@@ -11,16 +11,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// The binary is not ours, and it runs as the daemon's own user beside mounted credentials. So the
-// kernel keeps it to what it needs: itself, the system's libraries and the folder of its pipes.
-// That is done by Landlock, which needs no privilege. Credentials, the Lease's token, the ledger
-// and its signing key are out of its reach. So are the daemon's memory and environment under /proc,
-// other processes, and the network.
+// The binary is third-party code that runs as the daemon's user, next to mounted credentials. It is
+// therefore sandboxed with Landlock, which needs no privileges, and can access only itself, the
+// system libraries and the directory of its pipes. It cannot reach credentials, the Lease's token,
+// the ledger or its signing key, nor the daemon's memory and environment under /proc, other
+// processes, or the network.
 
-// errOpen says that the kernel cannot confine a process.
+// errOpen means that the kernel cannot confine a process.
 var errOpen = errors.New("expected a kernel with Landlock (Linux 5.13, and a seccomp profile that lets it pass), found none")
 
-// libraries are the system's, and what reads them.
+// libraries are the system's library paths and the loader's files.
 var libraries = []string{"/usr", "/lib", "/lib32", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/zero", "/dev/urandom",
 	"/dev/random"}
 
@@ -34,8 +34,8 @@ const (
 // confine confines the calling thread and all processes that it starts. The goroutine must be
 // locked to the thread and must end without unlocking, so that the thread ends with it.
 //
-// Without Landlock it returns errOpen if there are credentials to guard. Else it only logs that the
-// binary runs open.
+// Without Landlock it returns errOpen if there are credentials to protect. Otherwise it only logs
+// that the binary runs unconfined.
 func (o *Options) confine() error {
 	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
 	own := []string{o.Root}
@@ -84,8 +84,8 @@ func confine(own []string, runDir string) error {
 	return nil
 }
 
-// handled returns the rights that this version of Landlock can take away. All of them are taken
-// away where no rule gives them back. No rule gives back the network or signals.
+// handled returns the rights that this version of Landlock can restrict. Each is denied unless a
+// rule grants it. No rule grants network access or signals.
 func handled(version int) unix.LandlockRulesetAttr {
 	r := unix.LandlockRulesetAttr{Handled_access_fs: unix.LANDLOCK_ACCESS_FS_MAKE_SYM<<1 - 1}
 	if version >= 2 {
@@ -103,7 +103,7 @@ func handled(version int) unix.LandlockRulesetAttr {
 	return r
 }
 
-// permit gives access to a file, or to a folder and all below it.
+// permit grants access to a file, or to a directory tree.
 func permit(rules int, path string, access uint64) error {
 	fd, err := unix.Open(path, unix.O_PATH|unix.O_CLOEXEC, 0)
 	if err != nil {
@@ -127,7 +127,7 @@ func permit(rules int, path string, access uint64) error {
 }
 
 // ownFolder returns the folder /opt/NAME of a binary below it, where a package keeps its libraries.
-// Elsewhere it returns the binary: other files beside it may be credentials.
+// Elsewhere it returns the binary: other files next to it may be credentials.
 func ownFolder(binary string) string {
 	parts := strings.SplitN(filepath.Clean(binary), "/", 5)
 	if len(parts) > 3 && parts[0] == "" && parts[1] == "opt" {

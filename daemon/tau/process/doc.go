@@ -2,7 +2,7 @@
 // [Session] keeps one process for each spec and talks to it over named pipes. [File] starts a
 // process for each tick and uses ordinary files.
 //
-// # What the binary gets
+// # Generated spec
 //
 // The binary does not get the user's text. It gets a spec that render.go writes from it:
 //
@@ -18,30 +18,29 @@
 // A spec file with bit vectors may hang. Such specs go through the binary's interactive form. The
 // checker of package lang must accept the written spec.
 //
-// # Where the binary is
+// # Locating the binary
 //
 // The binary is installed on the host, or in a mounted image or claim (Options.Root). There it is
 // started through that root's own loader, with that root's libraries, so the daemon's image needs
 // none. Links resolve inside the root. The lookup is repeated for each start.
 //
-// # What the package promises
+// # Guarantees
 //
 // If Step returns nil, every output gave exactly one valid value, and this process wrote it after
 // it had the inputs of this tick. Each process has its own folder and pipes, so an old output is
 // never read again.
 //
-// Everything else is an error, which means no verdict. Examples are a process that ends or prints
-// "Error", an answer that is late or has the wrong form, and a mirror that differs. Exit codes do
-// not count, because the binary ends most errors with 0. After an error the state is unchanged. The
-// process is killed, and a new one starts from that state at once. Failed starts are retried with
-// backoff.
+// Everything else is an error, which means no verdict. Examples are a process that exits or prints
+// "Error", a late or malformed output, and a mirror that differs. Exit codes are ignored, because
+// the binary exits with 0 after most errors. After an error the state is unchanged. The process is
+// killed, and a new one starts from that state immediately. Failed starts are retried with backoff.
 //
 // Every wait has a deadline. Close leaves no process, pipe, folder or goroutine behind. If this
 // process is killed, the binary is killed too, but its folder in RunDir stays.
 //
-// # What the package does not do
+// # Limitations
 //
-// It does not check whether the binary's answer is right. Package shadow compares it with the
+// It does not check whether the binary's output is correct. Package shadow compares it with the
 // embedded engine. It runs the binary on Linux only, and [New] returns an error elsewhere. It needs
 // named pipes with deadlines, process groups and the parent-death signal.
 package process

@@ -17,7 +17,7 @@ import (
 
 // File starts a process of the binary for each tick. Each tick has its own folder with ordinary
 // files. File implements tau.Engine. No process stays alive between ticks, but a tick of the kernel
-// takes about half a second.
+// spec takes about half a second.
 type File struct {
 	*engine
 }
@@ -116,7 +116,7 @@ func writeInputs(dir string, r *rendering, in []uint64) error {
 	return errors.Join(durable.SyncFolder(folder), durable.SyncFolder(dir))
 }
 
-// runToEnd waits for the process to end by itself. The binary ends when its inputs end. Only the
+// runToEnd waits for the process to exit. The binary exits at the end of its inputs. Only the
 // outputs show whether the tick worked. The remark explains a failure of the outputs.
 func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline time.Time) (remark string, err error) {
 	commands := ""

@@ -21,7 +21,7 @@ type Protocol string
 // The protocols.
 const (
 	ProtocolSession Protocol = "Session" // one process for each spec, over named pipes
-	ProtocolFile    Protocol = "File"    // one process for each tick, on files; the kernel takes about half a second
+	ProtocolFile    Protocol = "File"    // one process for each tick, on files; the kernel spec takes about half a second
 )
 
 // Options are the settings of the binary.
@@ -73,13 +73,13 @@ func (o Options) withDefaults() (Options, error) {
 	return o, nil
 }
 
-// New starts the binary on a spec. It returns when the binary has shown that it runs.
+// New starts the binary on a spec. It returns when the binary is confirmed to be running.
 //
-// For a Session that means that the initial rows are the ones asked for. For a File, and for a spec
-// without initial rows, the binary must answer a first tick. That tick has only zeros as inputs and
-// does not change the state.
+// For a Session that means that the initial rows are the expected ones. For a File, and for a spec
+// without initial rows, the binary must complete a first tick. That tick has only zeros as inputs
+// and does not change the state.
 //
-// New refuses every spec that package lang refuses, with the same findings.
+// New rejects every spec that package lang rejects, with the same findings.
 func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -136,7 +136,7 @@ type engine struct {
 	spec   *lang.Spec
 	binary binary
 	state  []uint64 // for each slot of info.State
-	slots  []int    // for each slot: the place of its output
+	slots  []int    // for each slot: the index of its output
 }
 
 func newEngine(ctx context.Context, name string, src []byte, o Options) (*engine, error) {
@@ -184,7 +184,7 @@ func (e *engine) Info() tau.Info { return e.info }
 // Snapshot implements tau.Engine.
 func (e *engine) Snapshot() []uint64 { return append([]uint64(nil), e.state...) }
 
-// checkArguments refuses values that must never reach the binary. The binary would read some of
+// checkArguments rejects values that must never reach the binary. The binary would read some of
 // them as symbols, and end the run because of others.
 func (e *engine) checkArguments(in, out []uint64) error {
 	if len(in) != len(e.info.Inputs) {
@@ -213,8 +213,8 @@ func (e *engine) checkState(state []uint64) error {
 	return nil
 }
 
-// advance makes the outputs of a tick part of the state. The slots of an output lie side by side,
-// the oldest first.
+// advance makes the outputs of a tick part of the state. The slots of an output are adjacent,
+// oldest first.
 func (e *engine) advance(out []uint64) {
 	for i, slot := range e.info.State {
 		if slot.Back > 1 {

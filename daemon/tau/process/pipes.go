@@ -16,7 +16,7 @@ import (
 )
 
 // pipe is a named pipe for one stream of the binary. We open it for reading and writing. So opening
-// never waits, and the pipe never ends. Only a deadline or the death of the process ends a wait.
+// never blocks, and reads never see EOF. Only a deadline or the death of the process ends a wait.
 type pipe struct {
 	stream lang.Stream
 	file   *os.File
@@ -103,7 +103,7 @@ type link struct {
 	dead      bool
 }
 
-// closePipes ends every read and write.
+// closePipes aborts every read and write.
 func (l *link) closePipes() {
 	for _, p := range append(append([]*pipe(nil), l.ins...), l.outs...) {
 		p.file.Close() //nolint:errcheck // nothing was buffered
@@ -134,7 +134,7 @@ func connect(dir string, r *rendering) (*link, error) {
 	return l, nil
 }
 
-// interrupt ends every read and write, now and later.
+// interrupt aborts all current and future reads and writes.
 func (l *link) interrupt() {
 	l.deadlines.Lock()
 	defer l.deadlines.Unlock()
@@ -160,8 +160,8 @@ func (l *link) set(deadline time.Time) {
 	}
 }
 
-// quiet returns an error if an output has text that no tick asked for. The next tick would read
-// that text as its own.
+// quiet returns an error if an output has unsolicited data. The next tick would read that data as
+// its own.
 func (l *link) quiet() error {
 	for _, p := range l.outs {
 		if extra := p.rest(); len(extra) > 0 {

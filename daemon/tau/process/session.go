@@ -30,7 +30,7 @@ type Session struct {
 	changed     chan struct{} // closed and replaced when a start has ended
 	cancelStart func()        // abandons the start that is under way
 	failures    int           // failed starts and lost processes since the last verdict
-	failure     error         // why no process runs; nil during the first attempt to replace one
+	failure     error         // why no process is running; nil during the first attempt to replace one
 	row         []uint64
 }
 
@@ -51,7 +51,7 @@ func newSession(ctx context.Context, e *engine) (*Session, error) {
 }
 
 // Step implements tau.Engine. Options.StepDeadline begins when the process is ready. An earlier
-// deadline of ctx counts instead.
+// deadline of ctx takes precedence.
 func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 	if err := s.checkArguments(in, out); err != nil {
 		return s.noVerdict(err)
@@ -83,7 +83,7 @@ func (s *Session) ask(ctx context.Context, in []uint64) error {
 	stop := context.AfterFunc(ctx, func() { l.fail(ctx.Err()) })
 	l.arm(deadline)
 	err := explain(l, tick(l, s.shown, in, s.row), deadline)
-	if !stop() && err == nil { // the interruption may still be going on
+	if !stop() && err == nil { // the interruption may still be in progress
 		err = ctx.Err()
 	}
 	return err
@@ -97,7 +97,7 @@ func tick(l *link, r *rendering, in, row []uint64) error {
 	return r.checkMirrors(in, row)
 }
 
-// explain replaces the error of an ended wait by its cause.
+// explain replaces the error of an aborted wait by its cause.
 func explain(l *link, err error, deadline time.Time) error {
 	if err == nil {
 		return nil
@@ -112,7 +112,7 @@ func explain(l *link, err error, deadline time.Time) error {
 }
 
 // Ready returns nil if a process waits for the next inputs. It waits for the first attempt to
-// replace a process, until ctx ends. After a failed attempt it returns that failure at once.
+// replace a process, until ctx is done. After a failed attempt it returns that failure immediately.
 func (s *Session) Ready(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -272,8 +272,8 @@ func (s *Session) Close() error {
 	return nil
 }
 
-// startTries starts a process that continues from state. It tries at most Tries times, with longer
-// and longer pauses.
+// startTries starts a process that continues from state. It makes at most Tries attempts, with
+// exponential backoff.
 func (e *engine) startTries(ctx context.Context, state []uint64) (*link, *rendering, error) {
 	r, err := render(e.spec, e.info, state)
 	if err != nil {
@@ -297,7 +297,7 @@ func (e *engine) startTries(ctx context.Context, state []uint64) (*link, *render
 	}
 }
 
-// Backoff returns the pause after a failed start: 50 ms, then twice as long each time, up to 30 s.
+// Backoff returns the delay after a failed start: 50 ms, doubling each time, up to 30 s.
 func Backoff(try int) time.Duration {
 	return min(50*time.Millisecond<<min(try-1, 10), 30*time.Second)
 }
@@ -343,7 +343,7 @@ func (e *engine) startOnce(ctx context.Context, r *rendering, state []uint64) (*
 }
 
 // firstRows reads the initial rows and compares them with the state. A spec without look-back has
-// neither. It must answer a tick of zeros instead, which may take as long as a start.
+// neither. It must complete a tick of zeros instead, which may take as long as a start.
 func (e *engine) firstRows(l *link, r *rendering, state []uint64) error {
 	row := make([]uint64, len(r.outputs))
 	if r.k == 0 {

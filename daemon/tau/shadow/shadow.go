@@ -47,7 +47,7 @@ func sameSpec(a, b tau.Info) error {
 	return nil
 }
 
-// DisagreementError says that two engines gave different outputs for the same state and inputs.
+// DisagreementError reports that two engines gave different outputs for the same state and inputs.
 type DisagreementError struct {
 	Spec     string // the file name of the spec
 	Tick     uint64 // the number of the Step, counted from 1
@@ -71,15 +71,16 @@ func (e *DisagreementError) Error() string {
 func (e *Engine) Info() tau.Info { return e.info }
 
 // Step implements tau.Engine. If the first engine fails, its error is returned and the second
-// engine is not asked. After an error both engines have the state before the tick. If that state
-// cannot be restored, this error says so, and the engines disagree from then on.
+// engine is not run. After an error both engines have the state before the tick. If that state
+// cannot be restored, the error reports that, and the engines disagree from then on.
 func (e *Engine) Step(ctx context.Context, in, out []uint64) error {
 	e.tick++
 	before := e.shadow.Snapshot()
 	if err := e.real.Step(ctx, in, out); err != nil {
 		return err
 	}
-	// The first engine has answered. If ctx ended now, the two engines would have different states.
+	// The first engine has already stepped. If ctx were canceled now, the two engines would have
+	// different states.
 	if err := e.shadow.Step(context.WithoutCancel(ctx), in, e.row); err != nil {
 		return errors.Join(fmt.Errorf("shadow: %w", err), e.real.Restore(before))
 	}
@@ -104,7 +105,7 @@ func (e *Engine) compare(out []uint64) error {
 			}
 		}
 	}
-	if found == nil { // returning found would make an error that is not nil
+	if found == nil { // returning a nil pointer would make a non-nil error
 		return nil
 	}
 	return found

@@ -1,7 +1,7 @@
-// Package double stands in for the Tau binary in tests. It behaves as the real one was measured to
-// behave, with all its surprises. It can also fail in every way that package process must survive.
+// Package double is a test double for the Tau binary. It reproduces the real binary's observed
+// behavior, including its quirks. It can also fail in every way that package process must survive.
 //
-// A test program becomes the double by starting itself again:
+// A test program becomes the double by re-executing itself:
 //
 //	func TestMain(m *testing.M) {
 //		if double.Asked() {
@@ -15,8 +15,8 @@
 //
 // The double understands both forms of the real binary. One is SPEC.tau OPTIONS. The interactive
 // form reads declarations and "run always ..." from standard input. Both work with files and with
-// named pipes. The double evaluates specs with package lang, or answers from a recorded run. It
-// copies these habits of the real binary:
+// named pipes. The double evaluates specs with package lang, or replays a recorded run. It copies
+// these quirks of the real binary:
 //
 //   - Options come after the spec. Options before the spec start the interactive form.
 //   - An error after the first row prints "(Error)" and ends with exit code 0. An earlier error
@@ -27,8 +27,8 @@
 //   - A spec file with conditionals over bit vectors never starts.
 //   - The interactive form does not accept a formula on several lines.
 //
-// The double does not accept symbols as values, such as the input "yes". It also refuses every spec
-// that package lang refuses.
+// The double does not accept symbols as values, such as the input "yes". It also rejects every spec
+// that package lang rejects.
 //
 // The environment controls the rest:
 //
@@ -38,6 +38,6 @@
 //	TAU_DOUBLE_ONCE=FILE     fail only if FILE is missing, and make it: the next process works
 //	TAU_DOUBLE_START=DURATION, TAU_DOUBLE_STEP=DURATION  time before the first row, and in each tick
 //	TAU_DOUBLE_REPLAY=DIR    answer with the rows of DIR/inputs.csv and DIR/outputs.csv
-//	TAU_DOUBLE_READ=FILE:...  try to read these files, and say "Error" where that succeeds
+//	TAU_DOUBLE_READ=FILE:...  try to read these files, and print "Error" where that succeeds
 //	TAU_DOUBLE_TIMES=FILE    append the nanoseconds of each tick, from last input to last output
 package double

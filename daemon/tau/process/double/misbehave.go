@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// faultyRow carries out the fault of this tick. It returns true if the row must not be written any
+// faultyRow injects the fault of this tick. It returns true if the row must not be written any
 // more.
 func (r *runner) faultyRow(tick int, row []uint64) (done bool, err error) {
 	last := len(row) - 1
@@ -85,7 +85,7 @@ func (r *runner) faultyRow(tick int, row []uint64) (done bool, err error) {
 	return true, r.puts(text)
 }
 
-// after carries out a fault that comes after the row.
+// after injects a fault that comes after the row.
 func (r *runner) after(tick int, row []uint64) error {
 	last := len(row) - 1
 	switch {

@@ -236,8 +236,8 @@ func (r *runner) tick(tick int) error {
 	return r.after(tick, out)
 }
 
-// read reads a line from each input whose value can matter. The result asked says whether there was
-// any.
+// read reads a line from each input whose value can matter. The result asked reports whether there
+// was any.
 func (r *runner) read() (in []uint64, asked bool, err error) {
 	in = make([]uint64, len(r.ins))
 	for i := range r.ins {
@@ -365,7 +365,7 @@ func (r *reader) line() (string, error) {
 	}
 }
 
-// leaveOrphan starts a process that lives longer than the double, unless its group is killed.
+// leaveOrphan starts a process that outlives the double, unless its group is killed.
 func leaveOrphan() {
 	cmd := exec.Command("sleep", "600") //nolint:noctx // it is meant to stay
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
