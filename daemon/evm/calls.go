@@ -20,14 +20,14 @@ const Latest = "latest"
 type Head struct {
 	Number hexutil.Uint64 `json:"number"`
 	Hash   common.Hash    `json:"hash"`
-	// Time in Unix seconds, as the block's maker said.
+	// Time is the block's timestamp in Unix seconds, as set by its proposer.
 	Time hexutil.Uint64 `json:"timestamp"`
-	// BaseFee of a unit of gas, in the native coin's smallest units. It is nil on a chain without
-	// EIP-1559.
+	// BaseFee is the base fee per unit of gas, in the native coin's smallest units. It is nil on a
+	// chain without EIP-1559.
 	BaseFee *hexutil.Big `json:"baseFeePerGas"`
 }
 
-// AskHead returns the question for a block's header. The block is Latest or a number's Tag. If the
+// AskHead returns the request for a block's header. The block is Latest or a number's Tag. If the
 // node does not have it, into stays nil.
 func AskHead(tag string, into **Head) *Call {
 	return &Call{Method: "eth_getBlockByNumber", Args: []any{tag, false}, Result: into}
@@ -36,17 +36,17 @@ func AskHead(tag string, into **Head) *Call {
 // Tag returns the name of the block with that number.
 func Tag(number uint64) string { return hexutil.EncodeUint64(number) }
 
-// AskChainID returns the question for the chain's number.
+// AskChainID returns the request for the chain ID.
 func AskChainID(into *hexutil.Uint64) *Call { return &Call{Method: "eth_chainId", Result: into} }
 
-// Read is the question for a method of a contract, and knows how to read the answer.
+// Read is a read-only contract call, with methods that decode its result.
 type Read struct {
 	Call
 	method *Method
 	data   hexutil.Bytes
 }
 
-// AskContract returns the question for a method of a contract, at the newest block.
+// AskContract returns a call of a contract method at the newest block.
 func AskContract(contract common.Address, m *Method, args ...any) *Read {
 	r := &Read{method: m}
 	r.Call = Call{
@@ -56,9 +56,9 @@ func AskContract(contract common.Address, m *Method, args ...any) *Read {
 	return r
 }
 
-// Values returns the answer's values, in the order of the method's outputs. An address is a number
-// too. It is an error if the call failed or the answer has another form. An address without a
-// contract answers with nothing.
+// Values returns the returned values, in the order of the method's outputs. An address is a number
+// too. It is an error if the call failed or the response is malformed. An address without a
+// contract returns no data.
 func (r *Read) Values() ([]*big.Int, error) {
 	switch {
 	case r.Err != nil:
@@ -82,7 +82,7 @@ func (r *Read) Uint() (*big.Int, error) {
 	return values[0], nil
 }
 
-// Small returns the first of Values, which the method promises to be a uint8.
+// Small returns the first of Values, which must be a uint8.
 func (r *Read) Small() (uint8, error) {
 	n, err := r.Uint()
 	if err != nil {
@@ -91,7 +91,7 @@ func (r *Read) Small() (uint8, error) {
 	return uint8(n.Uint64()), nil
 }
 
-// Address returns the first of Values, which the method promises to be an address.
+// Address returns the first of Values, which must be an address.
 func (r *Read) Address() (common.Address, error) {
 	n, err := r.Uint()
 	if err != nil {
@@ -115,8 +115,8 @@ var (
 )
 
 // ParseAddress reads an address: "0x" and 40 hex digits. If the digits are in mixed case, the case
-// must be that of the checksum (EIP-55). A typing error would otherwise send money where nobody can
-// get it.
+// must be that of the checksum (EIP-55). A typo could otherwise send funds to an unrecoverable
+// address.
 func ParseAddress(text string) (common.Address, error) {
 	if len(text) != 42 || !strings.HasPrefix(text, "0x") || !common.IsHexAddress(text) {
 		return common.Address{}, fmt.Errorf(`expected an address, "0x" and 40 hex digits, found %d characters`, len(text))
@@ -139,8 +139,9 @@ var reverts = []string{
 	"TransferHelper::transferFrom: transferFrom failed",
 }
 
-// RevertReason returns why a contract refused a call or an estimate of gas, and "" if it gave no
-// reason. A reason that is none of Uniswap's is not quoted: a contract can say anything.
+// RevertReason returns why a contract reverted a call or a gas estimate, and "" if it gave no
+// reason. A reason that is not one of Uniswap's is not quoted, because a contract's text is
+// untrusted.
 func RevertReason(err error) string {
 	var e *Error
 	var data hexutil.Bytes

@@ -18,8 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// MaxAnswerBytes is the longest answer that a Client reads. It bounds the memory that a node can
-// make the daemon take. The longest answers that are needed are heads of blocks with thousands of
+// MaxAnswerBytes is the largest response that a Client reads. It bounds the memory that a node can
+// make the daemon allocate. The largest responses needed are headers of blocks with thousands of
 // transactions.
 const MaxAnswerBytes = 1 << 20
 
@@ -28,33 +28,36 @@ const (
 	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
 )
 
-// Fate says what became of a request that failed.
+// Fate classifies a failed request by whether the node may have acted on it.
 type Fate string
 
 const (
-	// NotSent means that the request never left, so the node does not know of it.
+	// NotSent means that the request was never sent.
 	NotSent Fate = "not sent"
-	// TurnedAway means an HTTP status from 300 to 499, such as 401 or 429. The node did not look at
+	// TurnedAway means an HTTP status from 300 to 499, such as 401 or 429. The node did not process
 	// the request.
 	TurnedAway Fate = "turned away"
 	// Lost means that the request may have arrived. Whether the node acted on it is not known.
 	Lost Fate = "no answer"
-	// Answered means that the node answered with an error.
+	// Answered means that the node returned an error.
 	Answered Fate = "refused"
 )
 
-// Error says why a call has no result. It shows neither the node's URL nor what the node said.
+// Error describes why a call has no result. It includes neither the node's URL nor the node's
+// message.
 type Error struct {
 	Fate Fate
-	// Method of the call, such as eth_call; of a failed request that of its first call.
+	// Method is the call's method, such as eth_call. For a failed batch it is that of the first
+	// call.
 	Method string
-	// Code of the node's error, or the HTTP status; 0 if there is none.
+	// Code is the node's error code or the HTTP status; 0 if there is none.
 	Code int
-	// Text says in our words what was found.
+	// Text describes the failure in our own words.
 	Text string
-	// Timeout reports whether there was no answer in time, or no time to ask.
+	// Timeout reports whether there was no response in time, or no time left to send the request.
 	Timeout bool
-	// Credential says why a credential in the node's URL can't be used; nil if that is not the reason.
+	// Credential is why a credential in the node's URL can't be used; nil if that is not the
+	// reason.
 	Credential error
 
 	message string          // the node's, in lower case
@@ -75,8 +78,8 @@ func FateOf(err error) Fate {
 }
 
 // Says returns the first of these phrases that the node's message contains, and "" if it contains
-// none. The phrases are in lower case. This is the only way to learn what a node said: its own text
-// is never shown.
+// none. The phrases are in lower case. This is the only way to inspect a node's message, which is
+// never exposed.
 func Says(err error, phrases ...string) string {
 	var e *Error
 	if !errors.As(err, &e) {
@@ -90,14 +93,14 @@ func Says(err error, phrases ...string) string {
 	return ""
 }
 
-// Client asks one node. Several goroutines may use it.
+// Client is a JSON-RPC client for one node. It is safe for concurrent use.
 type Client struct {
 	url    string
 	secret credential.Dir
 	http   *http.Client
 }
 
-// Dial makes a client of the node at that URL, which must be https, or http on this machine. It
+// Dial returns a client for the node at that URL, which must be https, or http on loopback. It
 // connects at the first call. $(KEY) in the URL stands for a key of the Secret, which is read at
 // each request.
 func Dial(address string, secret credential.Dir) (*Client, error) {
@@ -106,10 +109,10 @@ func Dial(address string, secret credential.Dir) (*Client, error) {
 	}
 	return &Client{url: address, secret: secret, http: &http.Client{
 		Timeout: requestTimeout,
-		// A redirect is an answer like any other status: nothing is sent to where it points.
+		// A redirect is treated like any other status and is never followed.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		// Each client has a transport of its own: a node that hangs must not take connections from
-		// another.
+		// Each client has its own transport, so that a hanging node cannot starve another of
+		// connections.
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyFromEnvironment,
 			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
@@ -122,22 +125,22 @@ func Dial(address string, secret credential.Dir) (*Client, error) {
 	}}, nil
 }
 
-// Call is one question.
+// Call is one JSON-RPC call.
 type Call struct {
 	Method string
 	Args   []any
-	// Result is a pointer that the answer is decoded into.
+	// Result is a pointer that the response is decoded into.
 	Result any
-	// Err says why there is no result. Do sets it, to an *Error.
+	// Err is why there is no result. Do sets it to an *Error.
 	Err error
 }
 
-// One asks a single question.
+// One makes a single call.
 func (c *Client) One(ctx context.Context, result any, method string, args ...any) error {
 	return c.Do(ctx, &Call{Method: method, Args: args, Result: result})
 }
 
-// Do asks all calls in one request, and sets each one's Err. It returns the first error, in the
+// Do sends all calls in one batch, and sets each one's Err. It returns the first error, in the
 // order of the calls.
 func (c *Client) Do(ctx context.Context, calls ...*Call) error {
 	for _, call := range calls {
@@ -165,8 +168,7 @@ type question struct {
 	Params  []any  `json:"params"`
 }
 
-// answer is the node's answer to a call. A result of null counts: it says that there is no such
-// thing.
+// answer is the node's response to a call. A null result is valid, and means not found.
 type answer struct {
 	ID     int             `json:"id"`
 	Result json.RawMessage `json:"result"`
@@ -177,7 +179,7 @@ type answer struct {
 	} `json:"error"`
 }
 
-// ask sends one request and takes up the answers. An error is about all calls.
+// ask sends one request and decodes the responses. An error applies to all calls.
 func (c *Client) ask(ctx context.Context, calls []*Call) *Error {
 	if ctx.Err() != nil {
 		return &Error{Fate: NotSent, Text: "the deadline had passed", Timeout: true}
@@ -188,7 +190,7 @@ func (c *Client) ask(ctx context.Context, calls []*Call) *Error {
 	}
 	var wire any = questions
 	if len(questions) == 1 {
-		wire = questions[0] // some nodes take orders only outside a batch
+		wire = questions[0] // some nodes accept transactions only outside a batch
 	}
 	body, err := json.Marshal(wire)
 	if err != nil {
@@ -227,7 +229,7 @@ func (c *Client) ask(ctx context.Context, calls []*Call) *Error {
 	return take(body, calls)
 }
 
-// take gives each call its answer. It decodes no more answers than there are calls.
+// take matches each call with its response. It decodes no more responses than there are calls.
 func take(body []byte, calls []*Call) *Error {
 	unread := &Error{Fate: Lost, Text: fmt.Sprintf("expected a JSON-RPC answer to each call, found %d bytes of another form", len(body))}
 	answers := json.NewDecoder(bytes.NewReader(body))
@@ -269,8 +271,8 @@ func (call *Call) take(a *answer) {
 	}
 }
 
-// failure words an error of the HTTP client. It takes over only known parts, because the error's
-// own text has the URL.
+// failure describes an error of the HTTP client. It copies only known parts, because the error's
+// own text contains the URL.
 func failure(err error) *Error {
 	var (
 		lookup  *net.DNSError

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	// ErrPassword says that a keystore has another password.
+	// ErrPassword means that the keystore's password is wrong.
 	ErrPassword = errors.New("the password is not the keystore's")
 
 	errKeystore = errors.New("expected a keystore file (Web3 Secret Storage, version 3), found one that cannot be read; " +
@@ -46,7 +46,7 @@ type keystore struct {
 	} `json:"crypto"`
 }
 
-// digits are bytes that the file shows in hex.
+// digits are bytes that the file encodes in hex.
 type digits []byte
 
 // UnmarshalText implements encoding.TextUnmarshaler.
@@ -56,7 +56,7 @@ func (d *digits) UnmarshalText(text []byte) (err error) {
 }
 
 // OpenKeystore returns the key in an encrypted keystore. The error is ErrPassword if the password
-// is wrong. No error shows a part of the file.
+// is wrong. No error includes any part of the file.
 func OpenKeystore(text []byte, password string) (*Key, error) {
 	var k keystore
 	c := &k.Crypto
@@ -79,8 +79,8 @@ func OpenKeystore(text []byte, password string) (*Key, error) {
 	return NewKey(secret)
 }
 
-// derive returns 32 bytes that only the password gives. It refuses parameters that need more than
-// some 256 MiB or some seconds.
+// derive derives a 32-byte key from the password. It rejects parameters that need more than about
+// 256 MiB or a few seconds.
 func (k *keystore) derive(password string) ([]byte, error) {
 	switch p := &k.Crypto.KDFParams; {
 	case k.Crypto.KDF == "scrypt" && p.R > 0 && p.N <= (1<<21)/p.R && p.P > 0 && p.P <= 16:

@@ -10,17 +10,17 @@ import (
 	"github.com/ethereum/go-ethereum/common"
 )
 
-// word is the length of a number or an address in the data of a call (the ABI of contracts).
+// word is the size of a number or an address in ABI-encoded calldata.
 const word = 32
 
-// Method of a contract. It takes numbers, addresses and lists of addresses.
+// Method is a contract method. Its arguments may be numbers, addresses and lists of addresses.
 type Method struct {
 	name            string
 	id              []byte
 	inputs, outputs []string
 }
 
-// resultBits has the types that a method may return, and how many bits a value has at most.
+// resultBits maps each supported return type to its width in bits.
 var resultBits = map[string]int{"uint8": 8, "uint32": 32, "uint80": 80, "uint112": 112, "address": 160, "uint256": 256, "int256": 256}
 
 // NewMethod returns the method with a signature such as balanceOf(address) and outputs of these
@@ -39,14 +39,14 @@ func NewMethod(signature string, outputs ...string) *Method {
 	return m
 }
 
-// Pack returns the data of a call with these arguments. Each is a common.Address, a list of them,
-// or a *big.Int. It panics if their types are not the signature's, or a number is below 0 or above
+// Pack returns the calldata for these arguments. Each is a common.Address, a list of them, or a
+// *big.Int. It panics if their types are not the signature's, or a number is below 0 or above
 // 2^256-1.
 func (m *Method) Pack(args ...any) []byte {
 	if len(args) != len(m.inputs) {
 		panic(fmt.Sprintf("%s: expected %d arguments, found %d", m.name, len(m.inputs), len(args)))
 	}
-	// A list stands behind all arguments. In its place is the distance to it.
+	// A list is encoded after all arguments, and its slot holds the offset to it.
 	var head, lists []byte
 	for i, input := range m.inputs {
 		switch input {
@@ -68,8 +68,8 @@ func (m *Method) Pack(args ...any) []byte {
 
 func packAddress(a common.Address) []byte { return common.LeftPadBytes(a[:], word) }
 
-// packNumber returns a number from 0 to 2^256-1 as 32 bytes. It panics for another number: nobody
-// may sign what that would become.
+// packNumber returns a number from 0 to 2^256-1 as 32 bytes. It panics for any other number,
+// because the resulting encoding must never be signed.
 func packNumber(n *big.Int) []byte {
 	if n.Sign() < 0 || n.BitLen() > 8*word {
 		panic(fmt.Sprintf("expected a number from 0 to 2^256-1, found %s", n))
@@ -77,7 +77,7 @@ func packNumber(n *big.Int) []byte {
 	return n.FillBytes(make([]byte, word))
 }
 
-// unpack returns the results in an answer. It is false if the answer has another form.
+// unpack decodes the return values. It returns false if the data is malformed.
 func (m *Method) unpack(answer []byte) ([]*big.Int, bool) {
 	if len(answer) < word*len(m.outputs) {
 		return nil, false
@@ -96,13 +96,13 @@ func (m *Method) unpack(answer []byte) ([]*big.Int, bool) {
 	return results, true
 }
 
-// A contract that reverts answers as if it called one of these. The codes of Panic fit a byte.
+// Revert data is encoded like a call to one of these. The codes of Panic fit a byte.
 var (
 	errorMethod = NewMethod("Error(string)")
 	panicMethod = NewMethod("Panic(uint256)", "uint8")
 )
 
-// unpackError returns the text of a revert's Error(string). It is false for any other data.
+// unpackError returns the text of a revert's Error(string). It returns false for any other data.
 func unpackError(data []byte) (string, bool) {
 	text, ok := bytes.CutPrefix(data, slices.Concat(errorMethod.id, packNumber(big.NewInt(word))))
 	if !ok || len(text) < word {

@@ -39,11 +39,11 @@ func (k *Key) Address() common.Address {
 	return common.BytesToAddress(Keccak(public[1:]).Bytes()) // its last 20 bytes
 }
 
-// Transaction is a call of a contract. It pays for its gas as EIP-1559 says, and sends no coins.
+// Transaction is an EIP-1559 contract call that transfers no native coin.
 type Transaction struct {
 	ChainID *big.Int
 	Nonce   uint64
-	// Tip and Price are the most paid for a unit of gas: to the block's maker, and in all.
+	// Tip and Price are the maximum priority fee and the maximum total fee per unit of gas.
 	Tip, Price *big.Int
 	// Gas is the gas limit.
 	Gas  uint64
@@ -51,7 +51,7 @@ type Transaction struct {
 	Data []byte
 }
 
-// Signed is a transaction that a node accepts. Raw is what the node is sent.
+// Signed is a signed transaction. Raw is the encoding that is submitted to the node.
 type Signed struct {
 	Transaction
 	Raw  hexutil.Bytes
@@ -65,7 +65,7 @@ func (k *Key) Sign(t Transaction) (*Signed, error) {
 	}
 	number := func(n uint64) []byte { return rlpNumber(new(big.Int).SetUint64(n).Bytes()) }
 	fields := slices.Concat(rlpNumber(t.ChainID.Bytes()), number(t.Nonce), rlpNumber(t.Tip.Bytes()), rlpNumber(t.Price.Bytes()), number(t.Gas),
-		rlpBytes(t.To[:]), number(0), rlpBytes(t.Data), rlpList(nil)) // no coins, and no access list
+		rlpBytes(t.To[:]), number(0), rlpBytes(t.Data), rlpList(nil)) // no value, and no access list
 	hash := Keccak(typed(fields))
 	signature := ecdsa.SignCompact(k.secret, hash[:], false) // 27 and the curve point's parity, r, s
 	raw := typed(slices.Concat(fields, number(uint64(signature[0]-27)), rlpNumber(signature[1:33]), rlpNumber(signature[33:])))
@@ -86,10 +86,11 @@ func rlpBytes(b []byte) []byte {
 	return append(rlpHead(0x80, len(b)), b...)
 }
 
-// rlpNumber encodes a number in big-endian bytes, without zeros in front.
+// rlpNumber encodes a number in big-endian bytes, without leading zeros.
 func rlpNumber(n []byte) []byte { return rlpBytes(bytes.TrimLeft(n, "\x00")) }
 
-// rlpHead returns what stands before length bytes. kind is 0x80 for bytes and 0xc0 for a list.
+// rlpHead returns the prefix of a payload of length bytes. kind is 0x80 for bytes and 0xc0 for a
+// list.
 func rlpHead(kind byte, length int) []byte {
 	if length < 56 {
 		return []byte{kind + byte(length)}

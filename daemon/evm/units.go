@@ -13,8 +13,8 @@ import (
 const MaxDecimals = 36
 
 // Amounts are exact integers here: a token's smallest units, of which 10^decimals make one. A
-// fixed.Value has 9 decimals. So a token of 18 decimals has units that no Value shows, and one of 6
-// decimals cannot show every Value. Each conversion names how the rest is rounded.
+// fixed.Value has 9 decimals. So a token of 18 decimals has units that no Value can represent, and
+// one of 6 decimals cannot represent every Value. Each conversion takes a rounding mode.
 
 // Pow10 returns 10^n.
 func Pow10(n uint8) *big.Int { return new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(n)), nil) }
@@ -37,7 +37,7 @@ func FromUnits(n *big.Int, decimals uint8, r fixed.Rounding) (fixed.Value, error
 	return ToValue(MulDiv(r, []*big.Int{n, big.NewInt(fixed.Scale)}, []*big.Int{Pow10(decimals)}))
 }
 
-// ErrTooLarge says that an amount is more than a Value holds.
+// ErrTooLarge means that an amount overflows a Value.
 var ErrTooLarge = errors.New("more than 9223372036.854775807, the most that is counted here")
 
 // ToValue returns a count of 1e-9 units as a Value.
