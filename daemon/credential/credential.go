@@ -18,12 +18,13 @@ import (
 // node.
 type File string
 
-// longest bounds what is read of a credential or a limit: real ones have less than 1 KiB.
+// longest bounds the size of a credential or a limit. Real ones are under 1 KiB.
 const longest = 64 << 10
 
-// RefusedError says that a credential's owner does not allow what was asked for.
+// RefusedError reports that a credential's owner does not allow the requested use.
 type RefusedError struct {
-	// File is the credential's, and Limit the name of the file beside it that does not allow Wanted.
+	// File is the credential's file, and Limit the name of the sibling file that does not allow
+	// Wanted.
 	File          File
 	Limit, Wanted string
 	// Missing reports whether there is no such file.
@@ -40,19 +41,19 @@ func (e *RefusedError) Error() string {
 		e.File, e.Wanted, e.Limit, found)
 }
 
-// For returns the credential, for requests to the host of address alone. The usual hosts are
-// allowed where the owner wrote no allowed-hosts. A host that is not allowed is a *RefusedError.
+// For returns the credential, for requests to the host of address only. The hosts in usual are the
+// default if there is no allowed-hosts file. A host that is not allowed is a *RefusedError.
 func (f File) For(address string, usual ...string) (string, error) {
 	text, err := read(string(f))
-	// The limits are read last. So a key that was just replaced is never judged by the limits before
-	// it.
+	// The limits are read last. So a newly rotated key is never checked against the previous
+	// limits.
 	if refused := f.allow(address, usual); refused != nil {
 		return "", refused
 	}
 	return text, err
 }
 
-// Token is For a credential of one line of printable characters, as a header can carry it.
+// Token is like For, but requires a single line of printable characters, suitable for a header.
 func (f File) Token(address string, usual ...string) (string, error) {
 	text, err := f.line()
 	if refused := f.allow(address, usual); refused != nil {
@@ -73,11 +74,11 @@ func (f File) line() (string, error) {
 	return text, nil
 }
 
-// leastExpected is the length of the shortest token that others are asked for.
+// leastExpected is the minimum length of a token that clients must present.
 const leastExpected = 16
 
-// Expected returns the token that others must show to be let in. It is compared with theirs and
-// never sent, so no host needs to be allowed.
+// Expected returns the token that clients must present to authenticate. It is compared with theirs
+// and never sent, so no host needs to be allowed.
 func (f File) Expected() (string, error) {
 	text, err := read(string(f))
 	if err != nil {
@@ -111,8 +112,8 @@ func (f File) allow(address string, usual []string) error {
 // in brackets.
 var hostPattern = regexp.MustCompile(`^([a-z0-9_]([a-z0-9_.-]*[a-z0-9])?(:[0-9]{1,5})?|[0-9a-f:]+|\[[0-9a-f:]+\]:[0-9]{1,5})$`)
 
-// Hosts returns the hosts that the credential may be sent to: those in allowed-hosts, or the usual
-// ones where that file is missing. A host without a port stands for all its ports.
+// Hosts returns the hosts that the credential may be sent to: those in allowed-hosts, or the
+// defaults in usual if that file is missing. A host without a port stands for all its ports.
 func (f File) Hosts(usual ...string) ([]string, error) {
 	hosts, err := f.limit(AllowedHosts)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -127,8 +128,7 @@ func (f File) Hosts(usual ...string) ([]string, error) {
 	return hosts, err
 }
 
-// Private reports whether nobody on the way can read what is sent to the URL: it is https, or it
-// does not leave this machine.
+// Private reports whether traffic to the URL is safe from eavesdropping: it is https, or loopback.
 func Private(address string) bool {
 	u, err := url.Parse(address)
 	return err == nil && (u.Scheme == "https" || u.Scheme == "http" && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()))
@@ -146,7 +146,7 @@ func (f File) limit(name string) ([]string, error) {
 	return append([]string{}, values...), nil
 }
 
-// read returns a file's text without the spaces around it.
+// read returns a file's text without surrounding whitespace.
 func read(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {

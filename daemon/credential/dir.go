@@ -11,11 +11,11 @@ import (
 	"strings"
 )
 
-// Dir is the folder of a Secret. It has one file for each key, as Kubernetes mounts a Secret. It is
-// empty where no Secret is named.
+// Dir is the directory of a Secret. It has one file for each key, as Kubernetes mounts a Secret. It
+// is empty if no Secret is configured.
 type Dir string
 
-// The names of the keys that have a meaning of their own.
+// The keys that have a reserved meaning.
 const (
 	Token      = "token"       // of a price source
 	APIKey     = "api-key"     // of an exchange
@@ -24,8 +24,8 @@ const (
 	Password   = "password"    // of that keystore
 )
 
-// neverSent are the keys that sign, or open a key that signs. No request contains them, so no URL
-// and no header may ask for them.
+// neverSent are signing keys and the passwords that decrypt them. No request contains them, so no
+// URL and no header may reference them.
 var neverSent = []string{PrivateKey, Key, Password}
 
 // File returns the file of a key, or "" without a folder.
@@ -39,7 +39,7 @@ func (d Dir) File(key string) File {
 // inserted finds $(KEY).
 var inserted = regexp.MustCompile(`\$\(([-._a-zA-Z0-9]+)\)`)
 
-// Inserted returns the keys whose values a text of the configuration asks for as $(KEY).
+// Inserted returns the keys that a configuration string references as $(KEY).
 func Inserted(text string) (keys []string, err error) {
 	for _, found := range inserted.FindAllStringSubmatch(text, -1) {
 		if slices.Contains(neverSent, found[1]) {
@@ -57,9 +57,9 @@ func Inserted(text string) (keys []string, err error) {
 // IsKey reports whether the whole text is one $(KEY).
 func IsKey(text string) bool { return inserted.FindString(text) == text && text != "" }
 
-// InsertedInURL returns the keys that a URL of the configuration asks for. A key stands for the
-// whole URL, or for a part after the host. So whoever writes the configuration can't make a key a
-// part of a host's name, which would show in errors and to name servers.
+// InsertedInURL returns the keys that a configured URL references. A key stands for the whole URL,
+// or for a part after the host. So an editor of the configuration can't put a key into a host name,
+// which would leak it to errors and DNS servers.
 func InsertedInURL(address string) (keys []string, err error) {
 	if keys, err = Inserted(address); err != nil || len(keys) == 0 || IsKey(address) {
 		return keys, err
@@ -76,7 +76,7 @@ func InsertedInURL(address string) (keys []string, err error) {
 
 // Request returns the URL and the header of a request, with the value of a key in place of each
 // $(KEY). The Secret's owner must allow the host: otherwise the error is a *RefusedError. A URL
-// without $(KEY) may have any host if no header asks for a key.
+// without $(KEY) may have any host if no header references a key.
 func (d Dir) Request(address string, headers map[string]string) (string, http.Header, error) {
 	if _, err := InsertedInURL(address); err != nil {
 		return "", nil, err

@@ -26,7 +26,7 @@ func Limits() []string {
 	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedTokens, MaxOrder}
 }
 
-// Transaction is what an account's key is asked to sign, as far as the key's owner limits it.
+// Transaction holds the fields of a transaction that the key's owner can restrict.
 type Transaction struct {
 	ChainID int64
 	// Router is the contract that takes the tokens, and BurnTo the address that a burn is sent to. One
@@ -34,12 +34,12 @@ type Transaction struct {
 	Router, BurnTo string
 	// Tokens are the addresses of the tokens that are traded.
 	Tokens []string
-	// Spends is the most that leaves the account, in quote units. It is 0 for a sale: a limit on its
-	// size could keep a position from being sold.
+	// Spends is the maximum amount spent, in quote units. It is 0 for a sale: a limit on its size
+	// could keep a position from being sold.
 	Spends fixed.Value
 }
 
-// Sign returns an error where the owner of an account's key does not allow the transaction.
+// Sign returns an error if the owner of an account's key does not allow the transaction.
 func (f File) Sign(t Transaction) error {
 	target, limit := t.Router, AllowedRouter
 	if t.BurnTo != "" {
@@ -62,8 +62,8 @@ func (f File) Sign(t Transaction) error {
 	return f.affords(t.Spends)
 }
 
-// holds returns an error where the limit does not have the value. Case does not count: it is that
-// of an address's checksum.
+// holds returns an error if the limit does not list the value. Case is ignored, because it only
+// encodes an address's checksum.
 func (f File) holds(limit, value string) error {
 	values, err := f.limit(limit)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -100,7 +100,7 @@ func (f File) affords(amount fixed.Value) error {
 	return nil
 }
 
-// Terms says in one line where the credential may be used.
+// Terms describes in one line where the credential may be used.
 func (f File) Terms(usual ...string) string {
 	hosts, err := f.Hosts(usual...)
 	switch {
