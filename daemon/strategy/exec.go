@@ -19,34 +19,34 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// patience is how long a program may write nothing after a question, before it is started again.
-// The first answer needs time: the program may have to load a model.
+// patience is how long a program may stay silent after a request before it is restarted. The first
+// response can be slow: the program may have to load a model.
 const patience = time.Minute
 
-// onItsWay is how long an answer may still be on its way after a wrong one was read.
+// onItsWay is how long to wait for the right response after reading a wrong one.
 const onItsWay = 50 * time.Millisecond
 
-// Program says how an Exec runs its program.
+// Program configures how an Exec runs its program.
 type Program struct {
-	// Command is the program and its arguments. It runs in folder Dir.
+	// Command is the program and its arguments. It runs in the directory Dir.
 	Command []string
 	Dir     string
-	// Timeout bounds the wait for an answer.
+	// Timeout bounds the wait for a response.
 	Timeout time.Duration
-	// Pause is the time between the end of the program and its next start.
+	// Pause is the delay between the program's exit and its restart.
 	Pause time.Duration
-	// Log gets what the program writes to standard error.
+	// Log receives what the program writes to standard error.
 	Log logr.Logger
 }
 
-// Exec asks a program that reads a question from each line of its standard input, and writes an
-// answer to its standard output. The program starts with the first question. If it ends, it is
-// started again.
+// Exec runs a strategy program that reads one request per line from standard input, and writes a
+// response to standard output. The program starts at the first request, and is restarted if it
+// exits.
 type Exec struct {
 	Program
 	run   *run
 	ended time.Time // when the last run ended
-	why   string    // it ended
+	why   string    // why it ended
 }
 
 // NewExec returns a strategy that runs a program.
@@ -57,19 +57,19 @@ type run struct {
 	cmd    *exec.Cmd
 	stderr *logged
 	stdin  *os.File
-	stdout int    // a pipe that does not block
-	unread []byte // what was read of it, and is not handed over yet
-	room   []byte // for what is read
-	asked  bool   // at least once
-	owes   uint64 // the tick of a question after which the program wrote nothing; 0 if there is none
+	stdout int    // a non-blocking pipe
+	unread []byte // read from stdout but not yet consumed
+	room   []byte // read buffer
+	asked  bool   // at least one request was sent
+	owes   uint64 // the tick of a request that got no output yet; 0 if there is none
 	since  time.Time
 	exited chan error
 }
 
-// WantsHistory reports whether the next question is the program's first one.
+// WantsHistory reports whether the next request is the program's first one.
 func (s *Exec) WantsHistory() bool { return s.run == nil || !s.run.asked }
 
-// Ended returns why the program is not running after it was asked, or "" if it runs.
+// Ended returns why the program is no longer running, or "" if it is.
 func (s *Exec) Ended() string {
 	if s.run != nil {
 		return ""
@@ -87,12 +87,12 @@ func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
 		return missing("%v", err)
 	}
 	if late := s.run.owes; late != 0 {
-		// Until the program has answered an earlier question, nothing else is asked.
+		// Send no new request until the program has responded to the previous one.
 		if _, why := s.read(ctx, until); why != "" {
 			return missing("it is still busy with tick %d: %s", late, why)
 		}
 	}
-	// Whole lines that are here already answer nothing that was asked.
+	// Complete lines that are already buffered are unsolicited.
 	s.run.unread = s.run.unread[bytes.LastIndexByte(s.run.unread, '\n')+1:]
 	if err := s.write(q, until); err != nil {
 		return missing("%v", err)
@@ -102,7 +102,7 @@ func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
 		return missing("%s", why)
 	}
 	p, err := parseLine(answer, q.Tick)
-	// After an answer to another question, the right one may still be on its way.
+	// After a response to another request, the right one may still arrive.
 	for until = time.Now().Add(onItsWay); errors.Is(err, errOtherTick); {
 		if answer, why = s.read(ctx, until); why != "" {
 			break
@@ -115,7 +115,8 @@ func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
 	return p
 }
 
-// parseLine reads a program's answer. Its errors show the line, which is mostly a forgotten print.
+// parseLine parses a program's response. Its errors quote the line, which is usually a stray print
+// statement.
 func parseLine(line []byte, tick uint64) (core.Proposal, error) {
 	p, err := ParseProposal(line, tick)
 	if err != nil {
@@ -124,7 +125,7 @@ func parseLine(line []byte, tick uint64) (core.Proposal, error) {
 	return p, nil
 }
 
-// write sends a question.
+// write sends a request.
 func (s *Exec) write(q *Question, until time.Time) error {
 	if err := s.run.stdin.SetWriteDeadline(until); err != nil {
 		return fmt.Errorf("the question could not be written: %w", err)
@@ -132,7 +133,7 @@ func (s *Exec) write(q *Question, until time.Time) error {
 	s.run.owes, s.run.since, s.run.asked = q.Tick, time.Now(), true
 	if _, err := s.run.stdin.Write(append(q.Append(nil), '\n')); err != nil {
 		if errors.Is(err, syscall.EPIPE) {
-			s.stop("") // it has ended, and its last words say why
+			s.stop("") // it has exited, and its last line on stderr shows why
 		} else {
 			s.stop("it does not read its questions")
 		}
@@ -163,14 +164,14 @@ func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why stri
 	return nil, s.why
 }
 
-// errLate says that no line came in time.
+// errLate means that no line arrived in time.
 var errLate = errors.New("no line in time")
 
-// wait is the longest wait for a line between two looks at the context.
+// wait is the longest wait for a line between two checks of the context.
 const wait = 250 * time.Millisecond
 
-// line returns the next line. It waits in the system call itself: with a goroutine that reads, an
-// answer would take twice as long.
+// line returns the next line. It blocks in the system call itself: with a reader goroutine, a
+// response would take twice as long.
 func (r *run) line(ctx context.Context, until time.Time) ([]byte, error) {
 	for {
 		if line, rest, whole := bytes.Cut(r.unread, []byte{'\n'}); whole {
@@ -264,11 +265,11 @@ func environment() (env []string) {
 	return append(env, "PYTHONUNBUFFERED=1")
 }
 
-// stop ends the program and all that it started. why says what it did wrong; "" means that it ended
-// by itself.
+// stop kills the program and its process group. why describes what it did wrong; "" means that it
+// exited by itself.
 func (s *Exec) stop(why string) {
 	r := s.run
-	_ = syscall.Kill(-r.cmd.Process.Pid, syscall.SIGKILL) // a group that is gone is no error
+	_ = syscall.Kill(-r.cmd.Process.Pid, syscall.SIGKILL) // a group that is gone is not an error
 	err := <-r.exited
 	_, _ = r.stdin.Close(), unix.Close(r.stdout) // nothing more is to be written or read
 	if why == "" {
@@ -284,13 +285,13 @@ func (s *Exec) stop(why string) {
 	s.Log.Info("the strategy is not running", "why", why)
 }
 
-// Close ends the program. It first closes the program's input and waits a moment, so that the
-// program can end by itself.
+// Close stops the program. It first closes the program's input and waits a moment, so that the
+// program can exit by itself.
 func (s *Exec) Close() error {
 	if s.run == nil {
 		return nil
 	}
-	_ = s.run.stdin.Close() // the end of the questions
+	_ = s.run.stdin.Close() // EOF: no more requests
 	select {
 	case err := <-s.run.exited:
 		s.run.exited <- err
@@ -300,7 +301,7 @@ func (s *Exec) Close() error {
 	return nil
 }
 
-// logged writes what a program says on standard error to the log, line by line.
+// logged copies a program's standard error to the log, line by line.
 type logged struct {
 	log  logr.Logger
 	line []byte
@@ -309,7 +310,7 @@ type logged struct {
 
 var _ io.Writer = (*logged)(nil)
 
-// Write logs each complete line. Of a long line it keeps the beginning.
+// Write logs each complete line. It truncates long lines.
 func (l *logged) Write(b []byte) (int, error) {
 	for _, c := range b {
 		switch {

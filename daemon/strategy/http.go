@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// HTTP asks a service: each question is a POST, and the response is the answer.
+// HTTP calls a strategy service, with one POST per request.
 type HTTP struct {
 	url     string
 	token   credential.File
@@ -21,8 +21,8 @@ type HTTP struct {
 	asked   bool
 }
 
-// NewHTTP returns a strategy behind a URL. Each question has the token of a file as its Bearer
-// token, unless the file's name is empty. A question waits for at most timeout.
+// NewHTTP returns a strategy that is served at a URL. Each request carries the token file's content
+// as its Bearer token, unless the file name is empty. A request waits for at most timeout.
 func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
 	return &HTTP{url: url, token: token, timeout: timeout, client: &http.Client{
 		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1,
@@ -31,7 +31,7 @@ func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
 	}}
 }
 
-// WantsHistory reports whether the next question is the first one, or the first after the service
+// WantsHistory reports whether the next request is the first one, or the first after the service
 // could not be reached.
 func (s *HTTP) WantsHistory() bool { return !s.asked }
 
@@ -56,7 +56,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Question) core.Proposal {
 		if ctx.Err() != nil {
 			return missing("no answer within %v", s.timeout)
 		}
-		s.asked = false // it may have crashed, and be started again without a memory
+		s.asked = false // it may have crashed, and restart without its state
 		return missing("the service could not be reached")
 	}
 	defer response.Body.Close()

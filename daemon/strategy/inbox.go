@@ -30,7 +30,7 @@ import (
 )
 
 const (
-	// mostWaiting is how many proposals wait for the next tick.
+	// mostWaiting is the maximum number of proposals queued for the next tick.
 	mostWaiting = 16
 	// maxPushed bounds the body of a pushed proposal, in bytes, and maxID its ID.
 	maxPushed, maxID = 16 << 10, 100
@@ -38,8 +38,8 @@ const (
 	sendTime = 5 * time.Second
 )
 
-// Inbox takes proposals from those who push. It has a port of its own. A sender never waits for a
-// tick. A tick never waits for a sender, only for the disk if a flat is being kept.
+// Inbox receives pushed proposals (webhooks) on its own port. A sender never waits for a tick. A
+// tick never waits for a sender, only for the disk while a flat is being persisted.
 type Inbox struct {
 	token    credential.File
 	kept     string // the file of the last flat: see kept.go
@@ -50,7 +50,7 @@ type Inbox struct {
 	begin    sync.Once
 
 	mu      sync.Mutex
-	waiting []arrived // the oldest first
+	waiting []arrived // oldest first
 	next    Next
 }
 
@@ -60,19 +60,19 @@ type arrived struct {
 	at time.Time
 }
 
-// Next is what an Inbox tells senders about the next tick.
+// Next is what an Inbox reports to senders about the next tick.
 type Next struct {
 	Tick uint64
-	// Held: a position is held, or an order may still buy one.
+	// Held is set if a position is open, or a pending order may still open one.
 	Held bool
-	// Blocked says why nothing may be bought now; empty if it may.
+	// Blocked is why buying is blocked now; empty if it is allowed.
 	Blocked string
-	// Seen are the IDs that were taken up before.
+	// Seen are the IDs that were already processed.
 	Seen []string
 }
 
-// NewInbox takes the address. It answers nobody until the first call of Expect. dataDir is the
-// daemon's folder, which must exist by then. interval is the time between two ticks.
+// NewInbox binds the address. It serves no requests until the first call of Expect. dataDir is the
+// daemon's data directory, which must exist by then. interval is the time between two ticks.
 func NewInbox(listen string, token credential.File, dataDir string, interval time.Duration, log logr.Logger) (*Inbox, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", listen)
 	if err != nil {
@@ -91,7 +91,7 @@ func NewInbox(listen string, token credential.File, dataDir string, interval tim
 // Addr returns the address that the inbox listens on.
 func (i *Inbox) Addr() net.Addr { return i.listener.Addr() }
 
-// Close frees the address. It waits for nobody.
+// Close releases the address without waiting for requests in flight.
 func (i *Inbox) Close() error { return errors.Join(i.server.Close(), ignoreClosed(i.listener.Close())) }
 
 func ignoreClosed(err error) error {
@@ -101,7 +101,7 @@ func ignoreClosed(err error) error {
 	return err
 }
 
-// Expect says which tick is next. Call it at the end of every tick.
+// Expect announces the next tick. Call it at the end of every tick.
 func (i *Inbox) Expect(next Next) {
 	i.mu.Lock()
 	i.next = next
@@ -115,7 +115,7 @@ func (i *Inbox) Expect(next Next) {
 	})
 }
 
-// Take returns what was pushed since the last call, the oldest first.
+// Take returns what was pushed since the last call, oldest first.
 func (i *Inbox) Take() []core.Proposal {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -128,7 +128,7 @@ func (i *Inbox) Take() []core.Proposal {
 	return all
 }
 
-// reply is the answer to a sender. It has a Message or an Error.
+// reply is the response to a sender. It has a Message or an Error.
 type reply struct {
 	Tick    uint64 `json:"tick,omitempty"`
 	ID      string `json:"id,omitempty"`
@@ -136,7 +136,7 @@ type reply struct {
 	Error   string `json:"error,omitempty"`
 }
 
-// ServeHTTP takes one proposal.
+// ServeHTTP accepts one proposal.
 func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	status, answer := i.receive(w, r)
 	w.Header().Set("Content-Type", "application/json")
@@ -182,7 +182,7 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 	return i.take(p)
 }
 
-// knows reports whether a request has the token. The comparison takes as long for any other text.
+// knows reports whether a request carries the token. The comparison is constant-time.
 func (i *Inbox) knows(r *http.Request) (bool, error) {
 	token, err := i.token.Expected()
 	if err != nil {
@@ -198,8 +198,8 @@ func (i *Inbox) knows(r *http.Request) (bool, error) {
 	return subtle.ConstantTimeCompare(want[:], got[:]) == 1, nil
 }
 
-// take keeps a proposal for the next tick, and says what will happen. While too many wait, only the
-// first flat finds room.
+// take queues a proposal for the next tick, and reports what will happen. While the queue is full,
+// only the first flat is accepted.
 func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -223,7 +223,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	return http.StatusAccepted, answer
 }
 
-// says returns what the next tick will do with a wish. leaves says that a flat waits already.
+// says returns what the next tick will do with a signal. leaves is true if a flat is already
+// queued.
 func (n *Next) says(want core.Want, leaves bool) string {
 	switch {
 	case want == core.Keep:
@@ -243,8 +244,8 @@ func (n *Next) says(want core.Want, leaves bool) string {
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
-// ParsePushed reads a proposal that was pushed: a JSON object, or the fields of a form. Other
-// fields than want, id and why do not count. The errors say which field is wrong.
+// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Fields other than
+// want, id and why are ignored. Errors name the invalid field.
 func ParsePushed(body []byte) (p core.Proposal, err error) {
 	text := strings.TrimSpace(string(body))
 	fields := map[string]any{}
@@ -295,7 +296,7 @@ func textOf(fields map[string]any, name string) (string, error) {
 	}
 }
 
-// quoted shows a sender's value in an error, short.
+// quoted quotes and truncates a sender's value for an error.
 func quoted(s string) string {
 	if s == "" {
 		return "nothing"

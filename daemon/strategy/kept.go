@@ -12,15 +12,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/durable"
 )
 
-// This file keeps a flat that was pushed until a tick has it, also if the process ends before that.
-// Its sender may say it only once, as TradingView does. A long is not kept: an old one never
-// enters.
+// This file persists a pushed flat until a tick has consumed it, even across a restart. Its sender
+// may send it only once, as TradingView does. A long is not persisted, because a stale one must
+// never open a position.
 
-// keptFlat is the last flat that a sender was told of. It may be in the ledger already.
+// keptFlat is the last flat that was acknowledged to a sender. It may be in the ledger already.
 type keptFlat struct {
-	// Tick is the one that the sender was told.
+	// Tick is the tick that was reported to the sender.
 	Tick uint64 `json:"tick"`
-	// At is when the flat came.
+	// At is when the flat arrived.
 	At       time.Time     `json:"at"`
 	Proposal core.Proposal `json:"proposal"`
 }
@@ -37,9 +37,10 @@ func (i *Inbox) keep(a *arrived) error {
 	return durable.SyncFolder(filepath.Dir(i.kept))
 }
 
-// Restore takes up the flat that an earlier process accepted just before it ended. tick is the next
-// tick of the ledger. A flat for an earlier tick is old. One that came while a tick ran was told
-// that tick, and belongs to the next. If a record has it already, core knows its ID.
+// Restore reloads the flat that an earlier process accepted just before it ended. tick is the next
+// tick of the ledger. A flat for an earlier tick is stale. One that arrived during a tick was
+// acknowledged with that tick's number, but belongs to the next. If a record has it already, core
+// knows its ID.
 func (i *Inbox) Restore(tick uint64) {
 	b, err := os.ReadFile(i.kept)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -14,29 +14,29 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Number is an exact amount that a question has as a number.
+// Number is an exact amount that a request encodes as a JSON number.
 type Number fixed.Value
 
 // Question is what a strategy is asked at a tick.
 type Question struct {
-	// Tick is the number that the answer must repeat.
+	// Tick is the number that the response must echo.
 	Tick uint64
-	// Time of the tick.
+	// Time is the time of the tick.
 	Time time.Time
 	// Price is the median of the fresh sources.
 	Price Number
-	// Bar is what was seen since the last question.
+	// Bar summarizes the ticks since the last request.
 	Bar Bar
-	// Position is null while nothing is held.
+	// Position is null while there is no position.
 	Position *Position
-	// May says whether a position may be entered now.
+	// May reports whether a position may be entered now.
 	May May
-	// History are the last bars, the oldest first. Only the first question after a start of the daemon
+	// History holds the last bars, oldest first. Only the first request after a start of the daemon
 	// or of the strategy has them.
 	History []Bar
 }
 
-// Append appends the question as JSON. It does so by hand, because a question is written at every
+// Append appends the request as JSON. It does so by hand, because a request is written at every
 // tick.
 func (q *Question) Append(b []byte) []byte {
 	b = strconv.AppendUint(append(b, `{"tick":`...), q.Tick, 10)
@@ -84,12 +84,12 @@ func (bar *Bar) append(b []byte) []byte {
 	return append(bar.Volume.append(b, `,"volume":`), '}')
 }
 
-// Bar sums up the prices of some ticks. Volume is in base units.
+// Bar aggregates the prices of some ticks. Volume is in base units.
 type Bar struct {
 	Open, High, Low, Close, Volume Number
 }
 
-// Add takes up the price and volume of one more tick.
+// Add adds the price and volume of one more tick.
 func (bar *Bar) Add(price, volume fixed.Value) {
 	p := Number(price)
 	if bar.Open == 0 {
@@ -99,19 +99,20 @@ func (bar *Bar) Add(price, volume fixed.Value) {
 	bar.Volume += Number(volume)
 }
 
-// Bars sums up ticks for a strategy's questions.
+// Bars aggregates ticks into bars for a strategy's requests.
 type Bars struct {
 	// every is the number of ticks in a bar, and keep how many bars are kept.
 	every, keep int64
-	since       Bar   // since the last question
+	since       Bar   // since the last request
 	open        Bar   // not complete yet
-	last        []Bar // complete, the oldest first
+	last        []Bar // complete, oldest first
 }
 
-// NewBars returns sums of every so many ticks. It keeps as many as the first question has.
+// NewBars returns an aggregator with bars of the given number of ticks. It keeps as many bars as
+// the first request needs for its history.
 func NewBars(every, history int64) *Bars { return &Bars{every: every, keep: history + 1} }
 
-// Add takes up the price and volume of a tick. A price of 0 says that there was none.
+// Add adds the price and volume of a tick. A price of 0 means that there was none.
 func (b *Bars) Add(tick uint64, price, volume fixed.Value) {
 	if price != 0 {
 		b.since.Add(price, volume)
@@ -126,10 +127,10 @@ func (b *Bars) Add(tick uint64, price, volume fixed.Value) {
 	b.open = Bar{}
 }
 
-// Due reports whether the strategy is to be asked at a tick that was added.
+// Due reports whether the strategy should be called at a tick that was added.
 func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
 
-// Next returns the bar for a question, and the history if the strategy wants it.
+// Next returns the bar for a request, and the history if the strategy wants it.
 func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar) {
 	bar, b.since = b.since, Bar{}
 	if n := len(b.last); wantsHistory && n > 0 {
@@ -138,34 +139,34 @@ func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar) {
 	return bar, nil
 }
 
-// Position is what is held.
+// Position is the open position.
 type Position struct {
 	Quantity Number
 	// Entry is the average price that was paid for a unit, without fees.
 	Entry Number
-	// Ticks since the first fill.
+	// Ticks counts the ticks since the first fill.
 	Ticks uint64
-	// Profit is what selling now would bring after all costs, in quote units.
+	// Profit is the PnL of selling now, net of all costs, in quote units.
 	Profit Number
 }
 
-// May says whether a position may be entered now, and if not, why.
+// May reports whether a position may be entered now, and if not, why.
 type May struct {
 	Enter bool
 	Why   string
 }
 
-// MaxAnswerBytes is the longest answer that is read.
+// MaxAnswerBytes is the largest response that is read.
 const MaxAnswerBytes = 64 << 10
 
 // maxWhy is the longest reason that is kept, in characters.
 const maxWhy = 280
 
-// errOtherTick is wrapped by the error of an answer to another question.
+// errOtherTick is wrapped by the error of a response to another request.
 var errOtherTick = errors.New("the answer is to another tick")
 
-// ParseProposal reads an answer to the question of a tick. The errors do not repeat the answer,
-// because it may come from a service that not everybody may read.
+// ParseProposal parses the response to a tick's request. Errors do not quote the response, because
+// it may come from a service with restricted access.
 func ParseProposal(answer []byte, tick uint64) (core.Proposal, error) {
 	var a struct {
 		Tick *uint64   `json:"tick"`
@@ -200,8 +201,8 @@ func ParseProposal(answer []byte, tick uint64) (core.Proposal, error) {
 	return core.Proposal{Want: a.Want, Why: shorten(a.Why)}, nil
 }
 
-// shorten cuts a text after maxWhy characters, and puts a space in place of each that can't be
-// printed. Otherwise a strategy could send commands to the terminal of whoever reads its reason.
+// shorten truncates a text to maxWhy characters, and replaces unprintable ones with spaces.
+// Otherwise a strategy could inject escape sequences into the user's terminal.
 func shorten(s string) string {
 	n := 0
 	return strings.Map(func(r rune) rune {
@@ -211,7 +212,7 @@ func shorten(s string) string {
 		case !unicode.IsPrint(r):
 			return ' '
 		}
-		return r // U+FFFD for what is no UTF-8
+		return r // U+FFFD for invalid UTF-8
 	}, s)
 }
 
