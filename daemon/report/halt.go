@@ -13,42 +13,42 @@ import (
 
 // Halted is a daemon that must not tick.
 type Halted struct {
-	// Report is what is known. Its Reason is one word, such as LedgerDamaged. Its Message says what
-	// was expected and found, where, and what to do. Halt sets phase, health and time.
+	// Report is the last known state. Its Reason is one word, such as LedgerDamaged. Its Message
+	// states what was expected and found, where, and what to do. Halt sets phase, health and time.
 	Report v1alpha1.Report
-	// Detail for /statusz.
+	// Detail is shown by /statusz.
 	Detail any
-	// Ordered: a command on the Lease ordered the halt. The halt ends when the command is taken
-	// back.
+	// Ordered is set if a command on the Lease requested the halt. The halt ends when the command
+	// is withdrawn.
 	Ordered bool
-	// Released, if set, reports whether the halt is over. A person's command or a change to a Secret
-	// ends it, or it is time to try again.
+	// Released, if set, reports whether the halt is over. A manual command, a change to a Secret or
+	// a retry timer can end it.
 	Released func() bool
-	// Server goes on answering. Required.
+	// Server keeps serving during the halt. Required.
 	Server *Server
 	// Tenure that is held already; nil if there is none.
 	Tenure lease.Tenure
-	// Acquire gets a tenure if there is none, or if it was lost, so that the operator hears of the
-	// halt. Acquire is nil outside Kubernetes.
+	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
+	// reported to the operator. Acquire is nil outside Kubernetes.
 	Acquire func(context.Context) (lease.Tenure, error)
-	// Log. The zero Logger discards.
+	// Log is the logger. The zero Logger discards.
 	Log logr.Logger
 }
 
 const (
-	// haltBeat is how often a halted daemon renews its report. The tenure decides how often it is
-	// sent.
+	// haltBeat is how often a halted daemon renews its report. The Leadership decides how often it
+	// is sent.
 	haltBeat = time.Second
 	// releaseTime bounds the release of the Lease.
 	releaseTime = 5 * time.Second
 )
 
-// Halt goes on answering and reporting until ctx ends, and does nothing else. So no restart hides
-// the reason, and a person can enter the pod. Halt holds the Lease, so that no other daemon takes
-// the account while a person looks, and releases it at the end.
+// Halt keeps serving and reporting until ctx is done, and does nothing else. No restart hides the
+// reason, and the user can exec into the pod. Halt holds the Lease, so that no other daemon takes
+// over the account during the investigation, and releases it on return.
 //
-// An ordered halt ends when the order is taken back, and another one when Released says so. Halt
-// then returns true, and the daemon must begin anew.
+// An ordered halt ends when the command is withdrawn, and any other when Released returns true.
+// Halt then returns true, and the daemon must start over.
 func Halt(ctx context.Context, h Halted) (again bool) {
 	if h.Log.GetSink() == nil {
 		h.Log = logr.Discard()
@@ -112,7 +112,7 @@ func (h *Halted) show() v1alpha1.Report {
 	return h.Report
 }
 
-// acquire returns a tenure, or nil if there is none to be had.
+// acquire returns a Leadership, or nil if none can be obtained.
 func (h *Halted) acquire(ctx context.Context) lease.Tenure {
 	t, err := h.Acquire(ctx)
 	if err != nil {

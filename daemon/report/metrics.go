@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Metrics counts events in the loop. The present state (tick, health, position) is read from the
+// Metrics counts events in the loop. The current state (tick, health, position) is read from the
 // Snapshot at each scrape. All methods are safe for concurrent use.
 type Metrics struct {
 	registry    *prometheus.Registry
@@ -60,7 +60,7 @@ func (m *Metrics) SourceFailed(source, reason string) {
 
 func (m *Metrics) handler() http.Handler {
 	return promhttp.HandlerFor(m.registry, promhttp.HandlerOpts{
-		// Each scrape costs memory. Three are enough for two scrapers and a person.
+		// Each scrape costs memory. Three are enough for two scrapers and a manual request.
 		MaxRequestsInFlight: 3,
 		Timeout:             5 * time.Second,
 	})
@@ -97,7 +97,7 @@ func newMetrics(s *Server, o *Options) *Metrics {
 	build.Set(1)
 	interval := prometheus.NewGauge(prometheus.GaugeOpts{Name: "taud_tick_interval_seconds", Help: "Configured time between two ticks."})
 	interval.Set(o.Interval.Seconds())
-	// Prometheus sees a counter's first step only if the counter begins at 0.
+	// Prometheus sees a counter's first increment only if the counter starts at 0.
 	for _, code := range o.Anomalies {
 		m.anomalies.WithLabelValues(code)
 		m.quarantines.WithLabelValues(code)
@@ -113,7 +113,7 @@ func newMetrics(s *Server, o *Options) *Metrics {
 	return m
 }
 
-// gauges collects the Server's present state.
+// gauges collects the Server's current state.
 type gauges Server
 
 var (
@@ -157,8 +157,8 @@ func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect implements prometheus.Collector. It leaves out what is not known, because a zero would
-// look like a value.
+// Collect implements prometheus.Collector. It omits unknown values, because a zero would look like
+// a value.
 func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	s := (*Server)(g)
 	set := func(d *prometheus.Desc, v float64, labels ...string) {

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// ownNames refuses requests to this machine under the name of another one. A browser sends them
-// after DNS rebinding: a web page lets its own name point to 127.0.0.1, and then reads what answers
-// there. That may be taud, by kubectl port-forward.
+// ownNames rejects loopback requests whose Host names another machine. A browser sends them after
+// DNS rebinding: a web page lets its own name point to 127.0.0.1, and then reads the local server's
+// responses. That may be taud, by kubectl port-forward.
 //
-// Requests from other machines may use any name. The network decides who may send them.
+// Requests from other machines may use any name. They must be restricted at the network level.
 func ownNames(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		local, _ := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)

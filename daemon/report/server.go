@@ -20,23 +20,24 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
-// Options of Listen.
+// Options configure Listen.
 type Options struct {
 	// Listen is the TCP address, such as ":8080".
 	Listen string
-	// Interval of ticks. /livez fails after ten intervals without a tick, and at least a minute.
+	// Interval is the tick interval. /livez fails after ten intervals without a tick, and at least
+	// a minute.
 	Interval time.Duration
-	// Version of the program, for taud_build_info.
+	// Version is the program's version, for taud_build_info.
 	Version string
 	// Anomalies are the codes that may be counted.
 	Anomalies []string
 	// Sides and Results are those that an order may have.
 	Sides, Results []string
-	// Log of the server's own errors. The zero Logger discards.
+	// Log receives the server's own errors. The zero Logger discards.
 	Log logr.Logger
 }
 
-// Server answers for the daemon over HTTP. All methods are safe for concurrent use.
+// Server serves the daemon's HTTP endpoints. All methods are safe for concurrent use.
 type Server struct {
 	http     *http.Server
 	mux      *http.ServeMux
@@ -52,7 +53,7 @@ type Server struct {
 // shutdownTime is how long Serve lets requests finish.
 const shutdownTime = 3 * time.Second
 
-// Listen takes the address. A wrong or busy address is an error before anything else is started.
+// Listen binds the address, so that an invalid or busy one fails before anything else is started.
 func Listen(o Options) (*Server, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", o.Listen)
 	if err != nil {
@@ -86,14 +87,15 @@ func Listen(o Options) (*Server, error) {
 	return s, nil
 }
 
-// Handle answers requests for a pattern of http.ServeMux. Their contexts end with Serve's.
+// Handle registers a handler for a pattern of http.ServeMux. Request contexts are canceled with
+// Serve's.
 func (s *Server) Handle(pattern string, h http.Handler) { s.mux.Handle(pattern, h) }
 
-// Addr that the server listens on.
+// Addr returns the address that the server listens on.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
 
-// Serve answers until ctx ends. The address is free when Serve returns, and requests under way may
-// take three seconds more.
+// Serve handles requests until ctx is done. The address is free when Serve returns, and requests in
+// flight may take three seconds more.
 func (s *Server) Serve(ctx context.Context) error {
 	stop := context.AfterFunc(ctx, func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTime)
@@ -110,23 +112,23 @@ func (s *Server) Serve(ctx context.Context) error {
 	return nil
 }
 
-// Set shows n from now on. Call it at the end of every tick, and when the phase changes.
+// Set publishes the snapshot n. Call it at the end of every tick, and when the phase changes.
 func (s *Server) Set(n Snapshot) {
 	next := &state{Snapshot: n, ticked: time.Now()}
 	if prev := s.state.Load(); prev != nil && prev.Report.Phase == n.Report.Phase && prev.Report.Tick == n.Report.Tick {
-		// The same tick is no sign of life.
+		// Repeating the same tick is not progress.
 		next.ticked = prev.ticked
 	}
 	s.state.Store(next)
 }
 
-// SetFence makes f the fence that /readyz and the metrics ask.
+// SetFence sets the fence that /readyz and the metrics consult.
 func (s *Server) SetFence(f lease.Fence) { s.fence.Store(&f) }
 
-// Waiting sets what /readyz says until the first Set: what the start waits for.
+// Waiting sets the message of /readyz until the first Set: what startup is waiting for.
 func (s *Server) Waiting(why string) { s.waiting.Store(&why) }
 
-// Metrics returns the daemon's metrics. The loop counts with them.
+// Metrics returns the daemon's metrics, which the loop updates.
 func (s *Server) Metrics() *Metrics { return s.metrics }
 
 func (s *Server) loadFence() lease.Fence {
@@ -155,30 +157,30 @@ func answer(w http.ResponseWriter, wrong string) {
 	_, _ = io.WriteString(w, "ok\n")
 }
 
-// Status is what /statusz answers.
+// Status is the response of /statusz.
 type Status struct {
-	// Report that was published last; absent before the first.
+	// Report is the last published report; absent before the first.
 	Report *v1alpha1.Report `json:"report,omitempty"`
-	// NotReady: why /readyz is not 200.
+	// NotReady is why /readyz is not 200.
 	NotReady string `json:"notReady,omitempty"`
 	// TickAgeMillis is the time since the last tick ended.
 	TickAgeMillis int64 `json:"tickAgeMs"`
 	// LeaseMarginMillis is the time for which the daemon may still act; absent if there is no
 	// Lease.
 	LeaseMarginMillis *int64 `json:"leaseMarginMs,omitempty"`
-	// Equity in quote units.
+	// Equity is in quote units.
 	Equity string `json:"equity,omitempty"`
-	// Sources of prices at the last tick.
+	// Sources are the price sources at the last tick.
 	Sources []Source `json:"sources,omitempty"`
-	// Why says in a sentence what was wanted at the last tick, and why nothing left.
+	// Why explains in one sentence the last tick's signal, and why no order was submitted.
 	Why string `json:"why,omitempty"`
-	// Solver: break-even price and size under all costs.
+	// Solver holds the break-even price and size after all costs.
 	Solver any `json:"solver,omitempty"`
-	// Detail from the loop: guards, anomalies, verdicts.
+	// Detail comes from the loop: guards, anomalies, verdicts.
 	Detail any `json:"detail,omitempty"`
 }
 
-// Status returns what /statusz answers now.
+// Status returns the current response of /statusz.
 func (s *Server) Status() Status {
 	now, st, f := time.Now(), s.state.Load(), s.loadFence()
 	out := Status{NotReady: notReady(st, f, s.loadWaiting(), now, s.limit)}

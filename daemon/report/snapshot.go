@@ -15,16 +15,16 @@ type Snapshot struct {
 	Report v1alpha1.Report
 	// Equity is cash and position at the median price, a decimal in quote units. "" if unknown.
 	Equity string
-	// Sources of prices at the last tick.
+	// Sources are the price sources at the last tick.
 	Sources []Source
-	// Anomalies are the codes of the last tick's anomalies. A code may stand more than once.
+	// Anomalies are the codes of the last tick's anomalies. A code may appear more than once.
 	Anomalies []string
-	// DiskLow: the free space of the ledger's disk is below the warning mark.
+	// DiskLow is set if the free space of the ledger's disk is below the warning threshold.
 	DiskLow bool
-	// Why says in a sentence what was wanted at the last tick, and why nothing left.
+	// Why explains in one sentence the last tick's signal, and why no order was submitted.
 	Why string
-	// Solver is shown as JSON by /statusz: the break-even price under all costs. It is computed
-	// when somebody asks.
+	// Solver is shown as JSON by /statusz: the break-even price after all costs. It is computed on
+	// demand.
 	Solver any
 	// Detail is shown as JSON by /statusz: the last guards, anomalies, verdicts.
 	Detail any
@@ -33,13 +33,13 @@ type Snapshot struct {
 // Source is one price source at the last tick.
 type Source struct {
 	Name string `json:"name"`
-	// OK: its price was fresh and usable.
+	// OK is set if its price was fresh and usable.
 	OK bool `json:"ok"`
-	// Price, and how far off it may be according to the source; decimals, "" if there was none.
+	// Price and the source's confidence interval are decimals, or "" if there was none.
 	Price      string `json:"price,omitempty"`
 	Confidence string `json:"confidence,omitempty"`
 	// PublishedMillis is the source's own time of the price, and ReceivedMillis the time of its
-	// answer, both in Unix milliseconds. AgeMillis is the price's age at the tick. It is negative
+	// response, both in Unix milliseconds. AgeMillis is the price's age at the tick. It is negative
 	// if the source's time is ahead of our clock.
 	PublishedMillis int64  `json:"publishedMs,omitempty"`
 	ReceivedMillis  int64  `json:"receivedMs,omitempty"`
@@ -47,7 +47,7 @@ type Source struct {
 	// ClockAheadMillis is how far the clock of the source's server is ahead of ours, as far as that
 	// is certain. It is absent if the server states no time.
 	ClockAheadMillis *int64 `json:"clockAheadMs,omitempty"`
-	// Why it was not OK.
+	// Why is the reason that it was not OK.
 	Why string `json:"why,omitempty"`
 }
 
@@ -72,7 +72,7 @@ func wedged(s *state, now time.Time, limit time.Duration) string {
 	return ""
 }
 
-// notReady returns why the daemon is not at work, or "". A daemon in quarantine is at work.
+// notReady returns why the daemon is not ready, or "". A daemon in quarantine is ready.
 func notReady(s *state, f lease.Fence, waiting string, now time.Time, limit time.Duration) string {
 	switch {
 	case s == nil && waiting != "":

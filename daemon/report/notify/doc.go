@@ -1,7 +1,7 @@
-// Package notify posts what happens to an agent to a service of its trader, such as Slack.
+// Package notify posts notifications about an agent to the user's webhook, such as Slack.
 //
-// It promises that nobody waits for it. [Notifier.Send] puts the news into a queue, and drops them
-// if the queue is full. No log shows the service's URL, which is a credential.
+// It never blocks the caller. [Notifier.Send] queues a notification, and drops it if the queue is
+// full. The service's URL is a credential and is never logged.
 //
-// What was not posted when the process ends is lost. The ledger has it.
+// Notifications still queued when the process exits are lost. The ledger still records the events.
 package notify

@@ -17,38 +17,38 @@ import (
 )
 
 const (
-	// waiting is how many news may wait.
+	// waiting is the capacity of the queue.
 	waiting = 64
-	// tryFor is how long one piece of news is tried.
+	// tryFor is how long one notification is retried.
 	tryFor = 15 * time.Minute
 	// postTimeout bounds one request.
 	postTimeout = 15 * time.Second
 )
 
-// News is what is posted, as JSON.
+// News is a notification, posted as JSON.
 type News struct {
-	// Text says in one sentence what happened. Slack and Telegram show this member.
+	// Text describes the event in one sentence. Slack and Telegram show this member.
 	Text string `json:"text"`
-	// Event in one word, such as quarantined.
+	// Event is a one-word type, such as quarantined.
 	Event string `json:"event"`
 	// Agent is the agent's name.
 	Agent string `json:"agent"`
-	// Time when it happened.
+	// Time is when the event happened.
 	Time time.Time `json:"time"`
 }
 
-// Notifier posts news to one URL, in their order.
+// Notifier posts notifications to one URL, in order.
 type Notifier struct {
 	secret  credential.Dir
 	url     string
 	headers map[string]string
 	log     logr.Logger
 	client  *http.Client
-	pause   time.Duration // before the second try
+	pause   time.Duration // before the first retry
 	queue   chan News
 	ended   chan struct{}
 	stop    context.CancelFunc
-	failed  error // of the last news; read it only after ended is closed
+	failed  error // of the last notification; read it only after ended is closed
 }
 
 // New returns a notifier. url and headers may have a $(KEY) of the Secret, which is read at every
@@ -72,7 +72,7 @@ func start(n *Notifier) *Notifier {
 	return n
 }
 
-// Send posts the news as soon as possible. It never waits.
+// Send queues a notification. It never blocks.
 func (n *Notifier) Send(news News) {
 	select {
 	case n.queue <- news:
@@ -81,7 +81,7 @@ func (n *Notifier) Send(news News) {
 	}
 }
 
-// Close waits for at most d until all news are posted, and reports whether the last one arrived.
+// Close waits for at most d until the queue is drained, and reports whether the last one arrived.
 // Send must not be called afterwards.
 func (n *Notifier) Close(d time.Duration) (arrived bool) {
 	close(n.queue)
@@ -94,7 +94,7 @@ func (n *Notifier) Close(d time.Duration) (arrived bool) {
 	return n.failed == nil
 }
 
-// deliver posts the news until the service has taken them, or refuses them for good.
+// deliver posts a notification until the service accepts it or rejects it permanently.
 func (n *Notifier) deliver(ctx context.Context, news *News) error {
 	body, err := json.Marshal(news)
 	if err != nil {
@@ -103,7 +103,7 @@ func (n *Notifier) deliver(ctx context.Context, news *News) error {
 	pauses := &backoff.ExponentialBackOff{InitialInterval: n.pause, RandomizationFactor: 0.5, Multiplier: 2, MaxInterval: time.Minute}
 	_, _ = backoff.Retry(ctx, func() (struct{}, error) {
 		last := n.post(ctx, body)
-		if last == nil || err == nil || ctx.Err() == nil { // a try that was cut short does not say why
+		if last == nil || err == nil || ctx.Err() == nil { // an interrupted attempt has no useful error
 			err = last
 		}
 		return struct{}{}, last
@@ -111,13 +111,13 @@ func (n *Notifier) deliver(ctx context.Context, news *News) error {
 	return err
 }
 
-// post sends one request. Its errors show neither the URL nor what the service said.
+// post sends one request. Its errors include neither the URL nor the service's response.
 func (n *Notifier) post(ctx context.Context, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, postTimeout)
 	defer cancel()
 	address, header, err := n.secret.Request(n.url, n.headers)
 	if err != nil {
-		return err // the owner of the Secret may mend it meanwhile
+		return err // the owner of the Secret may fix it meanwhile
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package page shows a running agent to a person: one HTML page on the daemon's port. The page says
-// what the agent does, and why it does not trade. It draws prices, orders, quarantines, equity,
-// guards and sources.
+// Package page serves the status page of a running agent: one HTML page on the daemon's port. The
+// page shows what the agent is doing, and why it is not trading. It draws prices, orders,
+// quarantines, equity, guards and sources.
 //
 //	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())
@@ -8,19 +8,19 @@
 //	go p.Run(ctx)
 //	ledger := p.Beside(ledger)  // the loop commits to this one
 //
-// # What it promises
+// # Guarantees
 //
 // All that the page shows of ticks and orders comes from the ledger's records. So it shows the same
 // after a restart, as far back as it reads the ledger.
 //
-// No reader holds up a tick. The loop hands over a committed record without waiting, and another
-// goroutine decodes it. What is kept has a fixed size. The contents are made once a second for all
-// readers together, and only while there is one.
+// No client can delay a tick. The loop hands over a committed record without waiting, and another
+// goroutine decodes it. Memory use is bounded. The contents are rendered once a second for all
+// clients together, and only while there is one.
 //
 // Texts of strategies and venues are data, never markup: the script sets them as text. The page's
-// policy allows its own script and style by their hashes, and nothing else.
+// Content Security Policy allows its own script and style by their hashes, and nothing else.
 //
-// # Where it ends
+// # Limitations
 //
-// The page only reads, and it has no password. The network decides who may reach it.
+// The page is read-only and has no authentication. Restrict access to it at the network level.
 package page

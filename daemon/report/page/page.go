@@ -19,29 +19,30 @@ const (
 	// latestTicks are shown one by one. All other ticks share the columns of the whole run.
 	latestTicks, wholeColumns = 400, 600
 	// pastRecords is how far back the page reads the ledger after a start. That takes about a
-	// second of a processor.
+	// second of CPU time.
 	pastRecords = 10_000
-	// waitingRecords may wait for the page. Records beyond them are read from the ledger later.
+	// waitingRecords is the capacity of the page's queue. Records beyond them are read from the
+	// ledger later.
 	waitingRecords = 256
-	// mostSayings is how many proposals, refusals and fills are kept.
+	// mostSayings is how many proposals, denials and fills are kept.
 	mostSayings = 24
 )
 
-// Options of New.
+// Options configure New.
 type Options struct {
-	// Name of the agent.
+	// Name is the agent's name.
 	Name string
-	// LedgerDir is the ledger's folder. Only a page that is put Beside a ledger needs it.
+	// LedgerDir is the ledger's folder. It is needed only with Beside.
 	LedgerDir string
-	// Status returns what the HTTP server knows.
+	// Status returns the HTTP server's current status.
 	Status func() report.Status
 }
 
-// Page has what it shows of an agent.
+// Page holds the state that is shown for an agent.
 type Page struct {
 	Options
 	records chan record
-	missed  atomic.Uint64 // records before this one had no place among them
+	missed  atomic.Uint64 // records before this one did not fit into the queue
 
 	mu sync.Mutex
 	// next is the sequence number of the first record that was not shown yet.
@@ -58,7 +59,8 @@ type Page struct {
 	}
 }
 
-// record is a record of the ledger. Without a kind it only says that there are records before it.
+// record is a record of the ledger. Without a kind it only signals that there are records before
+// it.
 type record struct {
 	seq  uint64
 	kind ledger.Kind
@@ -80,7 +82,8 @@ type Ledger struct {
 	page *Page
 }
 
-// Beside returns l, with the page reading along. The page first reads the last records that l has.
+// Beside wraps l so that the page sees each committed record. The page first reads the last records
+// that l has.
 func (p *Page) Beside(l *ledger.Ledger) *Ledger {
 	p.hand(record{seq: l.Head().Size})
 	return &Ledger{l, p}
@@ -104,7 +107,7 @@ func (p *Page) hand(r record) {
 	}
 }
 
-// Run takes up records until ctx ends.
+// Run consumes records until ctx is done.
 func (p *Page) Run(ctx context.Context) {
 	for {
 		select {
@@ -123,7 +126,7 @@ func (p *Page) Run(ctx context.Context) {
 }
 
 // catchUp reads the records before end from the ledger, if they were not shown yet. The page shows
-// what can be read: whoever writes the ledger also judges it.
+// what can be read; verifying the ledger is the writer's job.
 func (p *Page) catchUp(ctx context.Context, end uint64) {
 	p.mu.Lock()
 	from := p.next
@@ -149,7 +152,7 @@ func (p *Page) catchUp(ctx context.Context, end uint64) {
 	}
 }
 
-// take shows a record. It passes over one that it has shown, and over one that it can't read.
+// take shows a record. It skips records that it has already shown or that it can't read.
 func (p *Page) take(r record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -53,10 +53,9 @@ func (p *Page) Document() http.Handler {
 }
 
 const (
-	// alive is how long a stream is silent at most. The page opens another one after a longer
-	// silence.
+	// alive is the stream's keep-alive interval. The page reconnects after a longer silence.
 	alive = 10 * time.Second
-	// slowest is how long a reader may take for an event.
+	// slowest is the write timeout for one event.
 	slowest = 10 * time.Second
 )
 

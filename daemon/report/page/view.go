@@ -15,12 +15,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
-// contents is what the page's script shows. Its texts are for people.
+// contents is what the page's script shows. Its texts are human-readable.
 type contents struct {
 	// Document identifies the page's own text: a browser loads it again after an upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
-	// Mood of the state: good, warn, bad or wait.
+	// Mood classifies the state: good, warn, bad or wait.
 	Mood    string           `json:"mood"`
 	State   string           `json:"state"`
 	Why     string           `json:"why"`
@@ -38,14 +38,14 @@ type fact struct {
 	Small string `json:"small,omitempty"`
 }
 
-// judgement is what a guard says of a buy, or whether a source's price counts.
+// judgement is a guard's verdict on a buy, or whether a source's price is usable.
 type judgement struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
 	Text string `json:"text"`
 }
 
-// saying is what was wanted and what became of it, in a row of ticks that say the same.
+// saying is a signal and its outcome, over consecutive ticks with the same message.
 type saying struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
@@ -54,7 +54,7 @@ type saying struct {
 	Text string `json:"text"`
 }
 
-// say adds a saying. If the last one says the same but for its numbers, it is continued.
+// say adds a saying. If the last one differs only in its numbers, it is extended.
 func (p *Page) say(s saying) {
 	s.Text = plain(s.Text)
 	if len(p.sayings) > 0 && p.sayings[0].Kind == s.Kind && wording(p.sayings[0].Text) == wording(s.Text) {
@@ -67,7 +67,7 @@ func (p *Page) say(s saying) {
 	p.sayings = append([]saying{s}, p.sayings...)
 }
 
-// why returns what was wanted at a tick and what became of it, without the tick's number.
+// why returns a tick's signal and its outcome, without the tick's number.
 func why(t *core.Tick) string {
 	_, text, _ := strings.Cut(t.Why(), ": ")
 	return text
@@ -82,11 +82,10 @@ func wording(s string) string {
 	}, s)
 }
 
-// longestText is the most characters of a text that a strategy, a source or a venue wrote.
+// longestText is the maximum length, in characters, of text from a strategy, a source or a venue.
 const longestText = 400
 
-// plain returns s without characters that are invisible or turn the reading direction, and cuts a
-// long text.
+// plain returns s without invisible or bidirectional control characters, and truncates long text.
 func plain(s string) string {
 	clean := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
@@ -100,10 +99,10 @@ func plain(s string) string {
 	return string(clean)
 }
 
-// renewed is how long contents stay as they are.
+// renewed is how long contents are cached.
 const renewed = time.Second
 
-// text returns the contents as JSON, made at most once a second for all readers.
+// text returns the contents as JSON, rendered at most once a second for all clients.
 func (p *Page) text(whole bool) ([]byte, error) {
 	m := &p.made[0]
 	if whole {
@@ -196,7 +195,7 @@ func signed(v fixed.Value) string {
 
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 
-// guards returns what each guard, the strategy and the position say of a buy.
+// guards returns the verdict on a buy of each guard, the strategy and the position.
 func guards(t *core.Tick) []judgement {
 	f, q, m := t.Facts, &t.Quarantine, &t.Facts.Market
 	left := func(ticks uint64, why string) string { return core.Ticks(ticks) + " left: " + why }
@@ -223,7 +222,7 @@ func guards(t *core.Tick) []judgement {
 	return all
 }
 
-// sources returns each source's price at the last tick, and why the price does not count.
+// sources returns each source's price at the last tick, and why the price is unusable, if it is.
 func sources(all []report.Source) []judgement {
 	rows := make([]judgement, len(all))
 	for i, s := range all {
@@ -247,8 +246,8 @@ func ledgerFacts(s *report.Status) []fact {
 		return nil
 	}
 	l := s.Report.Ledger
-	// A Lease does not show that an operator runs. The operator names its head to a daemon only
-	// while a report is missing or not believed: see v1alpha1.Witnessed.
+	// A Lease does not show that an operator runs. The operator publishes its head to a daemon only
+	// while a report is missing or not accepted: see v1alpha1.Witnessed.
 	witness := "nobody that this daemon knows of. Keep this head elsewhere, and taud ledger verify checks the ledger against it"
 	if s.LeaseMarginMillis != nil {
 		witness = "the operator, if one runs and accepts the head. This page can't tell: kubectl tau status shows the last witnessed head"

@@ -1,6 +1,6 @@
-// Package picture keeps what happened in a run in a bounded number of columns, and has the script
-// that draws them. The report of a backtest and the page of a running daemon look the same, because
-// both use it.
+// Package picture downsamples a run into a bounded number of columns, and provides the script that
+// draws them. The report of a backtest and the page of a running daemon look the same, because both
+// use it.
 package picture
 
 import (
@@ -26,15 +26,15 @@ var Charts string
 //go:embed picture.js
 var Script string
 
-// Columns is the most points of a series. A wide chart has about as many pixels.
+// Columns is the maximum number of points in a series. A wide chart has about as many pixels.
 const Columns = 1200
 
-// Picture is a run as a chart shows it. A column sums up some ticks by their lowest and highest
-// values, and keeps one order of each side. So neither memory nor page grows with the run. New
-// makes a Picture.
+// Picture is a run as a chart shows it. A column summarizes several ticks by their lowest and
+// highest values, and keeps one order of each side. So neither memory nor page grows with the run.
+// New makes a Picture.
 type Picture struct {
-	// Hold is a quantity. A line shows what equity would be if it had been bought at the first price,
-	// and then held. With 0 there is no such line.
+	// Hold is the quantity of the buy-and-hold benchmark. A line shows what equity would be if it
+	// had been bought at the first price, and then held. With 0 there is no such line.
 	Hold fixed.Value
 
 	columns int
@@ -54,9 +54,9 @@ type Picture struct {
 	incident    string
 }
 
-// New returns an empty picture of at most so many columns. With a rolling picture a column is one
-// tick, and the oldest makes room for the newest. Otherwise two columns become one whenever all are
-// full.
+// New returns an empty picture with at most the given number of columns. With a rolling picture a
+// column is one tick, and the oldest makes room for the newest. Otherwise two columns are merged
+// whenever all are full.
 func New(columns int, rolling bool) *Picture {
 	return &Picture{columns: columns, rolling: rolling, width: 1, set: make([][]int64, len(strips))}
 }
@@ -89,8 +89,8 @@ type interval struct {
 	Reason string `json:"why"`
 }
 
-// strips are the bits that are shown over time. A good bit is good news, and the others are
-// warnings.
+// strips are the bits that are shown over time. A good bit marks a healthy state, and the others
+// are warnings.
 var strips = []struct {
 	name string
 	good bool
@@ -122,7 +122,7 @@ type Tick struct {
 func (p *Picture) Empty() bool { return len(p.counts) == 0 }
 
 // Add adds the next tick. Ticks before the first price are left out. After a gap in the ticks'
-// numbers the picture begins anew.
+// numbers the picture starts over.
 func (p *Picture) Add(t *Tick) {
 	if p.Empty() && t.Facts.Price == 0 {
 		return
@@ -175,7 +175,7 @@ func (b *band) add(c int, v fixed.Value) {
 
 func (p *Picture) column(tick uint64) int { return int((tick - p.first) / p.width) }
 
-// quarantine notes a tick in quarantine. Quarantines that share a column become one.
+// quarantine records a tick in quarantine. Quarantines that share a column are merged.
 func (p *Picture) quarantine(t *Tick) {
 	before := p.incident
 	if p.incident = t.Quarantine.Incident; !t.Quarantine.Active {
@@ -235,7 +235,7 @@ func (p *Picture) makeRoom() {
 	}
 }
 
-// halve joins neighbours, in place.
+// halve merges adjacent columns, in place.
 func halve[T any](s []T, join func(a, b T) T) []T {
 	half := s[:0]
 	for i := 0; i < len(s); i += 2 {
