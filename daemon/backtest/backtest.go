@@ -24,22 +24,22 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
 
-// Options of a run. Config, Data and Specs are required.
+// Options configure a run. Config, Data and Specs are required.
 type Options struct {
 	Config *config.Config
 	Data   *Data
 	// Dir is the ledger's folder. It must be empty or missing. Without a folder nothing is recorded.
 	Dir string
-	// Version of the program, for the boot record.
+	// Version is the program's version, for the boot record.
 	Version string
 	// Specs are 01 to 08, and then the kernel.
 	Specs [contract.Count]core.Spec
-	// Strategy is a strategy of the user's own; nil for the built-in signal.
+	// Strategy is a user-supplied strategy; nil for the built-in signal.
 	Strategy loop.Strategy
-	// RestartStrategy goes on when a strategy's program ends. Otherwise the run ends too.
+	// RestartStrategy restarts a strategy's program when it exits. Otherwise the run ends too.
 	RestartStrategy bool
-	// ReleaseAfter is the time after which a quarantine is released that waits for a person. At 0
-	// such a quarantine ends the run.
+	// ReleaseAfter is the delay after which a quarantine that needs manual release is released. At
+	// 0 such a quarantine ends the run.
 	ReleaseAfter time.Duration
 	// Watch, if set, collects every tick for a report.
 	Watch *picture.Picture
@@ -51,13 +51,13 @@ type NotEmptyError struct {
 	Found int
 }
 
-// Error says what was expected.
+// Error states what was expected.
 func (e *NotEmptyError) Error() string {
 	return fmt.Sprintf("%s: expected an empty folder or none, for a ledger of its own, found %d entries", e.Dir, e.Found)
 }
 
-// Run runs the recording through the daemon's loop and returns a summary. If ctx ends first, Run
-// closes the ledger in order and returns ctx's error.
+// Run runs the recording through the daemon's loop and returns a summary. If ctx is done first, Run
+// closes the ledger cleanly and returns ctx's error.
 func Run(ctx context.Context, o Options) (*Summary, error) {
 	begun := time.Now()
 	specs, err := compiled(o.Specs)
@@ -77,7 +77,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	return s, nil
 }
 
-// compiled returns specs that remember their answers.
+// compiled returns specs that memoize their outputs.
 func compiled(set [contract.Count]core.Spec) (*engine.Set, error) {
 	specs, err := engine.Embedded(set)
 	if err == nil {
@@ -115,7 +115,7 @@ type unrecorded struct {
 	records uint64
 }
 
-// Commit returns a receipt with a leaf of its own, because order IDs are made from leaves.
+// Commit returns a receipt with a unique leaf, because order IDs are derived from leaves.
 func (u *unrecorded) Commit(ledger.Kind, int64, uint64, []byte) (r ledger.Receipt, _ error) {
 	r.Seq = u.records
 	u.records++
@@ -223,7 +223,7 @@ func paperVenue(c *config.Config, f *feed) venue.Venue {
 	return paper.New(p, 0, c.Venue.Paper.QuoteBalance)
 }
 
-// hold returns what buying once at the first price and selling at the last one would have made.
+// hold returns the buy-and-hold result: one buy at the first price, sold at the last.
 func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
 	e := &c.Economics
 	v := paper.New(paper.Config{SlippageBps: c.Venue.Paper.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell,
@@ -240,13 +240,13 @@ func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
 	return h, nil
 }
 
-// notes are what a reader of each result must know.
+// notes returns the caveats that apply to every result.
 var notes = []string{
 	"the recording stands for all sources: this proves nothing about a quorum",
 	"an order is filled in full at the next price of the recording: the market's depth and our own effect on it are not in the data",
 }
 
-// checkSpacing refuses ticks between candles that would find every price too old.
+// checkSpacing rejects a configuration in which ticks between candles would see only stale prices.
 func checkSpacing(c *config.Config, d *Data) error {
 	tick, age := c.Tick.Interval.Milliseconds(), maxAge(c).Milliseconds()
 	if tick >= d.SpacingMS || age >= d.SpacingMS {

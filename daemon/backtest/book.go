@@ -14,8 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// book keeps the accounts of a run beside the loop. It decides nothing. It sees each tick, and
-// each answer of the venue.
+// book does a run's accounting alongside the loop. It only observes each tick and each venue
+// response.
 type book struct {
 	start   fixed.Value // the cash at the beginning
 	done    []done      // at the venue since the last tick
@@ -40,8 +40,8 @@ type book struct {
 	err     error // the first overflow
 }
 
-// done is an order and the venue's answer. more is true if earlier answers had fills of the same
-// order.
+// done is an order and the venue's response. more is true if earlier responses had fills of the
+// same order.
 type done struct {
 	core.Action
 	venue.Answer
@@ -54,7 +54,7 @@ func newBook(c *config.Config, p *picture.Picture) *book {
 		picture: p}
 }
 
-// over returns v, with the book reading its answers.
+// over wraps v so that the book sees its responses.
 func (b *book) over(v venue.Venue) venue.Venue { return &listening{v, b} }
 
 type listening struct {
@@ -62,23 +62,23 @@ type listening struct {
 	book *book
 }
 
-// Do forwards an order and books the answer.
+// Do forwards an order and books the response.
 func (l *listening) Do(ctx context.Context, o venue.Order) venue.Answer {
 	return l.bookAnswer(o, l.Venue.Do(ctx, o))
 }
 
-// Query forwards a question about an order and books the answer.
+// Query forwards a status query and books the response.
 func (l *listening) Query(ctx context.Context, o venue.Order) venue.Answer {
 	return l.bookAnswer(o, l.Venue.Query(ctx, o))
 }
 
-// Cancel forwards a cancellation and books the answer.
+// Cancel forwards a cancellation and books the response.
 func (l *listening) Cancel(ctx context.Context, o venue.Order) venue.Answer {
 	return l.bookAnswer(o, l.Venue.Cancel(ctx, o))
 }
 
-// bookAnswer books an answer with fills, or with the end of an order. "Not found" ends an order
-// only when its time is over, and then it never arrived.
+// bookAnswer books a response that has fills or a terminal status. "Not found" ends an order only
+// after its expiry, and then it never arrived.
 func (l *listening) bookAnswer(o venue.Order, a venue.Answer) venue.Answer {
 	if len(a.Fills) > 0 || a.Result.Final() && a.Result != core.NotFound {
 		l.book.done = append(l.book.done, done{o.Action, a, o.Booked.Qty > 0})
@@ -86,7 +86,7 @@ func (l *listening) bookAnswer(o venue.Order, a venue.Answer) venue.Answer {
 	return a
 }
 
-// tick adds a tick that has ended, with the venue's answers in it.
+// tick adds a tick that has ended, with the venue's responses in it.
 func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	b.ticks++
 	if d.Facts.Fresh.OK {
@@ -130,7 +130,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 // hundred parts are a basis point.
 const million = 1_000_000
 
-// mark follows the drawdown of equity, with burned amounts added back, because a burn is no loss
+// mark tracks the drawdown of equity, with burned amounts added back, because a burn is not a loss
 // of the strategy. lostParts are millionths of the peak, rounded up.
 func (b *book) mark(s *core.State, price fixed.Value) (equity fixed.Value, lostParts int64) {
 	m := checked{b.err}
@@ -148,7 +148,7 @@ func (b *book) mark(s *core.State, price fixed.Value) (equity fixed.Value, lostP
 }
 
 // take books the fills. Slippage is the difference between a fill and the reference price of its
-// decision, so it has what the market moved until then. Both are rounded as core rounds them. So
+// decision, so it includes the market's move in between. Both are rounded as core rounds them. So
 // the sums agree to the last unit.
 func (b *book) take(did *done, tick uint64, ms int64) {
 	m := checked{b.err}
@@ -210,7 +210,7 @@ func (b *book) remember(did *done, price fixed.Value) {
 	}
 }
 
-// summary closes the accounts. An open position counts at the last price.
+// summary closes the accounts. An open position is marked at the last price.
 func (b *book) summary(d *Data) (*Summary, error) {
 	m := checked{b.err}
 	s := &Summary{
@@ -250,7 +250,7 @@ func (b *book) summary(d *Data) (*Summary, error) {
 	return s, m.err
 }
 
-// notes returns what the figures of the summary hide.
+// notes returns the caveats that the summary's figures do not show.
 func (b *book) notes(s *Summary, m *checked) (notes []string) {
 	for _, why := range slices.Sorted(maps.Keys(b.noEntry)) {
 		notes = append(notes, fmt.Sprintf("nothing could be bought at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
@@ -266,7 +266,7 @@ func (b *book) notes(s *Summary, m *checked) (notes []string) {
 	return notes
 }
 
-// exits groups trips by the reason of their exit, the most frequent first.
+// exits groups trades by the reason of their exit, the most frequent first.
 func exits(trips []Trip) []Exits {
 	all := []Exits{}
 	for i := range trips {

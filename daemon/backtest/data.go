@@ -15,10 +15,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Kind of a recording.
+// Kind is the format of a recording.
 type Kind string
 
-// The kinds. The file's header tells which one it is.
+// The kinds. The file's header determines which one it is.
 const (
 	Trades  Kind = "trades"
 	Candles Kind = "candles"
@@ -46,13 +46,13 @@ type Data struct {
 	Kind Kind
 	// Rows are sorted by MS. Several trades may have the same MS.
 	Rows []Row
-	// SpacingMS is the distance of candles, and 0 for trades. So a row begins at MS - SpacingMS.
+	// SpacingMS is the candle interval, and 0 for trades. So a row begins at MS - SpacingMS.
 	SpacingMS int64
 	// Digest is "sha256:" and the hex of the file's bytes.
 	Digest string
 }
 
-// MaxBytes is the longest recording that Read takes.
+// MaxBytes is the longest recording that Read accepts.
 const MaxBytes = 1 << 30
 
 // maxMS bounds times: it is in the year 9999, and far below the limit of a record's header.
@@ -166,7 +166,7 @@ func (p *reader) header() error {
 			return nil
 		}
 	}
-	found = "another line" // it is not quoted: the file may be anything, also a key
+	found = "another line" // not quoted, because the file could be a key
 	if !more {
 		found = "nothing"
 	}
@@ -304,7 +304,7 @@ func (p *reader) close(lines []int) error {
 	return nil
 }
 
-// shorten cuts a text to the length that a log line can show.
+// shorten truncates a text to the length that a log line can show.
 func shorten(s string) string {
 	const longest = 80
 	if len(s) > longest {

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-// feed shows a recording to the loop. It moves the clock, and answers for the sources.
+// feed plays a recording to the loop. It advances the clock, and stands in for the sources.
 type feed struct {
 	rows []Row
 	// spacing is the length of a row: that of a candle, or 0.
@@ -22,7 +22,7 @@ type feed struct {
 	// begun and now are Unix milliseconds, step is the tick's interval.
 	begun, now, step int64
 	started          bool
-	// next is the place of the first row that is not known yet.
+	// next is the index of the first row that is not known yet.
 	next   int
 	quotes []guard.Quote
 }
@@ -49,8 +49,8 @@ func (f *feed) beat() bool {
 	return true
 }
 
-// clock returns the loop's clock. It stands still within a tick, so no deadline within a tick
-// ever passes.
+// clock returns the loop's clock. It is frozen within a tick, so no deadline within a tick ever
+// passes.
 func (f *feed) clock() loop.Clock {
 	return loop.Clock{
 		Wall: func() time.Time { return time.UnixMilli(f.now) },
@@ -61,8 +61,8 @@ func (f *feed) clock() loop.Clock {
 	}
 }
 
-// gather returns the sources' answers at a tick. All of them give the newest known row, with the
-// volume of all rows since the tick before. The loop uses the answers before it asks again.
+// gather returns the sources' quotes at a tick. All of them give the newest known row, with the
+// volume of all rows since the tick before. The loop consumes the quotes before the next call.
 func (f *feed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
 	var volume fixed.Value
 	for ; f.next < len(f.rows) && f.rows[f.next].MS <= ms; f.next++ {
@@ -75,8 +75,8 @@ func (f *feed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
 	return f.quotes
 }
 
-// market returns the price that an order meets, and when that price is known. It is the first price
-// of the first row that begins after the order left and ends after the order arrived. So a candle
+// market returns an order's fill price, and when that price is known. It is the first price of the
+// first row that begins after the order was submitted and ends after the order arrived. So a candle
 // gives its open. After the last row no price is ever known.
 func (f *feed) market(left, arrives int64) (price fixed.Value, known int64) {
 	at, _ := slices.BinarySearchFunc(f.rows, arrives+1, func(r Row, ms int64) int { return cmp.Compare(r.MS, ms) })

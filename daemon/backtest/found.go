@@ -13,7 +13,7 @@ import (
 // printed is how many candidates Print shows. WriteCSV and JSON have all.
 const printed = 30
 
-// Print writes the table for a person.
+// Print writes a human-readable table.
 func (f *Found) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)

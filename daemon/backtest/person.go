@@ -9,21 +9,21 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
-// person stands in for whoever looks at a quarantine that does not end by itself, such as that of a
-// drawdown limit. The person releases the quarantine after a pause. Without a pause, the run
-// ends as soon as nothing is held.
+// person simulates the user who releases a quarantine that does not end by itself, such as that of
+// a drawdown limit. It releases the quarantine after a delay. Without a delay, the run ends as soon
+// as the position is flat.
 type person struct {
 	*lease.Unfenced
 	pause time.Duration
 
-	incident string // that the person looks at
+	incident string // the incident that awaits release
 	since    int64  // in Unix milliseconds
 	released string
 	releases int
 	ended    string // why the run ended
 }
 
-// Commands returns the release, as an operator would give it.
+// Commands returns the release, as the user would issue it.
 func (p *person) Commands() v1alpha1.Commands { return v1alpha1.Commands{Acknowledge: p.released} }
 
 // look is called after each tick.

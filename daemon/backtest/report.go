@@ -14,8 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
-// reportPage has places like {{name}}, which this file fills in. html/template would make the
-// daemon a fifth larger, because linking it keeps every exported method of every type.
+// reportPage has placeholders like {{name}}, which this file fills in. html/template was avoided
+// when the binary had a size limit: linking it keeps every exported method of every type, which
+// made the daemon a fifth larger.
 //
 //go:embed report.html
 var reportPage string
@@ -131,7 +132,7 @@ func (s *Summary) origin() string {
 		definition("Head", code(s.Ledger.Head))
 }
 
-// exitTable returns the trips by the reason of their exit.
+// exitTable returns the trades by exit reason.
 func (s *Summary) exitTable() string {
 	if len(s.Exits) == 0 {
 		return ""
@@ -146,7 +147,7 @@ func (s *Summary) exitTable() string {
 	return b.String()
 }
 
-// tripColumns are the columns of the table of trips. Columns with text are aligned to the left.
+// tripColumns are the columns of the table of trades. Columns with text are aligned to the left.
 var tripColumns = []struct {
 	name string
 	left bool

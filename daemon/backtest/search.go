@@ -20,29 +20,29 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/replay"
 )
 
-// Search runs many configurations over one recording, without ledgers. The recording's end is held
-// out: it is cut into folds, and each of them is run on its own. So nobody need believe a result
-// that was found by looking for it.
+// Search runs many configurations over one recording, without ledgers. The end of the recording is
+// out of sample: it is split into folds, each of which is run separately. This exposes results that
+// are overfitted to the in-sample part.
 type Search struct {
 	Data *Data
 	// Keys are the settings that differ, such as signal.band_bps.
 	Keys []string
 	// Candidates are the configurations.
 	Candidates []Candidate
-	// HoldoutPercent is the share of the recording's time that is held out, 1 to 90. Folds is the
-	// number of parts that it is cut into, at least 1.
+	// HoldoutPercent is the share of the recording's time that is out of sample, 1 to 90. Folds is
+	// the number of folds that it is split into, at least 1.
 	HoldoutPercent int64
 	Folds          int
-	// Workers is the number of runs at a time; 0: one for each processor.
+	// Workers is the number of parallel runs; 0 means one per CPU.
 	Workers int
 	// RestartStrategy and ReleaseAfter are as in Options.
 	RestartStrategy bool
 	ReleaseAfter    time.Duration
-	// NewStrategy returns a candidate's strategy for one run, and how to end it. The strategy is nil
-	// for the built-in signal. Without NewStrategy all candidates use that signal.
+	// NewStrategy returns a candidate's strategy for one run, and a function that closes it. The
+	// strategy is nil for the built-in signal. Without NewStrategy all candidates use that signal.
 	NewStrategy func(*config.Config) (loop.Strategy, func() error)
-	// Progress, if set, is called after each run with the number of runs so far and of all. Calls may
-	// come at the same time.
+	// Progress, if set, is called after each run with the number of runs so far and the total.
+	// Calls may be concurrent.
 	Progress func(done, all int)
 }
 
@@ -58,13 +58,14 @@ type Candidate struct {
 // Found is the result of a search. It does not depend on the number of workers.
 type Found struct {
 	Keys []string `json:"keys"`
-	// Searched is the first part of the recording. HeldOut are the folds after it.
+	// Searched is the in-sample part of the recording. HeldOut are the out-of-sample folds after
+	// it.
 	Searched Period   `json:"searched"`
 	HeldOut  []Period `json:"held_out"`
-	// Tried are all candidates, the one with the best held-out result first.
+	// Tried are all candidates, the one with the best out-of-sample result first.
 	Tried []Tried `json:"tried"`
-	// Chosen are the candidates that one would have chosen before each fold, by all that came before
-	// it. ChosenNet is what they made in the folds. It is the result to expect from searching.
+	// Chosen are the walk-forward selections: for each fold, the best candidate on all earlier
+	// data. ChosenNet is their net PnL in the folds, which is the result to expect from searching.
 	Chosen    []Chosen    `json:"chosen"`
 	ChosenNet fixed.Value `json:"chosen_net"`
 }
@@ -82,10 +83,10 @@ type Tried struct {
 	HeldOut  Result   `json:"held_out"`
 }
 
-// Result sums up the runs over some parts of the recording.
+// Result aggregates the runs over some parts of the recording.
 type Result struct {
 	Net fixed.Value `json:"net"`
-	// Hold is what buying once and holding would have made.
+	// Hold is the buy-and-hold PnL.
 	Hold  fixed.Value `json:"hold"`
 	Trips int         `json:"trips"`
 	Won   int         `json:"won"`
@@ -95,7 +96,7 @@ type Result struct {
 	Ended int `json:"ended"`
 }
 
-// Chosen is the candidate that was best before a fold, and what it made in the fold.
+// Chosen is the candidate that was best before a fold, and its PnL in the fold.
 type Chosen struct {
 	Period
 	Values []string    `json:"values"`
@@ -115,7 +116,7 @@ func (s *Search) Run(ctx context.Context) (*Found, error) {
 	return s.found(parts, results)
 }
 
-// parts cuts the recording: first the part to search, then the folds.
+// parts splits the recording: first the in-sample part, then the folds.
 func (s *Search) parts() ([]*Data, error) {
 	rows := s.Data.Rows
 	begun, span := rows[0].MS, rows[len(rows)-1].MS-rows[0].MS
@@ -139,7 +140,7 @@ func (s *Search) parts() ([]*Data, error) {
 	return parts, nil
 }
 
-// runAll fills in the results: those of a candidate's parts lie side by side.
+// runAll fills in the results: those of a candidate's parts are adjacent.
 func (s *Search) runAll(ctx context.Context, parts []*Data, results []Result) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -170,7 +171,7 @@ func (s *Search) runAll(ctx context.Context, parts []*Data, results []Result) er
 	return context.Cause(ctx)
 }
 
-// worker keeps the compiled specs from one run to the next, with the answers that they gave.
+// worker keeps the compiled specs from one run to the next, with their memoized outputs.
 type worker struct {
 	set   [contract.Count]core.Spec
 	specs *engine.Set
@@ -200,11 +201,11 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 	return r, nil
 }
 
-// found sorts the results, and chooses as one would have chosen at the time.
+// found sorts the results, and makes the walk-forward selection.
 func (s *Search) found(parts []*Data, results []Result) (*Found, error) {
 	f := &Found{Keys: s.Keys, Searched: periodOf(parts[0])}
 	var m checked
-	before := make([]fixed.Value, len(s.Candidates)) // what each candidate made before a fold
+	before := make([]fixed.Value, len(s.Candidates)) // each candidate's PnL before a fold
 	for i, c := range s.Candidates {
 		own := results[i*len(parts):][:len(parts)]
 		t := Tried{Values: c.Values, Searched: own[0]}

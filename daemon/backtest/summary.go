@@ -20,8 +20,8 @@ type Summary struct {
 	Ticks            uint64 `json:"ticks"`
 	FreshTicks       uint64 `json:"fresh_ticks"`
 	QuarantinedTicks uint64 `json:"quarantined_ticks"`
-	// Ended says why the run ended before the recording did; empty if it did not. Releases counts the
-	// quarantines that waited for a person, and were released after the configured pause.
+	// Ended is why the run ended before the recording did; empty if it did not. Releases counts the
+	// quarantines that needed manual release, and were released after the configured delay.
 	Ended    string `json:"ended,omitempty"`
 	Releases int    `json:"releases"`
 	// Buys and Sells count filled orders. RefusedOrders counts refused ones.
@@ -31,19 +31,19 @@ type Summary struct {
 	// Trips are the closed positions. Won counts those with a profit.
 	Trips []Trip `json:"trips"`
 	Won   int    `json:"won"`
-	// Exits are the trips by the reason of their exit.
+	// Exits are the trades grouped by exit reason.
 	Exits []Exits `json:"exits"`
 	PnL   PnL     `json:"pnl"`
-	// Hold is the alternative to all this.
+	// Hold is the buy-and-hold benchmark.
 	Hold Hold `json:"hold"`
-	// Burned is the burned part of the realised profits.
+	// Burned is the burned part of the realized profit.
 	Burned fixed.Value `json:"burned"`
 	// EquityStart and EquityEnd are the equity before and after the run. EquityEnd = EquityStart +
 	// net - Burned, unless a note says otherwise.
 	EquityStart fixed.Value `json:"equity_start"`
 	EquityEnd   fixed.Value `json:"equity_end"`
-	// OpenQty is the position at the end, in base units. It counts at the last price, without the
-	// costs of selling it.
+	// OpenQty is the position at the end, in base units. It is marked at the last price, without
+	// the costs of selling it.
 	OpenQty fixed.Value `json:"open_qty"`
 	// MaxDrawdown is the largest fall from a peak of equity, with burned amounts added back.
 	// MaxDrawdownBps is the largest fall in basis points of its peak.
@@ -52,19 +52,19 @@ type Summary struct {
 	// ExposureBps is the share of ticks after which the agent held a position.
 	ExposureBps int64         `json:"exposure_bps"`
 	Quarantines []Quarantines `json:"quarantines"`
-	// Strategy says how a strategy of the user's own answered; nil for the built-in signal.
+	// Strategy counts the responses of a user-supplied strategy; nil for the built-in signal.
 	Strategy *Answers `json:"strategy,omitempty"`
 	// Ledger is nil for a run that was not recorded.
 	Ledger *LedgerSummary `json:"ledger,omitempty"`
-	// Notes say what a reader of these figures must know.
+	// Notes are caveats about these figures.
 	Notes []string `json:"notes"`
 	// Took is how long the run took, in nanoseconds, ledger included. Only this field differs
 	// between two equal runs.
 	Took time.Duration `json:"took_ns"`
 }
 
-// Hold is a quantity of one buy, bought at the first price of the recording and sold at the last
-// one. Net is what that makes after the costs of both.
+// Hold is the buy-and-hold benchmark: the quantity of one buy, bought at the first price of the
+// recording and sold at the last one. Net is its PnL after the costs of both.
 type Hold struct {
 	Qty   fixed.Value `json:"qty"`
 	Entry fixed.Value `json:"entry"`
@@ -72,7 +72,7 @@ type Hold struct {
 	Net   fixed.Value `json:"net"`
 }
 
-// Exits are the trips that ended for one reason.
+// Exits are the trades that ended for one reason.
 type Exits struct {
 	Reason string      `json:"reason"`
 	Trips  int         `json:"trips"`
@@ -80,8 +80,8 @@ type Exits struct {
 	Net    fixed.Value `json:"net"`
 }
 
-// Answers counts the questions to the strategy, and those without an answer. Why says why the first
-// missing answer was missing.
+// Answers counts the requests to the strategy, and those without a response. Why is the reason for
+// the first missing response.
 type Answers struct {
 	Asked   uint64 `json:"asked"`
 	Missing uint64 `json:"missing"`
@@ -121,14 +121,14 @@ type LedgerSummary struct {
 
 // PnL is profit and loss: Net = Gross - Fees - Slippage - Gas, exactly.
 type PnL struct {
-	// Gross is the profit at the prices at which the trades were decided. An open position counts at
-	// the last price.
+	// Gross is the profit at the prices at which the trades were decided. An open position is
+	// marked at the last price.
 	Gross fixed.Value `json:"gross"`
 	Costs
 	Net fixed.Value `json:"net"`
 }
 
-// Costs of trading. Above 0 they are against us.
+// The trading costs. A positive value is a loss.
 type Costs struct {
 	Fees     fixed.Value `json:"fees"`
 	Slippage fixed.Value `json:"slippage"`
@@ -151,13 +151,13 @@ type Trip struct {
 	Qty   fixed.Value `json:"qty"`
 	Entry fixed.Value `json:"entry"`
 	Exit  fixed.Value `json:"exit"`
-	// Gross, costs and net are as in PnL. A burn's gas belongs to no trip.
+	// Gross, costs and net are as in PnL. A burn's gas belongs to no trade.
 	Gross fixed.Value `json:"gross"`
 	Costs
 	Net fixed.Value `json:"net"`
-	// Burned is the burned part of the trip's profit.
+	// Burned is the burned part of the trade's profit.
 	Burned fixed.Value `json:"burned"`
-	// Reason is why the agent sold, such as strategy or risk: stop-loss. Forced says whether the
+	// Reason is why the agent sold, such as strategy or risk: stop-loss. Forced reports whether the
 	// exit needed no fresh price.
 	Reason string `json:"reason"`
 	Forced bool   `json:"forced,omitempty"`
@@ -172,7 +172,7 @@ type Quarantines struct {
 	Ticks     uint64    `json:"ticks"`
 }
 
-// Print writes the summary for a person.
+// Print writes a human-readable summary.
 func (s *Summary) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
