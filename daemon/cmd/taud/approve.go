@@ -11,7 +11,7 @@ import (
 )
 
 // approveCommand returns the command that must run before the first trade on a Uniswap V2 venue.
-// The router can take only tokens that it was allowed to.
+// The router can spend only tokens for which it has an allowance.
 func approveCommand() *cobra.Command {
 	var file, base, quote string
 	c := &cobra.Command{

@@ -55,8 +55,8 @@ func backtestCommand() *cobra.Command {
 	return c
 }
 
-// backtestAnswer bounds the wait for a strategy's answer in a backtest. A strategy that needs
-// longer hangs.
+// backtestAnswer bounds the wait for a strategy's response in a backtest. A strategy that needs
+// longer is considered hung.
 const backtestAnswer = 30 * time.Second
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
@@ -79,8 +79,8 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if s.config.Engine.Type == "tau" || s.config.Engine.Type == "both" {
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, whatever engine.type says")
 	}
-	// A tick leaves garbage and little that lives: collecting it half as often takes some 7 % off
-	// the time. More costs as much in memory that is new.
+	// A tick leaves much garbage and little live data. Collecting half as often saves about 7 % of
+	// the time. Collecting even less often costs as much in fresh memory as it saves.
 	debug.SetGCPercent(200)
 	if combinations.count() > 1 {
 		return search(ctx, out, warn, f, combinations, data)
@@ -88,8 +88,8 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	return single(ctx, out, warn, f, s, data)
 }
 
-// readRecording reads a file, or the recording of that name that comes with taud. Each price of the
-// latter lasts a tick, as under taud run.
+// readRecording reads a file, or the recording of that name that is bundled with taud. Each price
+// of the latter lasts a tick, as under taud run.
 func readRecording(name string, tick time.Duration) (*backtest.Data, error) {
 	shipped, err := series.Get(name)
 	if err != nil {
@@ -132,8 +132,8 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *setup
 }
 
 // backtestStrategy returns the configured strategy, or nil for the built-in signal. On a virtual
-// clock a slow answer is no late one, so a slow machine does not change the result. For the same
-// reason a program that ended starts again at once.
+// clock a slow response is never late, so a slow machine does not change the result. For the same
+// reason a program that exited is restarted immediately.
 func backtestStrategy(c *config.Config, warn io.Writer) ownStrategy {
 	s := newStrategy(c, backtestAnswer, stderrLog(warn))
 	if program, ok := s.(*strategy.Exec); ok {

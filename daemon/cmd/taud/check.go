@@ -46,7 +46,7 @@ func checkCommand() *cobra.Command {
 	return c
 }
 
-// meaning says in words what the configuration does, as pairs of a topic and a text.
+// meaning describes what the configuration does, as pairs of a topic and a text.
 func (s *setup) meaning(ctx context.Context) [][2]string {
 	c := s.config
 	orders := "on the " + c.Venue.Kind + " venue, with real money"
@@ -95,7 +95,7 @@ func (s *setup) meaning(ctx context.Context) [][2]string {
 	return lines
 }
 
-// stops says at which prices the position is sold, whatever the strategy wants.
+// stops describes the prices at which the position is sold, regardless of the strategy's signal.
 func stops(r *config.Risk) string {
 	var all []string
 	for _, stop := range []struct {
@@ -117,7 +117,7 @@ func stops(r *config.Risk) string {
 // percent formats basis points, such as 50 as "0.5 %".
 func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).String() + " %" }
 
-// buyInWords says what one buy is, and what it is worth if a price is known here.
+// buyInWords describes one buy, and its notional if a price is known here.
 func (s *setup) buyInWords(ctx context.Context) string {
 	text := "is " + s.config.Economics.TradeQty.String()
 	if k, ok := s.config.Venue.Live.(*config.KrakenVenue); ok {
@@ -129,7 +129,7 @@ func (s *setup) buyInWords(ctx context.Context) string {
 	return text
 }
 
-// buyWorth returns what one buy is worth at the first price of a source, and the name of that
+// buyWorth returns the notional of one buy at the first price of a source, and the name of that
 // source. The name is empty if no source has a price without a network.
 func (s *setup) buyWorth(ctx context.Context) (worth fixed.Value, source string) {
 	for i, configured := range s.config.Oracle.Sources {
@@ -144,13 +144,13 @@ func (s *setup) buyWorth(ctx context.Context) (worth fixed.Value, source string)
 	return 0, ""
 }
 
-// Exchanges refuse smaller orders, even of the dearest coin and even if they are paid in it.
+// Exchanges reject smaller orders, even of the most expensive coin and even if they are paid in it.
 const (
 	leastQuantity = fixed.Value(fixed.Scale / 100_000)
 	leastWorth    = fixed.Value(fixed.Scale / 10_000)
 )
 
-// warnings are what a person should know before the daemon trades, one line each.
+// warnings returns what the user should know before the daemon trades, one line each.
 func (s *setup) warnings(ctx context.Context) []string {
 	c := s.config
 	all := slices.Clone(c.Warnings)
@@ -175,7 +175,7 @@ func (s *setup) warnings(ctx context.Context) []string {
 	return all
 }
 
-// roundTrip says what a buy and a sell at one price cost.
+// roundTrip describes the cost of a buy and a sell at the same price.
 func roundTrip(c *config.Config) string {
 	costs := loop.Params(c).Costs
 	rise, err := solver.RoundTrip(costs)

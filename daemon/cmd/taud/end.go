@@ -17,20 +17,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// errAgain ends a run after which the same process must begin anew.
+// errAgain ends a run after which the same process must start over.
 var errAgain = errors.New("the daemon begins anew")
 
-// venuePause is the time until a first boot asks a venue again that could not be reached.
+// venuePause is the delay before a first boot retries an unreachable venue.
 const venuePause = time.Minute
 
-// haltedByPerson reports whether a run outside a pod ended because a person ordered it. That is a
-// good end, as after a signal. In a pod the process stays: it would only be started again.
+// haltedByPerson reports whether a run outside a pod ended with a manual halt. That is a clean
+// exit, as after a signal. In a pod the process keeps running, because it would only be restarted.
 func (d *daemon) haltedByPerson(err error) bool {
 	var halt *loop.HaltError
 	return errors.As(err, &halt) && halt.Reason == loop.HaltOrdered && d.podUID == ""
 }
 
-// refuse ends a run that could not begin. In a pod the daemon stays halted. Outside a pod it ends
+// refuse ends a run that could not start. In a pod the daemon stays halted. Outside a pod it exits
 // with the error, and has started nothing.
 func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) error {
 	if d.podUID == "" {
@@ -43,11 +43,11 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 }
 
 // end ends a run: on request, after the loss of the Lease, or halted. It closes sources, engines
-// and ledger. It returns errAgain if the daemon must begin anew.
+// and ledger. It returns errAgain if the daemon must start over.
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	d.news.ended(err, d.clean)
 	defer d.news.leave()
-	if d.setup != nil { // before a halt, which may last
+	if d.setup != nil { // before a halt, which may last indefinitely
 		if err := oracle.Close(d.sources); err != nil {
 			d.log.Error(err, "the sources were not closed in order")
 		}
@@ -86,8 +86,8 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 		}
 		return nil
 	case errors.Is(err, lease.ErrLost) || errors.Is(err, lease.ErrUnreachable):
-		// Another daemon may need the ledger's lock. And a container that ended would start again
-		// only after Kubernetes' back-off, with the position unguarded.
+		// Another daemon may need the ledger's lock. And a container that exited would restart only
+		// after Kubernetes' back-off, with the position unguarded.
 		d.log.Info("the ledger is closed, and the daemon begins anew", "why", err.Error())
 		return errAgain
 	case err != nil && ctx.Err() != nil && l == nil:
@@ -111,12 +111,12 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	return d.tenure.Release(ctx, last)
 }
 
-// halted returns the halt with all that is known. The report keeps the ledger's head that was
-// reported last, so that nobody believes the head of a damaged ledger. If the operator ordered the
-// halt, the report shows the present head: the operator must see it to take the order back.
+// halted returns the halt with the last known state. The report keeps the ledger's head that was
+// reported last, so that the head of a corrupt ledger is never accepted. If the operator ordered
+// the halt, the report shows the current head: the operator must see it to withdraw the command.
 func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
 	r := d.known.report
-	ordered := halt.Reason == loop.HaltOrdered && d.tenure != nil && d.tenure.Commands().Halt != "" // else by a person on this machine
+	ordered := halt.Reason == loop.HaltOrdered && d.tenure != nil && d.tenure.Commands().Halt != "" // otherwise a manual halt on this machine
 	switch {
 	case l != nil:
 		r = l.Report(v1alpha1.PhaseHalted)
@@ -176,7 +176,7 @@ func secretsChanged(file string) func() bool {
 	return func() bool { return stamp() != before }
 }
 
-// reportOnce tells the operator without the Lease why the daemon does not start.
+// reportOnce reports to the operator, without holding the Lease, why the daemon does not start.
 func (d *daemon) reportOnce(ctx context.Context, r v1alpha1.Report) {
 	r.PodUID, r.BootID, r.Phase, r.Healthy, r.UnixMilli = d.podUID, d.bootID, v1alpha1.PhaseHalted, false, time.Now().UnixMilli()
 	if err := lease.ReportOnce(ctx, d.api, r); err != nil {

@@ -34,7 +34,7 @@ func initCommand() *cobra.Command {
 	}
 }
 
-// writeFirst writes the files of taud init. It changes nothing if one of them is there.
+// writeFirst writes the files of taud init. It changes nothing if one of them exists.
 func writeFirst(dir string) error {
 	files := []struct {
 		name string

@@ -19,17 +19,17 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/replay"
 )
 
-// remembered is what the Lease says when the run begins.
+// remembered is the Lease's state at the start of the run.
 type remembered struct {
 	// report is the last report of an earlier daemon.
 	report v1alpha1.Report
-	// witnessed is the ledger head that the operator witnessed, if it says one.
+	// witnessed is the ledger head that the operator witnessed, if any.
 	witnessed v1alpha1.Witnessed
 	// halt is the reason of a halt that the operator orders.
 	halt string
 }
 
-// remember reads the Lease. It waits until the API answers and the Lease is there. Without a Lease
+// remember reads the Lease. It waits until the API responds and the Lease exists. Without a Lease
 // this daemon could not act, and would only keep the ledger's lock from another one.
 func (d *daemon) remember(ctx context.Context) error {
 	if d.api == nil {
@@ -53,8 +53,7 @@ func (d *daemon) remember(ctx context.Context) error {
 	}
 }
 
-// readLease returns what the annotations say. One that can't be read is an error that halts the
-// daemon.
+// readLease parses the annotations. One that can't be read is an error that halts the daemon.
 func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 	unreadable := func(reason loop.HaltReason, annotation string, err error) error {
 		return &loop.HaltError{Reason: reason, Err: fmt.Errorf("annotation %s of the Lease: %w", annotation, err)}
@@ -65,8 +64,8 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 		}
 	}
 	if k.report.Position.Quantity == "0" && mayHaveBought(l, &k.report) {
-		// If this daemon repeated the 0 in a halt, the operator would take it for proof that nothing
-		// is held.
+		// If this daemon repeated the 0 in a halt, the operator would take it as proof that there
+		// is no position.
 		k.report.Position.Quantity = ""
 	}
 	if k.witnessed, err = lease.WitnessedOn(l); err != nil {
@@ -79,7 +78,7 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 		}
 	}
 	if k.halt = c.Halt; k.halt != "" {
-		// The operator may not believe the very head that was reported last. So no ledger is
+		// The operator may have rejected the very head that was reported last. So no ledger is
 		// compared with that head, and it is not reported again.
 		k.report.Ledger, k.report.Proof = nil, nil
 	}
@@ -93,9 +92,8 @@ func mayHaveBought(l *coordinationv1.Lease, r *v1alpha1.Report) bool {
 	return later || r.Phase == v1alpha1.PhaseRunning && !r.Resting && !r.Draining
 }
 
-// head returns the highest head of the ledger that is known outside the ledger, and its origin.
-// That is the head that the operator witnessed, unless an earlier daemon reported a later one of
-// the same ledger.
+// head returns the highest externally known ledger head, and its origin. That is the head that the
+// operator witnessed, unless an earlier daemon reported a later one of the same ledger.
 func (k *remembered) head() (h ledger.Head, origin string, err error) {
 	r, w := k.report.Ledger, k.witnessed
 	if w.Size > 0 && (r == nil || r.Origin != w.Origin || r.Size <= w.Size) {
@@ -139,7 +137,7 @@ func (d *daemon) waitForLedger(ctx context.Context) (*ledger.Recovery, error) {
 	}
 }
 
-// waitsFor says in /readyz, and once in the log, what the start waits for.
+// waitsFor reports in /readyz, and logs once, what startup is waiting for.
 func (d *daemon) waitsFor(why string) {
 	d.server.Waiting(why)
 	if why != d.waits {
@@ -158,8 +156,8 @@ func pause(ctx context.Context) bool {
 	}
 }
 
-// openLedger opens the ledger. The ledger must begin with the head that is known outside it. There
-// is one exception: a person has accepted another origin, and the folder has the ledger of that
+// openLedger opens the ledger. The ledger must be consistent with the externally known head. There
+// is one exception: the user has accepted another origin, and the folder has the ledger of that
 // origin.
 func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	dir := d.config.Paths.LedgerDir
@@ -206,7 +204,7 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	return recovery, nil
 }
 
-// accepted reports whether the Lease says that a person has accepted the ledger in the folder.
+// accepted reports whether the Lease records that the user has accepted the ledger in the folder.
 func (d *daemon) accepted() bool {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()

@@ -23,7 +23,8 @@ func ledgerCommand() *cobra.Command {
 	return c
 }
 
-// found turns an error of reading a ledger into an exit code: 1 for damage, 2 for everything else.
+// found turns an error of reading a ledger into an exit code: 1 for corruption, 2 for everything
+// else.
 func found(err error) error {
 	if errors.As(err, new(*ledger.CorruptionError)) || errors.As(err, new(*ledger.SignatureError)) ||
 		errors.As(err, new(*ledger.RecordError)) ||
@@ -104,7 +105,7 @@ func parseSince(text string, now time.Time) (time.Time, error) {
 }
 
 // keyFlag returns a verifier key. The flag holds the key itself, or the name of a file with it. The
-// text of another file is not returned, because errors show the key.
+// content of any other kind of file is not returned, because errors quote the key.
 func keyFlag(text string) (string, error) {
 	if text == "" || strings.Contains(text, "+") {
 		return text, nil

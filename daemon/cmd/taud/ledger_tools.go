@@ -125,7 +125,7 @@ func repairCommand() *cobra.Command {
 			r, err := ledger.Repair(args[0], backup, progress(c.ErrOrStderr()))
 			o := &printer{w: c.OutOrStdout()}
 			switch {
-			case asJSON: // also of a repair that failed: what it mended stays so
+			case asJSON: // also after a failed repair, whose fixes persist
 				o.err = json.NewEncoder(c.OutOrStdout()).Encode(r)
 			default:
 				for _, name := range r.Trees {
@@ -174,8 +174,8 @@ func backupCommand() *cobra.Command {
 	return c
 }
 
-// archiveLedger writes a copy of the ledger as a tar archive. The copy needs room beside the ledger
-// until it is written.
+// archiveLedger writes a copy of the ledger as a tar archive. The copy needs space next to the
+// ledger until it is written.
 func archiveLedger(dir string, out io.Writer) (err error) {
 	work, err := os.MkdirTemp(filepath.Dir(filepath.Clean(dir)), "backup-")
 	if err != nil {
@@ -209,11 +209,11 @@ func restoreCommand() *cobra.Command {
 			origin, _, _ := strings.Cut(key, "+")
 			if asJSON {
 				return json.NewEncoder(c.OutOrStdout()).Encode(struct {
-					Restored ledger.Restored `json:"restored"` // what the new lineage's first record says of the old one
+					Restored ledger.Restored `json:"restored"` // what the new lineage's first record states about the old one
 					Origin   string          `json:"origin"`
 					Key      string          `json:"key"`
 					Head     ledger.Head     `json:"head"`
-					Old      string          `json:"old,omitempty"` // where the ledger is now that was there before
+					Old      string          `json:"old,omitempty"` // where the previous ledger was moved to
 				}{r, origin, key, head, old})
 			}
 			o := &printer{w: c.OutOrStdout()}

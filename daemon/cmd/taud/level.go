@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/logging"
 )
 
-// logLevel is the log's level: the one that the operator orders on the Lease, or else the daemon's
-// own. So a person can see more without a restart.
+// logLevel is the log's level: the one that the operator sets on the Lease, or else the daemon's
+// own. So the user can raise verbosity without a restart.
 type logLevel struct {
 	own    *slog.LevelVar
 	tenure atomic.Pointer[lease.Held]

@@ -15,18 +15,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
-// lateExit is after how many ticks an exit that could not be made is news.
+// lateExit is the number of ticks after which a pending exit triggers a notification.
 const lateExit = 10
 
-// newsroom tells a trader what happens to the agent. A nil newsroom tells nobody.
+// newsroom sends notifications about the agent to the user. A nil newsroom sends none.
 type newsroom struct {
 	send  func(notify.News)
 	close func(time.Duration) (arrived bool)
 	agent string
 	last  core.State      // at the end of the last tick, or before the first one
-	owed  int             // ticks in a row at whose end a sell was owed
-	halt  loop.HaltReason // that this run has told
-	// haltFile has the reason of the halt that an earlier run has told. The first tick removes it.
+	owed  int             // consecutive ticks that ended with an exit pending
+	halt  loop.HaltReason // the halt that this run has notified of
+	// haltFile holds the reason of the halt that an earlier run notified of. The first tick removes
+	// it.
 	haltFile string
 	ticked   bool
 }
@@ -44,11 +45,11 @@ func (n *newsroom) post(event, format string, args ...any) {
 	n.send(notify.News{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
 }
 
-// tick tells what changed since the last tick. It serves as loop.Parts.OnTick.
+// tick sends notifications for what changed since the last tick. It serves as loop.Parts.OnTick.
 func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) {
 	if !n.ticked {
 		n.ticked = true
-		_ = os.Remove(n.haltFile) // it is mostly not there
+		_ = os.Remove(n.haltFile) // it usually does not exist
 	}
 	before := n.last
 	n.last = *now
@@ -74,8 +75,8 @@ func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) 
 	}
 }
 
-// ended tells of a halt, if err is one. The text must have no credentials. A daemon that systemd
-// starts again and again tells the same halt once.
+// ended sends a halt notification, if err is a halt. The text must have no credentials. A daemon
+// that systemd restarts repeatedly notifies of the same halt only once.
 func (n *newsroom) ended(err error, clean func(string) string) {
 	var halt *loop.HaltError
 	if n == nil || !errors.As(err, &halt) {
@@ -88,9 +89,9 @@ func (n *newsroom) ended(err error, clean func(string) string) {
 	n.halt = halt.Reason
 }
 
-// leave ends the newsroom when all news are out, or after a few seconds.
+// leave closes the newsroom when all notifications are sent, or after a few seconds.
 func (n *newsroom) leave() {
 	if n != nil && n.close(5*time.Second) && n.halt != "" {
-		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the halt is told again
+		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the notification is repeated
 	}
 }

@@ -18,20 +18,20 @@ import (
 )
 
 const (
-	// shortestSecret is the shortest that is taken out of a text. A shorter one is part of too many
-	// words.
+	// shortestSecret is the minimum length of a secret that is redacted. A shorter one is part of
+	// too many words.
 	shortestSecret = 6
-	// leastShown is how much of a longer secret's beginning is taken out too. A text that was
-	// shortened may end within a secret.
+	// leastShown is the shortest prefix of a longer secret that is also redacted. A truncated text
+	// may end within a secret.
 	leastShown = 12
 	// mostSecret bounds what is read of a credential's file, in bytes.
 	mostSecret = 64 << 10
 )
 
-// redactor takes the credentials that a configuration names out of texts: as they are, and in hex,
-// base64, JSON and URLs. No error of a venue or source shows a credential or quotes a server. So
-// the redactor is a second line of defence, for what nobody thought of. It reads a file again when
-// the file changes, and goes on hiding what was in it before.
+// redactor removes the configured credentials from text: verbatim, and in hex, base64, JSON and
+// URLs. No error of a venue or source shows a credential or quotes a server. So the redactor is a
+// second line of defence, for unforeseen leaks. It reads a file again when the file changes, and
+// keeps redacting its earlier contents.
 type redactor struct {
 	mu    sync.Mutex
 	files []*secretFile
@@ -50,7 +50,7 @@ func newRedactor(c *config.Config) *redactor {
 	for _, each := range c.Credentials() {
 		r.files = append(r.files, &secretFile{path: string(each.File), isURL: each.IsURL})
 	}
-	// A node's URL may carry a key although it stands in the configuration itself.
+	// A node's URL may carry a key although it appears in the configuration itself.
 	if v := c.Venue.Live; v != nil {
 		r.url(v.Server())
 	}
@@ -130,7 +130,7 @@ func (r *redactor) read() {
 		switch text = strings.TrimSpace(text); {
 		case f.isURL:
 			r.url(text)
-		case !strings.HasPrefix(text, "{"): // an encrypted keystore is no secret by itself
+		case !strings.HasPrefix(text, "{"): // an encrypted keystore is not secret by itself
 			r.secret(text)
 		}
 	}
@@ -194,8 +194,8 @@ func (r *redactor) bytes(b []byte) {
 	r.forms = slices.Compact(r.forms)
 }
 
-// redacting writes redacted text. Each Write must have whole lines, so that no secret is cut in
-// two.
+// redacting writes redacted text. Each Write must have complete lines, so that no secret is split
+// across writes.
 type redacting struct {
 	to io.Writer
 	by func() *redactor

@@ -77,7 +77,7 @@ func (f *requestFlags) flags(c *cobra.Command) {
 	c.Flags().BoolVar(&f.json, "json", false, "print the answer as JSON")
 }
 
-// give leaves the request and prints the daemon's answer.
+// give submits the request and prints the daemon's response.
 func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Request) error {
 	cfg, err := config.Load(f.config)
 	if err != nil {
@@ -87,7 +87,7 @@ func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Reque
 	if err != nil {
 		return err
 	}
-	// In a pod, a daemon always comes back.
+	// In a pod, a daemon is always restarted.
 	if os.Getenv(lease.EnvPodUID) == "" && !requests.DaemonRuns(cfg.Paths.DataDir) {
 		return fmt.Errorf("no daemon runs on %s: the request waits, and the next taud run takes it up; delete %s to take it back",
 			cfg.Paths.DataDir, given.Path())

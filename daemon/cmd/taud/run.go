@@ -82,7 +82,7 @@ func load(file string, settings ...config.Setting) (*setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	// A spec that the embedded engine refuses is refused with every engine, before a process is
+	// A spec that the embedded engine rejects is rejected with every engine, before a process is
 	// started.
 	nine, err := engine.Embedded(set)
 	if err != nil {
@@ -124,7 +124,7 @@ func readSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 	return engine.ReadTexts(read, kernel, c.Paths.KernelSpec)
 }
 
-// daemon is one run. What it has got so far decides how it can report an error.
+// daemon is one run. How far startup got determines how it can report an error.
 type daemon struct {
 	*setup        // nil until the configuration was read
 	file   string // the configuration
@@ -137,23 +137,24 @@ type daemon struct {
 	bootID string
 	podUID string
 	tenure lease.Tenure
-	// strategy is the user's own, and pushes is the one that pushes; nil for the built-in signal.
+	// strategy is the user-supplied strategy, and pushes the push-based one; nil for the built-in
+	// signal.
 	strategy ownStrategy
 	pushes   *strategy.Inbox
 	// api is the pod's Lease; nil outside Kubernetes.
 	api   lease.API
 	inbox *requests.Inbox
-	// news tells the trader what happens; nil if nobody is to be told.
+	// news sends notifications; nil if none are configured.
 	news *newsroom
 	// hides removes the configuration's credentials from texts; nil until the configuration was
 	// read.
 	hides  atomic.Pointer[redactor]
 	known  remembered
-	waits  string // what the start waits for, as logged last
+	waits  string // what startup is waiting for, as last logged
 	ledger *ledger.Ledger
 	// found is the origin of a ledger that was not accepted.
 	found string
-	// locked: this run has the ledger's lock, or had it and found the ledger unusable.
+	// locked is set if this run has the ledger's lock, or had it and found the ledger unusable.
 	locked bool
 	// epoch and lastBoot are what the ledger knows of earlier daemons. lastBoot is nil until the
 	// ledger was replayed.
@@ -169,7 +170,7 @@ func run(ctx context.Context, file, levelFlag, listenFlag string) error {
 	d.obeys.own = d.level
 	newLog := logging.New
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
-		newLog = logging.NewText // a person looks on
+		newLog = logging.NewText // the user is watching a terminal
 	}
 	d.log = newLog(&redacting{os.Stdout, d.hides.Load}, &d.obeys)
 	logging.SetDefault(d.log)
@@ -246,7 +247,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 		return err
 	}
 	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
-	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only says why it halted
+	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only shows why it halted
 	if d.setup != nil {
 		shown.Name, shown.LedgerDir = d.config.Name+", "+string(d.config.Mode), d.config.Paths.LedgerDir
 	}
@@ -267,7 +268,8 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 }
 
 // start brings the daemon to its first tick, also after a crash. It opens and replays the ledger,
-// starts the engine, takes the Lease, writes the boot record, and asks the venue about open orders.
+// starts the engine, takes the Lease, writes the boot record, and runs startup reconciliation of
+// open orders with the venue.
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.config
 	d.news = newNewsroom(c, d.log) //nolint:contextcheck // the last news leave after the signal to stop
@@ -291,15 +293,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if s := &recovered.State; s.Tick > 0 {
 		d.known.report.Position.Quantity, d.known.report.OpenIntent = s.Position.Qty.String(), s.Open != nil
 	}
-	// The engine starts before the Lease is taken, which would run out if that took long.
+	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")
 	nine, err := engine.Start(ctx, c, d.set, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {
 		return nil, cmp.Or[error](ctx.Err(), &loop.HaltError{Reason: loop.HaltEngineState, Err: err})
 	}
 	d.specs = nine
-	// A wrong credential shows before the wait for the Lease, which may last minutes. The venue is
-	// made anew after that: it reads the credentials then, and measures time from then on.
+	// A wrong credential is detected before the wait for the Lease, which may last minutes. The
+	// venue is recreated after that: it reads the credentials then, and measures time from then on.
 	if _, err := newLiveVenue(c); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: d.hides.Load().error(err)}
 	}
@@ -341,14 +343,14 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	return loop.New(ctx, parts, recovered)
 }
 
-// ownStrategy is a strategy of the user's own, which must be closed.
+// ownStrategy is a user-supplied strategy, which must be closed.
 type ownStrategy interface {
 	loop.Strategy
 	io.Closer
 }
 
-// newStrategy returns the strategy that the configuration asks, or nil if it asks none. A question
-// waits for at most timeout.
+// newStrategy returns the configured strategy, or nil if there is none to call. A request waits for
+// at most timeout.
 func newStrategy(c *config.Config, timeout time.Duration, log logr.Logger) ownStrategy {
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
@@ -367,12 +369,12 @@ func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quot
 	return oracle.Gather(ctx, d.sources, tick, ms)
 }
 
-// marks returns the free space at which the ledger's disk counts as low. On a small disk the marks
-// are a share of it, so that an empty volume is not below them.
+// marks returns the ledger's low-disk-space thresholds. On a small disk they are a share of it, so
+// that an empty volume is not below them.
 func marks(c *config.Config) (o ledger.SpaceOptions) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(c.Paths.LedgerDir, &fs); err != nil || fs.Bsize <= 0 {
-		return o // the ledger's own marks, which are higher
+		return o // the ledger's default thresholds, which are higher
 	}
 	total := int64(min(fs.Blocks*uint64(fs.Bsize), 1<<62))
 	o.Warn = min(16*c.Ledger.SegmentBytes, total/8)
@@ -396,7 +398,7 @@ func ledgerReason(err error) loop.HaltReason {
 }
 
 // acquire takes the Lease. Outside Kubernetes it takes the ledger's next epoch, because the
-// ledger's lock is the right to act there.
+// ledger's lock is what grants Leadership there.
 func (d *daemon) acquire(ctx context.Context) error {
 	if d.api == nil {
 		d.tenure = lease.NewUnfenced(d.epoch + 1)
@@ -414,8 +416,8 @@ func (d *daemon) acquire(ctx context.Context) error {
 }
 
 // leaseOptions returns how this run takes the Lease, with all that it knows of earlier daemons. If
-// it could not read its configuration or the ledger, an earlier daemon may act for the longest time
-// there is.
+// it could not read its configuration or the ledger, it assumes that an earlier daemon may act for
+// the maximum possible time.
 func (d *daemon) leaseOptions() lease.Options {
 	o := lease.Options{
 		API: d.api, PodUID: d.podUID, BootID: d.bootID, Duration: 30 * time.Second, ReportInterval: 10 * time.Second,

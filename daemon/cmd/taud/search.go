@@ -98,7 +98,7 @@ func (c *combinations) count() int {
 	return n
 }
 
-// settings returns combination i. The last key changes first.
+// settings returns combination i. The last key varies fastest.
 func (c *combinations) settings(i int) []config.Setting {
 	all := make([]config.Setting, len(c.keys))
 	for k := len(c.keys) - 1; k >= 0; k-- {
@@ -180,7 +180,7 @@ func valueText(v any) string {
 	return fmt.Sprint(v)
 }
 
-// searchProgress prints how far a search is, at most every two seconds.
+// searchProgress prints a search's progress, at most every two seconds.
 func searchProgress(w io.Writer) func(done, all int) {
 	var one sync.Mutex
 	begun := time.Now()

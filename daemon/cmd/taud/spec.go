@@ -26,12 +26,12 @@ func specCommand() *cobra.Command {
 type checkedSpec struct {
 	File string `json:"file"`
 	Good bool   `json:"good"`
-	// Findings say why the spec is refused, each with its place.
+	// Findings explain why the spec is rejected, each with its position.
 	Findings []string     `json:"findings,omitempty"`
 	Lookback int          `json:"lookback"`
 	Inputs   []specStream `json:"inputs,omitempty"`
 	Outputs  []specStream `json:"outputs,omitempty"`
-	// Engines that run it, with the protocols of the real binary.
+	// Engines lists the engines that can run it, with the protocols of the real binary.
 	Engines []string `json:"engines,omitempty"`
 }
 
@@ -73,8 +73,8 @@ func specCheckCommand() *cobra.Command {
 	return c
 }
 
-// checkSpec reads and checks one spec. It returns an error if the file cannot be read. A refused
-// spec is a result.
+// checkSpec reads and checks one spec. It returns an error if the file cannot be read. A rejected
+// spec is a result, not an error.
 func checkSpec(file string) (checkedSpec, error) {
 	s := checkedSpec{File: file}
 	src, err := os.ReadFile(file)

@@ -118,7 +118,7 @@ func defaultLimits() prove.Limits {
 	return prove.Limits{
 		FailHoldTicks: uint64(f.Tick.FailHoldTicks), ClearTicks: uint64(f.Daemon.QuarantineClearTicks),
 		CooldownTicks: uint64(f.Cooldown.Ticks), MaxPositionTicks: uint64(f.Risk.MaxPositionTicks),
-		HoldIsProgress: true, // it matters for the long-hold kernel alone, which comes with a strategy of the user's own
+		HoldIsProgress: true, // it matters for the long-hold kernel alone, which comes with a user-supplied strategy
 	}
 }
 

@@ -49,7 +49,7 @@ func statusCommand() *cobra.Command {
 	return c
 }
 
-// askStatus returns what the daemon that listens on addr says at /statusz.
+// askStatus returns the /statusz response of the daemon that listens on addr.
 func askStatus(ctx context.Context, addr string) ([]byte, error) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 // operator sets it.
 const envCertificates = "TAUD_CA_DIR"
 
-// trust sets the root certificates. The image is empty, so the public ones are in the program. They
-// count only where the machine has none of its own.
+// trust sets the root certificates. The image is empty, so the public ones are embedded in the
+// program. They are used only if the machine has none of its own.
 func trust(dir string) error {
 	roots := x509.NewCertPool()
 	for root := range bundle.Roots() {

@@ -16,7 +16,7 @@ import (
 )
 
 // newLiveVenue returns the venue that trades with real money, or nil on paper. It reads the
-// credentials, and asks nobody yet.
+// credentials, and makes no request.
 func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	switch v := c.Venue.Live.(type) {
 	case *config.KrakenVenue:
@@ -31,7 +31,7 @@ func newLiveVenue(c *config.Config) (venue.Venue, error) {
 }
 
 // checkPaperBalance returns an error if the configured balance is not the one that the ledger began
-// with. Only a first boot takes it up, so a change would have no effect.
+// with. Only a first boot applies it, so a change would have no effect.
 func checkPaperBalance(c *config.Config) error {
 	dir := c.Paths.LedgerDir
 	for record, err := range ledger.Scan(dir, 0) {
@@ -67,7 +67,7 @@ func paperVenue(c *config.Config, s *core.State, first bool) (venue.Venue, error
 	return paper.New(paper.Configured(c, loop.SystemClock().Wall), s.Position.Qty, quote), nil
 }
 
-// uniswapV2Venue reads the account's key. The node is asked later.
+// uniswapV2Venue reads the account's key. The node is contacted later.
 func uniswapV2Venue(u *config.UniswapV2Venue, e config.Economics) (*uniswapv2.Venue, error) {
 	return uniswapv2.New(uniswapv2.Config{
 		RPCURL: u.RPCURL, Secret: u.Secret, ChainID: u.ChainID,
