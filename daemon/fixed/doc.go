@@ -1,14 +1,15 @@
-// Package fixed is the money of the daemon: signed 64-bit counts of 1e-9 units.
+// Package fixed is the daemon's fixed-point arithmetic: signed 64-bit counts of 1e-9 units.
 //
-// Every price, quantity, fee and balance between an oracle's answer and a ledger record is a
-// [Value]. The package promises four things.
+// Every price, quantity, fee and balance between an oracle's response and a ledger record is a
+// [Value]. The package guarantees four things.
 //
-// Text is read and printed exactly. No float is on the way, and Parse(v.String()) == v for every v.
+// Text is read and printed exactly. No floating point is involved, and Parse(v.String()) == v for
+// every v.
 //
 // Products and quotients have a 128-bit intermediate. So only a result that does not fit is an
-// error, never a step on the way.
+// error, never an intermediate value.
 //
-// The caller names how a result is rounded: [Floor], [Ceil], [TowardZero] or [AwayFromZero].
+// The caller chooses the rounding mode: [Floor], [Ceil], [TowardZero] or [AwayFromZero].
 //
 // A result outside the range is [ErrOverflow], never a wrapped number.
 //

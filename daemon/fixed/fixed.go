@@ -25,9 +25,9 @@ const (
 )
 
 var (
-	// ErrOverflow says that a result lies outside Min to Max.
+	// ErrOverflow means that a result lies outside Min to Max.
 	ErrOverflow = errors.New("fixed: outside -9223372036.854775808 to 9223372036.854775807")
-	// ErrDivideByZero says that a divisor is zero.
+	// ErrDivideByZero means that a divisor is zero.
 	ErrDivideByZero = errors.New("fixed: division by zero")
 )
 
@@ -35,8 +35,8 @@ var (
 // operators of Go; sums and products do not: use the methods, which report an overflow.
 type Value int64
 
-// Rounding says which neighbour is taken when a product or quotient is not a whole number of 1e-9
-// units.
+// Rounding selects the rounding mode, which applies when a product or quotient is not a whole
+// number of 1e-9 units.
 type Rounding uint8
 
 const (
@@ -44,7 +44,7 @@ const (
 	Floor Rounding = iota
 	// Ceil rounds toward plus infinity: for costs.
 	Ceil
-	// TowardZero drops what does not fit.
+	// TowardZero truncates.
 	TowardZero
 	// AwayFromZero grows the magnitude.
 	AwayFromZero
@@ -58,7 +58,7 @@ func FromInt(n int64) (Value, error) {
 // Add returns v + w, or ErrOverflow.
 func (v Value) Add(w Value) (Value, error) {
 	sum := v + w
-	// The sum wrapped exactly if both operands have the sign that it has not.
+	// The sum wrapped exactly if its sign differs from that of both operands.
 	if (v^sum)&(w^sum) < 0 {
 		return 0, ErrOverflow
 	}
@@ -145,7 +145,7 @@ func MulDiv(a, b, c Value, r Rounding) (Value, error) {
 	return withSign(quotient, negative)
 }
 
-// growsMagnitude tells whether an inexact quotient of that sign is rounded to the neighbour of
+// growsMagnitude reports whether an inexact quotient of that sign is rounded to the neighbour of
 // larger magnitude.
 func growsMagnitude(r Rounding, negative bool) bool {
 	switch r {

@@ -8,22 +8,22 @@ import (
 )
 
 var (
-	// ErrSyntax says that a text is not a number of the form that was asked for.
+	// ErrSyntax means that a text is not a number in the expected format.
 	ErrSyntax = errors.New("not a decimal number")
-	// ErrPrecision says that a number is not a whole count of 1e-9 units.
+	// ErrPrecision means that a number is not a whole count of 1e-9 units.
 	ErrPrecision = errors.New("more than 9 digits after the point")
 )
 
-// refuse returns why a text is not a Value. The error wraps reason and never shows the text, which
-// may come from a server or from a file that is something else.
+// refuse returns why a text is not a Value. The error wraps reason and never quotes the text, which
+// may come from a server or from the wrong file.
 func refuse(reason error) (Value, error) {
 	return 0, fmt.Errorf("expected a decimal number with at most 9 digits after the point, found another text: %w", reason)
 }
 
 // Parse reads an exact decimal: an optional minus sign, at least one digit, and optionally a point
-// and one to nine digits. Everything else is refused: a plus sign, spaces, an exponent, more digits
-// after the point (zeros too), a number out of range. The error wraps ErrSyntax, ErrPrecision or
-// ErrOverflow.
+// and one to nine digits. Everything else is rejected: a plus sign, spaces, an exponent, more
+// digits after the point (zeros too), a number out of range. The error wraps ErrSyntax,
+// ErrPrecision or ErrOverflow.
 func Parse(text string) (Value, error) {
 	n, ok := split(text)
 	if !ok || n.hasExponent {
@@ -55,7 +55,7 @@ func ParseJSONNumber(text string) (Value, error) {
 }
 
 // ParseTruncate is ParseJSONNumber, but drops digits beyond the ninth after the point instead of
-// refusing them. It is for venues that print more digits than a Value has. It rounds toward zero,
+// rejecting them. It is for venues that print more digits than a Value has. It rounds toward zero,
 // so a positive price never reads too high.
 func ParseTruncate(text string) (Value, error) {
 	return parseJSON(text, true)
@@ -130,7 +130,7 @@ func digits(text string) (leading, rest string) {
 	return text[:i], text[i:]
 }
 
-// value returns ErrPrecision (unless truncate) or ErrOverflow where the number is no Value.
+// value returns ErrPrecision (unless truncate) or ErrOverflow if the number is not representable.
 func (n number) value(truncate bool) (Value, error) {
 	mantissa := strings.TrimLeft(n.whole+n.fraction, "0")
 	// In units of 1e-9 the number is mantissa * 10^shift.
