@@ -1,4 +1,5 @@
-// Package durable writes small files that a power failure neither loses nor cuts in two.
+// Package durable writes small files atomically, so that a power failure neither loses nor tears
+// them.
 package durable
 
 import (
@@ -7,8 +8,8 @@ import (
 	"path/filepath"
 )
 
-// Replace writes a file completely or not at all: it writes a temporary file, syncs it and renames
-// it. Only its owner can read the file. The new name is durable after SyncFolder.
+// Replace writes a file atomically: it writes a temporary file, syncs it and renames it. Only its
+// owner can read the file. The new name is durable after SyncFolder.
 func Replace(path string, data []byte) error {
 	f, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".tmp-*")
 	if err != nil {
@@ -24,7 +25,7 @@ func Replace(path string, data []byte) error {
 	return os.Rename(f.Name(), path)
 }
 
-// SyncFolder makes the names in a folder durable.
+// SyncFolder fsyncs a directory, which makes its entries durable.
 func SyncFolder(dir string) error {
 	d, err := os.Open(dir)
 	if err != nil {
