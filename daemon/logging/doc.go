@@ -1,7 +1,7 @@
-// Package logging makes the daemon's log: one JSON object a line, with times in UTC. It uses
+// Package logging sets up the daemon's log: one JSON object per line, with times in UTC. It uses
 // log/slog behind logr, because the Kubernetes libraries expect logr.
 //
-// Levels are debug, info, warn and error. logr's V(1) to V(4) are debug. The first of
-// --log-level, TAUD_LOG and [log] level that is set decides. The level can change while the
-// daemon runs. The log is for people; the ledger holds what must be proven later.
+// Levels are debug, info, warn and error. logr's V(1) to V(4) are debug. The first of --log-level,
+// TAUD_LOG and [log] level that is set wins. The level can change while the daemon runs. The log is
+// for diagnosis; the ledger holds what must be proven later.
 package logging

@@ -15,7 +15,7 @@ import (
 // EnvLevel is the environment variable that sets the level.
 const EnvLevel = "TAUD_LOG"
 
-// New returns a logger that writes messages at or above level to w, with one Write a line.
+// New returns a logger that writes messages at or above level to w, with one Write per line.
 func New(w io.Writer, level slog.Leveler) logr.Logger {
 	return logr.FromSlogHandler(slog.NewJSONHandler(w, options(level)))
 }
@@ -33,7 +33,7 @@ func options(level slog.Leveler) *slog.HandlerOptions {
 				a.Value = slog.StringValue(a.Value.Time().UTC().Format("2006-01-02T15:04:05.000Z"))
 			}
 			if a.Value.Kind() == slog.KindDuration {
-				// slog's JSON would print nanoseconds without saying so.
+				// slog's JSON would print nanoseconds without a unit.
 				a.Value = slog.StringValue(a.Value.Duration().Round(time.Microsecond).String())
 			}
 			return a
@@ -58,8 +58,8 @@ func SetDefault(l logr.Logger) {
 }
 
 // Choose returns the first level that is set: that of the flag, of the environment's TAUD_LOG, or
-// of the configuration. "" means not set, and info is the default. An error names the place of
-// the wrong value.
+// of the configuration. "" means not set, and info is the default. An error names the source of the
+// invalid value.
 func Choose(flag, env, config string) (slog.Level, error) {
 	for _, c := range []struct{ from, text string }{{"--log-level", flag}, {EnvLevel, env}, {"log.level", config}} {
 		if c.text == "" {
