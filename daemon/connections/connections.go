@@ -8,15 +8,15 @@ import (
 	"sync"
 )
 
-// most connections that a server keeps open. Each takes about 20 KiB.
+// most is the maximum number of connections that a server keeps open. Each takes about 20 KiB.
 const most = 128
 
-// Bound bounds the open connections of a server. It closes the eldest for a new one, so that a
-// flood of connections keeps nobody out. A short request on a new connection is answered within
+// Bound bounds the open connections of a server. It closes the oldest to admit a new one, so that a
+// connection flood cannot lock clients out. A short request on a new connection is served within
 // milliseconds.
 type Bound struct {
 	mu   sync.Mutex
-	open []net.Conn // the eldest first
+	open []net.Conn // oldest first
 }
 
 // Changed is the server's http.Server.ConnState.
@@ -26,7 +26,7 @@ func (c *Bound) Changed(conn net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
 		if len(c.open) == most {
-			_ = c.open[0].Close() // the server notices, and tells of it as closed
+			_ = c.open[0].Close() // the server notices, and reports it as closed
 			c.open = slices.Delete(c.open, 0, 1)
 		}
 		c.open = append(c.open, conn)
