@@ -24,7 +24,7 @@ type Summary struct {
 	// quarantines that needed manual release, and were released after the configured delay.
 	Ended    string `json:"ended,omitempty"`
 	Releases int    `json:"releases"`
-	// Buys and Sells count filled orders. RefusedOrders counts refused ones.
+	// Buys and Sells count filled orders. RefusedOrders counts rejected ones.
 	Buys          int `json:"buys"`
 	Sells         int `json:"sells"`
 	RefusedOrders int `json:"refused_orders"`

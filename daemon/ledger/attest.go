@@ -21,12 +21,13 @@ type Attestation struct {
 	// Rotation is the signature by which the ledger's previous key named this key, in the same form.
 	// It is "" if there was no previous key. See [RotateKey].
 	Rotation string
-	// Proof is the RFC 6962 consistency proof from the size that was asked for.
+	// Proof is the RFC 6962 consistency proof from the requested size.
 	Proof []Hash
 }
 
-// Text returns the text that the signature covers: the C2SP checkpoint, and an extension line
-// with the last record's leaf hash. So nobody can show another last record with this signature.
+// Text returns the text that the signature covers: the C2SP checkpoint, and an extension line with
+// the last record's leaf hash. The signature therefore cannot be presented with a different last
+// record.
 func (a *Attestation) Text() string { return a.text() + "leaf " + a.Leaf.String() + "\n" }
 
 // Attest signs the state of the first size records, which must be durable. It also proves that they

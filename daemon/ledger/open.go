@@ -339,9 +339,9 @@ func (l *Ledger) writeNew(path string, content io.Reader) error {
 	return errors.Join(err, f.sync(), f.Close(), l.disk.syncDir(l.dir))
 }
 
-// rewrite replaces a segment by a durable copy of its complete lines (length whole), and returns
-// the copy for appending. The original cannot be trusted: after a failed sync, the page cache may
-// hold bytes that the disk does not.
+// rewrite replaces a segment by a durable copy of its complete lines, the first whole bytes, and
+// returns the copy for appending. The original cannot be trusted: after a failed sync, the page
+// cache may hold bytes that the disk does not.
 func (l *Ledger) rewrite(name string, whole int64) (_ file, err error) {
 	path := filepath.Join(l.dir, name)
 	temp := path + tempSuffix

@@ -196,8 +196,8 @@ func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f 
 	return 0, 0, f
 }
 
-// scaled returns a whole number times ten to the exponent, rounded down to a unit of 1e-9, or up if
-// asked to.
+// scaled returns a whole number times ten to the exponent, rounded down to a unit of 1e-9, or up on
+// request.
 func scaled(whole, expo string, up bool) (fixed.Value, error) {
 	if whole == "" || strings.Trim(strings.TrimPrefix(whole, "-"), "0123456789") != "" {
 		return 0, errors.New("expected a whole number, found another text")

@@ -48,7 +48,7 @@ func (m *Metrics) LedgerCommit(took time.Duration) { m.commit.Observe(took.Secon
 // Quarantine counts a quarantine that begins, by its reason code.
 func (m *Metrics) Quarantine(reason string) { m.quarantines.WithLabelValues(reason).Inc() }
 
-// Order counts an order by side, buy or sell, and result, such as filled, refused or ambiguous.
+// Order counts an order by side, buy or sell, and result, such as filled, rejected or ambiguous.
 func (m *Metrics) Order(side, result string) { m.orders.WithLabelValues(side, result).Inc() }
 
 // SourceFailed counts a tick at which a source had no price, by the code at the beginning of

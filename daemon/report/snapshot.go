@@ -35,7 +35,8 @@ type Source struct {
 	Name string `json:"name"`
 	// OK is set if its price was fresh and usable.
 	OK bool `json:"ok"`
-	// Price and the source's confidence interval are decimals, or "" if there was none.
+	// Price and Confidence (the source's confidence interval) are decimals, or "" if there was
+	// none.
 	Price      string `json:"price,omitempty"`
 	Confidence string `json:"confidence,omitempty"`
 	// PublishedMillis is the source's own time of the price, and ReceivedMillis the time of its

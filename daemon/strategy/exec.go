@@ -69,7 +69,8 @@ type run struct {
 // WantsHistory reports whether the next request is the program's first one.
 func (s *Exec) WantsHistory() bool { return s.run == nil || !s.run.asked }
 
-// Ended returns why the program is no longer running, or "" if it is.
+// Ended returns why the program is no longer running, or "" if it is running or has not been
+// started.
 func (s *Exec) Ended() string {
 	if s.run != nil {
 		return ""

@@ -31,7 +31,7 @@ type Order struct {
 	// Booked is the part of the order that is already recorded in the ledger.
 	Booked core.Booked
 	// Resend allows Query to resubmit the identical order, if the venue cannot execute it twice. It
-	// is set only while this daemon is the leader.
+	// is set only while this daemon's Leadership is valid.
 	Resend bool
 }
 

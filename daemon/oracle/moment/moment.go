@@ -16,7 +16,7 @@ const (
 
 // Parse returns a time in Unix milliseconds. It accepts Unix seconds, Unix milliseconds and RFC
 // 3339. The size of a number shows its unit. Fractions of a millisecond are cut off. Times before
-// 1970 or after the year 5138 are refused.
+// 1970 or after the year 5138 are rejected.
 func Parse(text string) (unixMS int64, ok bool) {
 	whole, fraction, _ := strings.Cut(text, ".")
 	n, err := strconv.ParseUint(whole, 10, 63)

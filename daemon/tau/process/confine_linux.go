@@ -20,7 +20,7 @@ import (
 // errOpen means that the kernel cannot confine a process.
 var errOpen = errors.New("expected a kernel with Landlock (Linux 5.13, and a seccomp profile that lets it pass), found none")
 
-// libraries are the system's library paths and the loader's files.
+// libraries are the system's libraries, and the other files that a process needs to start.
 var libraries = []string{"/usr", "/lib", "/lib32", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/zero", "/dev/urandom",
 	"/dev/random"}
 

@@ -46,7 +46,7 @@ func (f *failure) answer() venue.Answer {
 // The lists below hold prefixes of the exchange's documented errors, grouped by what they mean for
 // a request. An error in no list is uncertain: the order may have been executed anyway.
 var (
-	// refusals mean that nothing was done.
+	// refusals are definite rejections: nothing was executed.
 	refusals = []string{
 		"EAPI:Bad request", "EAPI:Feature disabled", "EAPI:Invalid key", invalidNonce, "EAPI:Invalid signature", "EAPI:Permission denied",
 		"EAccount:Invalid permissions", "EAuth:Account temporary disabled", "EAuth:Account unconfirmed", "EAuth:", "EBM:limit exceeded",

@@ -24,7 +24,7 @@
 // # Order status
 //
 // [Venue.Do] first simulates the transaction on the node and estimates its gas. A transaction that
-// would revert is denied and never submitted. So is a buy whose exit could not be paid or is not
+// would revert is Refused and never submitted. So is a buy whose exit could not be paid or is not
 // approved, and anything that the key's owner does not allow (package credential).
 //
 // A submitted order is Pending until its receipt has the configured number of confirmations,

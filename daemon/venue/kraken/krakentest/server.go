@@ -33,8 +33,7 @@ type Options struct {
 	Balances map[string]fixed.Value
 	// Now is the exchange's clock; nil means time.Now.
 	Now func() time.Time
-	// Calls is the rate limit's burst size, and the next field is the counter's decay per second; 0
-	// means no limit.
+	// Calls is the rate limit's burst size, and CallsPerSecond its refill rate; 0 means no limit.
 	Calls, CallsPerSecond float64
 	// LongIDs formats client order IDs as UUIDs with dashes.
 	LongIDs bool
