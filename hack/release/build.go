@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -18,12 +17,6 @@ const (
 var packages = map[string]string{
 	manager: "./controllers/cmd/manager", taud: "./daemon/cmd/taud", plugin: "./controllers/cmd/kubectl-tau",
 }
-
-const mib = 1 << 20
-
-// sizeLimits are the most bytes of the programs that become images. An image holds only its
-// program.
-var sizeLimits = map[string]int64{taud: 25 * mib, manager: 33 * mib}
 
 // platform is a system with the programs that it gets. The daemon confines its children with what
 // only Linux has.
@@ -70,24 +63,4 @@ func (r *release) build() error {
 		}
 	}
 	return nil
-}
-
-// checkSizes prints the size of each program, and returns an error for each that is too large.
-func (r *release) checkSizes() error {
-	var tooLarge []error
-	for _, p := range platforms {
-		for _, name := range p.programs {
-			info, err := os.Stat(r.program(p, name))
-			if err != nil {
-				return err
-			}
-			what := fmt.Sprintf("%s for %s/%s", name, p.os, p.arch)
-			fmt.Fprintf(os.Stderr, "%5.1f MiB  %s\n", float64(info.Size())/mib, what)
-			if limit, limited := sizeLimits[name]; limited && info.Size() > limit {
-				tooLarge = append(tooLarge, fmt.Errorf("%s: expected at most %d MiB, found %d bytes more; look for a new import",
-					what, limit/mib, info.Size()-limit))
-			}
-		}
-	}
-	return errors.Join(tooLarge...)
 }

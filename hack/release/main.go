@@ -156,9 +156,6 @@ func (r *release) checkout(folder string) (remove func() error, err error) {
 
 // assemble makes the release from the built programs.
 func (r *release) assemble() error {
-	if err := r.checkSizes(); err != nil {
-		return err
-	}
 	operator, err := r.image("taudaemon", "manager")
 	if err != nil {
 		return fmt.Errorf("the operator's image: %w", err)

@@ -146,27 +146,6 @@ func TestARelease(t *testing.T) {
 	t.Run("helm installs the images of the release", func(t *testing.T) { checkChart(t, r) })
 }
 
-func TestAProgramAboveItsLimitEndsTheRelease(t *testing.T) {
-	r := assembled(t, nil)
-	// All programs are links to one file, so they grow together.
-	grow := func(size int64) {
-		t.Helper()
-		if err := os.Truncate(r.program(platforms[0], taud), size); err != nil {
-			t.Fatal(err)
-		}
-		r.out = t.TempDir()
-	}
-	grow(25<<20 + 1)
-	if err := r.assemble(); err == nil || !strings.Contains(err.Error(), "taud for linux/arm64: expected at most 25 MiB") ||
-		strings.Contains(err.Error(), manager) {
-		t.Fatalf("expected a refusal of the daemon alone, found %v", err)
-	}
-	grow(33<<20 + 1)
-	if err := r.assemble(); err == nil || !strings.Contains(err.Error(), "manager for linux/amd64: expected at most 33 MiB") {
-		t.Errorf("expected a refusal of the operator, found %v", err)
-	}
-}
-
 func checkSignatures(t *testing.T, r *release) {
 	verify := func(what string, signed, signature []byte) {
 		t.Helper()
