@@ -97,11 +97,14 @@ func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
 		{config.Engine{Type: config.EngineTau, FileProtocol: true}, 30 * time.Second, 16 * time.Second},
 	} {
 		l := holdingLab(t)
-		l.loop.Config.Engine, l.loop.Config.Tick.Deadline, l.loop.Clock.Within = c.engine, c.deadline, nil
+		l.loop.Config.Engine, l.loop.Config.Tick.Deadline = c.engine, c.deadline
+		type timeout struct{}
+		l.loop.Clock.Within = func(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+			return context.WithValue(ctx, timeout{}, d), func() {}
+		}
 		gather, left := l.loop.Gather, time.Duration(0)
 		l.loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-			end, _ := ctx.Deadline()
-			left = c.deadline - time.Until(end)
+			left = c.deadline - ctx.Value(timeout{}).(time.Duration)
 			return gather(ctx, tick, ms)
 		}
 		l.must(l.ticks(1))
