@@ -39,7 +39,7 @@ linters:
       rules:
         # Pure packages: what they compute depends on their arguments alone.
         pure:
-          files: ["**/daemon/{fixed,core}/*.go", "**/daemon/core/*/*.go", "**/daemon/tau/lang/*.go", "**/controllers/{desired,witness}/*.go", "!**/*_test.go"]
+          files: ["**/daemon/{fixed,core}/*.go", "**/daemon/core/*/*.go", "**/daemon/tau/lang/*.go", "**/controllers/{desired,plan,status,witness}/*.go", "!**/*_test.go"]
           deny:
             - {pkg: os, desc: "pure packages read no files"}
             - {pkg: net, desc: "pure packages use no network"}
@@ -67,7 +67,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - path-except: daemon/(fixed|core|ledger|tau/lang)/|controllers/(desired|witness)/
+      - path-except: daemon/(fixed|core|ledger|tau/lang)/|controllers/(desired|plan|status|witness)/
         linters: [forbidigo]
       - path: daemon/ledger/ # writes files, and names some by the time; floats are forbidden there all the same
         text: time\.

@@ -15,10 +15,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
-
-// longestLease is the longest lease duration that a spec may ask for.
-const longestLease = 10 * time.Minute
 
 // accounts is what the operator remembers of venue accounts.
 type accounts struct {
@@ -39,7 +37,7 @@ func (a *accounts) note(account string, d time.Duration) time.Duration {
 	if a.longest == nil {
 		a.longest = map[string]time.Duration{}
 	}
-	a.longest[account] = max(a.longest[account], min(d, longestLease))
+	a.longest[account] = max(a.longest[account], min(d, plan.LongestLease))
 	return a.longest[account]
 }
 
@@ -66,7 +64,7 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 	for i := range all.Items {
 		other := &all.Items[i]
 		accountOf[other.UID] = desired.AccountDigest(other)
-		if other.UID != td.UID && accountOf[other.UID] == account && elder(other, td) {
+		if other.UID != td.UID && accountOf[other.UID] == account && older(other, td) {
 			return fmt.Sprintf("TauDaemon %s/%s", other.Namespace, other.Name), nil
 		}
 	}
@@ -89,9 +87,9 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 	return "", nil
 }
 
-// elder reports whether a was made before b. Creation times count whole seconds, so the name
+// older reports whether a was made before b. Creation times count whole seconds, so the name
 // decides between two resources of the same second.
-func elder(a, b *v1alpha1.TauDaemon) bool {
+func older(a, b *v1alpha1.TauDaemon) bool {
 	return cmp.Or(
 		a.CreationTimestamp.Compare(b.CreationTimestamp.Time),
 		cmp.Compare(a.Namespace, b.Namespace),

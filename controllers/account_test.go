@@ -12,24 +12,13 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
-
-// onMarket makes a spec Live, with prices of a real market and without a venue.
-func onMarket(s *v1alpha1.TauDaemonSpec) {
-	s.Mode, s.Market, s.Venue = v1alpha1.ModeLive, "ETH/USD", v1alpha1.VenueSpec{}
-	s.Oracle.Exchanges = []v1alpha1.Exchange{"Coinbase"}
-}
-
-func onKraken(secret string) func(*v1alpha1.TauDaemonSpec) {
-	return func(s *v1alpha1.TauDaemonSpec) {
-		onMarket(s)
-		s.Venue.Kraken = &v1alpha1.KrakenVenue{URL: "https://api.kraken.com", SecretRef: &v1alpha1.SecretReference{Name: secret}}
-	}
-}
 
 func onUniswap(account string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {
-		onMarket(s)
+		plantest.OnMarket(s)
 		address := func(digit string) v1alpha1.Address { return v1alpha1.Address("0x" + strings.Repeat(digit, 40)) }
 		s.Venue.UniswapV2 = &v1alpha1.UniswapV2Venue{RPCURL: "https://node.test", ChainID: 1, Router: address("1"), Base: address("2"),
 			Quote: address("3"), Account: v1alpha1.Address(account), SecretRef: &v1alpha1.SecretReference{Name: "wallet"}}
@@ -77,16 +66,16 @@ func TestTheOlderResourceKeepsAVenueAccountAcrossNamespaces(t *testing.T) {
 	second.expectInUse("TauDaemon " + first.ns + "/" + agentName)
 
 	first.must(first.c.Delete(first.ctx, first.resource()))
-	second.later(takenRetry)
+	second.later(plan.TakenRetry)
 	second.pass()
 	second.expectInUse("Lease " + first.ns + "/" + desired.ChildName(agentName))
 	result, err := second.r.Reconcile(second.ctx, ctrlRequest(second))
 	second.must(err)
-	if result.RequeueAfter != takenRetry {
-		t.Errorf("expected another look after %s, found %s", takenRetry, result.RequeueAfter)
+	if result.RequeueAfter != plan.TakenRetry {
+		t.Errorf("expected another look after %s, found %s", plan.TakenRetry, result.RequeueAfter)
 	}
 	first.must(first.c.Delete(first.ctx, first.lease())) // as the garbage collector does
-	second.later(takenRetry)
+	second.later(plan.TakenRetry)
 	second.settle()
 	second.expectNo(v1alpha1.ConditionStalled)
 	if got := *second.set().Spec.Replicas; got != 1 {
@@ -137,7 +126,7 @@ func TestOtherAccountsAreNotInUse(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
 		"another account":                       onUniswap("0x" + strings.Repeat("c1", 20)),
 		"the account's number on another chain": func(s *v1alpha1.TauDaemonSpec) { onUniswap(account)(s); s.Venue.UniswapV2.ChainID = 137 },
-		"kraken":                                onKraken("kraken"),
+		"kraken":                                plantest.OnKraken("kraken"),
 		"paper":                                 nil,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -153,10 +142,10 @@ func TestOtherAccountsAreNotInUse(t *testing.T) {
 func TestTwoKrakenAgentsOfOneSecretAreOneAccount(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.running(onKraken("kraken"))
+	w.running(plantest.OnKraken("kraken"))
 	td := w.manifest()
 	td.Name = "second"
-	onKraken("kraken")(&td.Spec)
+	plantest.OnKraken("kraken")(&td.Spec)
 	td.Spec.Market = "BTC/USD" // another market of the same account is still the same account
 	w.must(w.c.Create(w.ctx, td))
 	user, err := w.r.accountUser(w.ctx, td)
@@ -165,7 +154,7 @@ func TestTwoKrakenAgentsOfOneSecretAreOneAccount(t *testing.T) {
 		t.Errorf("expected %q, found %q", want, user)
 	}
 	other := w.neighbour() // in another namespace it is another Secret
-	other.create(onKraken("kraken"))
+	other.create(plantest.OnKraken("kraken"))
 	user, err = w.r.accountUser(w.ctx, other.resource())
 	w.must(err)
 	if user != "" {
@@ -179,10 +168,10 @@ func TestTheElderResourceIsTheOneThatWasMadeFirst(t *testing.T) {
 		return &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: metav1.NewTime(at.Add(after))}}
 	}
 	a, b, later := made("a", 0), made("b", 0), made("0", time.Second)
-	if !elder(a, later) || elder(later, a) {
+	if !older(a, later) || older(later, a) {
 		t.Error("expected the resource that was made first to be the elder one")
 	}
-	if !elder(a, b) || elder(b, a) || elder(a, a) {
+	if !older(a, b) || older(b, a) || older(a, a) {
 		t.Error("expected the name to decide between two resources of one second")
 	}
 }

@@ -20,29 +20,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
-
-// outcome is what apply did.
-type outcome struct {
-	// Wrote: at least one write request was sent.
-	Wrote bool
-	// Refused is what the API server refuses, and would refuse again, or nil.
-	Refused *problem
-	// Ungrown says why the volume did not get the size that the spec asks for, or "".
-	Ungrown string
-	// Notes are Events about what was done. Other Events follow from the change of status.
-	Notes []note
-	// Err is everything that went wrong.
-	Err error
-}
 
 // apply carries the plan out. After a step that failed, the others are still tried: a volume that
 // can't grow must not keep a daemon from being suspended. But no pod is deleted unless all that its
 // successor needs is in place.
-func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
-	done := outcome{}
+func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
+	done := status.Result{}
 	a := applier{Reconciler: r, o: o, p: p, done: &done}
-	if o.hasLease() {
+	if o.HasLease() {
 		a.do(a.orders(ctx))
 	}
 	a.do(a.anchor(ctx))
@@ -56,7 +44,8 @@ func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
 		a.childrenIfChanged(ctx)
 	}
 	if p.GaveUp != "" && done.Err == nil {
-		done.Notes = append(done.Notes, note{warning, "FlattenGaveUp", "Stop", "the position is kept: " + p.GaveUp})
+		done.Events = append(done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: "FlattenGaveUp", Action: "Stop",
+			Message: "the position is kept: " + p.GaveUp})
 	}
 	if done.Err != nil {
 		done.Err = fmt.Errorf("apply children of TauDaemon %s/%s: %w", o.TauDaemon.Namespace, o.TauDaemon.Name, done.Err)
@@ -67,9 +56,9 @@ func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
 // applier is one run of apply.
 type applier struct {
 	*Reconciler
-	o    *observed
-	p    *plan
-	done *outcome
+	o    *plan.Observed
+	p    *plan.Plan
+	done *status.Result
 }
 
 // refused reports whether the API server would refuse the same request again.
@@ -82,7 +71,7 @@ func (a *applier) do(err error) {
 		return
 	}
 	if refused(err) {
-		a.done.Refused = &problem{ReasonApplyRefused, err.Error()}
+		a.done.Refused = &plan.Problem{Reason: plan.ReasonApplyRefused, Message: err.Error()}
 	}
 	a.done.Err = errors.Join(a.done.Err, err)
 }
@@ -91,15 +80,15 @@ func (a *applier) do(err error) {
 // and nothing has changed since. Most passes are about a report, and leave the children alone.
 func (a *applier) childrenIfChanged(ctx context.Context) {
 	seen := a.fingerprint()
-	if seen == a.o.memory.inPlace && a.p.DeletePod == "" {
-		a.done.Ungrown = a.o.memory.ungrown
+	if seen == a.o.Memory.InPlace && a.p.DeletePod == "" {
+		a.done.Ungrown = a.o.Memory.Ungrown
 		return
 	}
 	before := a.done.Wrote
 	a.done.Wrote = false
 	a.children(ctx)
-	if a.o.memory.inPlace = 0; !a.done.Wrote && a.done.Err == nil {
-		a.o.memory.inPlace = seen
+	if a.o.Memory.InPlace = 0; !a.done.Wrote && a.done.Err == nil {
+		a.o.Memory.InPlace = seen
 	}
 	a.done.Wrote = a.done.Wrote || before
 }
@@ -108,8 +97,8 @@ func (a *applier) childrenIfChanged(ctx context.Context) {
 func (a *applier) fingerprint() uint64 {
 	o, p := a.o, a.p
 	all := []string{
-		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.hasLease()), o.Inputs.String(),
-		string(o.TauDaemon.Status.Mode), o.podDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
+		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease()), o.Inputs.String(),
+		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
 	}
 	if p.Template != nil {
 		all = append(all, p.Template.Digest)
@@ -124,7 +113,7 @@ func (a *applier) fingerprint() uint64 {
 	for i := range o.ConfigMaps {
 		all = append(all, o.ConfigMaps[i].Name, o.ConfigMaps[i].ResourceVersion)
 	}
-	return hash(all...)
+	return plan.Hash(all...)
 }
 
 // children applies the children in the order in which they need each other.
@@ -135,7 +124,7 @@ func (a *applier) children(ctx context.Context) {
 	a.do(applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td)))
 	a.do(a.service(ctx))
 	a.do(a.networkPolicy(ctx))
-	if !o.hasLease() && o.AccountUser == "" {
+	if !o.HasLease() && o.AccountUser == "" {
 		a.do(a.lease(ctx))
 	}
 	if o.Claim == nil {
@@ -144,13 +133,13 @@ func (a *applier) children(ctx context.Context) {
 	if o.Wanted != nil && p.Template == o.Wanted.Template {
 		if err := a.configMap(ctx); err != nil {
 			a.do(err)
-			p.Template = o.approved() // a pod of the wanted template could not start
+			p.Template = o.Approved() // a pod of the wanted template could not start
 		}
 	}
 	if p.NewLedger {
 		if err := a.newLedger(ctx); err != nil {
 			a.do(err)
-			p.Template, p.Replicas = o.approved(), 0
+			p.Template, p.Replicas = o.Approved(), 0
 		}
 	}
 	if p.Template != nil {
@@ -160,13 +149,13 @@ func (a *applier) children(ctx context.Context) {
 			set, err = desired.BuildStatefulSet(td, template, p.Replicas)
 		}
 		if err == nil {
-			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.inputsToRecord(template).String()})
+			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.InputsToRecord(template).String()})
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)
 		if refused(err) { // the pod's template, but the agent must still stop on request
 			a.do(a.stop(ctx))
-			p.Template = o.approved()
+			p.Template = o.Approved()
 		} else if a.done.Err == nil {
 			a.do(a.roll(ctx))
 			a.do(a.prune(ctx))
@@ -184,8 +173,8 @@ func (a *applier) children(ctx context.Context) {
 // The rest of the claim is then applied without the new size. Otherwise a live ledger could go with
 // its resource.
 func (a *applier) growClaim(ctx context.Context) error {
-	m, at := &a.o.memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
-	if m.ungrown == "" || m.ungrownAt != at {
+	m, at := &a.o.Memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
+	if m.Ungrown == "" || m.UngrownAt != at {
 		ungrown, err := "", applyChild(ctx, a, a.o.Claim, desired.BuildVolumeClaim(a.o.TauDaemon, a.o.Claim))
 		if refused(err) {
 			ungrown = err.Error()
@@ -196,9 +185,9 @@ func (a *applier) growClaim(ctx context.Context) error {
 		if err != nil && !refused(err) {
 			return err
 		}
-		m.ungrown, m.ungrownAt = ungrown, at
+		m.Ungrown, m.UngrownAt = ungrown, at
 	}
-	a.done.Ungrown = m.ungrown
+	a.done.Ungrown = m.Ungrown
 	return nil
 }
 
@@ -236,7 +225,7 @@ func (a *applier) networkPolicy(ctx context.Context) error {
 // ofOldPod returns a child with all its fields while the pod still runs another configuration, else
 // nil.
 func ofOldPod[T client.Object](ctx context.Context, a *applier, cached T) (before T, err error) {
-	if isNil(cached) || a.o.Wanted != nil && a.o.podDigest() == a.o.Wanted.Template.Digest {
+	if isNil(cached) || a.o.Wanted != nil && a.o.PodDigest() == a.o.Wanted.Template.Digest {
 		return before, nil
 	}
 	whole, err := a.content(ctx, cached)
@@ -270,7 +259,7 @@ func (a *applier) anchor(ctx context.Context) error {
 // A merge patch can't bring an object back that the garbage collector has deleted.
 func (a *applier) stop(ctx context.Context) error {
 	orphaning := slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents)
-	if a.p.Replicas > 0 || a.o.liveReplicas() == 0 || orphaning {
+	if a.p.Replicas > 0 || a.o.LiveReplicas() == 0 || orphaning {
 		return nil
 	}
 	a.done.Wrote = true
@@ -287,7 +276,7 @@ func (a *applier) stop(ctx context.Context) error {
 // with other content is a forgery and is replaced.
 func (a *applier) configMap(ctx context.Context) error {
 	want := a.o.Wanted.ConfigMap
-	cached := a.o.configMap(*want.Name)
+	cached := a.o.ConfigMap(*want.Name)
 	if cached == nil {
 		return applyChild(ctx, a, cached, want)
 	}
@@ -320,15 +309,15 @@ func (a *applier) roll(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
 	}
-	a.done.Notes = append(a.done.Notes, note{normal, "Rolled", "Roll",
-		fmt.Sprintf("pod %s is replaced to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
+	a.done.Events = append(a.done.Events, status.Event{Type: corev1.EventTypeNormal, Reason: "Rolled", Action: "Roll",
+		Message: fmt.Sprintf("pod %s is replaced to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
 	return nil
 }
 
 // prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a pass that
 // found everything in place, because until then a pod may be created from the template before.
 func (a *applier) prune(ctx context.Context) error {
-	inPlace := a.o.podDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0
+	inPlace := a.o.PodDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0
 	if a.done.Wrote || !inPlace {
 		return nil
 	}

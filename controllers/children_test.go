@@ -16,6 +16,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
 
 func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
@@ -186,7 +188,7 @@ func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
 		upToDate   string
 	}{
 		"class that allows it":  {true, "20Gi", v1alpha1.ReasonUpToDate},
-		"class that refuses it": {false, "10Gi", ReasonVolumeTooSmall},
+		"class that refuses it": {false, "10Gi", plan.ReasonVolumeTooSmall},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -234,7 +236,7 @@ func TestAVolumeThatCannotGrowIsNoTrap(t *testing.T) {
 			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionTrue, v1alpha1.ReasonUpToDate)
 
 			w.edit(func(s *v1alpha1.TauDaemonSpec) {
-				onKraken("kraken")(s)
+				plantest.OnKraken("kraken")(s)
 				s.Ledger.Volume.Size = resource.MustParse("30Gi")
 			})
 			w.settle()

@@ -29,6 +29,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
@@ -39,8 +40,8 @@ func TestMain(m *testing.M) {
 }
 
 const (
-	testImage = "registry.test/taud:1"
-	agentName = "eth-usd"
+	testImage = plantest.Image
+	agentName = plantest.Name
 )
 
 // world is one TauDaemon in a namespace of a real API server. The test runs the operator's passes
@@ -178,7 +179,7 @@ func (w *world) restartOperator() {
 	})
 	counted := counting(scoped, w.writes)
 	w.r = &Reconciler{Client: counted, Live: counted, Recorder: w.recorder, Clock: w.clock,
-		Settings: desired.Settings{Image: testImage}, Specs: testSpecs}
+		Settings: desired.Settings{Image: testImage}, Specs: plantest.Specs}
 }
 
 // manifest returns the smallest resource. The API server fills in the defaults.
@@ -389,9 +390,10 @@ func (w *world) prove(head *v1alpha1.LedgerReport) *v1alpha1.ConsistencyProof {
 	w.t.Helper()
 	lease := w.lease()
 	var from v1alpha1.Witnessed
+	var before v1alpha1.Report
 	if text := lease.Annotations[v1alpha1.AnnotationWitnessed]; text != "" {
 		w.must(json.Unmarshal([]byte(text), &from))
-	} else if before, err := decodeReport(lease.Annotations[v1alpha1.AnnotationReport]); err == nil && before.Ledger != nil {
+	} else if json.Unmarshal([]byte(lease.Annotations[v1alpha1.AnnotationReport]), &before) == nil && before.Ledger != nil {
 		from.Size = before.Ledger.Size
 	}
 	return w.book.Prove(from.Size, head.Size)

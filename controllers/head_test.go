@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/witness"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
@@ -72,7 +73,7 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	w.events()
 	w.report(w.showing(pod, 8))
 	w.expectWrites("the refusal", toLease, toStatus)
@@ -122,7 +123,7 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 	halted.Phase, halted.Reason, halted.BootID, halted.Epoch = v1alpha1.PhaseHalted, "HaltOrdered", "boot-2", 2
 	w.report(halted)
 	w.expectWrites("the true ledger", toLease, toStatus, toClaim)
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonHalted)
 	if c, told := w.commands(); c.Halt != "" || told != (v1alpha1.Witnessed{}) {
 		t.Errorf("expected the order taken back, found %+v, %+v", c, told)
@@ -156,7 +157,7 @@ func TestAReportThatTheOperatorMissedIsAskedForOnce(t *testing.T) {
 	w.report(w.showing(pod, 16))
 	w.report(w.showing(pod, 18)) // whatever comes answers the question
 	w.expectWrites("the proof that was asked for", toLease, toStatus)
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	if _, told := w.commands(); told != (v1alpha1.Witnessed{}) || w.resource().Status.Ledger.Size != 18 {
 		t.Errorf("expected the question taken back, found %+v", told)
 	}
@@ -234,7 +235,7 @@ func TestALedgerOfAnotherOriginIsTakenOnlyByName(t *testing.T) {
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
 	w.annotate(v1alpha1.AnnotationAcceptLedger, w.book.Origin)
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	s := w.resource().Status
 	if s.Ledger.Origin != w.book.Origin || s.RefusedHead != nil || w.anchor().Origin != w.book.Origin {
 		t.Errorf("expected the accepted origin in status and on the claim, found %+v, %+v", s.Ledger, s.RefusedHead)
@@ -281,7 +282,7 @@ func TestTheAnchorOnTheClaimFollowsAtItsOwnPace(t *testing.T) {
 	}
 	w.report(w.showing(pod, 12))
 	w.expectWrites("a report", toStatus)
-	w.later(anchorInterval - time.Second)
+	w.later(plan.AnchorInterval - time.Second)
 	w.report(w.showing(pod, 13))
 	w.expectWrites("a report within the interval", toStatus)
 	w.later(time.Second)
@@ -307,7 +308,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 	t.Parallel()
 	before := newWorld(t)
 	pod := before.running(nil)
-	before.later(anchorInterval)
+	before.later(plan.AnchorInterval)
 	before.report(before.showing(pod, 12))
 	before.settle()
 	anew := func(t *testing.T, anchor string) *world {
@@ -332,7 +333,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 		pod := w.startPod()
 		w.report(w.showing(pod, 14))
 		w.settle()
-		w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+		w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 		if _, told := w.commands(); told != (v1alpha1.Witnessed{}) || w.resource().Status.Ledger.Size != 14 {
 			t.Errorf("expected nothing left to say, found %+v", told)
 		}
@@ -376,7 +377,7 @@ func TestALeaseThatIsMadeAnewTellsTheDaemonWhatWasWitnessed(t *testing.T) {
 	}
 	w.report(w.showing(pod, 12))
 	w.expectWrites("the first report on it", toLease, toStatus)
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 }
 
 func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.T) {
@@ -406,7 +407,7 @@ func TestRetentionReachesTheDaemonBehindTheAnchorAndNeverRollsThePod(t *testing.
 	w.report(w.showing(pod, 12))
 	w.expectWrites("a report within the anchor's interval", toStatus)
 	ordered("what is witnessed but not kept on the claim yet", 720*time.Hour, 9)
-	w.later(anchorInterval)
+	w.later(plan.AnchorInterval)
 	w.report(w.showing(pod, 14))
 	w.settle()
 	ordered("once it is", 720*time.Hour, 14)
@@ -446,7 +447,7 @@ func TestTheDeletedClaimOfASuspendedAgentShowsUntilALedgerIsRestored(t *testing.
 	w.settle()
 	w.restartOperator()
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, ReasonVolumeLost)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, plan.ReasonVolumeLost)
 	for _, c := range w.resource().Status.Conditions {
 		if strings.Contains(c.Message, "the volume is kept") {
 			t.Errorf("%s: expected no word of a kept volume, found %q", c.Type, c.Message)

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,40 +14,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
-
-// imageVolumeRetry is how long a failed imageVolumeCheck is cached. No watch event reports that a
-// feature gate was enabled.
-const imageVolumeRetry = 30 * time.Second
 
 var errNoImageVolumes = errors.New("spec.engine.tau.image needs image volumes, which this cluster lacks: " +
 	"put the binary on a PersistentVolumeClaim and set spec.engine.tau.claimName instead, " +
 	"or enable the feature gate ImageVolume (on by default since Kubernetes 1.35)")
 
-// imageVolumeCheck is the cached result of the dry run of one pod template.
-type imageVolumeCheck struct {
-	digest string
-	at     time.Time
-	err    error
-}
-
 // checkImageVolume returns an error if the wanted template has an image volume that the API server
 // would not store. Without the feature gate ImageVolume it silently drops the volume, and the pod
 // could not start.
-func (r *Reconciler) checkImageVolume(ctx context.Context, o *observed) error {
+func (r *Reconciler) checkImageVolume(ctx context.Context, o *plan.Observed) error {
 	tau, digest := o.TauDaemon.Spec.Engine.Tau, o.Wanted.Template.Digest
-	last := &o.memory.imageVolume
+	last := &o.Memory.ImageVolume
 	switch {
 	case tau == nil || tau.Image == "" || o.Applied != nil && o.Applied.Digest == digest:
-		*last = imageVolumeCheck{}
-	case last.digest != digest || last.err != nil && o.Now.Sub(last.at) >= imageVolumeRetry:
-		*last = imageVolumeCheck{digest, o.Now, r.dryRunImageVolume(ctx, o)}
+		*last = plan.ImageVolumeCheck{}
+	case last.Digest != digest || last.Err != nil && o.Now.Sub(last.At) >= plan.ImageVolumeRetry:
+		*last = plan.ImageVolumeCheck{Digest: digest, At: o.Now, Err: r.dryRunImageVolume(ctx, o)}
 	}
-	return last.err
+	return last.Err
 }
 
-func (r *Reconciler) dryRunImageVolume(ctx context.Context, o *observed) error {
-	want, err := desired.BuildStatefulSet(o.TauDaemon, o.Wanted.Template, o.liveReplicas())
+func (r *Reconciler) dryRunImageVolume(ctx context.Context, o *plan.Observed) error {
+	want, err := desired.BuildStatefulSet(o.TauDaemon, o.Wanted.Template, o.LiveReplicas())
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func (a *applier) orders(ctx context.Context) error {
 	if a.o.AccountUser != "" {
 		account = ""
 	}
-	if account != "" && !a.o.hasAccount(account) {
+	if account != "" && !a.o.HasAccount(account) {
 		a.accounts.making.Lock()
 		defer a.accounts.making.Unlock()
 		user, err := a.accountUser(ctx, a.o.TauDaemon)

@@ -2,12 +2,25 @@ package controllers
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"reflect"
+	"slices"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // load returns the resource, or nil if it is gone. The garbage collector then deletes its children.
@@ -16,11 +29,228 @@ func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alp
 	err := r.Client.Get(ctx, key, td)
 	if apierrors.IsNotFound(err) {
 		r.memories.forget(key)
-		r.updates.leave(key)
+		r.slots.release(key)
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("load TauDaemon %s: %w", key, err)
 	}
 	return td, nil
+}
+
+// observe reads the children and the report. It writes nothing.
+func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan.Observed, error) {
+	o := &plan.Observed{TauDaemon: td, Now: r.Clock.Now(), Stop: plan.StopOf(td)}
+	o.Memory = r.memories.get(client.ObjectKeyFromObject(td), td.UID)
+	if err := r.observeChildren(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	newReport := o.ObserveReport()
+	if err := r.observeSpec(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	if err := r.findConfigMaps(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	o.ObserveHead(newReport)
+	if err := r.observeRolloutSlot(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	return o, nil
+}
+
+// observeSpec finds out what the spec asks for, and whether it may be had.
+func (r *Reconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
+	td := o.TauDaemon
+	specs, err := r.readSpecs(ctx, td, o.Memory.Specs, o.Now)
+	if err != nil {
+		return err
+	}
+	o.Memory.Specs = specs
+	if o.LostLive() {
+		td = td.DeepCopy()
+		td.Spec.Mode = v1alpha1.ModeLive
+	}
+	if o.WantedErr = specs.Err; o.WantedErr == nil {
+		o.Wanted, o.WantedErr = desired.Render(td, r.Settings, specs.Set)
+	}
+	if o.WantedErr == nil {
+		if o.WantedErr = r.checkImageVolume(ctx, o); o.WantedErr != nil {
+			o.Wanted = nil
+		}
+	}
+	o.Inputs = plan.InputsOf(td, specs.Own)
+	if image := td.Spec.Pod.Image; image != "" && image != r.Settings.Image && !slices.Contains(r.AllowedImages, image) {
+		o.ImageRefused = image
+	}
+	return nil
+}
+
+func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) error {
+	td := o.TauDaemon
+	o.ServiceAccount = &corev1.ServiceAccount{}
+	o.Role = &rbacv1.Role{}
+	o.RoleBinding = &rbacv1.RoleBinding{}
+	o.Service = &corev1.Service{}
+	o.NetworkPolicy = &networkingv1.NetworkPolicy{}
+	o.Lease = &coordinationv1.Lease{}
+	o.Claim = &corev1.PersistentVolumeClaim{}
+	o.StatefulSet = &appsv1.StatefulSet{}
+	name := desired.ChildName(td.Name)
+	err := errors.Join(
+		find(ctx, r, o, name, &o.ServiceAccount),
+		find(ctx, r, o, name, &o.Role),
+		find(ctx, r, o, name, &o.RoleBinding),
+		find(ctx, r, o, name, &o.Service),
+		find(ctx, r, o, name, &o.NetworkPolicy),
+		find(ctx, r, o, name, &o.Lease),
+		find(ctx, r, o, name, &o.Claim),
+		find(ctx, r, o, name, &o.StatefulSet),
+	)
+	if err != nil {
+		return err
+	}
+	o.ReadTemplate()
+	if err := r.findPod(ctx, o); err != nil {
+		return err
+	}
+	account := desired.AccountDigest(td)
+	if o.HasAccount(account) {
+		if account != "" {
+			r.accounts.noteLease(account, o.Lease)
+		}
+		return nil
+	}
+	o.AccountUser, err = r.accountUser(ctx, td)
+	return err
+}
+
+// find reads one child into *slot, or sets *slot to nil if there is none that is ours. The cache
+// holds no object without our label, and only the name of an object that no TauDaemon controls. So
+// find asks the API server about every object that is not clearly ours.
+func find[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, name string, slot *T) error {
+	obj := *slot
+	var none T
+	*slot = none
+	key := client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: name}
+	err := r.Client.Get(ctx, key, obj)
+	if apierrors.IsNotFound(err) || err == nil && ownership(o.TauDaemon, obj) != ours {
+		obj = reflect.New(reflect.TypeOf(obj).Elem()).Interface().(T)
+		err = r.Live.Get(ctx, key, obj)
+	}
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("get %s %s: %w", kindOf(obj), name, err)
+	}
+	switch ownership(o.TauDaemon, obj) {
+	case ours, abandoned:
+		*slot = obj
+	case leaving:
+		o.Leaving = append(o.Leaving, kindOf(obj)+" "+name)
+	case foreign:
+		o.Taken = append(o.Taken, kindOf(obj)+" "+name)
+	}
+	return nil
+}
+
+// findConfigMaps finds the resource's ConfigMaps, and those of the wanted and the approved template
+// also if they lost their owner.
+func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error {
+	list := &corev1.ConfigMapList{}
+	err := r.Client.List(ctx, list, client.InNamespace(o.TauDaemon.Namespace), client.MatchingLabels{desired.LabelName: o.TauDaemon.Name})
+	if err != nil {
+		return fmt.Errorf("list ConfigMaps: %w", err)
+	}
+	for _, cm := range list.Items {
+		if ownership(o.TauDaemon, &cm) == ours {
+			o.ConfigMaps = append(o.ConfigMaps, cm)
+		}
+	}
+	var needed []string
+	if o.Wanted != nil {
+		needed = append(needed, o.Wanted.Template.ConfigMap)
+	}
+	if o.Applied != nil {
+		needed = append(needed, o.Applied.ConfigMap)
+	}
+	for _, name := range needed {
+		if o.ConfigMap(name) != nil {
+			continue
+		}
+		cm := &corev1.ConfigMap{}
+		if err := find(ctx, r, o, name, &cm); err != nil {
+			return err
+		}
+		if cm != nil {
+			o.ConfigMaps = append(o.ConfigMaps, *cm)
+		}
+	}
+	return nil
+}
+
+// findPod reads the one pod, if our StatefulSet controls it. Labels alone prove nothing: anybody
+// may put them on a pod.
+func (r *Reconciler) findPod(ctx context.Context, o *plan.Observed) error {
+	pod := &corev1.Pod{}
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: desired.PodName(o.TauDaemon.Name)}, pod)
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("get Pod: %w", err)
+	}
+	if o.StatefulSet != nil && metav1.IsControlledBy(pod, o.StatefulSet) {
+		o.Pod = pod
+	}
+	return nil
+}
+
+// owned says whose an object with a child's name is.
+type owned int
+
+const (
+	// foreign: somebody else's. The operator never writes to it.
+	foreign owned = iota
+	// ours: the resource controls the object, or it is our volume claim.
+	ours
+	// abandoned: made by the operator for a resource of this name that is gone. It is taken over.
+	abandoned
+	// leaving: as abandoned, but already being deleted. It is waited for.
+	leaving
+)
+
+// ownership returns whose an object is. A resource that was deleted with --cascade=orphan leaves
+// children without an owner, and so does a restore from a backup. After other restores the owner is
+// a resource of the same name with another UID.
+//
+// A volume claim mostly has no owner, so its label decides. Only retain: Delete gives it one, and
+// then the garbage collector is about to delete it with its resource.
+func ownership(td *v1alpha1.TauDaemon, obj client.Object) owned {
+	controller := metav1.GetControllerOf(obj)
+	labelled := obj.GetLabels()[desired.LabelName] == td.Name
+	_, isClaim := obj.(*corev1.PersistentVolumeClaim)
+	switch {
+	case controller != nil && controller.UID == td.UID, controller == nil && isClaim && labelled:
+		return ours
+	case controller == nil && !(labelled && madeByUs(obj)), controller != nil && !(isTauDaemon(controller) && controller.Name == td.Name):
+		return foreign
+	case obj.GetDeletionTimestamp() != nil, isClaim:
+		return leaving
+	}
+	return abandoned
+}
+
+func madeByUs(obj client.Object) bool {
+	return slices.ContainsFunc(obj.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == FieldOwner })
+}
+
+func isTauDaemon(owner *metav1.OwnerReference) bool {
+	return owner != nil && owner.Kind == "TauDaemon" && strings.HasPrefix(owner.APIVersion, v1alpha1.GroupVersion.Group+"/")
+}
+
+func kindOf(obj client.Object) string {
+	name := fmt.Sprintf("%T", obj)
+	return name[strings.LastIndexByte(name, '.')+1:]
 }

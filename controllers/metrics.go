@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 var (
@@ -73,10 +74,10 @@ func (s statuses) Collect(ch chan<- prometheus.Metric) {
 // Healthy is Unknown whenever no tick is reported. A position that a person stopped with Keep does
 // not count, because that person knows of it.
 func unguarded(td *v1alpha1.TauDaemon) bool {
-	if stop := stopOf(td); stop.Why != "" && !stop.Flatten {
+	if stop := plan.StopOf(td); stop.Why != "" && !stop.Flatten {
 		return false
 	}
-	return showsPosition(td) &&
+	return plan.ShowsPosition(td) &&
 		meta.IsStatusConditionPresentAndEqual(td.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown)
 }
 

@@ -23,6 +23,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
 
 // remake deletes the resource but leaves its children, with those owners, and makes the resource
@@ -94,7 +96,7 @@ func TestALiveAgentTakesOverTheLeaseOfAnAgentOnPaper(t *testing.T) {
 	if w.lease().Annotations[v1alpha1.AnnotationReleased] == "" {
 		t.Fatal("on paper: expected a Lease with the release mark, found none")
 	}
-	w.remake(nil, onKraken("taken-over"))
+	w.remake(nil, plantest.OnKraken("taken-over"))
 	ended := make(chan error, 1)
 	go func() {
 		_, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
@@ -164,7 +166,7 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 			t.Errorf("expected the quota as error, found %v", err)
 		}
 	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonApplyRefused)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
 	template, err := desired.ApprovedTemplate(w.set())
 	w.must(err)
 	w.must(w.c.Get(w.ctx, w.key(template.ConfigMap), &corev1.ConfigMap{}))
@@ -197,7 +199,7 @@ func TestOnlyAllowedImagesRun(t *testing.T) {
 	pod := w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "evil.test/thief:1" })
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonImageNotAllowed)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonImageNotAllowed)
 	if got := w.set().Spec.Template.Spec.Containers[0].Image; got != testImage || w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the pod and its image to stay, found %s", got)
 	}
@@ -221,7 +223,7 @@ func TestAClaimThatIsBeingDeletedShowsAndKeepsItsPod(t *testing.T) {
 	w.must(w.c.Delete(w.ctx, w.claim())) // its finalizer holds it while the pod runs
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonVolumeDeleting)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonVolumeDeleting)
 	if w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
 		t.Error("expected the pod to stay, found it replaced")
 	}
@@ -268,8 +270,8 @@ func TestTwoOperatorsAreNoErrors(t *testing.T) {
 	report.Tick = 9
 	w.report(report)
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
-	if err != nil || result.RequeueAfter != outrunRetry {
-		t.Errorf("expected another pass after %s and no error, found %s and %v", outrunRetry, result.RequeueAfter, err)
+	if err != nil || result.RequeueAfter != conflictRetry {
+		t.Errorf("expected another pass after %s and no error, found %s and %v", conflictRetry, result.RequeueAfter, err)
 	}
 }
 
@@ -285,11 +287,11 @@ func TestAPassThatHangsFailsTheHealthCheck(t *testing.T) {
 		ended <- err
 	}()
 	<-stuck.entered
-	clock.SetTime(now.Add(passLimit))
+	clock.SetTime(now.Add(reconcileTimeout))
 	if err := r.hung(nil); err != nil {
 		t.Errorf("a pass that is about to be given up: expected no error, found %v", err)
 	}
-	clock.SetTime(now.Add(2*passLimit + time.Second))
+	clock.SetTime(now.Add(2*reconcileTimeout + time.Second))
 	if err := r.hung(nil); err == nil || !strings.Contains(err.Error(), "team/"+agentName) {
 		t.Errorf("a pass that hangs: expected an error that names its resource, found %v", err)
 	}
@@ -359,7 +361,7 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 			step()
 			for range 3 {
 				step()
-				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonApplyRefused)
+				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRefused)
 				if said.Resting {
 					t.Fatal("while the refusal lasts: expected no order to rest, found one")
 				}
@@ -396,7 +398,7 @@ func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
 	}
 	for range 3 {
 		_, _ = w.tryPass()
-		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonApplyRefused)
+		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
 	}
 }
 

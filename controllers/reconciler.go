@@ -5,18 +5,20 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // FieldOwner is the field manager of everything that the operator writes.
@@ -48,20 +50,20 @@ type Reconciler struct {
 
 	memories memories
 	accounts accounts
-	updates  updates
-	// passes holds the begin of each pass that runs, by the resource's name.
-	passes sync.Map
+	slots    rolloutSlots
+	// inFlight holds the begin of each pass that runs, by the resource's name.
+	inFlight sync.Map
 }
 
-// passLimit is how long a pass may take. Then its requests are given up, and it is tried again.
-const passLimit = 5 * time.Minute
+// reconcileTimeout is how long a pass may take. Then its requests are given up, and it is tried again.
+const reconcileTimeout = 5 * time.Minute
 
 // hung returns an error if a pass goes on long after passLimit. Such a pass waits for something
 // that no limit ends, and only a restart of the operator helps.
 func (r *Reconciler) hung(*http.Request) (err error) {
-	r.passes.Range(func(name, begin any) bool {
-		if took := r.Clock.Since(begin.(time.Time)); took > 2*passLimit {
-			err = fmt.Errorf("the pass over TauDaemon %s has taken %s: expected at most %s, so restart the operator", name, took, passLimit)
+	r.inFlight.Range(func(name, begin any) bool {
+		if took := r.Clock.Since(begin.(time.Time)); took > 2*reconcileTimeout {
+			err = fmt.Errorf("the pass over TauDaemon %s has taken %s: expected at most %s, so restart the operator", name, took, reconcileTimeout)
 		}
 		return err == nil
 	})
@@ -70,16 +72,16 @@ func (r *Reconciler) hung(*http.Request) (err error) {
 
 // Reconcile does one pass over one TauDaemon.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	r.passes.Store(req.NamespacedName, r.Clock.Now())
-	defer r.passes.Delete(req.NamespacedName)
-	result, err := r.pass(ctx, req.NamespacedName)
-	if outrun(err) {
-		return ctrl.Result{RequeueAfter: outrunRetry}, nil
+	r.inFlight.Store(req.NamespacedName, r.Clock.Now())
+	defer r.inFlight.Delete(req.NamespacedName)
+	result, err := r.reconcile(ctx, req.NamespacedName)
+	if status.IsConflict(err) {
+		return ctrl.Result{RequeueAfter: conflictRetry}, nil
 	}
 	return result, err
 }
 
-func (r *Reconciler) pass(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
+func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (ctrl.Result, error) {
 	td, err := r.load(ctx, key)
 	if td == nil || err != nil {
 		return ctrl.Result{}, err
@@ -91,72 +93,45 @@ func (r *Reconciler) pass(ctx context.Context, key types.NamespacedName) (ctrl.R
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	plan := decide(seen)
-	done := r.apply(ctx, seen, plan)
+	p := plan.Decide(seen)
+	done := r.apply(ctx, seen, p)
 	if done.Refused != nil {
-		r.updates.leave(key) // a refusal may last, and other agents must not wait for it
+		r.slots.release(key) // a refusal may last, and other agents must not wait for it
 	}
 	// The status shows what went wrong, so it is written before the error leads to another pass.
-	status := computeStatus(seen, plan, done)
-	statusErr := r.writeStatus(ctx, td, status)
+	next := status.Compute(seen, p, done)
+	statusErr := r.writeStatus(ctx, td, next)
 	if statusErr == nil {
-		r.announce(td, transitions(&td.Status, status), done.Notes)
+		r.recordEvents(td, status.Transitions(&td.Status, next), done.Events)
 	}
-	r.remember(seen, plan)
-	return ctrl.Result{RequeueAfter: requeueAfter(seen, plan)}, errors.Join(done.Err, statusErr)
+	r.memories.put(key, plan.Remember(seen, p))
+	return ctrl.Result{RequeueAfter: plan.RequeueAfter(seen, p)}, errors.Join(done.Err, statusErr)
 }
 
-// outrunRetry is the pause after a pass that somebody else's write made void.
-const outrunRetry = time.Second
+// conflictRetry is the pause after a pass that somebody else's write made void.
+const conflictRetry = time.Second
 
-// outrun reports whether err says only that somebody else wrote first. That is no error: the next
-// pass sees what was written.
-func outrun(err error) bool {
-	var joined interface{ Unwrap() []error }
-	if errors.As(err, &joined) {
-		return !slices.ContainsFunc(joined.Unwrap(), func(err error) bool { return !outrun(err) })
+// writeStatus sends the status if it differs from the resource's. The optimistic lock keeps the
+// status from a new resource of the same name.
+func (r *Reconciler) writeStatus(ctx context.Context, td *v1alpha1.TauDaemon, next *v1alpha1.TauDaemonStatus) error {
+	if equality.Semantic.DeepEqual(&td.Status, next) {
+		return nil
 	}
-	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err)
+	after := td.DeepCopy()
+	after.Status = *next
+	if err := r.Client.Status().Patch(ctx, after, client.MergeFromWithOptions(td, client.MergeFromWithOptimisticLock{}),
+		client.FieldOwner(FieldOwner)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("write status of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
+	return nil
 }
 
-// takenRetry is the pause before the operator looks again at a name, an account or a turn that
-// others have. No event tells the operator when it is free.
-const takenRetry = 30 * time.Second
-
-// requeueAfter returns when the next pass is due although no event comes, or 0. A report may become
-// stale then, or the time for a sale may be over. A taken name may be free, or the user may have
-// edited the specs.
-func requeueAfter(o *observed, p *plan) time.Duration {
-	var next time.Duration
-	sooner := func(d time.Duration) {
-		if d > 0 && (next == 0 || d < next) {
-			next = d
+// recordEvents writes the Events.
+func (r *Reconciler) recordEvents(td *v1alpha1.TauDaemon, lists ...[]status.Event) {
+	const longest = 1024 // the API's limit of an Event's note
+	for _, list := range lists {
+		for _, n := range list {
+			r.Recorder.Eventf(td, nil, n.Type, n.Reason, n.Action, "%s", plan.Clip(n.Message, longest))
 		}
 	}
-	if o.ReportState.Verdict == reportCurrent {
-		sooner(o.ReportState.Expires)
-	}
-	if p.Flattening {
-		since := o.memory.flattenSince
-		if since.IsZero() {
-			since = o.Now
-		}
-		sooner(max(flattenLimit(o.TauDaemon)-o.Now.Sub(since), time.Second))
-	}
-	if len(o.Taken) > 0 || o.AccountUser != "" || o.NotYet != nil {
-		sooner(takenRetry)
-	}
-	if p.Held != nil && p.Held.Reason == ReasonHoldsPosition {
-		sooner(o.waitsSince().Add(longestWait).Sub(o.Now))
-	}
-	if onTrial(o.upToDateBefore()) && o.ReportState.current() == nil {
-		sooner(o.probationLeft())
-	}
-	if o.memory.imageVolume.err != nil {
-		sooner(imageVolumeRetry)
-	}
-	if o.TauDaemon.Spec.Engine.Specs != nil {
-		sooner(max(o.memory.specs.expires().Sub(o.Now), time.Second))
-	}
-	return next
 }

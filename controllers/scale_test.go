@@ -18,6 +18,9 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // TestAnAgentTakesLittleOfTheOperatorsMemory measures all that the operator keeps of each agent:
@@ -46,7 +49,7 @@ func TestAnAgentTakesLittleOfTheOperatorsMemory(t *testing.T) {
 			kept = append(kept, cached)
 		}
 		key := types.NamespacedName{Namespace: fmt.Sprint("team-", i), Name: agentName}
-		r.memories.put(key, memory{reportSeen: time.Now()})
+		r.memories.put(key, plan.Memory{ReportSeen: time.Now()})
 	}
 	each := (heap() - before) / agents
 	runtime.KeepAlive(kept)
@@ -65,39 +68,38 @@ type cachedObject struct {
 // cachedObjects returns all objects of a running agent, as the API server sends them.
 func cachedObjects(t *testing.T) (all []cachedObject) {
 	t.Helper()
-	s := newScene(t)
-	onKraken("kraken")(&s.td.Spec)
-	s.running = s.td.Spec.DeepCopy()
-	s.shows(ledgerBook(), 20)
-	o := s.observed()
-	status := computeStatus(o, decide(o), outcome{})
-	s.td.Status = *status
-	set, err := desired.BuildStatefulSet(s.td, o.Wanted.Template, 1)
+	s := plantest.New(t)
+	plantest.OnKraken("kraken")(&s.TD.Spec)
+	s.Running = s.TD.Spec.DeepCopy()
+	s.Shows(plantest.LedgerBook(), 20)
+	o := s.Observed()
+	s.TD.Status = *status.Compute(o, plan.Decide(o), status.Result{})
+	set, err := desired.BuildStatefulSet(s.TD, o.Wanted.Template, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	set.WithAnnotations(map[string]string{desired.AnnotationInputs: inputsOf(s.td, hash("own specs")).String()})
-	anchors, err := desired.EncodeAnchors(desired.Anchors{"live-ETH-USD": {LedgerReport: *status.Ledger}})
+	set.WithAnnotations(map[string]string{desired.AnnotationInputs: plan.InputsOf(s.TD, plan.Hash("own specs")).String()})
+	anchors, err := desired.EncodeAnchors(desired.Anchors{"live-ETH-USD": {LedgerReport: *s.TD.Status.Ledger}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod := &corev1.Pod{ObjectMeta: *s.pod.ObjectMeta.DeepCopy(), Status: s.pod.Status}
+	pod := &corev1.Pod{ObjectMeta: *s.Pod.ObjectMeta.DeepCopy(), Status: s.Pod.Status}
 	pod.OwnerReferences = []metav1.OwnerReference{
 		*metav1.NewControllerRef(&appsv1.StatefulSet{}, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 	lease := o.Lease.DeepCopy()
 	lease.Name, lease.OwnerReferences = desired.ChildName(agentName), []metav1.OwnerReference{
-		*metav1.NewControllerRef(s.td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
-	claim := desired.BuildVolumeClaim(s.td, nil).WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
+		*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}
+	claim := desired.BuildVolumeClaim(s.TD, nil).WithAnnotations(map[string]string{desired.AnnotationAnchors: anchors})
 	for _, object := range []struct {
 		content any
 		kind    func() client.Object
 	}{
-		{s.td, func() client.Object { return &v1alpha1.TauDaemon{} }},
-		{desired.BuildServiceAccount(s.td), func() client.Object { return &corev1.ServiceAccount{} }},
-		{desired.BuildRole(s.td), func() client.Object { return &rbacv1.Role{} }},
-		{desired.BuildRoleBinding(s.td), func() client.Object { return &rbacv1.RoleBinding{} }},
-		{desired.BuildService(s.td, nil), func() client.Object { return &corev1.Service{} }},
-		{desired.BuildNetworkPolicy(s.td, o.Wanted.Addresses(), desired.Network{}, nil),
+		{s.TD, func() client.Object { return &v1alpha1.TauDaemon{} }},
+		{desired.BuildServiceAccount(s.TD), func() client.Object { return &corev1.ServiceAccount{} }},
+		{desired.BuildRole(s.TD), func() client.Object { return &rbacv1.Role{} }},
+		{desired.BuildRoleBinding(s.TD), func() client.Object { return &rbacv1.RoleBinding{} }},
+		{desired.BuildService(s.TD, nil), func() client.Object { return &corev1.Service{} }},
+		{desired.BuildNetworkPolicy(s.TD, o.Wanted.Addresses(), desired.Network{}, nil),
 			func() client.Object { return &networkingv1.NetworkPolicy{} }},
 		{o.Wanted.ConfigMap, func() client.Object { return &corev1.ConfigMap{} }},
 		{set, func() client.Object { return &appsv1.StatefulSet{} }},

@@ -31,6 +31,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // The operator's rights. It needs those on Leases and namespaces that it gives to a daemon, because
@@ -91,7 +92,7 @@ func slim(in any) (any, error) {
 	}
 	switch obj := obj.(type) {
 	case *corev1.Pod:
-		return slimPod(obj), nil
+		return plan.SlimPod(obj), nil
 	case *corev1.PersistentVolumeClaim:
 		obj.ManagedFields = nil
 		return obj, nil
@@ -130,34 +131,6 @@ func outline(bare, set *appsv1.StatefulSet) {
 	}
 }
 
-func slimPod(pod *corev1.Pod) *corev1.Pod {
-	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
-		CreationTimestamp: pod.CreationTimestamp, DeletionTimestamp: pod.DeletionTimestamp, OwnerReferences: pod.OwnerReferences,
-		Labels:      map[string]string{desired.LabelName: pod.Labels[desired.LabelName]},
-		Annotations: map[string]string{desired.AnnotationTemplateDigest: pod.Annotations[desired.AnnotationTemplateDigest]},
-	}}
-	bare.Spec.NodeName, bare.Status.Phase = pod.Spec.NodeName, pod.Status.Phase
-	waits := false
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
-			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, State: c.State})
-		}
-		waits = waits || c.Name == desired.ContainerName && c.State.Waiting != nil
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.DisruptionTarget || c.Type == corev1.PodScheduled {
-			bare.Status.Conditions = append(bare.Status.Conditions, c)
-		}
-	}
-	for _, v := range pod.Spec.Volumes {
-		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded
-			bare.Spec.Volumes = []corev1.Volume{v}
-		}
-	}
-	return bare
-}
-
 // slimTauDaemon removes what only other programs read from a TauDaemon, such as the copy of the
 // manifest that kubectl apply keeps.
 func slimTauDaemon(in any) (any, error) {
@@ -167,7 +140,7 @@ func slimTauDaemon(in any) (any, error) {
 	}
 	td.ManagedFields, td.Labels = nil, nil
 	for name := range td.Annotations {
-		if !slices.Contains(commandAnnotations, name) {
+		if !slices.Contains(plan.CommandAnnotations, name) {
 			delete(td.Annotations, name)
 		}
 	}
@@ -211,8 +184,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("taudaemon").
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: passLimit}).
-		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(personAsks)).
+		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout}).
+		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(userChanged)).
 		Owns(&corev1.ServiceAccount{}).
 		Owns(&corev1.Service{}).
 		Owns(&corev1.ConfigMap{}).
@@ -220,20 +193,20 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&networkingv1.NetworkPolicy{}).
-		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseSaysMore)).
+		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseChanged)).
 		// A claim may have no owner, and the owner of a pod is the StatefulSet.
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel).
 		Watches(&corev1.Pod{}, byLabel).
 		Complete(r)
 }
 
-// personAsks drops the operator's own writes of status. An edit and a deletion change the
+// userChanged drops the operator's own writes of status. An edit and a deletion change the
 // generation, and a command changes an annotation.
-var personAsks = predicate.Funcs{
+var userChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.GetAnnotations(), e.ObjectNew.GetAnnotations()
 		return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() ||
-			slices.ContainsFunc(commandAnnotations, func(name string) bool {
+			slices.ContainsFunc(plan.CommandAnnotations, func(name string) bool {
 				was, stood := before[name]
 				is, stands := after[name]
 				return was != is || stood != stands
@@ -241,9 +214,9 @@ var personAsks = predicate.Funcs{
 	},
 }
 
-// leaseSaysMore drops plain renewals. The daemon renews the Lease every few seconds, and the
+// leaseChanged drops plain renewals. The daemon renews the Lease every few seconds, and the
 // operator needs only its report, its commands, its holder and its epoch.
-var leaseSaysMore = predicate.Funcs{
+var leaseChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*coordinationv1.Lease)
 		after, ok2 := e.ObjectNew.(*coordinationv1.Lease)

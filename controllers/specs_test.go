@@ -22,6 +22,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -68,12 +69,12 @@ func TestAgentWaitsForItsSpecsAndRunsThemWhenTheyAreThere(t *testing.T) {
 	}
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
 	w.must(err)
-	if result.RequeueAfter != specsRetry {
-		t.Errorf("expected another look after %s, found %s", specsRetry, result.RequeueAfter)
+	if result.RequeueAfter != plan.SpecsRetry {
+		t.Errorf("expected another look after %s, found %s", plan.SpecsRetry, result.RequeueAfter)
 	}
 	kernel := specs.Bundled()["v35_integrated.tau"]
 	w.mySpecs(kernel)
-	w.later(specsRetry)
+	w.later(plan.SpecsRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if got := w.mountedKernel(); got != kernel {
@@ -91,7 +92,7 @@ func TestEditedSpecsRollThePodWithinAMinute(t *testing.T) {
 		t.Errorf("expected no write, found %v", wrote)
 	}
 	w.mySpecs(kernel + "# another\n")
-	w.later(specsRefresh)
+	w.later(plan.SpecsRefresh)
 	w.settle()
 	if got := w.mountedKernel(); got != kernel+"# another\n" {
 		t.Errorf("expected the edited kernel, found %q", got)
@@ -109,7 +110,7 @@ func TestBrokenSpecsNeverReachAPod(t *testing.T) {
 	pod := w.running(withMySpecs)
 	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
 	w.mySpecs("# mine\nnothing like Tau\n")
-	w.later(specsRefresh)
+	w.later(plan.SpecsRefresh)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonInvalidConfig)
 	if m := w.condition(v1alpha1.ConditionStalled).Message; !strings.Contains(m, "my-specs/kernel.tau:2:") {
@@ -120,7 +121,7 @@ func TestBrokenSpecsNeverReachAPod(t *testing.T) {
 		t.Error("expected the approved pod and template, found them changed")
 	}
 	w.mySpecs(kernel)
-	w.later(specsRetry)
+	w.later(plan.SpecsRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if w.pod().UID != pod.UID {
@@ -149,7 +150,7 @@ func TestSpecsAreReadOnceAMinuteHoweverOftenTheDaemonReports(t *testing.T) {
 	reads := &countedReads{Reader: w.r.Live}
 	w.r.Live = reads
 	for range 6 {
-		w.later(specsRefresh / 6)
+		w.later(plan.SpecsRefresh / 6)
 		report := w.goodReport(pod)
 		report.Tick += int64(w.clock.Now().Second()) + 1
 		w.report(report)
@@ -244,11 +245,11 @@ func TestWithoutImageVolumesANewAgentStallsUntilTheClusterHasThem(t *testing.T) 
 		t.Errorf("expected no StatefulSet, found %v", err)
 	}
 	result, err := w.r.Reconcile(w.ctx, ctrlRequest(w))
-	if err != nil || result.RequeueAfter != imageVolumeRetry {
-		t.Errorf("expected a requeue after %s and no error, found %s and %v", imageVolumeRetry, result.RequeueAfter, err)
+	if err != nil || result.RequeueAfter != plan.ImageVolumeRetry {
+		t.Errorf("expected a requeue after %s and no error, found %s and %v", plan.ImageVolumeRetry, result.RequeueAfter, err)
 	}
 	enable()
-	w.later(imageVolumeRetry)
+	w.later(plan.ImageVolumeRetry)
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if volumes := w.set().Spec.Template.Spec.Volumes; !slices.ContainsFunc(volumes, func(v corev1.Volume) bool { return v.Image != nil }) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
@@ -82,7 +83,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	if _, err := w.tryPass(); !refused(err) {
 		t.Fatalf("expected the API server to refuse the pod, found %v", err)
 	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonApplyRefused)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
 	w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopKeep))
 	if _, err := w.tryPass(); !refused(err) {
 		t.Errorf("expected the refusal to show, found %v", err)
@@ -106,7 +107,7 @@ func TestSuspendWithFlattenWaitsUntilThePositionIsSold(t *testing.T) {
 		*w.set().Spec.Replicas != 1 {
 		t.Errorf("expected the command and 1 replica, found %q and %d", got, *w.set().Spec.Replicas)
 	}
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, ReasonFlattening)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, plan.ReasonFlattening)
 	sold := w.goodReport(pod)
 	sold.Draining = true
 	w.report(sold)
@@ -127,7 +128,7 @@ func TestSuspendWithFlattenGoesOnAfterItsTime(t *testing.T) {
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	w.settle()
-	w.clock.SetTime(w.clock.Now().Add(flattenLimit(w.resource())))
+	w.clock.SetTime(w.clock.Now().Add(plan.FlattenLimit(w.resource())))
 	holding := w.goodReport(pod)
 	holding.Position.Quantity, holding.Draining = "10", true
 	w.report(holding)

@@ -1,10 +1,10 @@
 package controllers
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +14,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
 
@@ -37,7 +39,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 
 	w.upgradeOperator(nextImage)
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonHoldsPosition)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonHoldsPosition)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "HoldsPosition") || !strings.Contains(got[0], "position of 10") {
 		t.Errorf("expected one Event that says why it waits, found %v", got)
@@ -70,7 +72,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 		t.Errorf("expected %s, found %s", nextImage, image)
 	}
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonUpdating)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonUpdating)
 	healthy := w.goodReport(next)
 	healthy.Epoch = 2
 	w.report(healthy)
@@ -126,9 +128,9 @@ func TestAVersionThatNeverReportsCanBeTakenBack(t *testing.T) {
 	w.settle()
 	w.endPod()
 	w.settle()
-	w.clock.SetTime(w.startPod().CreationTimestamp.Add(longestStart))
+	w.clock.SetTime(w.startPod().CreationTimestamp.Add(plan.LongestStart))
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonUpdateFailed)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonUpdateFailed)
 
 	w.upgradeOperator(testImage)
 	w.settle()
@@ -209,32 +211,33 @@ func TestTheFirstAgentThatBecomesUnhealthyStopsTheUpdate(t *testing.T) {
 		return td
 	}
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "trading", Name: name} }
-	u := &updates{}
-	waiting := []v1alpha1.TauDaemon{agent("a", ReasonOthersFirst), agent("b", ReasonOthersFirst), agent("c", ReasonOthersFirst),
-		agent("d", ReasonOthersFirst)}
+	u := &rolloutSlots{}
+	waiting := []v1alpha1.TauDaemon{agent("a", plan.ReasonOthersFirst), agent("b", plan.ReasonOthersFirst), agent("c", plan.ReasonOthersFirst),
+		agent("d", plan.ReasonOthersFirst)}
 	for _, name := range []string{"a", "b", "c", "a"} {
-		if why := u.take(key(name), waiting); why != nil {
+		if why := u.acquire(key(name), waiting); why != nil {
 			t.Errorf("%s: expected its turn, found %+v", name, why)
 		}
 	}
-	if why := u.take(key("d"), waiting); why == nil || why.Reason != ReasonOthersFirst {
+	if why := u.acquire(key("d"), waiting); why == nil || why.Reason != plan.ReasonOthersFirst {
 		t.Errorf("a fourth agent at the same time: expected OthersFirst, found %+v", why)
 	}
-	u.leave(key("a"))
-	if why := u.take(key("d"), waiting); why != nil {
+	u.release(key("a"))
+	if why := u.acquire(key("d"), waiting); why != nil {
 		t.Errorf("one is done: expected the next one's turn, found %+v", why)
 	}
 
-	after := &updates{} // the next operator knows only what status says
-	failed := append(waiting, agent("e", ReasonUpdateFailed))
-	if why := after.take(key("d"), failed); why == nil || why.Reason != ReasonUpdateStopped || !strings.Contains(why.Message, "trading/e") {
+	after := &rolloutSlots{} // the next operator knows only what status says
+	failed := append(waiting, agent("e", plan.ReasonUpdateFailed))
+	if why := after.acquire(key("d"), failed); why == nil || why.Reason != plan.ReasonUpdateStopped ||
+		!strings.Contains(why.Message, "trading/e") {
 		t.Errorf("expected UpdateStopped because of trading/e, found %+v", why)
 	}
-	if why := after.take(key("e"), failed); why != nil {
+	if why := after.acquire(key("e"), failed); why != nil {
 		t.Errorf("the failed agent itself may get the version that mends it, found %+v", why)
 	}
 	failed[4].Spec.Suspend = true
-	if why := after.take(key("d"), failed); why != nil {
+	if why := after.acquire(key("d"), failed); why != nil {
 		t.Errorf("the failed agent is stopped: expected the update to go on, found %+v", why)
 	}
 }
@@ -269,7 +272,10 @@ func TestAnAgentThatWasIllBeforeDoesNotStopTheUpdate(t *testing.T) {
 func TestFromPaperToLiveAndBack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.create(func(s *v1alpha1.TauDaemonSpec) { onKraken("kraken-of-mode-test")(s); s.Mode = v1alpha1.ModePaper })
+	w.create(func(s *v1alpha1.TauDaemonSpec) {
+		plantest.OnKraken("kraken-of-mode-test")(s)
+		s.Mode = v1alpha1.ModePaper
+	})
 	w.settle()
 	paper := w.startPod()
 	w.report(w.goodReport(paper))
@@ -337,7 +343,7 @@ func TestFromPaperToLiveAndBack(t *testing.T) {
 	again.Epoch = 3
 	w.report(again)
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, ReasonWitnessed)
+	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	if s := w.resource().Status; s.Ledger.Origin != onPaper || s.Ledger.Size != 12 {
 		t.Errorf("expected the paper ledger to go on, found %+v", s.Ledger)
 	}
@@ -346,7 +352,7 @@ func TestFromPaperToLiveAndBack(t *testing.T) {
 // goingLive returns the first live pod of an agent that held a position on paper.
 func (w *world) goingLive() *corev1.Pod {
 	w.t.Helper()
-	paper := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { onKraken("kraken")(s); s.Mode = v1alpha1.ModePaper }))
+	paper := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { plantest.OnKraken("kraken")(s); s.Mode = v1alpha1.ModePaper }))
 	paper.Position.Quantity = "2"
 	paper.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "q7", Reason: "OracleStale", Release: v1alpha1.ReleaseAuto}
 	w.report(paper)
@@ -408,22 +414,13 @@ func TestAFailedWayToLiveCanBeReverted(t *testing.T) {
 	}
 }
 
-func TestALedgerOfAnEarlierResourceMayHoldAPosition(t *testing.T) {
-	o := &observed{TauDaemon: &v1alpha1.TauDaemon{}, Lease: &coordinationv1.Lease{}, Pod: &corev1.Pod{},
-		ReportState: reportState{Verdict: reportCurrent, Report: &v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "InvalidConfig"}}}
-	o.HeadState.Before = &v1alpha1.LedgerReport{Size: 9} // from the claim's anchor
-	if why := o.holdsLive(); !strings.Contains(why, "does not know what it holds") {
-		t.Errorf("expected mode Paper to wait until the position is known, found %q", why)
-	}
-}
-
 func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.running(onKraken("kraken"))
+	w.running(plantest.OnKraken("kraken"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode, s.Pod.Image = v1alpha1.ModePaper, "registry.test/not-allowed" })
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, ReasonImageNotAllowed)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonImageNotAllowed)
 	if c, _ := w.commands(); !c.Rest {
 		t.Errorf("expected the order to buy nothing, found %+v", c)
 	}
@@ -434,7 +431,7 @@ func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 func TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	pod := w.running(onKraken("kraken-of-lost-set-test"))
+	pod := w.running(plantest.OnKraken("kraken-of-lost-set-test"))
 	holding := w.goodReport(pod)
 	holding.Position.Quantity = "0.02"
 	w.report(holding)
@@ -504,8 +501,8 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 		for i, w := range all {
 			pod := w.pod()
 			orders, _ := w.commands()
-			said, err := decodeReport(w.lease().Annotations[v1alpha1.AnnotationReport])
-			w.must(err)
+			said := &v1alpha1.Report{}
+			w.must(json.Unmarshal([]byte(w.lease().Annotations[v1alpha1.AnnotationReport]), said))
 			if pod.DeletionTimestamp == nil {
 				if said.Resting != orders.Rest {
 					said.Resting, busy = orders.Rest, true
@@ -524,8 +521,8 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 			next.Epoch = said.Epoch + 1
 			w.report(next)
 		}
-		if replaced > agentsAtOnce {
-			t.Errorf("expected at most %d agents restarted at a time, found %d", agentsAtOnce, replaced)
+		if replaced > plan.AgentsAtOnce {
+			t.Errorf("expected at most %d agents restarted at a time, found %d", plan.AgentsAtOnce, replaced)
 		}
 		return busy || replaced > 0
 	}
@@ -582,7 +579,7 @@ func TestAnEditThatChangesNoPodTakesNoNewVersionAlong(t *testing.T) {
 	})
 	w.upgradeOperator(nextImage)
 	w.expectReplaced("a new version and a log level", false)
-	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, ReasonHoldsPosition)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonHoldsPosition)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopKeep }) // no finalizer may keep the resource
 	w.settle()
 }
@@ -631,24 +628,13 @@ func TestAStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.
 	w.expectReplaced("a stop loss", true)
 }
 
-func TestANewDefaultOfTheCRDIsNoEdit(t *testing.T) {
-	s := newScene(t)
-	before := inputsOf(s.td, 0)
-	s.changeEconomics() // without a new generation
-	o := s.observed()
-	o.StatefulSet.Annotations[desired.AnnotationInputs] = before.String()
-	if !o.newVersion() {
-		t.Error("expected a new version, found an edit")
-	}
-}
-
 // expectOthersGetTheirTurn upgrades the operator beside as many agents as there are turns, which
 // block has made unable to change. It expects that one more agent gets the new version.
 func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 	t.Helper()
 	last := newWorld(t)
 	var all []*world
-	for range agentsAtOnce {
+	for range plan.AgentsAtOnce {
 		all = append(all, last.neighbour())
 	}
 	all = append(all, last)
@@ -658,7 +644,7 @@ func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 		w.report(resting)
 		w.upgradeOperator(nextImage)
 	}
-	for _, w := range all[:agentsAtOnce] {
+	for _, w := range all[:plan.AgentsAtOnce] {
 		w.r = last.r
 		block(w)
 		_, _ = w.tryPass() // a refusal is an error

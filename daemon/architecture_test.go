@@ -88,6 +88,8 @@ var mayImport = map[string][]string{
 	// those of the contract. These packages are pure.
 	"controllers": {"api/v1alpha1/...", "daemon/config", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
 		"daemon/tau/lang"},
+	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/..."},
+	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/ledger"},
@@ -110,6 +112,14 @@ var (
 	// The solver bounds its search by products that no machine word holds.
 	alsoStandard = map[string][]string{"daemon/core": {"crypto/sha256", "encoding/hex"},
 		"daemon/tau": {"context", "crypto/sha256", "encoding/hex"}, "daemon/core/solver": {"math/big"}}
+)
+
+// clientFree lists the operator's packages that must not import any of kubernetesClients. Only
+// direct imports count: controllers/desired links parts of client-go through its apply
+// configurations.
+var (
+	clientFree        = []string{"controllers/plan", "controllers/status"}
+	kubernetesClients = []string{"k8s.io/client-go", "sigs.k8s.io/controller-runtime"}
 )
 
 // notLinkedInto lists libraries that a binary must not carry, by the folder of its main.
@@ -141,6 +151,12 @@ func TestDependenciesPointDownward(t *testing.T) {
 
 func TestThePureCoreImportsNothingThatCouldTellTwoRunsApart(t *testing.T) {
 	for _, finding := range impure(list(t)) {
+		t.Error(finding)
+	}
+}
+
+func TestPlanAndStatusImportNoKubernetesClient(t *testing.T) {
+	for _, finding := range clientImports(list(t)) {
 		t.Error(finding)
 	}
 }
@@ -188,6 +204,10 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 		{"the language takes nobody's library", impure, graph(module + "daemon/tau/lang -> example.org/parser"),
 			"daemon/tau/lang imports example.org/parser"},
 		{"only the engine has a context", impure, graph(module + "daemon/core -> context"), "daemon/core imports context"},
+		{"the plan uses no client", clientImports, graph(module + "controllers/plan -> sigs.k8s.io/controller-runtime/pkg/client"),
+			"controllers/plan imports sigs.k8s.io/controller-runtime/pkg/client"},
+		{"the status records no Event", clientImports, graph(module + "controllers/status -> k8s.io/client-go/tools/events"),
+			"controllers/status imports k8s.io/client-go/tools/events"},
 		{"the operator links no core", overlinked, graph(module + "controllers/cmd/manager -> " + module + "daemon/core"),
 			"controllers/cmd/manager links " + module + "daemon/core,"},
 		{"the daemon carries no informer, however deep", overlinked,
@@ -213,7 +233,7 @@ func TestEveryRowIsOfAFolderThatIsThere(t *testing.T) {
 		}
 		return false
 	}
-	rows := slices.Clone(pure)
+	rows := slices.Concat(pure, clientFree)
 	for folder, allowed := range mayImport {
 		rows = append(rows, folder)
 		for _, a := range allowed {
@@ -258,6 +278,17 @@ func impure(pkgs map[string]pkg) (found []string) {
 		for _, to := range pkgs[module+from].Imports {
 			if !strings.HasPrefix(to, module) && !slices.Contains(allowed, to) {
 				found = append(found, fmt.Sprintf("%s imports %s: expected no more than %v", from, to, allowed))
+			}
+		}
+	}
+	return found
+}
+
+func clientImports(pkgs map[string]pkg) (found []string) {
+	for _, from := range clientFree {
+		for _, to := range pkgs[module+from].Imports {
+			if slices.ContainsFunc(kubernetesClients, func(client string) bool { return within(to, client) }) {
+				found = append(found, fmt.Sprintf("%s imports %s: I/O belongs in package controllers", from, to))
 			}
 		}
 	}

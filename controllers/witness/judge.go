@@ -19,7 +19,7 @@ import (
 //
 // A refusal orders the daemon to halt, and the halt lasts until a head is accepted. After a
 // refusal, reports are ignored until the daemon starts anew or a person accepts the new origin: see
-// func Stands. controllers/head.go hands Judge every other head that the current pod reports in
+// func Stands. controllers/plan/head.go hands Judge every other head that the current pod reports in
 // time. docs/witness.md says what a person can do.
 //
 // The daemon checks too. At its start it refuses a ledger that does not continue the head that is

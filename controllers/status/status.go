@@ -1,29 +1,27 @@
-package controllers
+package status
 
 import (
-	"context"
 	"fmt"
 	"sort"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // shortHeadDigits is how many digits of the ledger's head the column HEAD shows.
 const shortHeadDigits = 12
 
-// computeStatus returns the new status. It is a pure function of what was observed, decided and
+// Compute returns the new status. It is a pure function of what was observed, decided and
 // done. If no report may be believed, the facts from the last report stay, and the conditions about
 // them are Unknown.
-func computeStatus(o *observed, p *plan, done outcome) *v1alpha1.TauDaemonStatus {
+func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonStatus {
 	s := o.TauDaemon.Status.DeepCopy()
 	s.ObservedGeneration = o.TauDaemon.Generation
 	if p.Template != nil {
@@ -40,7 +38,7 @@ func computeStatus(o *observed, p *plan, done outcome) *v1alpha1.TauDaemonStatus
 		s.Tick, s.Decision, s.Position, s.Quarantine = 0, "", nil, nil
 	}
 	mirror(s, o)
-	if head := o.HeadState.accepted(); head != nil {
+	if head := o.HeadState.Accepted(); head != nil {
 		s.Ledger = head.DeepCopy()
 		s.Ledger.ShortHead = head.Head[:min(shortHeadDigits, len(head.Head))]
 	}
@@ -52,8 +50,8 @@ func computeStatus(o *observed, p *plan, done outcome) *v1alpha1.TauDaemonStatus
 }
 
 // mirror copies into status what a believed report says, except for the ledger head.
-func mirror(s *v1alpha1.TauDaemonStatus, o *observed) {
-	r := o.ReportState.current()
+func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
+	r := o.ReportState.Current()
 	if r == nil {
 		return
 	}
@@ -63,7 +61,7 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *observed) {
 	d, reported := s.Daemon, metav1.NewTime(r.Time().Truncate(time.Second))
 	d.Pod, d.Node, d.ReportTime, d.Epoch = o.Pod.Name, o.Pod.Spec.NodeName, &reported, r.Epoch
 	d.ConfigDigest, d.SpecDigest, d.Engine = r.ConfigDigest, r.SpecDigest, orElse(r.Engine, d.Engine)
-	if t := o.Applied; t != nil && t.Digest == o.podDigest() {
+	if t := o.Applied; t != nil && t.Digest == o.PodDigest() {
 		d.Image, d.ConfigMap = t.Image, t.ConfigMap
 	}
 	// A halted daemon may know nothing of its ledger. Then the known facts stay.
@@ -85,7 +83,7 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *observed) {
 
 // setConditions replaces the conditions. The transition time changes only with a condition's
 // status. The list stays sorted by type, so equal conditions are equal lists.
-func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *observed) {
+func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *plan.Observed) {
 	const longest = 32 * 1024 // the schema's limit of a message
 	before := s.Conditions
 	s.Conditions = nil
@@ -93,32 +91,12 @@ func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *obser
 		if was := meta.FindStatusCondition(before, c.Type); was != nil {
 			s.Conditions = append(s.Conditions, *was)
 		}
-		c.Message = clip(c.Message, longest)
+		c.Message = plan.Clip(c.Message, longest)
 		c.ObservedGeneration = o.TauDaemon.Generation
 		c.LastTransitionTime = metav1.NewTime(o.Now.Truncate(time.Second))
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
 	sort.Slice(s.Conditions, func(i, j int) bool { return s.Conditions[i].Type < s.Conditions[j].Type })
-}
-
-// clip shortens a text to at most that many bytes, without cutting a character.
-func clip(text string, bytes int) string {
-	return strings.ToValidUTF8(text[:min(bytes, len(text))], "")
-}
-
-// writeStatus sends the status if it differs from the resource's. The optimistic lock keeps the
-// status from a new resource of the same name.
-func (r *Reconciler) writeStatus(ctx context.Context, td *v1alpha1.TauDaemon, status *v1alpha1.TauDaemonStatus) error {
-	if equality.Semantic.DeepEqual(&td.Status, status) {
-		return nil
-	}
-	after := td.DeepCopy()
-	after.Status = *status
-	if err := r.Client.Status().Patch(ctx, after, client.MergeFromWithOptions(td, client.MergeFromWithOptimisticLock{}),
-		client.FieldOwner(FieldOwner)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("write status of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
-	}
-	return nil
 }
 
 // podTrouble says why the pod does not run, or returns "" if it runs.

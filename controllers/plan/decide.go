@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"fmt"
@@ -12,10 +12,10 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// plan is what a pass will do.
-type plan struct {
+// Plan is what a pass will do.
+type Plan struct {
 	// Stalled says what a person has to change, or is nil.
-	Stalled *problem
+	Stalled *Problem
 	// Waiting says which children of an earlier resource have to go first, or "".
 	Waiting string
 	// HandsOff: no child is applied. Commands still reach the daemon.
@@ -27,7 +27,7 @@ type plan struct {
 	// Template to apply: the wanted or the approved one, or nil if there is none yet.
 	Template *desired.Template
 	// Held says why the wanted template is not applied yet, or the pod not replaced, or is nil.
-	Held *problem
+	Held *Problem
 	// NewLedger: nothing runs, and the next pod has the ledger of another mode or market.
 	NewLedger bool
 	// Replicas of the StatefulSet.
@@ -49,16 +49,16 @@ type plan struct {
 	ReleaseFinalizer bool
 }
 
-// problem says why something is not as declared.
-type problem struct{ Reason, Message string }
+// Problem says why something is not as declared.
+type Problem struct{ Reason, Message string }
 
-// decide returns what to do about what was observed. It is pure, and every rule with consequences
+// Decide returns what to do about what was observed. It is pure, and every rule with consequences
 // is here, in stop.go or in update.go.
-func decide(o *observed) *plan {
+func Decide(o *Observed) *Plan {
 	td := o.TauDaemon
-	p := &plan{
+	p := &Plan{
 		Commands: v1alpha1.Commands{
-			Acknowledge:      command(td, v1alpha1.AnnotationRelease),
+			Acknowledge:      Command(td, v1alpha1.AnnotationRelease),
 			FlattenIfDeleted: td.Spec.OnStop == v1alpha1.StopFlatten,
 			Halt:             o.HeadState.halt(),
 			LogLevel:         logLevel(td),
@@ -84,12 +84,12 @@ func decide(o *observed) *plan {
 
 // decideStalled finds what a person has to change before the operator can go on. A stalled resource
 // still stops on request, and a running daemon is not stopped by a bad edit.
-func decideStalled(o *observed, p *plan) {
+func decideStalled(o *Observed, p *Plan) {
 	volume := claimProblem(o)
-	p.Frozen = o.frozen()
+	p.Frozen = o.Frozen()
 	switch {
 	case o.AccountUser != "":
-		p.Stalled = &problem{v1alpha1.ReasonAccountInUse,
+		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse,
 			fmt.Sprintf("the venue account (%s) is in use by %s, and only one daemon may trade on an account: "+
 				"delete that one, or set mode to Paper here, wait until status.mode is Paper, and then name another account",
 				desired.Account(o.TauDaemon), o.AccountUser)}
@@ -97,15 +97,15 @@ func decideStalled(o *observed, p *plan) {
 			p.Replicas = 0 // a stop that keeps the position
 		}
 	case len(o.Taken) > 0:
-		p.Stalled = &problem{v1alpha1.ReasonNameTaken,
+		p.Stalled = &Problem{v1alpha1.ReasonNameTaken,
 			fmt.Sprintf("%s exists and does not belong to this resource, so the operator leaves it alone: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
 	case o.ImageRefused != "":
-		p.Stalled = &problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
+		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
 			"remove the field, or have the operator started with --allowed-images=%s", o.ImageRefused, o.ImageRefused)}
 	case o.WantedErr != nil:
-		p.Stalled = &problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
+		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	}
 	// Nothing is begun that could not go on. An invalid configuration may be mended any time, so
 	// the other children are made.
@@ -115,25 +115,25 @@ func decideStalled(o *observed, p *plan) {
 	}
 }
 
-// frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
+// Frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
 // venue account is in use trades on paper until the account is free.
-func (o *observed) frozen() bool {
+func (o *Observed) Frozen() bool {
 	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
 		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 
 // claimProblem says what is wrong with the volume claim, or returns nil.
-func claimProblem(o *observed) *problem {
+func claimProblem(o *Observed) *Problem {
 	if o.Claim == nil {
 		return nil
 	}
 	if o.Claim.DeletionTimestamp != nil {
-		return &problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted, "+
+		return &Problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted, "+
 			"and goes when the pod stops: "+
 			"copy the ledger before that, with taud ledger backup", o.Claim.Name)}
 	}
 	if text := mismatch(o.Claim, o.TauDaemon.Spec.Ledger.Volume); text != "" {
-		return &problem{ReasonVolumeMismatch,
+		return &Problem{ReasonVolumeMismatch,
 			text + ". Delete this resource and apply it with the claim's value, or delete the claim if its ledger is not needed"}
 	}
 	return nil
@@ -159,10 +159,10 @@ func mismatch(claim *corev1.PersistentVolumeClaim, v v1alpha1.VolumeSpec) string
 }
 
 // mode returns the mode that runs.
-func (o *observed) mode() v1alpha1.Mode { return desired.ModeOf(o.ledger()) }
+func (o *Observed) mode() v1alpha1.Mode { return desired.ModeOf(o.ledger()) }
 
 // ledger returns the folder of the ledger that the agent's pod has, or would have.
-func (o *observed) ledger() string {
+func (o *Observed) ledger() string {
 	switch {
 	case o.Applied != nil:
 		return o.Applied.Ledger
@@ -172,7 +172,7 @@ func (o *observed) ledger() string {
 	return desired.LedgerFolder(o.TauDaemon)
 }
 
-func (o *observed) liveReplicas() int32 {
+func (o *Observed) LiveReplicas() int32 {
 	if o.StatefulSet == nil {
 		return 0
 	}
@@ -180,4 +180,9 @@ func (o *observed) liveReplicas() int32 {
 		return 1
 	}
 	return *o.StatefulSet.Spec.Replicas
+}
+
+// Clip shortens a text to at most that many bytes, without cutting a character.
+func Clip(text string, bytes int) string {
+	return strings.ToValidUTF8(text[:min(bytes, len(text))], "")
 }

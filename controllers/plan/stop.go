@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"fmt"
@@ -19,30 +19,30 @@ import (
 // agent that changes its mode or market stops until its next pod begins: see decideLedger. Nothing
 // else stops an agent.
 
-// flattenLimit returns how long a stop waits for the position to be sold. After that the stop goes
+// FlattenLimit returns how long a stop waits for the position to be sold. After that the stop goes
 // on, and the position is kept.
-func flattenLimit(td *v1alpha1.TauDaemon) time.Duration {
+func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
 	return 2*time.Minute + desired.ConfirmationTime(td)
 }
 
-// stopOrder says whether the agent must stop, and why.
-type stopOrder struct {
+// StopOrder says whether the agent must stop, and why.
+type StopOrder struct {
 	// Why is "" if the agent should run.
 	Why string
 	// Flatten: the position is sold first.
 	Flatten bool
 }
 
-// stopOf returns whether a person wants the agent to stop. The annotation counts before the spec:
+// StopOf returns whether a person wants the agent to stop. The annotation counts before the spec:
 // it says what happens to the position now. Any value of it stops the agent, since a typing error
 // must not let it trade on.
-func stopOf(td *v1alpha1.TauDaemon) stopOrder {
+func StopOf(td *v1alpha1.TauDaemon) StopOrder {
 	value, annotated := td.Annotations[v1alpha1.AnnotationStop]
-	s := stopOrder{Flatten: td.Spec.OnStop == v1alpha1.StopFlatten}
+	s := StopOrder{Flatten: td.Spec.OnStop == v1alpha1.StopFlatten}
 	switch {
 	case annotated:
 		s.Flatten = value == string(v1alpha1.StopFlatten)
-		s.Why = fmt.Sprintf("until the annotation %s=%s is removed", v1alpha1.AnnotationStop, clip(value, longestCommand))
+		s.Why = fmt.Sprintf("until the annotation %s=%s is removed", v1alpha1.AnnotationStop, Clip(value, longestCommand))
 		if !s.Flatten && value != string(v1alpha1.StopKeep) {
 			s.Why += ", which means Keep: expected Keep or Flatten"
 		}
@@ -58,29 +58,29 @@ func stopOf(td *v1alpha1.TauDaemon) stopOrder {
 
 // decideStop decides whether the daemon runs. With Flatten the daemon sells its position before it
 // stops.
-func decideStop(o *observed, p *plan) {
+func decideStop(o *Observed, p *Plan) {
 	if o.Stop.Why == "" {
 		p.Replicas = 1
 		return
 	}
 	// Between two pods, as when a node is drained, the next pod sells.
 	last := o.ReportState.Last
-	podComes := o.liveReplicas() > 0 && (showsPosition(o.TauDaemon) || last != nil && !holdsNothing(last))
+	podComes := o.LiveReplicas() > 0 && (ShowsPosition(o.TauDaemon) || last != nil && !holdsNothing(last))
 	if !o.Stop.Flatten || o.Pod == nil && !podComes {
 		return
 	}
 	// The command stays as long as the pod, because a daemon that is stopping must not buy again.
 	p.Commands.Flatten = true
-	if o.StatefulSet == nil || o.liveReplicas() == 0 || confirmedFlat(o.ReportState.current()) {
+	if o.StatefulSet == nil || o.LiveReplicas() == 0 || confirmedFlat(o.ReportState.Current()) {
 		return
 	}
-	switch report := o.ReportState.current(); {
+	switch report := o.ReportState.Current(); {
 	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
 		// The next pod would have nothing to sell.
 	case report != nil && report.Phase == v1alpha1.PhaseHalted:
 		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
-	case !o.memory.flattenSince.IsZero() && o.Now.Sub(o.memory.flattenSince) >= flattenLimit(o.TauDaemon):
-		p.GaveUp = fmt.Sprintf("the position was not sold within %s", flattenLimit(o.TauDaemon))
+	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= FlattenLimit(o.TauDaemon):
+		p.GaveUp = fmt.Sprintf("the position was not sold within %s", FlattenLimit(o.TauDaemon))
 	default:
 		p.Flattening = true
 		p.Replicas = 1
@@ -95,7 +95,7 @@ func confirmedFlat(r *v1alpha1.Report) bool {
 
 func holdsNothing(r *v1alpha1.Report) bool { return !r.OpenIntent && r.Position.Quantity == "0" }
 
-// showsPosition reports whether the agent held something when it last said what it holds.
-func showsPosition(td *v1alpha1.TauDaemon) bool {
+// ShowsPosition reports whether the agent held something when it last said what it holds.
+func ShowsPosition(td *v1alpha1.TauDaemon) bool {
 	return td.Status.Position != nil && td.Status.Position.Quantity != "0"
 }

@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"fmt"
@@ -56,13 +56,13 @@ import (
 // a pod. stop.go says what ends one for good.
 
 const (
-	// longestWait is how long a new version of the daemon waits for an agent to sell its position.
-	longestWait = 24 * time.Hour
-	// agentsAtOnce is how many agents change to a new version at the same time.
-	agentsAtOnce = 3
-	// longestStart is how long an agent may take to report a healthy tick of a new version. A long
+	// LongestWait is how long a new version of the daemon waits for an agent to sell its position.
+	LongestWait = 24 * time.Hour
+	// AgentsAtOnce is how many agents change to a new version at the same time.
+	AgentsAtOnce = 3
+	// LongestStart is how long an agent may take to report a healthy tick of a new version. A long
 	// ledger takes minutes to replay.
-	longestStart = 10 * time.Minute
+	LongestStart = 10 * time.Minute
 )
 
 // whyNotReplace returns why the pod may not be replaced now, or nil if it may. A person's edit
@@ -72,53 +72,53 @@ const (
 // A pod that a person deleted takes the new template in any case. A pod that was evicted, preempted
 // or lost with its node has the condition DisruptionTarget, and comes back with the approved one.
 // So does a pod that is gone before the operator saw it terminate.
-func whyNotReplace(o *observed, p *plan) *problem {
+func whyNotReplace(o *Observed, p *Plan) *Problem {
 	policy := o.TauDaemon.Spec.UpdatePolicy
 	leaving := o.Pod != nil && !o.Pod.DeletionTimestamp.IsZero()
 	switch {
 	case leaving && (!disrupted(o.Pod) || o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest):
 		return nil
 	case policy == v1alpha1.UpdateManual:
-		return &problem{v1alpha1.ReasonUpdateHeld, fmt.Sprintf("updatePolicy Manual: delete pod %s to run the new configuration",
+		return &Problem{v1alpha1.ReasonUpdateHeld, fmt.Sprintf("updatePolicy Manual: delete pod %s to run the new configuration",
 			desired.PodName(o.TauDaemon.Name))}
-	case policy == v1alpha1.UpdateAutomatic && !o.newVersion():
+	case policy == v1alpha1.UpdateAutomatic && !o.NewVersion():
 		return nil
 	}
-	if why := o.whyNotInterrupt(); why != nil {
+	if why := o.WhyNotInterrupt(); why != nil {
 		return why
 	}
-	if o.NotYet != nil || o.refusedBefore() {
-		return o.NotYet
+	if o.NoSlot != nil || o.refusedBefore() {
+		return o.NoSlot
 	}
 	// No buy may slip in between the last report and the pod's end.
-	if r := o.ReportState.current(); r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
+	if r := o.ReportState.Current(); r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
 		p.Commands.Rest = true
 		reason := v1alpha1.ReasonUpdateHeld
-		if o.newVersion() {
-			reason = o.updating()
+		if o.NewVersion() {
+			reason = o.UpdatingReason()
 		}
-		return &problem{reason, "the daemon is ordered to buy nothing until its pod is replaced"}
+		return &Problem{reason, "the daemon is ordered to buy nothing until its pod is replaced"}
 	}
 	return nil
 }
 
-// newVersion reports whether the pod is outdated although no person changed anything: the operator
+// NewVersion reports whether the pod is outdated although no person changed anything: the operator
 // is a new one, or has another image for the daemons.
-func (o *observed) newVersion() bool {
-	return o.Wanted != nil && o.StatefulSet != nil && !o.edited() && !o.changesLedger() && o.outdated()
+func (o *Observed) NewVersion() bool {
+	return o.Wanted != nil && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
 }
 
-// whyNotInterrupt returns why the agent itself should not be interrupted now, or nil. A pod that is
+// WhyNotInterrupt returns why the agent itself should not be interrupted now, or nil. A pod that is
 // unable to start may need the new template. So without a report, the agent may be interrupted if
 // it never ticked, or if the daemon before left nothing behind.
-func (o *observed) whyNotInterrupt() *problem {
-	r, automatic := o.ReportState.current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
+func (o *Observed) WhyNotInterrupt() *Problem {
+	r, automatic := o.ReportState.Current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
 	reason, prefix, suffix := v1alpha1.ReasonUpdateHeld, "updatePolicy OnQuiet: ", ""
 	if automatic {
-		end := o.waitsSince().Add(longestWait)
+		end := o.waitsSince().Add(LongestWait)
 		// A daemon that does not tick can't sell. It may need the new version, and so may one whose
 		// last update failed.
-		if !o.Now.Before(end) || o.updateFailed() || failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted {
+		if !o.Now.Before(end) || o.UpdateFailed() || failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted {
 			return nil
 		}
 		reason, prefix = ReasonHoldsPosition, "a new version of the daemon is "
@@ -127,7 +127,7 @@ func (o *observed) whyNotInterrupt() *problem {
 	why := ""
 	switch {
 	case o.neverTicked():
-	case o.ReportState.Verdict == reportOldPod && o.provesFlat(o.ReportState.Last):
+	case o.ReportState.Verdict == ReportOldPod && o.provesFlat(o.ReportState.Last):
 	case r == nil:
 		why = "waiting for a report of the daemon: " + o.ReportState.Detail
 	case r.Position.Quantity == "": // the daemon could not start
@@ -144,53 +144,53 @@ func (o *observed) whyNotInterrupt() *problem {
 	if !automatic && o.Pod != nil && (r == nil || r.Phase == v1alpha1.PhaseHalted) {
 		suffix = "; to go on without that, delete pod " + o.Pod.Name
 	}
-	return &problem{reason, prefix + why + suffix}
+	return &Problem{reason, prefix + why + suffix}
 }
 
 // waitsSince returns since when the pod does not run what it should. That time is in status, so it
 // outlives the operator.
-func (o *observed) waitsSince() time.Time {
-	if c := o.upToDateBefore(); c != nil && c.Status == metav1.ConditionFalse {
+func (o *Observed) waitsSince() time.Time {
+	if c := o.UpToDateBefore(); c != nil && c.Status == metav1.ConditionFalse {
 		return c.LastTransitionTime.Time
 	}
 	return o.Now.Truncate(time.Second)
 }
 
-// upToDateBefore returns the condition UpToDate of the pass before, or nil.
-func (o *observed) upToDateBefore() *metav1.Condition {
+// UpToDateBefore returns the condition UpToDate of the pass before, or nil.
+func (o *Observed) UpToDateBefore() *metav1.Condition {
 	return meta.FindStatusCondition(o.TauDaemon.Status.Conditions, v1alpha1.ConditionUpToDate)
 }
 
-// updateFailed reports whether the agent became unhealthy with the version that it runs.
-func (o *observed) updateFailed() bool {
-	c := o.upToDateBefore()
+// UpdateFailed reports whether the agent became unhealthy with the version that it runs.
+func (o *Observed) UpdateFailed() bool {
+	c := o.UpToDateBefore()
 	return c != nil && c.Reason == ReasonUpdateFailed
 }
 
 // refusedBefore reports whether the API server refused a child in the pass before. Then this pass
 // only tries again. It does not order the daemon to rest, and does not delete the pod.
-func (o *observed) refusedBefore() bool {
-	c := o.upToDateBefore()
+func (o *Observed) refusedBefore() bool {
+	c := o.UpToDateBefore()
 	return c != nil && c.Reason == ReasonApplyRefused
 }
 
-// onTrial reports whether the agent got a new version and has not been healthy with it yet.
-func onTrial(c *metav1.Condition) bool {
+// Progressing reports whether the agent got a new version and has not been healthy with it yet.
+func Progressing(c *metav1.Condition) bool {
 	return c != nil && (c.Reason == ReasonUpdating || c.Reason == ReasonUpdatingUnhealthy || c.Reason == ReasonUpdateFailed)
 }
 
-// ailing reports whether the agent was unhealthy before it got the new version. Its health then
+// WasUnhealthy reports whether the agent was unhealthy before it got the new version. Its health then
 // says nothing about that version. The reason of UpToDate tells that to the next operator too.
-func (o *observed) ailing() bool {
-	if c := o.upToDateBefore(); onTrial(c) {
+func (o *Observed) WasUnhealthy() bool {
+	if c := o.UpToDateBefore(); Progressing(c) {
 		return c.Reason == ReasonUpdatingUnhealthy
 	}
 	return !meta.IsStatusConditionTrue(o.TauDaemon.Status.Conditions, v1alpha1.ConditionHealthy)
 }
 
-// updating returns the reason of UpToDate while the agent gets a new version.
-func (o *observed) updating() string {
-	if o.ailing() {
+// UpdatingReason returns the reason of UpToDate while the agent gets a new version.
+func (o *Observed) UpdatingReason() string {
+	if o.WasUnhealthy() {
 		return ReasonUpdatingUnhealthy
 	}
 	return ReasonUpdating
@@ -200,12 +200,12 @@ func (o *observed) updating() string {
 // can't be pulled.
 func failsToRun(pod *corev1.Pod) bool {
 	return pod != nil && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.Name == desired.ContainerName && stuck(c.State.Waiting)
+		return c.Name == desired.ContainerName && Stuck(c.State.Waiting)
 	})
 }
 
-// stuck reports whether a container waits for more than its creation.
-func stuck(w *corev1.ContainerStateWaiting) bool {
+// Stuck reports whether a container waits for more than its creation.
+func Stuck(w *corev1.ContainerStateWaiting) bool {
 	return w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
 }
 
@@ -221,23 +221,23 @@ func disrupted(pod *corev1.Pod) bool {
 // decideTemplate chooses between the wanted and the approved template. With OnDelete a recreated
 // pod takes the template that is there. So the wanted one is applied only when the pod may be
 // replaced, and until then the approved one is applied again.
-func decideTemplate(o *observed, p *plan) {
+func decideTemplate(o *Observed, p *Plan) {
 	if o.StatefulSet == nil {
 		if o.Wanted != nil && p.Waiting == "" && !o.wouldLoseLedger() {
 			p.Template = o.Wanted.Template
 		}
-		p.Commands.Rest = o.lostLive()
+		p.Commands.Rest = o.LostLive()
 		return
 	}
 	if o.mode() == v1alpha1.ModeLive && o.ledger() != desired.LedgerFolder(o.TauDaemon) { // also while the resource is stalled
 		p.Commands.Rest = true
 		p.Commands.Flatten = p.Commands.Flatten || o.TauDaemon.Spec.OnStop == v1alpha1.StopFlatten
 	}
-	if p.Frozen && o.liveReplicas() == 0 {
+	if p.Frozen && o.LiveReplicas() == 0 {
 		p.Replicas = 0
 	}
 	if o.Wanted == nil || p.Frozen {
-		p.Template = o.approved()
+		p.Template = o.Approved()
 		return
 	}
 	if o.changesLedger() {
@@ -250,7 +250,7 @@ func decideTemplate(o *observed, p *plan) {
 		return
 	}
 	if p.Held = whyNotReplace(o, p); p.Held != nil {
-		if approved := o.approved(); approved != nil {
+		if approved := o.Approved(); approved != nil {
 			p.Template = approved
 		}
 		return
@@ -264,7 +264,7 @@ func decideTemplate(o *observed, p *plan) {
 	// twice.
 	applied := o.Applied != nil && o.Applied.Digest == wanted.Digest
 	seen := applied && o.StatefulSet.Status.ObservedGeneration >= o.StatefulSet.Generation
-	if seen && o.Pod != nil && o.podDigest() != wanted.Digest && p.Replicas > 0 && !p.Flattening && o.Pod.DeletionTimestamp.IsZero() {
+	if seen && o.Pod != nil && o.PodDigest() != wanted.Digest && p.Replicas > 0 && !p.Flattening && o.Pod.DeletionTimestamp.IsZero() {
 		p.DeletePod = o.Pod.UID
 	}
 }
@@ -272,11 +272,11 @@ func decideTemplate(o *observed, p *plan) {
 // decideLedger brings the agent to another mode or market. Each has a ledger of its own, so the old
 // daemon stops before the next one starts. A live daemon buys nothing more, and stops only when its
 // position is sold: no other daemon would know of it.
-func decideLedger(o *observed, p *plan) {
-	p.Template = o.approved()
+func decideLedger(o *Observed, p *Plan) {
+	p.Template = o.Approved()
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.holdsLive(); why != "" {
-			p.Held = &problem{v1alpha1.ReasonChangingMode,
+			p.Held = &Problem{v1alpha1.ReasonChangingMode,
 				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.wayToPaper()}
 			return
 		}
@@ -287,27 +287,27 @@ func decideLedger(o *observed, p *plan) {
 	}
 	if !o.nothingRuns() {
 		p.Replicas = 0
-		p.Held = &problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod stops, and the next one has the ledger %s", o.Wanted.Template.Ledger)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod stops, and the next one has the ledger %s", o.Wanted.Template.Ledger)}
 		return
 	}
 	if o.wouldLoseLedger() {
 		p.Replicas = 0
-		p.Held = &problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins when PersistentVolumeClaim %s no longer belongs to "+
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins when PersistentVolumeClaim %s no longer belongs to "+
 			"the resource, so that the live ledger outlives it", o.Claim.Name)}
 		return
 	}
 	p.Template, p.NewLedger = o.Wanted.Template, true
 	if p.TellDaemon = (v1alpha1.Witnessed{}); o.HeadState.anchorOf(p.Template.Ledger) != nil {
-		p.TellDaemon = headOf(o.HeadState.anchorOf(p.Template.Ledger), command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger))
+		p.TellDaemon = headOf(o.HeadState.anchorOf(p.Template.Ledger), Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger))
 	}
 }
 
 // wayToPaper returns what else a person must know about the wait for mode Paper, and how it can
 // end.
-func (o *observed) wayToPaper() string {
+func (o *Observed) wayToPaper() string {
 	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
 		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
-	switch r := o.ReportState.current(); {
+	switch r := o.ReportState.Current(); {
 	case o.Stop.Why != "":
 		return ". The agent is stopped " + o.Stop.Why + runAgain
 	case r == nil || r.Phase != v1alpha1.PhaseRunning:
@@ -316,18 +316,18 @@ func (o *observed) wayToPaper() string {
 	return ". Other edits wait too"
 }
 
-// lostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its
+// LostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its
 // position and go to paper. Then the live daemon comes back first, and decideLedger goes on.
-func (o *observed) lostLive() bool {
+func (o *Observed) LostLive() bool {
 	td := o.TauDaemon
 	return o.StatefulSet == nil && td.Status.Mode == v1alpha1.ModeLive && td.Spec.Mode != v1alpha1.ModeLive && o.holdsLive() != ""
 }
 
 // holdsLive says why the live agent may still hold or buy a position, or returns "".
-func (o *observed) holdsLive() string {
+func (o *Observed) holdsLive() string {
 	r := o.ReportState.Last
 	if o.Pod != nil {
-		r = o.ReportState.current()
+		r = o.ReportState.Current()
 	}
 	switch known := o.TauDaemon.Status.Position; {
 	case o.neverTicked():
@@ -353,19 +353,19 @@ func (o *observed) holdsLive() string {
 // provesFlat reports whether r shows that nothing is held, and that nothing was bought after r. A
 // daemon does not report a buy at once. So r must be from a daemon that buys no more, and no later
 // daemon may have taken the Lease.
-func (o *observed) provesFlat(r *v1alpha1.Report) bool {
+func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
 	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
 }
 
 // leaseTakenAfter reports whether a daemon of a later epoch took the Lease.
-func (o *observed) leaseTakenAfter(epoch int64) bool {
+func (o *Observed) leaseTakenAfter(epoch int64) bool {
 	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
 }
 
 // neverTicked reports whether no daemon of this mode and market came as far as a tick. Perhaps the
 // Secret is missing, or the account is wrong. Then there is no position to wait for. A daemon that
 // took the Lease and has not reported since may have ticked.
-func (o *observed) neverTicked() bool {
+func (o *Observed) neverTicked() bool {
 	s, epoch := &o.TauDaemon.Status, desired.Epoch(o.TauDaemon)
 	ticked := s.Position != nil || o.HeadState.fromStatus(s.Ledger, o.ledger()) != nil
 	if s.Ledger == nil && (o.HeadState.Before != nil || o.HeadState.BeforeErr != nil) {
@@ -378,46 +378,54 @@ func (o *observed) neverTicked() bool {
 }
 
 // nothingRuns reports whether the agent has no pod, and will get none.
-func (o *observed) nothingRuns() bool {
+func (o *Observed) nothingRuns() bool {
 	s := o.StatefulSet
-	return o.Pod == nil && o.liveReplicas() == 0 && s.Status.Replicas == 0 && s.Status.ObservedGeneration >= s.Generation
+	return o.Pod == nil && o.LiveReplicas() == 0 && s.Status.Replicas == 0 && s.Status.ObservedGeneration >= s.Generation
 }
 
 // wouldLoseLedger reports whether a live ledger would begin on a volume that is deleted with the
 // resource. It waits until applier.growClaim has taken the claim from the resource.
-func (o *observed) wouldLoseLedger() bool {
+func (o *Observed) wouldLoseLedger() bool {
 	begins := desired.ModeOf(o.Wanted.Template.Ledger) == v1alpha1.ModeLive && o.TauDaemon.Status.Mode != v1alpha1.ModeLive
 	return begins && o.Claim != nil && metav1.IsControlledBy(o.Claim, o.TauDaemon)
 }
 
 // changesLedger reports whether the spec asks for another mode or market than the one that runs.
-func (o *observed) changesLedger() bool {
+func (o *Observed) changesLedger() bool {
 	return o.Applied != nil && o.Wanted != nil && o.Applied.Ledger != o.Wanted.Template.Ledger
 }
 
 // outdated reports whether the pod, or the next one, would not be of the wanted template.
-func (o *observed) outdated() bool {
+func (o *Observed) outdated() bool {
 	wanted := o.Wanted.Template.Digest
 	if o.Pod != nil {
-		return o.podDigest() != wanted
+		return o.PodDigest() != wanted
 	}
 	// If no pod runs and none is asked for, nothing is replaced.
-	return o.liveReplicas() > 0 && (o.Applied == nil || o.Applied.Digest != wanted)
+	return o.LiveReplicas() > 0 && (o.Applied == nil || o.Applied.Digest != wanted)
 }
 
-// approved returns the template that was approved last. It returns nil if a person removed the
+// Approved returns the template that was approved last. It returns nil if a person removed the
 // record of that template or its ConfigMap, so that it can't be applied again.
-func (o *observed) approved() *desired.Template {
-	if o.Applied == nil || o.configMap(o.Applied.ConfigMap) == nil {
+func (o *Observed) Approved() *desired.Template {
+	if o.Applied == nil || o.ConfigMap(o.Applied.ConfigMap) == nil {
 		return nil
 	}
 	return o.Applied
 }
 
-// podDigest returns the digest of the template that the pod was made from, or "" without a pod.
-func (o *observed) podDigest() string {
+// PodDigest returns the digest of the template that the pod was made from, or "" without a pod.
+func (o *Observed) PodDigest() string {
 	if o.Pod == nil {
 		return ""
 	}
 	return o.Pod.Annotations[desired.AnnotationTemplateDigest]
+}
+
+// ProgressTimeLeft returns how long a new version still has for its first report.
+func (o *Observed) ProgressTimeLeft() time.Duration {
+	if o.Pod == nil {
+		return LongestStart
+	}
+	return LongestStart - o.Now.Sub(o.Pod.CreationTimestamp.Time)
 }

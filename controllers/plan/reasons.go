@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 // Reasons of conditions, besides those of package v1alpha1.
 const (

@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"encoding/json"
@@ -12,8 +12,8 @@ import (
 // records the inputs of its pod. So every operator gives the same answer, whenever the edit came.
 // The record is not in the pod's template, and writing it restarts nothing.
 
-// inputs has hashes of what a person gives to a pod's template.
-type inputs struct {
+// Inputs has hashes of what a person gives to a pod's template.
+type Inputs struct {
 	// generation is of the resource's UID and generation.
 	generation uint64
 	// spec is of the fields that can change a pod.
@@ -25,29 +25,29 @@ type inputs struct {
 // inputsFormat is the form of the annotation desired.AnnotationInputs.
 const inputsFormat = "%x %x %x"
 
-func (in inputs) String() string {
+func (in Inputs) String() string {
 	return fmt.Sprintf(inputsFormat, in.generation, in.spec, in.ownSpecs)
 }
 
-// inputsOf returns the inputs of the wanted template.
-func inputsOf(td *v1alpha1.TauDaemon, ownSpecs uint64) inputs {
+// InputsOf returns the inputs of the wanted template.
+func InputsOf(td *v1alpha1.TauDaemon, ownSpecs uint64) Inputs {
 	s := td.Spec
 	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel, s.Ledger = false, "", "", "", v1alpha1.LedgerSpec{}
-	return inputs{generation: hash(string(td.UID), fmt.Sprint(td.Generation)), spec: hashJSON(s), ownSpecs: ownSpecs}
+	return Inputs{generation: Hash(string(td.UID), fmt.Sprint(td.Generation)), spec: HashJSON(s), ownSpecs: ownSpecs}
 }
 
-// hashJSON returns a hash of a value that was read from JSON.
-func hashJSON(v any) uint64 {
+// HashJSON returns a hash of a value that was read from JSON.
+func HashJSON(v any) uint64 {
 	encoded, err := json.Marshal(v)
 	if err != nil {
 		panic(err) // the API server sent the value as JSON
 	}
-	return hash(string(encoded))
+	return Hash(string(encoded))
 }
 
 // podInputs returns the inputs that the StatefulSet records. Without a record it returns the wanted
 // ones: an edit that waits does less harm than a restart that nobody asked for.
-func (o *observed) podInputs() (in inputs) {
+func (o *Observed) podInputs() (in Inputs) {
 	if o.StatefulSet == nil {
 		return o.Inputs
 	}
@@ -58,16 +58,16 @@ func (o *observed) podInputs() (in inputs) {
 	return in
 }
 
-// edited reports whether a person changed the inputs since the pod was made. A new CRD may add a
+// Edited reports whether a person changed the inputs since the pod was made. A new CRD may add a
 // default to the spec. That makes no new generation, and is no edit.
-func (o *observed) edited() bool {
+func (o *Observed) Edited() bool {
 	was, is := o.podInputs(), o.Inputs
 	return was.ownSpecs != is.ownSpecs || was.spec != is.spec && was.generation != is.generation
 }
 
-// inputsToRecord returns what the StatefulSet records together with template t. The old record
+// InputsToRecord returns what the StatefulSet records together with template t. The old record
 // stays while the old pod does, so an edit remains an edit until it has arrived.
-func (o *observed) inputsToRecord(t *desired.Template) inputs {
+func (o *Observed) InputsToRecord(t *desired.Template) Inputs {
 	if o.Wanted != nil && t.Digest == o.Wanted.Template.Digest && !o.outdated() {
 		return o.Inputs
 	}

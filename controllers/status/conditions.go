@@ -1,23 +1,23 @@
-package controllers
+package status
 
 import (
 	"fmt"
 	"regexp"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // view is what the conditions are functions of.
 type view struct {
-	o    *observed
-	p    *plan
-	done outcome
+	o    *plan.Observed
+	p    *plan.Plan
+	done Result
 }
 
 // rule finds out whether something is the case. If so, it returns a reason and a message.
@@ -54,8 +54,8 @@ var states = []struct {
 // kstatus is what kstatus, Flux and Argo CD read from a state. It is the status of Ready, and the
 // condition that is True beside it, or "".
 var kstatus = map[v1alpha1.State]struct {
-	ready  metav1.ConditionStatus
-	beside string
+	ready metav1.ConditionStatus
+	also  string
 }{
 	v1alpha1.StateRunning:     {metav1.ConditionTrue, ""},
 	v1alpha1.StateQuarantined: {metav1.ConditionTrue, ""},
@@ -78,8 +78,8 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 	}
 	k := kstatus[state]
 	all := []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: k.ready, Reason: reason, Message: message}}
-	if k.beside != "" {
-		all = append(all, metav1.Condition{Type: k.beside, Status: metav1.ConditionTrue, Reason: reason, Message: message})
+	if k.also != "" {
+		all = append(all, metav1.Condition{Type: k.also, Status: metav1.ConditionTrue, Reason: reason, Message: message})
 	} else if reason, message, is := applyFailed(v); is {
 		all = append(all, metav1.Condition{Type: v1alpha1.ConditionReconciling, Status: metav1.ConditionTrue, Reason: reason, Message: message})
 	}
@@ -88,30 +88,30 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 		reported(v, v1alpha1.ConditionHealthy, func(r *v1alpha1.Report) (bool, string, string) {
 			switch {
 			case r.Healthy:
-				return true, ReasonAsReported, "all invariants hold, no anomaly"
+				return true, plan.ReasonAsReported, "all invariants hold, no anomaly"
 			case r.Anomaly != nil:
-				return false, asReason(r.Anomaly.Code, ReasonAsReported), r.Anomaly.Detail
+				return false, asReason(r.Anomaly.Code, plan.ReasonAsReported), r.Anomaly.Detail
 			}
-			return false, ReasonAsReported, "the last reported tick had an anomaly"
+			return false, plan.ReasonAsReported, "the last reported tick had an anomaly"
 		}),
 		reported(v, v1alpha1.ConditionQuarantined, func(r *v1alpha1.Report) (bool, string, string) {
 			if r.Quarantine.Active {
 				return true, asReason(r.Quarantine.Reason, v1alpha1.ReasonQuarantined), quarantineMessage(v.o.TauDaemon, r.Quarantine)
 			}
-			return false, ReasonAsReported, "no quarantine"
+			return false, plan.ReasonAsReported, "no quarantine"
 		}),
 		ledgerConsistent(v),
 		reported(v, v1alpha1.ConditionOracleFresh, func(r *v1alpha1.Report) (bool, string, string) {
 			if r.OracleFresh {
-				return true, ReasonAsReported, "fresh: " + orElse(r.FreshSources, "a quorum")
+				return true, plan.ReasonAsReported, "fresh: " + orElse(r.FreshSources, "a quorum")
 			}
-			return false, ReasonNoQuorum, "fresh: " + orElse(r.FreshSources, "none")
+			return false, plan.ReasonNoQuorum, "fresh: " + orElse(r.FreshSources, "none")
 		}),
 	)
 }
 
 // updateRules list why the pod does not run what this generation asks for.
-var updateRules = []rule{updateHeld, frozen, notApplied, replacing, onProbation}
+var updateRules = []rule{updateHeld, frozen, notApplied, replacing, progressing}
 
 // upToDate returns the condition that says whether the pod runs this generation, by the version of
 // the daemon that it should have. A volume that can't grow is no matter of the pod. So the
@@ -126,8 +126,9 @@ func upToDate(v view) metav1.Condition {
 		Message: fmt.Sprintf("the pod runs generation %d", v.o.TauDaemon.Generation)}
 	switch {
 	case v.done.Ungrown != "":
-		c.Reason, c.Message = ReasonVolumeTooSmall, "all is as declared but the volume, which keeps its size: set spec.ledger.volume.size back, "+
-			"or have the storage class allow it: "+v.done.Ungrown
+		c.Reason, c.Message = plan.ReasonVolumeTooSmall,
+			"all is as declared but the volume, which keeps its size: set spec.ledger.volume.size back, "+
+				"or have the storage class allow it: "+v.done.Ungrown
 	case v.o.Pod == nil:
 		c.Message = fmt.Sprintf("the next pod runs generation %d", v.o.TauDaemon.Generation)
 	}
@@ -143,7 +144,7 @@ func updateHeld(v view) (string, string, bool) {
 
 // frozen: the spec can't be had, so the pod keeps what it has.
 func frozen(v view) (string, string, bool) {
-	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.podDigest() == v.o.Wanted.Template.Digest {
+	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false
 	}
 	return v.p.Stalled.Reason, "the pod keeps its configuration: see the condition Stalled", true
@@ -153,59 +154,52 @@ func frozen(v view) (string, string, bool) {
 func notApplied(v view) (string, string, bool) {
 	const keeps = "the pod keeps its configuration: "
 	switch {
-	case v.done.Err == nil || v.o.Wanted == nil || v.o.podDigest() == v.o.Wanted.Template.Digest:
+	case v.done.Err == nil || v.o.Wanted == nil || v.o.PodDigest() == v.o.Wanted.Template.Digest:
 		return "", "", false
 	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template is there, and the pod could not be deleted
 		return "", "", false
 	case v.done.Refused != nil:
-		return ReasonApplyRefused, keeps + v.done.Refused.Message, true
+		return plan.ReasonApplyRefused, keeps + v.done.Refused.Message, true
 	}
 	// After a passing error, the next pass must still know that the version before failed.
-	return ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.updateFailed()
+	return plan.ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.UpdateFailed()
 }
 
 // replacing: the pod was made from another template than the applied one.
 func replacing(v view) (string, string, bool) {
-	if v.o.Pod == nil || v.p.Template == nil || v.p.Replicas == 0 || v.o.podDigest() == v.p.Template.Digest {
+	if v.o.Pod == nil || v.p.Template == nil || v.p.Replicas == 0 || v.o.PodDigest() == v.p.Template.Digest {
 		return "", "", false
 	}
 	reason := v1alpha1.ReasonRolling
-	if v.o.newVersion() || onTrial(v.o.upToDateBefore()) && !v.o.edited() {
-		reason = v.o.updating()
+	if v.o.NewVersion() || plan.Progressing(v.o.UpToDateBefore()) && !v.o.Edited() {
+		reason = v.o.UpdatingReason()
 	}
-	if v.o.updateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {
-		reason = ReasonUpdateFailed // otherwise the next pass would wait for this pod to sell
+	if v.o.UpdateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {
+		reason = plan.ReasonUpdateFailed // otherwise the next pass would wait for this pod to sell
 	}
 	return reason, fmt.Sprintf("pod %s is being replaced to run configuration %s with image %s", v.o.Pod.Name, v.p.Template.ConfigMap,
 		v.p.Template.Image), true
 }
 
-// onProbation: the agent got a new version of the daemon, and was not healthy with it yet. If it
+// progressing: the agent got a new version of the daemon, and was not healthy with it yet. If it
 // was unhealthy before, the probation ends with any report, or without one after longestStart.
-func onProbation(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
-	over := r != nil && r.Healthy || v.o.ailing() && (r != nil || v.o.probationLeft() <= 0)
-	if !onTrial(v.o.upToDateBefore()) || v.p.Replicas == 0 || over {
+func progressing(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	over := r != nil && r.Healthy || v.o.WasUnhealthy() && (r != nil || v.o.ProgressTimeLeft() <= 0)
+	if !plan.Progressing(v.o.UpToDateBefore()) || v.p.Replicas == 0 || over {
 		return "", "", false
 	}
 	switch {
 	case r != nil && r.Phase == v1alpha1.PhaseHalted:
-		return ReasonUpdateFailed, "the new version of the daemon is halted: " + strings.TrimPrefix(r.Reason+": "+r.Message, ": "), true
+		return plan.ReasonUpdateFailed, "the new version of the daemon is halted: " + strings.TrimPrefix(r.Reason+": "+r.Message, ": "), true
 	case r != nil && r.Anomaly != nil:
-		return ReasonUpdateFailed, fmt.Sprintf("unhealthy with the new version of the daemon: %s: %s", r.Anomaly.Code, r.Anomaly.Detail), true
-	case r == nil && v.o.probationLeft() <= 0:
-		return ReasonUpdateFailed, fmt.Sprintf("the new version of the daemon has not reported within %s: %s", longestStart,
+		return plan.ReasonUpdateFailed,
+			fmt.Sprintf("unhealthy with the new version of the daemon: %s: %s", r.Anomaly.Code, r.Anomaly.Detail), true
+	case r == nil && v.o.ProgressTimeLeft() <= 0:
+		return plan.ReasonUpdateFailed, fmt.Sprintf("the new version of the daemon has not reported within %s: %s", plan.LongestStart,
 			orElse(podTrouble(v.o.Pod), v.o.ReportState.Detail)), true
 	}
-	return v.o.updating(), "waiting for the first healthy tick of the new version of the daemon", true
-}
-
-// probationLeft returns how long a new version still has for its first report.
-func (o *observed) probationLeft() time.Duration {
-	if o.Pod == nil {
-		return longestStart
-	}
-	return longestStart - o.Now.Sub(o.Pod.CreationTimestamp.Time)
+	return v.o.UpdatingReason(), "waiting for the first healthy tick of the new version of the daemon", true
 }
 
 // reported returns a condition about something that only a running daemon knows. Without a believed
@@ -218,7 +212,7 @@ func reported(v view, kind string, of func(*v1alpha1.Report) (holds bool, reason
 			return c
 		}
 	}
-	holds, reason, message := of(v.o.ReportState.current())
+	holds, reason, message := of(v.o.ReportState.Current())
 	c.Status, c.Reason, c.Message = metav1.ConditionFalse, reason, message
 	if holds {
 		c.Status = metav1.ConditionTrue
@@ -263,10 +257,11 @@ func volumeLost(v view) (string, string, bool) {
 	if v.o.Stop.Why == "" || !desired.LostLedger(td, v.o.Claim) {
 		return "", "", false
 	}
-	accepted := command(td, v1alpha1.AnnotationAcceptLedger)
-	return ReasonVolumeLost, fmt.Sprintf("PersistentVolumeClaim %s was deleted with the ledger that status.ledger shows, and was made anew: "+
-		"restore a backup with taud ledger restore, and accept its origin by the annotation %s",
-		v.o.Claim.Name, v1alpha1.AnnotationAcceptLedger), accepted == "" || accepted == td.Status.Ledger.Origin
+	accepted := plan.Command(td, v1alpha1.AnnotationAcceptLedger)
+	return plan.ReasonVolumeLost,
+		fmt.Sprintf("PersistentVolumeClaim %s was deleted with the ledger that status.ledger shows, and was made anew: "+
+			"restore a backup with taud ledger restore, and accept its origin by the annotation %s",
+			v.o.Claim.Name, v1alpha1.AnnotationAcceptLedger), accepted == "" || accepted == td.Status.Ledger.Origin
 }
 
 func podMissing(v view) (string, string, bool) {
@@ -291,7 +286,7 @@ func strategyDown(v view) (string, string, bool) {
 			continue
 		case c.State.Terminated != nil:
 			what = fmt.Sprintf("ended with exit code %d", c.State.Terminated.ExitCode)
-		case stuck(c.State.Waiting):
+		case plan.Stuck(c.State.Waiting):
 			what = "is waiting: " + c.State.Waiting.Reason
 		default:
 			continue
@@ -304,7 +299,7 @@ func strategyDown(v view) (string, string, bool) {
 
 // unboundClaim returns the way out of a mistyped storage class, if the pod may be waiting for that.
 // Otherwise it returns "". The operator has no right to look whether the class exists.
-func unboundClaim(o *observed) string {
+func unboundClaim(o *plan.Observed) string {
 	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
 	if class == nil || o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
 		return ""
@@ -323,7 +318,7 @@ func podStopping(v view) (string, string, bool) {
 	if v.o.Pod == nil || v.o.Pod.DeletionTimestamp.IsZero() && v.p.Replicas > 0 {
 		return "", "", false
 	}
-	return ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
+	return plan.ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
 }
 
 // changingMode: the agent leaves a mode or market, and nobody but the position holds that up. If
@@ -343,26 +338,26 @@ func changingMode(v view) (string, string, bool) {
 // reportUnusable: the current pod was heard, but not lately or not clearly.
 func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {
-	case reportStale:
+	case plan.ReportStale:
 		return v1alpha1.ReasonStaleReport, v.o.ReportState.Detail, true
-	case reportUndecodable:
+	case plan.ReportUndecodable:
 		return v1alpha1.ReasonUndecodableReport, v.o.ReportState.Detail, true
 	}
 	return "", "", false
 }
 
 func noReport(v view) (string, string, bool) {
-	return v1alpha1.ReasonNoReport, v.o.ReportState.Detail, v.o.ReportState.current() == nil
+	return v1alpha1.ReasonNoReport, v.o.ReportState.Detail, v.o.ReportState.Current() == nil
 }
 
 // noTick: a daemon that has just started says nothing about ticks.
 func noTick(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
+	r := v.o.ReportState.Current()
 	return v1alpha1.ReasonNoReport, "the daemon has started and not ticked yet", r != nil && !r.Healthy && r.Anomaly == nil && r.Decision == ""
 }
 
 func halted(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
+	r := v.o.ReportState.Current()
 	if r == nil || r.Phase != v1alpha1.PhaseHalted {
 		return "", "", false
 	}
@@ -370,8 +365,8 @@ func halted(v view) (string, string, bool) {
 }
 
 func stopped(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
-	return ReasonStopped, "the daemon has shut down in order", r != nil && r.Phase == v1alpha1.PhaseStopped
+	r := v.o.ReportState.Current()
+	return plan.ReasonStopped, "the daemon has shut down in order", r != nil && r.Phase == v1alpha1.PhaseStopped
 }
 
 func ledgerRefused(v view) (string, string, bool) {
@@ -401,22 +396,22 @@ func ledgerConsistent(v view) metav1.Condition {
 	switch {
 	case w.Head == nil:
 		c.Reason, c.Message = v1alpha1.ReasonNoReport, "the daemon reports no ledger"
-	case w.unproven():
+	case w.Unproven():
 		c.Reason, c.Message = w.Verdict.Reason, fmt.Sprintf("the reported head is not proven yet: %s; the head before it stands",
 			w.Verdict.Message())
 	default:
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, ReasonWitnessed,
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, plan.ReasonWitnessed,
 			"signed by the pinned key, and begins with all that was witnessed before"
 	}
 	return c
 }
 
 func leaseNotHeld(v view) (string, string, bool) {
-	return ReasonLeaseNotHeld, "the daemon that reports does not hold the Lease, so it may not act", !v.o.ReportState.LeaseHeld
+	return plan.ReasonLeaseNotHeld, "the daemon that reports does not hold the Lease, so it may not act", !v.o.ReportState.LeaseHeld
 }
 
 func quarantined(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
+	r := v.o.ReportState.Current()
 	if r == nil || !r.Quarantine.Active {
 		return "", "", false
 	}
@@ -425,8 +420,8 @@ func quarantined(v view) (string, string, bool) {
 
 // noQuorum: after a start the daemon waits for its first quorum, which is no quarantine.
 func noQuorum(v view) (string, string, bool) {
-	r := v.o.ReportState.current()
-	return ReasonNoQuorum, "no quorum of sources is fresh, so the daemon buys nothing", r != nil && !r.OracleFresh
+	r := v.o.ReportState.Current()
+	return plan.ReasonNoQuorum, "no quorum of sources is fresh, so the daemon buys nothing", r != nil && !r.OracleFresh
 }
 
 func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
@@ -439,19 +434,20 @@ func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) stri
 }
 
 func flattening(v view) (string, string, bool) {
-	return ReasonFlattening, fmt.Sprintf("waiting for the position to be sold, for at most %s", flattenLimit(v.o.TauDaemon)), v.p.Flattening
+	return plan.ReasonFlattening,
+		fmt.Sprintf("waiting for the position to be sold, for at most %s", plan.FlattenLimit(v.o.TauDaemon)), v.p.Flattening
 }
 
 func waiting(v view) (string, string, bool) {
-	return ReasonWaitingForDeletion, v.p.Waiting, v.p.Waiting != ""
+	return plan.ReasonWaitingForDeletion, v.p.Waiting, v.p.Waiting != ""
 }
 
 // applyFailed: the operator tries again. What the API server refuses for good is a stall instead.
 func applyFailed(v view) (string, string, bool) {
-	if v.done.Err == nil || v.done.Refused != nil || outrun(v.done.Err) {
+	if v.done.Err == nil || v.done.Refused != nil || IsConflict(v.done.Err) {
 		return "", "", false
 	}
-	return ReasonApplyFailed, v.done.Err.Error(), true
+	return plan.ReasonApplyFailed, v.done.Err.Error(), true
 }
 
 var reasonForm = regexp.MustCompile(`^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$`)

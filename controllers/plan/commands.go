@@ -1,18 +1,18 @@
-package controllers
+package plan
 
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
 // A person gives commands by annotations on the TauDaemon. They make no new generation, so GitOps
 // tools don't take them for a change of the spec.
 
-// commandAnnotations are the annotations that the operator obeys.
-var commandAnnotations = []string{v1alpha1.AnnotationRelease, v1alpha1.AnnotationAcceptLedger, v1alpha1.AnnotationStop}
+// CommandAnnotations are the annotations that the operator obeys.
+var CommandAnnotations = []string{v1alpha1.AnnotationRelease, v1alpha1.AnnotationAcceptLedger, v1alpha1.AnnotationStop}
 
 // longestCommand bounds an annotation's value, in bytes. All commands must fit on the Lease.
 const longestCommand = 128
 
-// command returns the value of a command, or "" if it is not given or too long to be one.
-func command(td *v1alpha1.TauDaemon, annotation string) string {
+// Command returns the value of a command, or "" if it is not given or too long to be one.
+func Command(td *v1alpha1.TauDaemon, annotation string) string {
 	if value := td.Annotations[annotation]; len(value) <= longestCommand {
 		return value
 	}

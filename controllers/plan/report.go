@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"encoding/json"
@@ -14,31 +14,34 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// staleSlack is how late a report may be without the daemon being at fault. The API server, the
-// watch and the operator's queue take time too.
-const staleSlack = 5 * time.Second
+// LongestLease is the longest lease duration that a spec may ask for.
+const LongestLease = 10 * time.Minute
 
-// verdict says whether a report may be believed, and if not, why not.
-type verdict string
+// StaleSlack is how late a report may be without the daemon being at fault. The API server, the
+// watch and the operator's queue take time too.
+const StaleSlack = 5 * time.Second
+
+// Verdict says whether a report may be believed, and if not, why not.
+type Verdict string
 
 const (
-	// reportNone: there is no report of the current pod.
-	reportNone verdict = "None"
-	// reportUndecodable: the annotation can't be read.
-	reportUndecodable verdict = "Undecodable"
-	// reportOldPod: the report is from another pod than the current one.
-	reportOldPod verdict = "OldPod"
-	// reportOldEpoch: the report is from an epoch that has ended.
-	reportOldEpoch verdict = "OldEpoch"
-	// reportStale: the report is from the current pod, but too old.
-	reportStale verdict = "Stale"
-	// reportCurrent: the report is from the current pod, and young enough.
-	reportCurrent verdict = "Current"
+	// ReportNone: there is no report of the current pod.
+	ReportNone Verdict = "None"
+	// ReportUndecodable: the annotation can't be read.
+	ReportUndecodable Verdict = "Undecodable"
+	// ReportOldPod: the report is from another pod than the current one.
+	ReportOldPod Verdict = "OldPod"
+	// ReportOldEpoch: the report is from an epoch that has ended.
+	ReportOldEpoch Verdict = "OldEpoch"
+	// ReportStale: the report is from the current pod, but too old.
+	ReportStale Verdict = "Stale"
+	// ReportCurrent: the report is from the current pod, and young enough.
+	ReportCurrent Verdict = "Current"
 )
 
-// reportState is a report with the verdict on it.
-type reportState struct {
-	Verdict verdict
+// ReportState is a report with the verdict on it.
+type ReportState struct {
+	Verdict Verdict
 	// Report is set only for Current and Stale. No other report may reach status.
 	Report *v1alpha1.Report
 	// Last is the report on the Lease, whichever pod made it, or nil.
@@ -51,9 +54,9 @@ type reportState struct {
 	LeaseHeld bool
 }
 
-// current returns the report if the operator may act on it, else nil.
-func (h reportState) current() *v1alpha1.Report {
-	if h.Verdict == reportCurrent {
+// Current returns the report if the operator may act on it, else nil.
+func (h ReportState) Current() *v1alpha1.Report {
+	if h.Verdict == ReportCurrent {
 		return h.Report
 	}
 	return nil
@@ -79,29 +82,29 @@ func readReport(lease *coordinationv1.Lease) (s leaseReport) {
 
 // judgeReport judges the report on the Lease. seen is when this operator first saw the report. The
 // report's age is measured on the operator's clock, because the daemon's may be wrong.
-func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev1.Pod, s leaseReport, seen, now time.Time) reportState {
+func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev1.Pod, s leaseReport, seen, now time.Time) ReportState {
 	if s.encoded == "" {
-		return reportState{Verdict: reportNone, Detail: whySilent(lease)}
+		return ReportState{Verdict: ReportNone, Detail: whySilent(lease)}
 	}
 	if s.err != nil {
-		return reportState{Verdict: reportUndecodable, Detail: s.err.Error()}
+		return ReportState{Verdict: ReportUndecodable, Detail: s.err.Error()}
 	}
 	report := s.report
 	if pod == nil || report.PodUID != string(pod.UID) {
-		return reportState{Verdict: reportOldPod, Last: report,
+		return ReportState{Verdict: ReportOldPod, Last: report,
 			Detail: fmt.Sprintf("the report on the Lease is from pod UID %s, which is not the current pod", report.PodUID)}
 	}
 	if known := desired.Epoch(td); report.Epoch < known {
-		return reportState{Verdict: reportOldEpoch, Last: report,
+		return ReportState{Verdict: ReportOldEpoch, Last: report,
 			Detail: fmt.Sprintf("the report on the Lease is from epoch %d, expected %d or more", report.Epoch, known)}
 	}
-	h := reportState{Verdict: reportCurrent, Report: report, Last: report}
+	h := ReportState{Verdict: ReportCurrent, Report: report, Last: report}
 	holder := lease.Spec.HolderIdentity
 	h.LeaseHeld = holder != nil && *holder == report.PodUID+"/"+report.BootID
 	duration := runningLeaseDuration(td, lease)
-	limit := duration + staleSlack
+	limit := duration + StaleSlack
 	if age := now.Sub(seen); age >= limit {
-		h.Verdict = reportStale
+		h.Verdict = ReportStale
 		h.Detail = fmt.Sprintf("the last report came %s ago or more, expected one every %s", limit, duration/3)
 	} else {
 		h.Expires = limit - age
@@ -124,7 +127,7 @@ func whySilent(lease *coordinationv1.Lease) string {
 // times in it. The daemon writes it to the Lease. The spec may have an edit that is still held.
 func runningLeaseDuration(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease) time.Duration {
 	if seconds := ptr.Deref(lease.Spec.LeaseDurationSeconds, 0); seconds > 0 {
-		return min(time.Duration(seconds)*time.Second, longestLease)
+		return min(time.Duration(seconds)*time.Second, LongestLease)
 	}
 	return desired.LeaseDuration(td)
 }

@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 const (
@@ -15,19 +16,19 @@ const (
 	warning = corev1.EventTypeWarning
 )
 
-// note is an Event that will be written.
-type note struct{ Type, Reason, Action, Message string }
+// Event is an Event that will be written.
+type Event struct{ Type, Reason, Action, Message string }
 
-// transitions returns the Events about the change from one status to the next. There is none if
+// Transitions returns the Events about the change from one status to the next. There is none if
 // nothing important changed, however often a pass runs.
-func transitions(before, after *v1alpha1.TauDaemonStatus) []note {
-	var notes []note
+func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
+	var notes []Event
 	became := func(kind string, status metav1.ConditionStatus) (*metav1.Condition, bool) {
 		was, is := meta.FindStatusCondition(before.Conditions, kind), meta.FindStatusCondition(after.Conditions, kind)
 		return is, is != nil && is.Status == status && (was == nil || was.Status != status)
 	}
 	add := func(eventType, reason, action, message string) {
-		notes = append(notes, note{eventType, reason, action, message})
+		notes = append(notes, Event{eventType, reason, action, message})
 	}
 
 	if c, yes := became(v1alpha1.ConditionStalled, metav1.ConditionTrue); yes && after.RefusedHead == nil { // else the refusal is the Event
@@ -47,7 +48,7 @@ func transitions(before, after *v1alpha1.TauDaemonStatus) []note {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RefusedHead != nil && after.RefusedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger is believed again, after %s", refusalText(before.RefusedHead)))
+		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger is believed again, after %s", plan.RefusalText(before.RefusedHead)))
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
 		add(normal, "Released", "Release", fmt.Sprintf("quarantine %s (%s) has ended", before.Quarantine.Incident, before.Quarantine.Reason))
@@ -82,8 +83,8 @@ func transitions(before, after *v1alpha1.TauDaemonStatus) []note {
 
 // updateWaits lists the reasons of UpToDate that are worth an Event, with the Event's type.
 var updateWaits = map[string]string{
-	v1alpha1.ReasonUpdateHeld: normal, v1alpha1.ReasonChangingMode: normal, ReasonHoldsPosition: normal, ReasonOthersFirst: normal,
-	ReasonUpdateStopped: warning, ReasonUpdateFailed: warning, ReasonVolumeTooSmall: warning,
+	v1alpha1.ReasonUpdateHeld: normal, v1alpha1.ReasonChangingMode: normal, plan.ReasonHoldsPosition: normal, plan.ReasonOthersFirst: normal,
+	plan.ReasonUpdateStopped: warning, plan.ReasonUpdateFailed: warning, plan.ReasonVolumeTooSmall: warning,
 }
 
 func epochOf(s *v1alpha1.TauDaemonStatus) int64 {
@@ -91,14 +92,4 @@ func epochOf(s *v1alpha1.TauDaemonStatus) int64 {
 		return 0
 	}
 	return s.Daemon.Epoch
-}
-
-// announce writes the Events.
-func (r *Reconciler) announce(td *v1alpha1.TauDaemon, lists ...[]note) {
-	const longest = 1024 // the API's limit of an Event's note
-	for _, list := range lists {
-		for _, n := range list {
-			r.Recorder.Eventf(td, nil, n.Type, n.Reason, n.Action, "%s", clip(n.Message, longest))
-		}
-	}
 }

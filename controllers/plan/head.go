@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"fmt"
@@ -10,17 +10,17 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness"
 )
 
-// anchorInterval is how long the anchor on the volume claim may be behind the head in status. Only
+// AnchorInterval is how long the anchor on the volume claim may be behind the head in status. Only
 // a resource that is made anew needs the anchor, and writing it at every report would double the
 // operator's writes. A first head, a new key, a new origin and an orderly stop are written at once.
-const anchorInterval = 10 * time.Minute
+const AnchorInterval = 10 * time.Minute
 
 // longestHalt bounds the reason of a halt that is ordered, in bytes.
 const longestHalt = 512
 
-// headState is what is known of the ledger, and the verdict on the reported head. Package witness
+// HeadState is what is known of the ledger, and the verdict on the reported head. Package witness
 // judges.
-type headState struct {
+type HeadState struct {
 	// Before is the head witnessed last of the agent's ledger. It comes from status, or from the
 	// claim's anchor if status has none.
 	Before *v1alpha1.LedgerReport
@@ -36,9 +36,9 @@ type headState struct {
 	Refused *v1alpha1.RefusedHead
 }
 
-// witness judges the reported head against what is known. It counts the reports that lack a proof
+// ObserveHead judges the reported head against what is known. It counts the reports that lack a proof
 // although the operator asked for one.
-func (o *observed) witness(newReport bool) {
+func (o *Observed) ObserveHead(newReport bool) {
 	w, td := &o.HeadState, o.TauDaemon
 	w.Refused = td.Status.RefusedHead
 	if o.Claim != nil {
@@ -49,17 +49,17 @@ func (o *observed) witness(newReport bool) {
 	} else {
 		w.Before = w.anchorOf(o.ledger())
 	}
-	accepted := command(td, v1alpha1.AnnotationAcceptLedger)
+	accepted := Command(td, v1alpha1.AnnotationAcceptLedger)
 	if newReport {
-		o.memory.counted = false
+		o.Memory.counted = false
 	}
-	r := o.ReportState.current()
+	r := o.ReportState.Current()
 	if r == nil || r.Ledger == nil || r.Ledger.Size == 0 || witness.Stands(td.Status.RefusedHead, r.Epoch, accepted) {
 		return
 	}
 	w.Head = r.Ledger
-	before := o.memory.waited
-	if o.memory.counted {
+	before := o.Memory.waited
+	if o.Memory.counted {
 		before--
 	}
 	w.Verdict = witness.Judge(witness.Case{Before: w.Before, BeforeErr: w.BeforeErr, AcceptOrigin: accepted, Head: r.Ledger, Proof: r.Proof,
@@ -69,10 +69,10 @@ func (o *observed) witness(newReport bool) {
 		// Only reports from after the question count. A daemon that does not tick may have no
 		// ledger to prove anything with, and does not trade.
 		if newReport && r.Phase == v1alpha1.PhaseRunning && o.asked() {
-			o.memory.waited, o.memory.counted = o.memory.waited+1, true
+			o.Memory.waited, o.Memory.counted = o.Memory.waited+1, true
 		}
 	case witness.Accepted:
-		w.Refused, o.memory.waited, o.memory.counted = nil, 0, false
+		w.Refused, o.Memory.waited, o.Memory.counted = nil, 0, false
 	case witness.Refused:
 		w.Refused = refusal(r, w.Verdict)
 	}
@@ -80,7 +80,7 @@ func (o *observed) witness(newReport bool) {
 
 // fromStatus returns the head that status shows, or nil if that is of another ledger than the one
 // in folder. Status keeps the head of the mode or market before until the new ledger has one.
-func (w *headState) fromStatus(status *v1alpha1.LedgerReport, folder string) *v1alpha1.LedgerReport {
+func (w *HeadState) fromStatus(status *v1alpha1.LedgerReport, folder string) *v1alpha1.LedgerReport {
 	for other, a := range w.Anchors {
 		if status != nil && other != folder && a.Origin == status.Origin {
 			return nil
@@ -90,7 +90,7 @@ func (w *headState) fromStatus(status *v1alpha1.LedgerReport, folder string) *v1
 }
 
 // anchorOf returns the head that the claim has of the ledger in folder, or nil.
-func (w *headState) anchorOf(folder string) *v1alpha1.LedgerReport {
+func (w *HeadState) anchorOf(folder string) *v1alpha1.LedgerReport {
 	a, found := w.Anchors[folder]
 	if !found {
 		return nil
@@ -103,30 +103,30 @@ func refusal(r *v1alpha1.Report, v witness.Verdict) *v1alpha1.RefusedHead {
 	h := r.Ledger
 	return &v1alpha1.RefusedHead{
 		Origin: h.Origin, Size: h.Size, Head: h.Head, Root: h.Root, Key: h.Key, Signature: h.Signature,
-		Epoch: r.Epoch, Reason: v.Reason, Expected: clip(v.Expected, longest), Found: clip(v.Found, longest),
+		Epoch: r.Epoch, Reason: v.Reason, Expected: Clip(v.Expected, longest), Found: Clip(v.Found, longest),
 	}
 }
 
-// accepted returns the head that this pass accepts, or nil.
-func (w *headState) accepted() *v1alpha1.LedgerReport {
+// Accepted returns the head that this pass accepts, or nil.
+func (w *HeadState) Accepted() *v1alpha1.LedgerReport {
 	if w.Head == nil || w.Verdict.Outcome != witness.Accepted {
 		return nil
 	}
 	return w.Head
 }
 
-// unproven reports whether the present head is not believed yet.
-func (w *headState) unproven() bool { return w.Head != nil && w.Verdict.Outcome == witness.Unproven }
+// Unproven reports whether the present head is not believed yet.
+func (w *HeadState) Unproven() bool { return w.Head != nil && w.Verdict.Outcome == witness.Unproven }
 
 // halt returns the reason of the halt that a refusal orders, or "".
-func (w *headState) halt() string {
+func (w *HeadState) halt() string {
 	if w.Refused == nil {
 		return ""
 	}
-	return clip(refusalText(w.Refused), longestHalt)
+	return Clip(RefusalText(w.Refused), longestHalt)
 }
 
-func refusalText(r *v1alpha1.RefusedHead) string {
+func RefusalText(r *v1alpha1.RefusedHead) string {
 	return fmt.Sprintf("%s: expected %s, found %s", r.Reason, r.Expected, r.Found)
 }
 
@@ -134,23 +134,23 @@ func refusalText(r *v1alpha1.RefusedHead) string {
 // already knows. So the usual report causes no write to the Lease. A daemon whose last report
 // proved nothing must learn which head to prove from. With a new Lease it must learn what its
 // ledger has to continue.
-func (o *observed) unknownToDaemon() v1alpha1.Witnessed {
+func (o *Observed) unknownToDaemon() v1alpha1.Witnessed {
 	w := &o.HeadState
-	var news v1alpha1.Witnessed
+	var told v1alpha1.Witnessed
 	if w.Before == nil {
-		return news
+		return told
 	}
-	if accept := command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger); accept != w.Before.Origin {
-		news.AcceptOrigin = accept
+	if accept := Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger); accept != w.Before.Origin {
+		told.AcceptOrigin = accept
 	}
 	reported := o.Lease != nil && o.Lease.Annotations[v1alpha1.AnnotationReport] != ""
-	if !reported || w.unproven() || w.Refused != nil {
-		news = headOf(w.Before, news.AcceptOrigin)
+	if !reported || w.Unproven() || w.Refused != nil {
+		told = headOf(w.Before, told.AcceptOrigin)
 	}
-	if next := w.accepted(); next != nil && news.AcceptOrigin == next.Origin {
-		news.AcceptOrigin = ""
+	if next := w.Accepted(); next != nil && told.AcceptOrigin == next.Origin {
+		told.AcceptOrigin = ""
 	}
-	return news
+	return told
 }
 
 func headOf(k *v1alpha1.LedgerReport, accept string) v1alpha1.Witnessed {
@@ -161,7 +161,7 @@ func headOf(k *v1alpha1.LedgerReport, accept string) v1alpha1.Witnessed {
 // the spec keeps, up to the head on the volume claim. That head outlives the resource, so nobody
 // can later forge the deleted records. While a head is refused, everything is evidence, and nothing
 // is deleted.
-func (o *observed) retention() v1alpha1.RetentionCommand {
+func (o *Observed) retention() v1alpha1.RetentionCommand {
 	keep, a := o.TauDaemon.Spec.Ledger.Retention.Value(), o.HeadState.anchorOf(o.ledger())
 	known := o.HeadState.Before
 	if keep <= 0 || a == nil || a.Root == "" || known == nil || known.Origin != a.Origin || known.Size < a.Size ||
@@ -173,13 +173,13 @@ func (o *observed) retention() v1alpha1.RetentionCommand {
 
 // asked reports whether the Lease already says what the daemon must learn. Then its next report
 // answers.
-func (o *observed) asked() bool { return desired.Asks(o.Lease, o.unknownToDaemon()) }
+func (o *Observed) asked() bool { return desired.Asks(o.Lease, o.unknownToDaemon()) }
 
 // anchorsDue returns the anchors that have to be written to the claim now, or nil. While no pod
 // runs, the anchor has the last head: the next pod may have the ledger of another mode.
-func (o *observed) anchorsDue() desired.Anchors {
+func (o *Observed) anchorsDue() desired.Anchors {
 	w, folder := &o.HeadState, o.ledger()
-	head := w.accepted()
+	head := w.Accepted()
 	if head == nil && o.Pod == nil {
 		head = w.Before
 	}
@@ -188,7 +188,7 @@ func (o *observed) anchorsDue() desired.Anchors {
 	}
 	if was, found := w.Anchors[folder]; found && was.Origin == head.Origin && was.Key == head.Key {
 		age := o.Now.Sub(was.Time.Time)
-		early := age >= 0 && age < anchorInterval && o.Pod != nil && o.ReportState.Report.Phase == v1alpha1.PhaseRunning
+		early := age >= 0 && age < AnchorInterval && o.Pod != nil && o.ReportState.Report.Phase == v1alpha1.PhaseRunning
 		if early || was.Size == head.Size && was.Head == head.Head {
 			return nil
 		}

@@ -1,0 +1,604 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+type scene = plantest.Scene
+
+// applied puts the new template into the StatefulSet, while the pod still has the old one.
+func applied(s *scene, p v1alpha1.UpdatePolicy) {
+	s.Policy(p)
+	s.Running, s.OldPod = s.TD.Spec.DeepCopy(), true
+}
+
+// waiting sets since when the pod is not up to date.
+func waiting(s *scene, d time.Duration) {
+	s.TD.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionFalse,
+		Reason: plan.ReasonHoldsPosition, LastTransitionTime: metav1.NewTime(s.Now.Add(-d))}}
+}
+
+func terminating(s *scene) { s.Pod.DeletionTimestamp = &metav1.Time{Time: s.Now} }
+
+func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
+	const (
+		wanted   = "wanted"
+		approved = "approved"
+		none     = "none"
+	)
+	for name, test := range map[string]struct {
+		given    func(*scene)
+		template string
+		deletes  bool
+		held     string
+		rest     bool
+	}{
+		"nothing changed: the same, no delete": {func(*scene) {}, wanted, false, "", false},
+		"first template: at once": {func(s *scene) {
+			s.NoSet, s.NoPod = true, true
+			s.Policy(v1alpha1.UpdateManual)
+		}, wanted, false, "", false},
+		"Automatic: at once, and the pod stays for now": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateAutomatic)
+		}, wanted, false, "", true},
+		"Automatic, position held: an edit is at once all the same": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+		}, wanted, false, "", true},
+		"Automatic, template not seen by its controller": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic); s.Unseen = true },
+			wanted, false, "", true},
+		"Automatic, template seen: the pod goes": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic) }, wanted, true, "", true},
+		"Automatic, pod terminating already: no second delete": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic); terminating(s) },
+			wanted, false, "", true},
+		"Automatic, suspended: the StatefulSet ends the pod": {func(s *scene) {
+			applied(s, v1alpha1.UpdateAutomatic)
+			s.TD.Spec.Suspend = true
+		}, wanted, false, "", true},
+		"Automatic, flattening before a stop: no delete": {func(s *scene) {
+			applied(s, v1alpha1.UpdateAutomatic)
+			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
+		}, wanted, false, "", true},
+		"OnQuiet, quiet: it rests first": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet) }, approved, false, "buy nothing", true},
+		"OnQuiet, at rest": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.Report.Resting = true
+		}, wanted, false, "", true},
+		"OnQuiet, still at rest": {func(s *scene) {
+			applied(s, v1alpha1.UpdateOnQuiet)
+			s.Report.Resting = true
+		}, wanted, true, "", true},
+		"OnQuiet, no longer quiet, or the operator was away": {func(s *scene) {
+			applied(s, v1alpha1.UpdateOnQuiet)
+			s.Report.Position.Quantity = "1"
+		}, approved, false, "position of 1", false},
+		"OnQuiet, position held": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.Report.Position.Quantity = "0.5"
+		}, approved, false, "position of 0.5", false},
+		"OnQuiet, intent open": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Report.OpenIntent = true },
+			approved, false, "outcome of an order", false},
+		"OnQuiet, quarantine": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.Report.Quarantine.Active = true
+		}, approved, false, "quarantine", false},
+		"OnQuiet, no report of a pod that has a ledger": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Report = nil }, approved,
+			false, "report", false},
+		"OnQuiet, stale report": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Now = s.Now.Add(time.Hour) }, approved, false,
+			"report", false},
+		"OnQuiet, pod that never had a ledger": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.Report, s.TD.Status.Ledger = nil, nil
+		}, wanted, false, "", true},
+		"OnQuiet, suspended and gone": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.TD.Spec.Suspend, s.NoPod, s.Replicas = true, true, 0
+		}, wanted, false, "", false},
+		"OnQuiet, pod gone with its node": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			s.NoPod = true
+		}, approved, false, "report",
+			false},
+		"Manual, pod runs":            {func(s *scene) { s.Policy(v1alpha1.UpdateManual) }, approved, false, "delete pod", false},
+		"Manual, pod deleted by hand": {func(s *scene) { s.Policy(v1alpha1.UpdateManual); terminating(s) }, wanted, false, "", true},
+		"Manual, pod evicted": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateManual)
+			terminating(s)
+			s.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
+		}, approved, false, "delete pod", false},
+		"Manual, pod gone unseen": {func(s *scene) { s.Policy(v1alpha1.UpdateManual); s.NoPod = true }, approved, false,
+			"delete pod", false},
+
+		"new version, flat: it rests first": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+		}, approved, false, "buy nothing", true},
+		"new version, at rest": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Resting = true
+		}, wanted, false, "", true},
+		"new version, it bought before it rested": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Resting, s.Report.Position.Quantity = true, "1"
+		}, approved, false, "position of 1", false},
+		"new version, position held": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+		}, approved, false,
+			"from 2026-01-03T03:04:05Z on the agent does not wait for that, and keeps its position", false},
+		"new version, position held for a day less a second": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+			waiting(s, plan.LongestWait-time.Second)
+		}, approved, false, "position of 1", false},
+		"new version, position held for a day": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+			waiting(s, plan.LongestWait)
+		}, wanted, false, "", true},
+		"new version, others are first": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Resting, s.NoSlot = true, &plan.Problem{Reason: plan.ReasonOthersFirst, Message: "others are first"}
+		}, approved, false, "others are first", false},
+		"new version, halted with a position": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, "1"
+		}, wanted, false, "", true},
+		"new version, daemon that can't start": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report = nil
+			s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+		}, wanted, false, "", true},
+		"new version, not heard for an hour": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Now = s.Now.Add(time.Hour)
+		}, approved,
+			false, "report", false},
+		"new version, unhealthy with the one before": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+			waiting(s, time.Minute)
+			s.TD.Status.Conditions[0].Reason = plan.ReasonUpdateFailed
+		}, wanted, false, "", true},
+		"new version, pod deleted by hand": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity = "1"
+			terminating(s)
+		}, wanted, false, "", true},
+		"new version, Manual": {func(s *scene) { s.Upgrade(v1alpha1.UpdateManual) }, approved, false, "delete pod", false},
+		"new version and an edit: at once": {func(s *scene) {
+			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Report.Position.Quantity, s.NewOperator = "1", false
+		}, wanted, false, "", true},
+
+		"invalid configuration: the approved one": {func(s *scene) {
+			s.TD.Spec.Economics.TradeQuantity = "0"
+		}, approved, false, "", false},
+		"invalid configuration, nothing approved": {func(s *scene) {
+			s.TD.Spec.Economics.TradeQuantity = "0"
+			s.NoSet, s.NoPod = true, true
+		}, none, false, "", false},
+		"earlier resource still leaving, no StatefulSet": {func(s *scene) {
+			s.NoSet, s.NoPod = true, true
+			s.Leaving = []string{"StatefulSet x"}
+		}, none, false, "", false},
+		"Service taken: edits go on": {func(s *scene) {
+			applied(s, v1alpha1.UpdateAutomatic)
+			s.Taken = []string{"Service x"}
+		}, wanted, true, "", true},
+		"ServiceAccount taken: the pod stays": {func(s *scene) {
+			applied(s, v1alpha1.UpdateAutomatic)
+			s.Taken = []string{"ServiceAccount x"}
+		}, approved, false, "", false},
+		"name taken, nothing runs yet": {func(s *scene) { s.NoSet, s.NoPod = true, true; s.Taken = []string{"Service x"} },
+			none, false, "", false},
+		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.ImageRefused = "evil" },
+			approved, false, "", false},
+		"image not allowed, and the Service taken too": {func(s *scene) {
+			s.Policy(v1alpha1.UpdateAutomatic)
+			s.ImageRefused, s.Taken = "evil", []string{"Service x"}
+		}, approved, false, "", false},
+		"claim being deleted: the pod, which still holds it, stays": {func(s *scene) {
+			applied(s, v1alpha1.UpdateAutomatic)
+			s.Claim = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: s.Now}}}
+		}, approved, false, "", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			test.given(s)
+			o := s.Observed()
+			p := plan.Decide(o)
+			got := none
+			switch {
+			case p.Template == nil:
+			case o.Wanted != nil && p.Template == o.Wanted.Template:
+				got = wanted
+			default:
+				got = approved
+			}
+			if got != test.template {
+				t.Errorf("template: expected %s, found %s", test.template, got)
+			}
+			if (p.DeletePod != "") != test.deletes {
+				t.Errorf("delete of the pod: expected %v, found %q", test.deletes, p.DeletePod)
+			}
+			held := ""
+			if p.Held != nil {
+				held = p.Held.Message
+			}
+			if (held != "") != (test.held != "") || !strings.Contains(held, test.held) {
+				t.Errorf("held: expected %q, found %q", test.held, held)
+			}
+			if p.Commands.Rest != test.rest {
+				t.Errorf("rest: expected %v, found %v", test.rest, p.Commands.Rest)
+			}
+		})
+	}
+}
+
+// TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns: two daemons never share a volume, and no live
+// position is left alone.
+func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
+	toLive := func(s *scene) { plantest.OnKraken("kraken")(&s.TD.Spec) }
+	toPaper := func(s *scene) { s.Live(); s.TD.Spec.Mode = v1alpha1.ModePaper }
+	gone := func(s *scene) { s.NoPod, s.Replicas = true, 0 }
+	for name, test := range map[string]struct {
+		given         func(*scene)
+		replicas      int32
+		newLedger     bool
+		rest, flatten bool
+		held          string
+	}{
+		"paper to live: the pod stops": {toLive, 0, false, false, false, "the pod stops"},
+		"paper to live with a simulated position": {func(s *scene) {
+			toLive(s)
+			s.Report.Position.Quantity = "1"
+		}, 0, false, false, false, "the pod stops"},
+		"paper to live, pod terminating": {func(s *scene) {
+			toLive(s)
+			terminating(s)
+			s.Replicas = 0
+		}, 0, false, false, false, "the pod stops"},
+		"paper to live, nothing runs": {func(s *scene) { toLive(s); gone(s) }, 1, true, false, false, ""},
+		"paper to live, the volume would go with the resource": {func(s *scene) {
+			toLive(s)
+			gone(s)
+			s.Claim = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Name: "ledger", OwnerReferences: []metav1.OwnerReference{
+				*metav1.NewControllerRef(s.TD, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
+			s.Claim.Spec.AccessModes = []corev1.PersistentVolumeAccessMode{s.TD.Spec.Ledger.Volume.AccessMode}
+		}, 0, false, false, false, "PersistentVolumeClaim ledger"},
+		"paper to live, its controller has not seen it": {func(s *scene) {
+			toLive(s)
+			gone(s)
+			s.Unseen = true
+		}, 0, false, false, false, "the pod stops"},
+		"paper to live, Manual": {func(s *scene) {
+			toLive(s)
+			s.TD.Spec.UpdatePolicy = v1alpha1.UpdateManual
+		}, 1, false, false, false, "delete pod"},
+		"another market on paper": {func(s *scene) {
+			s.TD.Spec.Market = "BTC/USD"
+		}, 0, false, false, false, "the pod stops"},
+		"live to paper: it rests first": {toPaper, 1, false, true, false, "not confirmed"},
+		"live to paper with a position": {func(s *scene) {
+			toPaper(s)
+			s.Report.Resting, s.Report.Position.Quantity = true, "1"
+		}, 1, false, true, false, "holds 1"},
+		"live to paper with a position, onStop Flatten": {func(s *scene) {
+			toPaper(s)
+			s.TD.Spec.OnStop = v1alpha1.StopFlatten
+			s.Report.Position.Quantity = "1"
+		}, 1, false, true, true, "holds 1"},
+		"live to paper with an open order": {func(s *scene) {
+			toPaper(s)
+			s.Report.Resting, s.Report.OpenIntent = true, true
+		}, 1, false, true, false, "holds"},
+		"live to paper, not heard": {func(s *scene) {
+			toPaper(s)
+			s.Now = s.Now.Add(time.Hour)
+		}, 1, false, true, false, "last report"},
+		"live to paper, sold": {func(s *scene) {
+			toPaper(s)
+			s.Report.Resting = true
+		}, 0, false, true, false, "the pod stops"},
+		"live to paper, sold and gone": {func(s *scene) {
+			toPaper(s)
+			s.Report.Resting = true
+			gone(s)
+		}, 1, true, true, false, ""},
+		"live to paper, stopped with a position": {func(s *scene) {
+			toPaper(s)
+			s.Report.Position.Quantity = "1"
+			s.TD.Spec.Suspend = true
+			gone(s)
+		}, 0, false, true, false, "is stopped"},
+		"live to paper, gone with its node and position": {func(s *scene) {
+			toPaper(s)
+			s.Report.Position.Quantity = "1"
+			s.NoPod = true
+		}, 1, false, true, false, "holds 1"},
+		"live to paper, the Lease's report lost, was flat": {func(s *scene) {
+			toPaper(s)
+			s.Report = nil
+			gone(s)
+		}, 1, false, true, false, "is lost"},
+		"live to paper, the Lease's report lost, held": {func(s *scene) {
+			toPaper(s)
+			s.TD.Status.Position = &v1alpha1.PositionReport{Quantity: "1"}
+			s.Report = nil
+			gone(s)
+		}, 1, false, true, false, "held 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			test.given(s)
+			o := s.Observed()
+			if o.WantedErr != nil {
+				t.Fatal(o.WantedErr)
+			}
+			p := plan.Decide(o)
+			held := ""
+			if p.Held != nil {
+				held = p.Held.Message
+			}
+			if p.Replicas != test.replicas || p.NewLedger != test.newLedger || p.Commands.Rest != test.rest || p.Commands.Flatten != test.flatten ||
+				!strings.Contains(held, test.held) || (held == "") != (test.held == "") {
+				t.Errorf("expected %+v, found replicas %d, new ledger %v, rest %v, flatten %v, held %q", test, p.Replicas, p.NewLedger,
+					p.Commands.Rest, p.Commands.Flatten, held)
+			}
+			if (p.Template == o.Wanted.Template) != test.newLedger {
+				t.Errorf("expected the new template only with the new ledger, found %+v", p.Template)
+			}
+		})
+	}
+}
+
+func TestStopSellsFirstOnlyWithFlattenAndOnlyForSoLong(t *testing.T) {
+	suspend := func(s *scene) { s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten }
+	annotated := func(value string) func(*scene) {
+		return func(s *scene) { s.TD.Annotations = map[string]string{v1alpha1.AnnotationStop: value} }
+	}
+	deletion := func(s *scene) {
+		s.TD.DeletionTimestamp, s.TD.Spec.OnStop = &metav1.Time{Time: s.Now}, v1alpha1.StopFlatten
+		s.TD.Finalizers = []string{"taudaemon.io/flatten"}
+	}
+	for name, test := range map[string]struct {
+		given      func(*scene)
+		replicas   int32
+		flatten    bool
+		flattening bool
+		gaveUp     bool
+		release    bool
+	}{
+		"running":                       {func(*scene) {}, 1, false, false, false, false},
+		"suspend with Keep":             {func(s *scene) { s.TD.Spec.Suspend = true }, 0, false, false, false, false},
+		"suspend with Flatten":          {suspend, 1, true, true, false, false},
+		"flat, but the order not heard": {func(s *scene) { suspend(s); s.Report.Draining = false }, 1, true, true, false, false},
+		"heard, position left": {func(s *scene) { suspend(s); s.Report.Draining = true; s.Report.Position.Quantity = "1" }, 1, true,
+			true, false, false},
+		"heard, outcome open": {func(s *scene) { suspend(s); s.Report.Draining = true; s.Report.OpenIntent = true }, 1, true, true,
+			false, false},
+		"heard and flat": {func(s *scene) { suspend(s); s.Report.Draining = true }, 0, true, false, false, false},
+		"stale report": {func(s *scene) { suspend(s); s.Report.Draining = true; s.Now = s.Now.Add(time.Hour) }, 1, true, true,
+			false, false},
+		"time is over": {func(s *scene) {
+			suspend(s)
+			s.FlattenSince = s.Now.Add(-plan.FlattenLimit(s.TD))
+		}, 0, true, false, true, false},
+		"halted daemon": {func(s *scene) {
+			suspend(s)
+			s.Report.Phase = v1alpha1.PhaseHalted
+		}, 0, true, false, true, false},
+		"pod gone":                  {func(s *scene) { suspend(s); s.NoPod = true }, 0, false, false, false, false},
+		"scaled to zero, pod going": {func(s *scene) { suspend(s); s.Replicas = 0 }, 0, true, false, false, false},
+		"deletion with Flatten":     {deletion, 1, true, true, false, false},
+		"deletion, sold": {func(s *scene) {
+			deletion(s)
+			s.Report.Draining = true
+		}, 0, true, false, false, true},
+		"deletion, time is over": {func(s *scene) {
+			deletion(s)
+			s.FlattenSince = s.Now.Add(-plan.FlattenLimit(s.TD))
+		}, 0, true, false, true, true},
+		"deletion of a suspended one": {func(s *scene) {
+			deletion(s)
+			s.NoPod, s.Replicas = true, 0
+		}, 0, false, false, false, true},
+		"deletion with Keep": {func(s *scene) {
+			deletion(s)
+			s.TD.Spec.OnStop = v1alpha1.StopKeep
+		}, 0, false, false, false, true},
+		"annotation Keep":    {annotated("Keep"), 0, false, false, false, false},
+		"annotation Flatten": {annotated("Flatten"), 1, true, true, false, false},
+		"annotation Keep beside suspend with Flatten": {func(s *scene) {
+			suspend(s)
+			annotated("Keep")(s)
+		}, 0, false, false, false, false},
+		"annotation with a typing error stops and keeps": {func(s *scene) {
+			s.TD.Spec.OnStop = v1alpha1.StopFlatten
+			annotated("flaten")(s)
+		}, 0, false,
+			false, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			test.given(s)
+			p := plan.Decide(s.Observed())
+			if p.Replicas != test.replicas || p.Commands.Flatten != test.flatten || p.Flattening != test.flattening ||
+				(p.GaveUp != "") != test.gaveUp || p.ReleaseFinalizer != test.release {
+				t.Errorf("expected %+v, found replicas %d, flatten %v, flattening %v, gave up %q, release %v",
+					test, p.Replicas, p.Commands.Flatten, p.Flattening, p.GaveUp, p.ReleaseFinalizer)
+			}
+		})
+	}
+}
+
+func TestAdoptedClaimThatCannotBeWhatTheSpecAsksStalls(t *testing.T) {
+	for name, test := range map[string]struct {
+		given func(*scene)
+		want  string
+	}{
+		"as asked":          {func(*scene) {}, ""},
+		"other class":       {func(s *scene) { s.TD.Spec.Ledger.Volume.StorageClassName = ptr.To("fast") }, "storageClassName"},
+		"other access mode": {func(s *scene) { s.TD.Spec.Ledger.Volume.AccessMode = corev1.ReadWriteOnce }, "accessModes"},
+		"class left open":   {func(s *scene) { s.Claim.Spec.StorageClassName = ptr.To("any") }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			s.Claim = &corev1.PersistentVolumeClaim{Spec: corev1.PersistentVolumeClaimSpec{
+				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOncePod}, StorageClassName: ptr.To("slow")}}
+			test.given(s)
+			p := plan.Decide(s.Observed())
+			if (p.Stalled != nil) != (test.want != "") || p.Stalled != nil && (p.Stalled.Reason != plan.ReasonVolumeMismatch ||
+				!strings.Contains(p.Stalled.Message, test.want)) {
+				t.Errorf("expected a stall about %q, found %+v", test.want, p.Stalled)
+			}
+		})
+	}
+}
+
+func TestADaemonOnAnAccountInUseIsStopped(t *testing.T) {
+	s := plantest.New(t)
+	s.Live()
+	o := s.Observed()
+	o.AccountUser = "TauDaemon other/agent"
+	if p := plan.Decide(o); p.Replicas != 0 || p.HandsOff || p.Stalled == nil || p.Stalled.Reason != v1alpha1.ReasonAccountInUse {
+		t.Errorf("running: expected 0 replicas and AccountInUse, found %d and %+v", p.Replicas, p.Stalled)
+	}
+	s.NoSet, s.NoPod = true, true
+	o = s.Observed()
+	o.AccountUser = "TauDaemon other/agent"
+	if p := plan.Decide(o); !p.HandsOff || p.Template != nil {
+		t.Errorf("not running: expected nothing applied, found %+v", p)
+	}
+}
+
+func TestAnAgentOnPaperGoesOnWhileTheAccountIsTaken(t *testing.T) {
+	s := plantest.New(t)
+	plantest.OnKraken("kraken")(&s.TD.Spec)
+	o := s.Observed()
+	o.AccountUser = "TauDaemon other/agent"
+	if p := plan.Decide(o); p.Replicas != 1 || p.Template != o.Applied || p.Stalled == nil || p.Stalled.Reason != v1alpha1.ReasonAccountInUse {
+		t.Errorf("expected the paper pod and AccountInUse, found %d replicas and %+v", p.Replicas, p.Stalled)
+	}
+}
+
+// TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld: a daemon may buy after its last report, and
+// then die with its node.
+func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		paper     bool
+	}{
+		"it shut down in order":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 4, true},
+		"it halted":                     {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, 4, true},
+		"it rested":                     {func(s *scene) { s.Report.Resting = true }, 4, true},
+		"it was free to buy":            {func(*scene) {}, 4, false},
+		"its report is lost":            {func(s *scene) { s.Report = nil }, 4, false},
+		"a later daemon took the Lease": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 5, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			s.Live()
+			s.TD.Spec.Mode, s.TD.Spec.Suspend, s.NoPod, s.Replicas = v1alpha1.ModePaper, true, true, 0
+			s.TD.Status.Position = &v1alpha1.PositionReport{Quantity: "0"}
+			test.given(s)
+			o := s.Observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			p := plan.Decide(o)
+			if p.NewLedger != test.paper {
+				t.Fatalf("mode Paper begins: expected %t, found %t", test.paper, p.NewLedger)
+			}
+			if !test.paper && !(strings.Contains(p.Held.Message, "spec.suspend") && strings.Contains(p.Held.Message, "run again")) {
+				t.Errorf("expected a message that names the stop and the way out, found %q", p.Held.Message)
+			}
+		})
+	}
+}
+
+func TestAnEvictionDoesNotCancelAFlatten(t *testing.T) {
+	for name, test := range map[string]struct {
+		given         func(*scene)
+		waits, gaveUp bool
+	}{
+		"shut down with a position": {func(*scene) {}, true, false},
+		"gone before status showed the position": {func(s *scene) {
+			s.NoPod = true
+		}, true, false},
+		"shut down with an open order": {func(s *scene) {
+			s.Report.Position.Quantity, s.Report.OpenIntent = "0", true
+		}, true, false},
+		"shut down without a position": {func(s *scene) { s.Report.Position.Quantity = "0" }, false, false},
+		"the time for the sale is over": {func(s *scene) {
+			s.FlattenSince = s.Now.Add(-plan.FlattenLimit(s.TD))
+		}, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
+			s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseStopped, "1"
+			terminating(s)
+			test.given(s)
+			p := plan.Decide(s.Observed())
+			if p.Flattening != test.waits || (p.Replicas == 1) != test.waits || (p.GaveUp != "") != test.gaveUp {
+				t.Errorf("expected a next pod that sells: %t, and giving up: %t; found %d replicas and %q", test.waits, test.gaveUp,
+					p.Replicas, p.GaveUp)
+			}
+		})
+	}
+}
+
+func TestWithOnQuietAnEditReachesAnAgentThatCannotStart(t *testing.T) {
+	silent := func(s *scene) { s.Report.PodUID, s.Report.Phase = "before", v1alpha1.PhaseStopped }
+	halts := func(quantity string) func(*scene) {
+		return func(s *scene) { s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, quantity }
+	}
+	for name, test := range map[string]struct {
+		given     func(*scene)
+		lastEpoch int32
+		waits     bool
+	}{
+		"the pod before held nothing":         {silent, 4, false},
+		"the pod before held a position":      {func(s *scene) { silent(s); s.Report.Position.Quantity = "1" }, 4, true},
+		"the pod before was free to buy":      {func(s *scene) { s.Report.PodUID = "before" }, 4, true},
+		"the silent daemon took the Lease":    {silent, 5, true},
+		"it halted before it read its ledger": {halts(""), 4, false},
+		"it halted with a position":           {halts("1"), 4, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			s.Policy(v1alpha1.UpdateOnQuiet)
+			test.given(s)
+			o := s.Observed()
+			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
+			held := plan.Decide(o).Held
+			if (held != nil) != test.waits {
+				t.Fatalf("expected the edit to wait: %t, found %+v", test.waits, held)
+			}
+			if held != nil && !strings.Contains(held.Message, "delete pod") {
+				t.Errorf("expected a message that names the way out, found %q", held.Message)
+			}
+		})
+	}
+}
+
+func TestANewDefaultOfTheCRDIsNoEdit(t *testing.T) {
+	s := plantest.New(t)
+	before := plan.InputsOf(s.TD, 0)
+	s.ChangeEconomics() // without a new generation
+	o := s.Observed()
+	o.StatefulSet.Annotations[desired.AnnotationInputs] = before.String()
+	if !o.NewVersion() {
+		t.Error("expected a new version, found an edit")
+	}
+}

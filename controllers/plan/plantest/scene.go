@@ -1,0 +1,197 @@
+// Package plantest builds a plan.Observed for tests that need no API server.
+package plantest
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
+)
+
+const (
+	// Name is the name of the TauDaemon in a Scene.
+	Name = "eth-usd"
+	// Image is the daemon image that the pod of a Scene runs.
+	Image = "registry.test/taud:1"
+)
+
+// Scene is what a pass finds, for tests without an API server. At first a daemon ticks, and the
+// operator has nothing to do.
+type Scene struct {
+	t  *testing.T
+	TD *v1alpha1.TauDaemon
+	// Running is the spec that the StatefulSet and the pod were made from.
+	Running *v1alpha1.TauDaemonSpec
+	NoPod   bool
+	NoSet   bool
+	// Replicas of the live StatefulSet. Unseen: its controller has not seen the spec yet.
+	Replicas int32
+	Unseen   bool
+	// OldPod: the pod was made from an earlier template than the StatefulSet's.
+	OldPod bool
+	Pod    *corev1.Pod
+	Claim  *corev1.PersistentVolumeClaim
+	Report *v1alpha1.Report
+	// Encoded replaces the report's JSON, unless it is "".
+	Encoded string
+	Holder  string
+	Now     time.Time
+	// reported is when the operator first saw the report, and flattenSince when it first ordered to
+	// sell.
+	reported, FlattenSince time.Time
+	Taken, Leaving         []string
+	ImageRefused           string
+	// Image is the operator's default for the daemons. NewOperator: no person changed the spec.
+	Image       string
+	NewOperator bool
+	NoSlot      *plan.Problem
+}
+
+// New returns a Scene in which a healthy paper agent runs its current spec.
+func New(t *testing.T) *Scene {
+	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
+	td := &v1alpha1.TauDaemon{
+		ObjectMeta: metav1.ObjectMeta{Name: Name, Namespace: "trading", UID: "td", Generation: 3},
+		Spec: v1alpha1.TauDaemonSpec{
+			Mode: v1alpha1.ModePaper, OnStop: v1alpha1.StopKeep, UpdatePolicy: v1alpha1.UpdateAutomatic, LogLevel: "info",
+			Tick:       v1alpha1.TickSpec{Interval: "1s"},
+			Quarantine: v1alpha1.QuarantineSpec{ClearTicks: 10, FailHoldTicks: 2, Release: v1alpha1.ReleaseAuto},
+			Engine:     v1alpha1.EngineSpec{Type: v1alpha1.EngineEmbedded},
+			Oracle:     v1alpha1.OracleSpec{MaxAge: "2s", ToleranceBps: 50},
+			Economics:  v1alpha1.EconomicsSpec{TradeQuantity: "10", BurnShareBps: new(int32)},
+			Ledger: v1alpha1.LedgerSpec{Volume: v1alpha1.VolumeSpec{
+				Size: resource.MustParse("10Gi"), AccessMode: corev1.ReadWriteOncePod, OnDelete: v1alpha1.VolumeRetain}},
+			Lease: v1alpha1.LeaseSpec{OnRisk: v1alpha1.LeaseRiskExit},
+		},
+		Status: v1alpha1.TauDaemonStatus{ObservedGeneration: 3, Mode: v1alpha1.ModePaper, Daemon: &v1alpha1.DaemonStatus{Epoch: 4},
+			Ledger: LedgerBook().Head(9)},
+	}
+	return &Scene{
+		t: t, TD: td, Running: td.Spec.DeepCopy(), Replicas: 1, Now: now, reported: now, Holder: "pod/boot", Image: Image,
+		Report: &v1alpha1.Report{
+			Version: 1, PodUID: "pod", BootID: "boot", Epoch: 4, UnixMilli: now.UnixMilli(), Phase: v1alpha1.PhaseRunning,
+			Tick: 7, Healthy: true, OracleFresh: true, Position: v1alpha1.PositionReport{Quantity: "0"}, Decision: "tick 7: nothing",
+			Ledger: LedgerBook().Head(9),
+		},
+		Pod: &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Name: desired.PodName(Name), UID: "pod", CreationTimestamp: metav1.NewTime(now),
+				Annotations: map[string]string{}},
+			Status: corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: []corev1.ContainerStatus{
+				{Name: desired.ContainerName, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}},
+		},
+	}
+}
+
+// Specs are the specs of the tests' agents.
+var Specs = map[string]string{"v35_integrated.tau": "# kernel\n"}
+
+// Observed returns what observe would return for the scene.
+func (s *Scene) Observed() *plan.Observed {
+	s.t.Helper()
+	o := &plan.Observed{TauDaemon: s.TD, Now: s.Now, Stop: plan.StopOf(s.TD), Claim: s.Claim, Taken: s.Taken, Leaving: s.Leaving,
+		ImageRefused: s.ImageRefused, NoSlot: s.NoSlot}
+	o.Wanted, o.WantedErr = desired.Render(s.TD, desired.Settings{Image: s.Image}, Specs)
+	old := s.TD.DeepCopy()
+	old.Spec = *s.Running
+	agent, err := desired.Render(old, desired.Settings{Image: Image}, Specs)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	o.ConfigMaps = []corev1.ConfigMap{{ObjectMeta: metav1.ObjectMeta{Name: agent.Template.ConfigMap}}}
+	if !s.NoSet {
+		set, err := desired.BuildStatefulSet(old, agent.Template, s.Replicas)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		o.StatefulSet = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Annotations: set.Annotations},
+			Spec: appsv1.StatefulSetSpec{Replicas: &s.Replicas}}
+		if o.Inputs = plan.InputsOf(s.TD, 0); !s.NewOperator {
+			o.StatefulSet.Annotations[desired.AnnotationInputs] = plan.Inputs{}.String()
+		}
+		o.StatefulSet.Generation, o.StatefulSet.Status.ObservedGeneration = 2, 2
+		if s.Unseen {
+			o.StatefulSet.Status.ObservedGeneration = 1
+		}
+	}
+	o.ReadTemplate()
+	if !s.NoPod {
+		s.Pod.Annotations[desired.AnnotationTemplateDigest] = agent.Template.Digest
+		if s.OldPod {
+			s.Pod.Annotations[desired.AnnotationTemplateDigest] = "before"
+		}
+		o.Pod = s.Pod
+	}
+	encoded := s.Encoded
+	if encoded == "" && s.Report != nil {
+		b, err := json.Marshal(s.Report)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		encoded = string(b)
+	}
+	o.Lease = &coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: &s.Holder}}
+	if encoded != "" {
+		o.Lease.Annotations = map[string]string{v1alpha1.AnnotationReport: encoded}
+	}
+	o.Memory = plan.Memory{UID: s.TD.UID, ReportSeen: s.reported, FlattenSince: s.FlattenSince}
+	for _, o.Now = range []time.Time{s.reported, s.Now} { // the report arrives, and then ages
+		o.ObserveReport()
+	}
+	o.ObserveHead(true)
+	return o
+}
+
+// LedgerBook returns the ledger of every scene.
+func LedgerBook() *witnesstest.Book { return witnesstest.New("o").Grow(20) }
+
+// Shows makes the daemon report another head, with a correct proof.
+func (s *Scene) Shows(b *witnesstest.Book, size int64) {
+	s.Report.Ledger, s.Report.Proof = b.Head(size), b.Prove(s.TD.Status.Ledger.Size, size)
+}
+
+// ChangeEconomics edits a field that changes the pod template.
+func (s *Scene) ChangeEconomics() { s.TD.Spec.Economics.FeeBpsBuy = ptr.To(int32(1)) }
+
+// Policy sets the update policy, and makes an edit that is subject to it.
+func (s *Scene) Policy(p v1alpha1.UpdatePolicy) {
+	s.TD.Spec.UpdatePolicy, s.Running.UpdatePolicy = p, p
+	s.ChangeEconomics()
+}
+
+// Upgrade gives the operator another image for the daemons.
+func (s *Scene) Upgrade(p v1alpha1.UpdatePolicy) {
+	s.TD.Spec.UpdatePolicy, s.Running.UpdatePolicy = p, p
+	s.Image, s.NewOperator = "registry.test/taud:2", true
+	s.TD.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}}
+}
+
+// Live makes the agent run and want mode Live.
+func (s *Scene) Live() {
+	OnKraken("kraken")(&s.TD.Spec)
+	s.Running, s.TD.Status.Mode = s.TD.Spec.DeepCopy(), v1alpha1.ModeLive
+}
+
+// OnMarket makes a spec Live, with prices of a real market and without a venue.
+func OnMarket(s *v1alpha1.TauDaemonSpec) {
+	s.Mode, s.Market, s.Venue = v1alpha1.ModeLive, "ETH/USD", v1alpha1.VenueSpec{}
+	s.Oracle.Exchanges = []v1alpha1.Exchange{"Coinbase"}
+}
+
+// OnKraken returns an edit that makes a spec Live on Kraken, with the credentials in secret.
+func OnKraken(secret string) func(*v1alpha1.TauDaemonSpec) {
+	return func(s *v1alpha1.TauDaemonSpec) {
+		OnMarket(s)
+		s.Venue.Kraken = &v1alpha1.KrakenVenue{URL: "https://api.kraken.com", SecretRef: &v1alpha1.SecretReference{Name: secret}}
+	}
+}

@@ -1,0 +1,45 @@
+package plan
+
+import "time"
+
+// TakenRetry is the pause before the operator looks again at a name, an account or a turn that
+// others have. No event tells the operator when it is free.
+const TakenRetry = 30 * time.Second
+
+// RequeueAfter returns when the next pass is due although no event comes, or 0. A report may become
+// stale then, or the time for a sale may be over. A taken name may be free, or the user may have
+// edited the specs.
+func RequeueAfter(o *Observed, p *Plan) time.Duration {
+	var next time.Duration
+	sooner := func(d time.Duration) {
+		if d > 0 && (next == 0 || d < next) {
+			next = d
+		}
+	}
+	if o.ReportState.Verdict == ReportCurrent {
+		sooner(o.ReportState.Expires)
+	}
+	if p.Flattening {
+		since := o.Memory.FlattenSince
+		if since.IsZero() {
+			since = o.Now
+		}
+		sooner(max(FlattenLimit(o.TauDaemon)-o.Now.Sub(since), time.Second))
+	}
+	if len(o.Taken) > 0 || o.AccountUser != "" || o.NoSlot != nil {
+		sooner(TakenRetry)
+	}
+	if p.Held != nil && p.Held.Reason == ReasonHoldsPosition {
+		sooner(o.waitsSince().Add(LongestWait).Sub(o.Now))
+	}
+	if Progressing(o.UpToDateBefore()) && o.ReportState.Current() == nil {
+		sooner(o.ProgressTimeLeft())
+	}
+	if o.Memory.ImageVolume.Err != nil {
+		sooner(ImageVolumeRetry)
+	}
+	if o.TauDaemon.Spec.Engine.Specs != nil {
+		sooner(max(o.Memory.Specs.Expires().Sub(o.Now), time.Second))
+	}
+	return next
+}

@@ -1,0 +1,85 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// This file gives agents their turn for a new version of the daemon. update.go has the rule.
+
+// rolloutSlots are the agents that this operator is bringing to a new version. Their status says so too,
+// but only after another worker may have looked.
+type rolloutSlots struct {
+	mu sync.Mutex
+	of map[types.NamespacedName]bool
+}
+
+func (u *rolloutSlots) release(key types.NamespacedName) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.of, key)
+}
+
+// observeRolloutSlot finds out whether a new version may reach this agent now, and takes the turn if so.
+func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
+	key := client.ObjectKeyFromObject(o.TauDaemon)
+	switch {
+	case o.Frozen():
+		r.slots.release(key) // it can't use a turn, and others must not wait for it
+		return nil
+	case plan.Progressing(o.UpToDateBefore()) && o.Wanted != nil && o.Stop.Why == "":
+		return nil // it has its turn, and may get a still newer version that mends it
+	case !o.NewVersion() || o.Stop.Why != "" || o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateManual || o.WhyNotInterrupt() != nil:
+		r.slots.release(key)
+		return nil
+	}
+	all := &v1alpha1.TauDaemonList{}
+	if err := r.Client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("list TauDaemons that are updated: %w", err)
+	}
+	o.NoSlot = r.slots.acquire(key, all.Items)
+	return nil
+}
+
+// acquire returns why other agents come first, or nil if the agent has its turn. The first agent that
+// became unhealthy with the new version stops all that have not begun.
+func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	others := map[types.NamespacedName]bool{}
+	for other := range u.of {
+		others[other] = true
+	}
+	for i := range all {
+		td := &all[i]
+		c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionUpToDate)
+		if !plan.Progressing(c) || plan.StopOf(td).Why != "" {
+			continue
+		}
+		other := client.ObjectKeyFromObject(td)
+		if c.Reason == plan.ReasonUpdateFailed && other != key {
+			return &plan.Problem{Reason: plan.ReasonUpdateStopped,
+				Message: fmt.Sprintf("the new version of the daemon waits, because TauDaemon %s became unhealthy with it: "+
+					"give the operator another --taud-image, or stop that agent", other)}
+		}
+		others[other] = true
+	}
+	delete(others, key)
+	if len(others) >= plan.AgentsAtOnce {
+		return &plan.Problem{Reason: plan.ReasonOthersFirst,
+			Message: fmt.Sprintf("a new version of the daemon reaches %d agents at a time, and others are first", plan.AgentsAtOnce)}
+	}
+	if u.of == nil {
+		u.of = map[types.NamespacedName]bool{}
+	}
+	u.of[key] = true
+	return nil
+}

@@ -1,0 +1,58 @@
+package status
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
+)
+
+// TestTheStatusOfEachStateIsRecorded records the conditions that the operator writes. With
+// these files hack/test/integration/gitops tests what Argo CD, Flux and kstatus make of each state.
+func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
+	for name, test := range map[string]struct {
+		given func(*scene)
+		done  Result
+	}{
+		"pending": {func(s *scene) { s.NoPod = true }, Result{}},
+		"running": {func(*scene) {}, Result{}},
+		"quarantined": {func(s *scene) {
+			s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 5}
+			unhealthy(s)
+		}, Result{}},
+		"suspended":    {func(s *scene) { s.TD.Spec.Suspend, s.NoPod = true, true }, Result{}},
+		"update-held":  {func(s *scene) { s.Policy(v1alpha1.UpdateManual) }, Result{}},
+		"apply-failed": {func(*scene) {}, Result{Err: errors.New("the API server did not answer")}},
+		"live-to-paper": {func(s *scene) {
+			s.Live()
+			s.TD.Spec.Mode = v1alpha1.ModePaper
+			s.Report.Position.Quantity = "1"
+		}, Result{}},
+		"stalled":        {func(s *scene) { s.Taken = []string{"Service x"} }, Result{}},
+		"halted":         {func(s *scene) { s.Report.Phase, s.Report.Reason = v1alpha1.PhaseHalted, "LedgerDamaged" }, Result{}},
+		"report-too-old": {func(s *scene) { s.Now = s.Now.Add(time.Minute) }, Result{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			test.given(s)
+			o := s.Observed()
+			status := Compute(o, plan.Decide(o), test.done)
+			text, err := yaml.Marshal(map[string]any{
+				"apiVersion": v1alpha1.GroupVersion.String(), "kind": "TauDaemon",
+				"metadata": map[string]any{"name": s.TD.Name, "generation": s.TD.Generation},
+				"status": map[string]any{
+					"observedGeneration": status.ObservedGeneration, "state": status.State, "conditions": status.Conditions},
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			golden.Compare(t, "../../hack/test/integration/gitops/testdata/"+name+".yaml", string(text))
+		})
+	}
+}
