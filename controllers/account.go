@@ -18,15 +18,15 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// accounts is what the operator remembers of venue accounts.
+// accounts is the operator's in-memory state about venue accounts.
 type accounts struct {
-	// making is held while a worker looks for Leases of an account and makes one. Otherwise two
-	// workers could make two Leases of one account.
+	// making is held while a worker lists the Leases of an account and creates one. Otherwise two
+	// workers could each create a Lease for the same account.
 	making sync.Mutex
 
 	mu sync.Mutex
-	// longest is the longest lease duration that was seen of each account, by the account's digest.
-	// A daemon that is cut off may act for that long after its resource and its Lease are gone.
+	// longest is the longest lease duration seen for each account, by account digest. A partitioned
+	// daemon may keep acting for that long after its resource and its Lease are gone.
 	longest map[string]time.Duration
 }
 
@@ -46,11 +46,11 @@ func (a *accounts) noteLease(account string, lease *coordinationv1.Lease) {
 	a.note(account, time.Duration(ptr.Deref(lease.Spec.LeaseDurationSeconds, 0))*time.Second)
 }
 
-// accountUser returns what keeps td from having a Lease, or "". An elder TauDaemon that names the
-// same venue account does, and so does the Lease of another TauDaemon on that account.
+// accountUser names the object that prevents td from getting a Lease, or returns "". That is an
+// older TauDaemon with the same venue account, or another TauDaemon's Lease on that account.
 //
-// A Lease without an owner keeps nobody off, since no daemon renews it and the next one waits. So
-// nobody can block an account with a Lease that he made himself.
+// A Lease without an owner does not block the account, because no daemon renews it and the next
+// daemon waits it out. So an attacker cannot block an account by creating a Lease.
 func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (string, error) {
 	account := desired.AccountDigest(td)
 	if account == "" {
@@ -80,15 +80,15 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 			continue
 		}
 		if of, lives := accountOf[owner.UID]; lives && of != account {
-			continue // somebody put the label there
+			continue // the label is forged
 		}
 		return fmt.Sprintf("Lease %s/%s", lease.Namespace, lease.Name), nil
 	}
 	return "", nil
 }
 
-// older reports whether a was made before b. Creation times count whole seconds, so the name
-// decides between two resources of the same second.
+// older reports whether a was created before b. Creation timestamps have a resolution of one
+// second, so namespace and name break ties.
 func older(a, b *v1alpha1.TauDaemon) bool {
 	return cmp.Or(
 		a.CreationTimestamp.Compare(b.CreationTimestamp.Time),

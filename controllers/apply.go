@@ -24,9 +24,9 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// apply carries the plan out. After a step that failed, the others are still tried: a volume that
-// can't grow must not keep a daemon from being suspended. But no pod is deleted unless all that its
-// successor needs is in place.
+// apply executes the plan. If a step fails, the remaining steps still run: a volume that cannot
+// grow must not prevent a suspend. But a pod is deleted only when everything that its successor
+// needs is in place.
 func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
 	done := status.Result{}
 	a := applier{Reconciler: r, o: o, p: p, done: &done}
@@ -53,7 +53,7 @@ func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) 
 	return done
 }
 
-// applier is one run of apply.
+// applier holds the state of one call of apply.
 type applier struct {
 	*Reconciler
 	o    *plan.Observed
@@ -61,11 +61,11 @@ type applier struct {
 	done *status.Result
 }
 
-// refused reports whether the API server would refuse the same request again.
+// refused reports whether err is a permanent rejection, which a retry would only repeat.
 func refused(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) }
 
-// do notes the error of a step. It is none that a namespace which is being deleted takes no new
-// child: the resource goes too.
+// do records the error of a step. It ignores the rejection of a new child by a terminating
+// namespace, because the resource is about to be deleted too.
 func (a *applier) do(err error) {
 	if err == nil || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return
@@ -76,8 +76,9 @@ func (a *applier) do(err error) {
 	a.done.Err = errors.Join(a.done.Err, err)
 }
 
-// childrenIfChanged compares and applies the children, unless all was in place in an earlier pass
-// and nothing has changed since. Most passes are about a report, and leave the children alone.
+// childrenIfChanged compares and applies the children, unless an earlier reconcile found them up to
+// date and nothing has changed since. Most reconciles are triggered by a report, and skip the
+// children.
 func (a *applier) childrenIfChanged(ctx context.Context) {
 	seen := a.fingerprint()
 	if seen == a.o.Memory.InPlace && a.p.DeletePod == "" {
@@ -93,7 +94,7 @@ func (a *applier) childrenIfChanged(ctx context.Context) {
 	a.done.Wrote = a.done.Wrote || before
 }
 
-// fingerprint returns a hash of all that the children depend on, and of the children themselves.
+// fingerprint returns a hash of the children's resource versions and of everything they depend on.
 func (a *applier) fingerprint() uint64 {
 	o, p := a.o, a.p
 	all := []string{
@@ -116,7 +117,7 @@ func (a *applier) fingerprint() uint64 {
 	return plan.Hash(all...)
 }
 
-// children applies the children in the order in which they need each other.
+// children applies the children in dependency order.
 func (a *applier) children(ctx context.Context) {
 	td, o, p := a.o.TauDaemon, a.o, a.p
 	a.do(applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td)))
@@ -133,7 +134,7 @@ func (a *applier) children(ctx context.Context) {
 	if o.Wanted != nil && p.Template == o.Wanted.Template {
 		if err := a.configMap(ctx); err != nil {
 			a.do(err)
-			p.Template = o.Approved() // a pod of the wanted template could not start
+			p.Template = o.Approved() // a pod of the wanted template could not start without it
 		}
 	}
 	if p.NewLedger {
@@ -153,7 +154,7 @@ func (a *applier) children(ctx context.Context) {
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)
-		if refused(err) { // the pod's template, but the agent must still stop on request
+		if refused(err) { // the template was rejected, but the agent must still stop on request
 			a.do(a.stop(ctx))
 			p.Template = o.Approved()
 		} else if a.done.Err == nil {
@@ -166,12 +167,12 @@ func (a *applier) children(ctx context.Context) {
 	}
 }
 
-// growClaim applies the claim. Its class or a quota may not let it grow. Nothing else waits for
-// that, because an edit of the risk limits must still arrive. So it is no error, and the reason of
-// UpToDate shows it. It is tried again when the resource or the claim changes.
+// growClaim applies the claim. Its storage class or a quota may forbid expansion. That must not
+// block anything else, such as an edit of the risk limits, so it is reported in the reason of
+// UpToDate and not as an error. Expansion is retried when the resource or the claim changes.
 //
-// The rest of the claim is then applied without the new size. Otherwise a live ledger could go with
-// its resource.
+// The rest of the claim is then applied without the new size. Otherwise a live ledger could be
+// garbage collected with its resource.
 func (a *applier) growClaim(ctx context.Context) error {
 	m, at := &a.o.Memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
 	if m.Ungrown == "" || m.UngrownAt != at {
@@ -191,7 +192,8 @@ func (a *applier) growClaim(ctx context.Context) error {
 	return nil
 }
 
-// whole returns the template with its Apply. The cache holds only an outline of the approved one.
+// whole returns the template with its Apply field set. The cache holds only an outline of the
+// approved template.
 func (a *applier) whole(ctx context.Context, t *desired.Template) (*desired.Template, error) {
 	if t.Apply != nil {
 		return t, nil
@@ -252,11 +254,11 @@ func (a *applier) anchor(ctx context.Context) error {
 	return nil
 }
 
-// stop scales the StatefulSet to zero if the plan says so, and changes nothing else of it. Another
-// finalizer may hold a deleted resource for a long time, and the daemon must not trade on. With
-// --cascade=orphan the children stay as they are, for the resource that comes next.
+// stop scales the StatefulSet to zero if the plan requires it, and changes nothing else. Another
+// finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
+// --cascade=orphan the children are left as they are, for the next resource to adopt.
 //
-// A merge patch can't bring an object back that the garbage collector has deleted.
+// It uses a merge patch, which cannot recreate an object that the garbage collector has deleted.
 func (a *applier) stop(ctx context.Context) error {
 	orphaning := slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents)
 	if a.p.Replicas > 0 || a.o.LiveReplicas() == 0 || orphaning {
@@ -272,8 +274,8 @@ func (a *applier) stop(ctx context.Context) error {
 	return nil
 }
 
-// configMap makes the ConfigMap of the wanted template. Its name is a digest of its content, so one
-// with other content is a forgery and is replaced.
+// configMap creates the ConfigMap of the wanted template. Its name is a digest of its content, so
+// an existing one with different content is forged and is replaced.
 func (a *applier) configMap(ctx context.Context) error {
 	want := a.o.Wanted.ConfigMap
 	cached := a.o.ConfigMap(*want.Name)
@@ -294,8 +296,8 @@ func (a *applier) configMap(ctx context.Context) error {
 	return applyChild(ctx, a, live, want)
 }
 
-// roll deletes the pod of an old template once, by its UID and with its own grace period. The
-// StatefulSet creates the next pod when the old one is gone.
+// roll deletes the outdated pod, with its own grace period. The UID precondition prevents deleting
+// its successor. The StatefulSet creates the next pod when the old one is gone.
 func (a *applier) roll(ctx context.Context) error {
 	if a.p.DeletePod == "" {
 		return nil
@@ -314,8 +316,9 @@ func (a *applier) roll(ctx context.Context) error {
 	return nil
 }
 
-// prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a pass that
-// found everything in place, because until then a pod may be created from the template before.
+// prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a reconcile
+// that finds everything up to date, because until then a pod may still be created from the previous
+// template.
 func (a *applier) prune(ctx context.Context) error {
 	inPlace := a.o.PodDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0
 	if a.done.Wrote || !inPlace {
@@ -335,15 +338,16 @@ func (a *applier) prune(ctx context.Context) error {
 	return nil
 }
 
-// notOurs reports whether the object of that kind and name is somebody else's, or an earlier
-// resource's that is being deleted.
+// notOurs reports whether the object with that kind and name is foreign, or belongs to an earlier
+// resource and is being deleted.
 func (a *applier) notOurs(kind, name string) bool {
 	object := kind + " " + name
 	return slices.Contains(a.o.Taken, object) || slices.Contains(a.o.Leaving, object)
 }
 
-// disown removes the owner of an earlier resource from a child, so that this resource can take the
-// child over. The garbage collector deletes no object whose owners changed meanwhile.
+// disown removes an earlier resource's owner reference from a child, so that this resource can
+// adopt it. The garbage collector does not delete an object whose owners have changed in the
+// meantime.
 func (a *applier) disown(ctx context.Context, live client.Object) error {
 	controller := metav1.GetControllerOf(live)
 	if controller == nil || controller.UID == a.o.TauDaemon.UID {
@@ -358,8 +362,8 @@ func (a *applier) disown(ctx context.Context, live client.Object) error {
 	return nil
 }
 
-// content returns the object with all its fields. The cache holds all of Leases and claims, and
-// little of the other kinds. configMap has read the whole one already.
+// content returns the object with all its fields. The cache holds Leases and claims in full, but
+// only metadata of the other kinds. configMap has already fetched the full ConfigMap.
 func (a *applier) content(ctx context.Context, cached client.Object) (client.Object, error) {
 	switch cached.(type) {
 	case *coordinationv1.Lease, *corev1.PersistentVolumeClaim, *corev1.ConfigMap:
@@ -380,8 +384,8 @@ type applyConfiguration[T any] interface {
 	GetName() *string
 }
 
-// applyChild applies one child if the live object lacks something that is wanted, or has something
-// that was applied before and is no longer wanted. It never touches an object that is not ours.
+// applyChild applies one child if the live object lacks a wanted field, or still has a field that
+// was applied before and is no longer wanted. It never touches an object that is not ours.
 func applyChild[T applyConfiguration[T]](ctx context.Context, a *applier, live client.Object, want T) error {
 	kind, name := *want.GetKind(), *want.GetName()
 	if a.notOurs(kind, name) {

@@ -6,15 +6,15 @@ import (
 	"reflect"
 )
 
-// associative are the lists that server-side apply merges by key, if their elements have a name.
-// Another manager may own an element, so an additional one is no difference. All other lists are
-// ours as a whole.
+// associative names the lists that server-side apply merges by key, if their elements have a name.
+// Another field manager may own an element, so an extra one is not a difference. All other lists
+// are atomic, and we own them entirely.
 var associative = map[string]bool{
 	"containers": true, "env": true, "ports": true, "volumeMounts": true, "volumes": true, "ownerReferences": true,
 }
 
-// covers reports whether live has everything that want says. Other fields of live belong to other
-// managers, or are defaults of the API server.
+// covers reports whether live has every field of want, with the same value. Other fields of live
+// belong to other field managers, or are API server defaults.
 func covers(live, want any) (bool, error) {
 	w, err := tree(want)
 	if err != nil {
@@ -69,7 +69,7 @@ func coversValue(field string, live, want any) bool {
 	case nil:
 		return true
 	default:
-		// The API server leaves out zero values.
+		// The API server omits zero values.
 		return live == want || live == nil && reflect.ValueOf(want).IsZero()
 	}
 }

@@ -10,16 +10,16 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Finalizer delays the deletion of a resource until its position is sold, or flattenLimit is over.
-// The resource has it only while onStop is Flatten. With Keep, a deletion does not need the
+// Finalizer delays the deletion of a resource until its position is sold or plan.FlattenLimit has
+// elapsed. It is present only while onStop is Flatten. With Keep, a deletion does not need the
 // operator.
 //
-// If the operator is gone for good, a person removes the finalizer, and then the daemon sells by
-// itself: it sees its Lease go. docs/recovery.md has the command.
+// If the operator is permanently gone, the user removes the finalizer. The daemon then sees its
+// Lease being deleted, and sells on its own. docs/recovery.md has the command.
 const Finalizer = "taudaemon.io/flatten"
 
-// finalize adds the finalizer while onStop is Flatten, and else removes it. The API server accepts
-// no new finalizer on a resource that is being deleted.
+// finalize adds the finalizer while onStop is Flatten, and removes it otherwise. The API server
+// rejects new finalizers on a resource that is being deleted.
 func (r *Reconciler) finalize(ctx context.Context, td *v1alpha1.TauDaemon) error {
 	if td.Spec.OnStop != v1alpha1.StopFlatten {
 		return r.releaseFinalizer(ctx, td)
@@ -38,7 +38,7 @@ func (r *Reconciler) releaseFinalizer(ctx context.Context, td *v1alpha1.TauDaemo
 }
 
 // patchFinalizers changes the list of finalizers. A merge patch replaces the whole list, so an
-// optimistic lock keeps the finalizers that somebody else adds at the same time.
+// optimistic lock protects finalizers that other controllers add concurrently.
 func (r *Reconciler) patchFinalizers(ctx context.Context, td *v1alpha1.TauDaemon, change func()) error {
 	before := td.DeepCopy()
 	change()

@@ -13,15 +13,16 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// newLedger makes the Lease ready for the daemon of another mode or market, while no daemon runs.
-// The report on it is about the ledger before.
+// newLedger resets the Lease for the daemon of another mode or market, while no daemon runs. It
+// removes the report, which describes the previous ledger.
 //
-// A live daemon must wait, since another agent's daemon may be cut off and still act on the venue
-// account. So its Lease has no release mark, and the longest lease duration of that account.
+// A live daemon must wait before it starts, because another agent's daemon may be partitioned and
+// still acting on the venue account. So its Lease gets no release mark, and the longest lease
+// duration of that account.
 func (a *applier) newLedger(ctx context.Context) error {
 	lease := a.o.Lease
 	if lease == nil {
-		return nil // the next one says nothing of any ledger
+		return nil // a new Lease carries no report
 	}
 	patch := map[string]any{"metadata": map[string]any{"uid": lease.UID, "annotations": map[string]any{v1alpha1.AnnotationReport: nil}}}
 	if desired.ModeOf(a.p.Template.Ledger) == v1alpha1.ModeLive {
@@ -41,8 +42,8 @@ func (a *applier) newLedger(ctx context.Context) error {
 	return nil
 }
 
-// lease makes the Lease, or takes over one that lost its owner. It does neither if another resource
-// came first with the same venue account; the next pass then stops this one.
+// lease creates the Lease, or adopts an orphaned one. It does neither if another resource claimed
+// the same venue account first; the next reconcile then stops this agent.
 func (a *applier) lease(ctx context.Context) error {
 	td := a.o.TauDaemon
 	if a.notOurs("Lease", desired.ChildName(td.Name)) {
@@ -59,7 +60,7 @@ func (a *applier) lease(ctx context.Context) error {
 	}
 	if a.o.Lease == nil {
 		a.done.Wrote = true
-		// A daemon on paper that never had a volume has no predecessor to wait for.
+		// A paper agent that never had a volume has no predecessor to wait for.
 		released := td.Spec.Mode == v1alpha1.ModePaper && a.o.Claim == nil && len(a.o.Leaving) == 0 && desired.Epoch(td) == 0 &&
 			td.Status.Ledger == nil
 		lease := desired.BuildLease(td, longest, released)
@@ -68,11 +69,11 @@ func (a *applier) lease(ctx context.Context) error {
 		}
 		a.o.Lease = lease
 	}
-	return a.applyOrders(ctx, account) // at once, because a daemon may be waiting for them
+	return a.applyOrders(ctx, account) // immediately, because a daemon may be waiting for them
 }
 
-// orders applies the orders to a Lease that the agent has. An agent on paper that is to go live
-// takes its venue account here, if no other agent has it.
+// orders applies the commands to the agent's existing Lease. A paper agent that is going live
+// claims its venue account here, unless another agent has it.
 func (a *applier) orders(ctx context.Context) error {
 	account := desired.AccountDigest(a.o.TauDaemon)
 	if a.o.AccountUser != "" {
@@ -86,15 +87,15 @@ func (a *applier) orders(ctx context.Context) error {
 			return err
 		}
 		if user != "" {
-			account = "" // the next pass says so
+			account = "" // the next reconcile reports AccountInUse
 		}
 	}
 	return a.applyOrders(ctx, account)
 }
 
-// applyOrders puts the commands on the Lease, and what the daemon must learn about the witnessed
-// head. There they reach the running daemon without a rollout. account is the digest of the venue
-// account that the agent may use, or "".
+// applyOrders writes the commands and the witnessed head to the Lease, where they reach the running
+// daemon without a rollout. account is the digest of the venue account that the agent may use, or
+// "".
 func (a *applier) applyOrders(ctx context.Context, account string) error {
 	lease := a.o.Lease
 	want, err := desired.BuildLeaseOrders(a.o.TauDaemon, lease.UID, account, a.p.Commands, a.p.TellDaemon)

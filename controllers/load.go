@@ -38,7 +38,7 @@ func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alp
 	return td, nil
 }
 
-// observe reads the children and the report. It writes nothing.
+// observe reads the children and the report. It persists nothing.
 func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan.Observed, error) {
 	o := &plan.Observed{TauDaemon: td, Now: r.Clock.Now(), Stop: plan.StopOf(td)}
 	o.Memory = r.memories.get(client.ObjectKeyFromObject(td), td.UID)
@@ -59,7 +59,7 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 	return o, nil
 }
 
-// observeSpec finds out what the spec asks for, and whether it may be had.
+// observeSpec renders the spec, and checks that the operator and the cluster allow the result.
 func (r *Reconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
 	td := o.TauDaemon
 	specs, err := r.readSpecs(ctx, td, o.Memory.Specs, o.Now)
@@ -127,7 +127,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) erro
 
 // find reads one child into *slot, or sets *slot to nil if there is none that is ours. The cache
 // holds no object without our label, and only the name of an object that no TauDaemon controls. So
-// find asks the API server about every object that is not clearly ours.
+// find queries the API server for every object that is not clearly ours.
 func find[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, name string, slot *T) error {
 	obj := *slot
 	var none T
@@ -155,8 +155,8 @@ func find[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed,
 	return nil
 }
 
-// findConfigMaps finds the resource's ConfigMaps, and those of the wanted and the approved template
-// also if they lost their owner.
+// findConfigMaps finds the resource's ConfigMaps. It includes those of the wanted and the approved
+// template even if they are orphaned.
 func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error {
 	list := &corev1.ConfigMapList{}
 	err := r.Client.List(ctx, list, client.InNamespace(o.TauDaemon.Namespace), client.MatchingLabels{desired.LabelName: o.TauDaemon.Name})
@@ -190,8 +190,8 @@ func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error
 	return nil
 }
 
-// findPod reads the one pod, if our StatefulSet controls it. Labels alone prove nothing: anybody
-// may put them on a pod.
+// findPod reads the agent's pod, if our StatefulSet controls it. Labels alone prove nothing,
+// because anyone can put them on a pod.
 func (r *Reconciler) findPod(ctx context.Context, o *plan.Observed) error {
 	pod := &corev1.Pod{}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: desired.PodName(o.TauDaemon.Name)}, pod)
@@ -207,26 +207,26 @@ func (r *Reconciler) findPod(ctx context.Context, o *plan.Observed) error {
 	return nil
 }
 
-// owned says whose an object with a child's name is.
+// owned classifies an object that has the name of a child.
 type owned int
 
 const (
-	// foreign: somebody else's. The operator never writes to it.
+	// foreign: not created by the operator for this resource. The operator never writes to it.
 	foreign owned = iota
 	// ours: the resource controls the object, or it is our volume claim.
 	ours
-	// abandoned: made by the operator for a resource of this name that is gone. It is taken over.
+	// abandoned: created by the operator for a resource of this name that is gone. It is adopted.
 	abandoned
-	// leaving: as abandoned, but already being deleted. It is waited for.
+	// leaving: like abandoned, but already being deleted. The operator waits until it is gone.
 	leaving
 )
 
-// ownership returns whose an object is. A resource that was deleted with --cascade=orphan leaves
-// children without an owner, and so does a restore from a backup. After other restores the owner is
-// a resource of the same name with another UID.
+// ownership classifies obj. Deleting a resource with --cascade=orphan leaves children without an
+// owner, and so does a restore from a backup. Other restores leave an owner with the same name and
+// a different UID.
 //
-// A volume claim mostly has no owner, so its label decides. Only retain: Delete gives it one, and
-// then the garbage collector is about to delete it with its resource.
+// A volume claim usually has no owner, so its label decides. Only onDelete: Delete gives it one,
+// and then the garbage collector is about to delete it with its resource.
 func ownership(td *v1alpha1.TauDaemon, obj client.Object) owned {
 	controller := metav1.GetControllerOf(obj)
 	labelled := obj.GetLabels()[desired.LabelName] == td.Name

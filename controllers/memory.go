@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// memories is what the operator remembers between passes, by resource. After a restart the operator
-// finds all of it out anew.
+// memories holds the operator's state between reconciles, by resource. It is not persisted: after a
+// restart the operator rebuilds it.
 type memories struct {
 	mu sync.Mutex
 	of map[types.NamespacedName]plan.Memory

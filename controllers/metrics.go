@@ -17,7 +17,7 @@ import (
 var (
 	stateDesc = prometheus.NewDesc("taudaemon_state", "Always 1; the label state is status.state.",
 		[]string{"namespace", "name", "state"}, nil)
-	// The daemons have metrics of their own. These three say what only the operator knows.
+	// The daemons export their own metrics. These three expose what only the operator knows.
 	refusedDesc = prometheus.NewDesc("taudaemon_ledger_refused", "1 while the reported ledger head is not believed.",
 		[]string{"namespace", "name"}, nil)
 	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is held and no daemon is known to tick.",
@@ -26,11 +26,11 @@ var (
 		[]string{"namespace", "name"}, nil)
 )
 
-// statuses shows the status of every TauDaemon in /metrics. It reads them from the cache.
+// statuses is a collector that exports the status of every TauDaemon in the cache.
 type statuses struct{ cache client.Reader }
 
-// ServeStatuses shows the status of every TauDaemon that the reader has in the operator's /metrics.
-// A later call takes the place of an earlier one.
+// ServeStatuses exports the status of every TauDaemon in cache on the operator's /metrics. A later
+// call replaces an earlier one.
 func ServeStatuses(cache client.Reader) error {
 	s := statuses{cache}
 	metrics.Registry.Unregister(s)
@@ -45,7 +45,7 @@ func (s statuses) Describe(ch chan<- *prometheus.Desc) {
 	ch <- reportDesc
 }
 
-// Collect implements prometheus.Collector. Before the cache is filled it shows nothing.
+// Collect implements prometheus.Collector. It exports nothing until the cache has synced.
 func (s statuses) Collect(ch chan<- prometheus.Metric) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -70,9 +70,9 @@ func (s statuses) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// unguarded reports whether the agent holds a position that no daemon watches. The condition
-// Healthy is Unknown whenever no tick is reported. A position that a person stopped with Keep does
-// not count, because that person knows of it.
+// unguarded reports whether the agent holds a position that no daemon is managing. The Healthy
+// condition is Unknown whenever no tick is reported. An agent that was stopped with Keep does not
+// count, because the user chose to keep its position.
 func unguarded(td *v1alpha1.TauDaemon) bool {
 	if stop := plan.StopOf(td); stop.Why != "" && !stop.Flatten {
 		return false

@@ -24,11 +24,11 @@ import (
 // FieldOwner is the field manager of everything that the operator writes.
 const FieldOwner = "taudaemon-operator"
 
-// AnchorOwner is the field manager of the ledger's anchor on a volume claim. The anchor is applied
-// apart from the claim.
+// AnchorOwner is the field manager of the ledger anchor on a volume claim. The anchor is applied
+// separately from the claim.
 const AnchorOwner = "taudaemon-operator-witness"
 
-// Reconciler brings the cluster to what a TauDaemon's spec says, and its status to what is there.
+// Reconciler reconciles the children of a TauDaemon with its spec, and writes its status.
 type Reconciler struct {
 	// Client writes, and reads from the cache, which holds labelled objects only.
 	Client client.Client
@@ -38,12 +38,12 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 	// Clock is the operator's own clock, on which it measures the age of reports.
 	Clock clock.PassiveClock
-	// Settings apply to every agent. Settings.Image is the daemon's image, if the spec names none.
-	// It does not follow the operator's own image, so a new operator restarts no daemon.
+	// Settings apply to every agent. Settings.Image is the default daemon image. It does not follow
+	// the operator's own image, so upgrading the operator restarts no daemon.
 	Settings desired.Settings
 	// AllowedImages are the other images that spec.pod.image may name.
 	AllowedImages []string
-	// Network is what the agents' network policies depend on.
+	// Network describes the cluster for the agents' network policies.
 	Network desired.Network
 	// Specs are the Tau specs that the pod is given, by file name.
 	Specs map[string]string
@@ -51,15 +51,16 @@ type Reconciler struct {
 	memories memories
 	accounts accounts
 	slots    rolloutSlots
-	// inFlight holds the begin of each pass that runs, by the resource's name.
+	// inFlight holds the start time of each running reconcile, by resource name.
 	inFlight sync.Map
 }
 
-// reconcileTimeout is how long a pass may take. Then its requests are given up, and it is tried again.
+// reconcileTimeout bounds one reconcile. After it, requests are cancelled and the reconcile is
+// retried.
 const reconcileTimeout = 5 * time.Minute
 
-// hung returns an error if a pass goes on long after passLimit. Such a pass waits for something
-// that no limit ends, and only a restart of the operator helps.
+// hung returns an error if a reconcile runs long past reconcileTimeout. It is then blocked on
+// something that ignores its context, and only restarting the operator helps.
 func (r *Reconciler) hung(*http.Request) (err error) {
 	r.inFlight.Range(func(name, begin any) bool {
 		if took := r.Clock.Since(begin.(time.Time)); took > 2*reconcileTimeout {
@@ -70,7 +71,7 @@ func (r *Reconciler) hung(*http.Request) (err error) {
 	return err
 }
 
-// Reconcile does one pass over one TauDaemon.
+// Reconcile reconciles one TauDaemon. A write conflict causes a requeue, not an error.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	r.inFlight.Store(req.NamespacedName, r.Clock.Now())
 	defer r.inFlight.Delete(req.NamespacedName)
@@ -96,9 +97,9 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	p := plan.Decide(seen)
 	done := r.apply(ctx, seen, p)
 	if done.Refused != nil {
-		r.slots.release(key) // a refusal may last, and other agents must not wait for it
+		r.slots.release(key) // a rejection may persist, and must not block other agents
 	}
-	// The status shows what went wrong, so it is written before the error leads to another pass.
+	// Write the status even if apply failed, so that it shows the error before the retry.
 	next := status.Compute(seen, p, done)
 	statusErr := r.writeStatus(ctx, td, next)
 	if statusErr == nil {
@@ -108,11 +109,11 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	return ctrl.Result{RequeueAfter: plan.RequeueAfter(seen, p)}, errors.Join(done.Err, statusErr)
 }
 
-// conflictRetry is the pause after a pass that somebody else's write made void.
+// conflictRetry is the delay before retrying a reconcile that hit a write conflict.
 const conflictRetry = time.Second
 
-// writeStatus sends the status if it differs from the resource's. The optimistic lock keeps the
-// status from a new resource of the same name.
+// writeStatus patches the status if it has changed. The optimistic lock prevents writing it to a
+// new resource of the same name.
 func (r *Reconciler) writeStatus(ctx context.Context, td *v1alpha1.TauDaemon, next *v1alpha1.TauDaemonStatus) error {
 	if equality.Semantic.DeepEqual(&td.Status, next) {
 		return nil
@@ -126,7 +127,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, td *v1alpha1.TauDaemon, ne
 	return nil
 }
 
-// recordEvents writes the Events.
+// recordEvents records the Events on td.
 func (r *Reconciler) recordEvents(td *v1alpha1.TauDaemon, lists ...[]status.Event) {
 	const longest = 1024 // the API's limit of an Event's note
 	for _, list := range lists {

@@ -15,7 +15,8 @@ import (
 // LabelClass is the label of a TauDaemon that names the class of operator that serves it.
 const LabelClass = "taudaemon.io/class"
 
-// Scope says which TauDaemons an operator serves. The zero value stands for all without a class.
+// Scope selects the TauDaemons that an operator serves. The zero value selects all that have no
+// class.
 type Scope struct {
 	// Namespaces are the only ones that the operator reads and writes. It is empty for all.
 	Namespaces []string
@@ -32,7 +33,7 @@ func (s Scope) CacheOptions() cache.Options {
 			o.DefaultNamespaces[namespace] = cache.Config{}
 		}
 	}
-	// The default holds for TauDaemons alone. Every other kind has a selector of its own.
+	// The default applies only to TauDaemons. Every other kind has its own selector.
 	o.DefaultLabelSelector = s.Selector()
 	return o
 }
@@ -50,8 +51,8 @@ func (s Scope) Selector() labels.Selector {
 	return labels.NewSelector().Add(*requirement)
 }
 
-// Reader returns a reader whose lists cover the scope's namespaces. The API server refuses a list
-// of all namespaces to an operator with rights in a few.
+// Reader returns a reader whose lists cover the scope's namespaces. The API server rejects a
+// cluster-wide list from an operator with namespaced permissions.
 func (s Scope) Reader(r client.Reader) client.Reader {
 	if len(s.Namespaces) == 0 {
 		return r
@@ -64,7 +65,7 @@ type scopedReader struct {
 	namespaces []string
 }
 
-// List lists one namespace after the other, unless the caller names one.
+// List lists each namespace in turn, unless the caller names one.
 func (r scopedReader) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	asked := client.ListOptions{}
 	if asked.ApplyOptions(opts); asked.Namespace != "" {

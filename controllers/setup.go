@@ -34,8 +34,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// The operator's rights. It needs those on Leases and namespaces that it gives to a daemon, because
-// nobody may give rights that he lacks. It has no rights on Secrets or Nodes.
+// The operator's RBAC permissions. They include those on Leases and namespaces that it grants to a
+// daemon, because Kubernetes prevents privilege escalation. It has no access to Secrets or Nodes.
 //
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons/status,verbs=patch
@@ -54,8 +54,8 @@ import (
 // workers is how many resources are reconciled at a time.
 const workers = 4
 
-// CacheOptions keep the cache small. Of the children's kinds it holds only objects with our label,
-// and of those only what slim leaves.
+// CacheOptions keeps the cache small. For the children's kinds it holds only objects with our
+// label, reduced by slim.
 func CacheOptions() cache.Options {
 	labelled, err := labels.NewRequirement(desired.LabelName, selection.Exists, nil)
 	if err != nil {
@@ -80,11 +80,11 @@ func CacheOptions() cache.Options {
 	}
 }
 
-// slim removes from an object what the operator never reads from its cache. A thousand agents must
-// fit into the operator's memory, and anybody may put our label on large objects.
+// slim strips the fields that the operator never reads from its cache. A thousand agents must fit
+// into the operator's memory, and anyone can put our label on large objects.
 //
-// Of most children only the metadata stays. The resource version tells whether an object is still
-// the one that was compared. The API server has the rest.
+// For most children only the metadata is kept. The resource version shows whether an object has
+// changed since it was compared; the rest is fetched from the API server when needed.
 func slim(in any) (any, error) {
 	obj, ok := in.(client.Object)
 	if !ok {
@@ -131,8 +131,8 @@ func outline(bare, set *appsv1.StatefulSet) {
 	}
 }
 
-// slimTauDaemon removes what only other programs read from a TauDaemon, such as the copy of the
-// manifest that kubectl apply keeps.
+// slimTauDaemon strips the fields of a TauDaemon that only other programs read, such as kubectl's
+// last-applied configuration.
 func slimTauDaemon(in any) (any, error) {
 	td, ok := in.(*v1alpha1.TauDaemon)
 	if !ok {
@@ -147,12 +147,12 @@ func slimTauDaemon(in any) (any, error) {
 	return td, nil
 }
 
-// ClientOptions make each pass see what the pass before wrote. Otherwise a cache that is behind
-// would make the operator write, and announce, the same again.
+// ClientOptions enables read-your-writes consistency, so each reconcile sees the previous one's
+// writes. Otherwise a stale cache would cause duplicate writes and Events.
 //
-// The client waits until the cache shows each write, and the cache holds no object without our
-// label. So a write that leaves such an object without the label would stop every worker. It needs
-// the option client.DisableReadYourWritesConsistency.
+// The client waits until the cache reflects each write, and the cache holds no object without our
+// label. So a write that leaves an object without the label would block every worker. Such a write
+// needs the option client.DisableReadYourWritesConsistency.
 func ClientOptions() client.Options {
 	return client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: ptr.To(true)}}
 }
@@ -164,7 +164,7 @@ func APIPorts(ctx context.Context, c client.Reader) ([]int32, error) {
 	if err := c.Get(ctx, client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, slice); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read the API server's endpoints: %w", err)
 	}
-	ports := []int32{6443} // the usual one, in case the API server names none
+	ports := []int32{6443} // the conventional port, in case the API server lists none
 	for _, p := range slice.Ports {
 		if p.Port != nil {
 			ports = append(ports, *p.Port)
@@ -173,7 +173,8 @@ func APIPorts(ctx context.Context, c client.Reader) ([]int32, error) {
 	return ports, nil
 }
 
-// SetupWithManager has the manager run r, and fail its health check while a pass of r hangs.
+// SetupWithManager registers r with the manager, and adds a health check that fails while a
+// reconcile hangs.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	byLabel := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, obj client.Object) []reconcile.Request {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: obj.GetNamespace(),
@@ -200,7 +201,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Complete(r)
 }
 
-// userChanged drops the operator's own writes of status. An edit and a deletion change the
+// userChanged filters out the operator's own status writes. An edit or a deletion changes the
 // generation, and a command changes an annotation.
 var userChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
@@ -214,8 +215,8 @@ var userChanged = predicate.Funcs{
 	},
 }
 
-// leaseChanged drops plain renewals. The daemon renews the Lease every few seconds, and the
-// operator needs only its report, its commands, its holder and its epoch.
+// leaseChanged filters out plain renewals. The daemon renews the Lease every few seconds, and the
+// operator needs only its report, commands, holder and epoch.
 var leaseChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*coordinationv1.Lease)

@@ -13,10 +13,10 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// This file gives agents their turn for a new version of the daemon. update.go has the rule.
+// This file assigns rollout slots for a new version of the daemon. plan/update.go has the rules.
 
-// rolloutSlots are the agents that this operator is bringing to a new version. Their status says so too,
-// but only after another worker may have looked.
+// rolloutSlots tracks the agents that this operator is updating to a new version. Their status
+// shows that too, but another worker may read it before it is written.
 type rolloutSlots struct {
 	mu sync.Mutex
 	of map[types.NamespacedName]bool
@@ -28,15 +28,16 @@ func (u *rolloutSlots) release(key types.NamespacedName) {
 	delete(u.of, key)
 }
 
-// observeRolloutSlot finds out whether a new version may reach this agent now, and takes the turn if so.
+// observeRolloutSlot acquires a rollout slot if the agent is ready for a new version, and sets
+// o.NoSlot if it gets none. It releases a slot that the agent does not need.
 func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) error {
 	key := client.ObjectKeyFromObject(o.TauDaemon)
 	switch {
 	case o.Frozen():
-		r.slots.release(key) // it can't use a turn, and others must not wait for it
+		r.slots.release(key) // it cannot use a slot, and must not block others
 		return nil
 	case plan.Progressing(o.UpToDateBefore()) && o.Wanted != nil && o.Stop.Why == "":
-		return nil // it has its turn, and may get a still newer version that mends it
+		return nil // it has a slot, and may get an even newer version that fixes it
 	case !o.NewVersion() || o.Stop.Why != "" || o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateManual || o.WhyNotInterrupt() != nil:
 		r.slots.release(key)
 		return nil
@@ -49,8 +50,8 @@ func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) e
 	return nil
 }
 
-// acquire returns why other agents come first, or nil if the agent has its turn. The first agent that
-// became unhealthy with the new version stops all that have not begun.
+// acquire takes a slot for the agent and returns nil, or returns why it must wait. Once an agent
+// has become unhealthy with the new version, no further agent gets a slot.
 func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemon) *plan.Problem {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// readSpecs returns the specs that the resource asks for. known is the result of the pass before.
-// An error means that the API server did not answer; faults of the specs are in the result.
+// readSpecs returns the specs that the resource requests. known is the result of the previous
+// reconcile. An error means that the read failed; validation errors are in the result.
 func (r *Reconciler) readSpecs(ctx context.Context, td *v1alpha1.TauDaemon, known plan.UserSpecs, now time.Time) (plan.UserSpecs, error) {
 	if td.Spec.Engine.Specs == nil {
 		return plan.UserSpecs{Set: r.Specs}, nil

@@ -12,9 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Uninstall removes the operator's finalizer from every TauDaemon of the scope. Without an
-// operator, nobody could delete a TauDaemon that has it. Uninstall must run while no operator acts,
-// because an operator puts the finalizer back.
+// Uninstall removes the operator's finalizer from every TauDaemon in the scope. Without an
+// operator, the finalizer would block their deletion. No operator may be active while Uninstall
+// runs, because it would add the finalizer again.
 func Uninstall(ctx context.Context, c client.Client, s Scope) error {
 	all := &v1alpha1.TauDaemonList{}
 	err := s.Reader(c).List(ctx, all, client.MatchingLabelsSelector{Selector: s.Selector()})

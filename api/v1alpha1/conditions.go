@@ -1,32 +1,32 @@
 package v1alpha1
 
-// The types of a TauDaemon's conditions. Ready, Reconciling and Stalled follow kstatus, so GitOps
-// tools wait for what the spec declares, not for trading.
+// Condition types of a TauDaemon. Ready, Reconciling and Stalled follow kstatus, so GitOps tools
+// wait for the declared state, not for trading.
 const (
 	// ConditionReady: the agent runs as declared. A quarantine or a suspension does not change that.
 	ConditionReady = "Ready"
-	// ConditionReconciling: the operator is bringing the cluster to what the spec says. It exists only
-	// while it is True.
+	// ConditionReconciling: the operator is still converging on the spec. It is present only while
+	// True.
 	ConditionReconciling = "Reconciling"
-	// ConditionStalled: the operator cannot go on without a change by a person. It exists only while
-	// it is True.
+	// ConditionStalled: the operator cannot make progress without manual intervention. It is present
+	// only while True.
 	ConditionStalled = "Stalled"
 	// ConditionUpToDate: the pod runs the current generation of the spec.
 	ConditionUpToDate = "UpToDate"
-	// ConditionHealthy: the last reported tick had all invariants, no stall and no anomaly.
+	// ConditionHealthy: at the last reported tick all invariants held, with no stall and no anomaly.
 	ConditionHealthy = "Healthy"
 	// ConditionQuarantined: the daemon takes on no risk.
 	ConditionQuarantined = "Quarantined"
 	// ConditionOracleFresh: the last reported tick had a quorum of fresh sources.
 	ConditionOracleFresh = "OracleFresh"
-	// ConditionLedgerConsistent: the reported ledger head is signed by the pinned key and proven to
-	// continue the head last witnessed.
+	// ConditionLedgerConsistent: the reported ledger head is signed by the pinned key and proven
+	// consistent with the last witnessed head.
 	ConditionLedgerConsistent = "LedgerConsistent"
 )
 
-// Reasons of conditions that others may wait for.
+// Condition reasons that clients may wait for.
 const (
-	// ReasonReady: all is well.
+	// ReasonReady: the agent runs as declared.
 	ReasonReady = "Ready"
 	// ReasonStrategyDown: the daemon runs, but the container of its strategy does not.
 	ReasonStrategyDown = "StrategyDown"
@@ -38,44 +38,47 @@ const (
 	ReasonSuspended = "Suspended"
 	// ReasonNoReport: the pod has not reported yet.
 	ReasonNoReport = "NoReport"
-	// ReasonStaleReport: the last report is older than it may be.
+	// ReasonStaleReport: the last report has expired.
 	ReasonStaleReport = "StaleReport"
-	// ReasonUndecodableReport: the report on the Lease cannot be read.
+	// ReasonUndecodableReport: the report on the Lease cannot be decoded.
 	ReasonUndecodableReport = "UndecodableReport"
-	// ReasonNameTaken: an object of a child's name exists that the resource does not control.
+	// ReasonNameTaken: an object that the resource does not control has the name of one of its
+	// children.
 	ReasonNameTaken = "NameTaken"
 	// ReasonAccountInUse: another Live resource trades on the same venue account.
 	ReasonAccountInUse = "AccountInUse"
-	// ReasonInvalidConfig: the configuration made from the spec was refused by daemon/config.
+	// ReasonInvalidConfig: the configuration rendered from the spec failed validation in
+	// daemon/config.
 	ReasonInvalidConfig = "InvalidConfig"
-	// ReasonChangingMode: the agent sells its live position before it trades on paper.
+	// ReasonChangingMode: the agent is switching mode or market. A live position is sold first.
 	ReasonChangingMode = "ChangingMode"
 	// ReasonRolling: the pod is being replaced.
 	ReasonRolling = "Rolling"
 	// ReasonWaitingForPod: the pod is not running yet.
 	ReasonWaitingForPod = "WaitingForPod"
-	// ReasonUpdateHeld: a new template waits for what updatePolicy asks.
+	// ReasonUpdateHeld: updatePolicy is holding back a new pod template.
 	ReasonUpdateHeld = "UpdateHeld"
-	// ReasonUpToDate: nothing is left to do.
+	// ReasonUpToDate: the pod runs the current spec.
 	ReasonUpToDate = "UpToDate"
 	// ReasonDeleting: the resource is being deleted.
 	ReasonDeleting = "Deleting"
 )
 
-// Annotations on a TauDaemon that are commands. They make no new generation of the resource. Write
-// them with --field-manager=taudaemon-cli: Flux takes back what kubectl's own managers wrote.
+// Annotations on a TauDaemon that act as commands. They do not change the resource's generation.
+// Write them with --field-manager=taudaemon-cli, because Flux reverts changes made by kubectl's
+// default field managers.
 const (
 	// AnnotationRelease names the incident to release, from status.quarantine.incident.
 	AnnotationRelease = "taudaemon.io/release"
-	// AnnotationAcceptLedger names the ledger that may take the place of the witnessed one without
-	// continuing it, from status.refusedHead.origin.
+	// AnnotationAcceptLedger names a ledger that may replace the witnessed one without extending it.
+	// Take the value from status.refusedHead.origin.
 	AnnotationAcceptLedger = "taudaemon.io/accept-ledger"
 	// AnnotationStop stops the agent until the annotation is removed. Its value is a StopPolicy: Keep
 	// keeps a position, Flatten sells it first.
 	AnnotationStop = "taudaemon.io/stop"
 )
 
-// Annotations on the Lease NAME-taud, the one object that operator and daemon share.
+// Annotations on the Lease NAME-taud, the only object that the operator and the daemon share.
 const (
 	// AnnotationReport holds the daemon's Report, as JSON. The daemon writes it, the operator reads
 	// it.
@@ -83,14 +86,12 @@ const (
 	// AnnotationCommands holds the operator's Commands, as JSON. The operator writes it, the daemon
 	// reads it.
 	AnnotationCommands = "taudaemon.io/commands"
-	// AnnotationWitnessed holds what the operator Witnessed, as JSON. The operator writes it, the
-	// daemon reads it.
+	// AnnotationWitnessed holds a Witnessed, as JSON. The operator writes it, the daemon reads it.
 	AnnotationWitnessed = "taudaemon.io/witnessed"
-	// AnnotationEpoch holds the epoch that was taken last, as a decimal number of 64 bits. The
-	// field leaseTransitions shows the same number, but stays at its largest value once it is
-	// reached.
+	// AnnotationEpoch holds the latest epoch (the fencing token) as a 64-bit decimal number. The
+	// Lease's leaseTransitions mirrors it, but saturates at its maximum.
 	AnnotationEpoch = "taudaemon.io/epoch"
-	// AnnotationReleased is the release mark: the epoch that the last holder gave back, as a
-	// decimal number. Only with a release mark may another daemon take the Lease at once.
+	// AnnotationReleased is the release mark: the epoch that the last holder released, as a decimal
+	// number. Without it, another daemon may not acquire the Lease immediately.
 	AnnotationReleased = "taudaemon.io/released"
 )

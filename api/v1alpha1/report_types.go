@@ -9,42 +9,44 @@ import (
 // MaxReportBytes bounds the encoded Report.
 const MaxReportBytes = 4096
 
-// Phase is what the daemon is doing.
+// Phase is the daemon's lifecycle phase.
 type Phase string
 
 const (
 	// PhaseRunning: ticking.
 	PhaseRunning Phase = "Running"
-	// PhaseHalted: refuses to tick; Reason and Message say why. No ledger write, no venue call.
+	// PhaseHalted: not ticking; Reason and Message explain why. The daemon neither writes the ledger
+	// nor calls the venue.
 	PhaseHalted Phase = "Halted"
-	// PhaseStopped: shut down in order, with a shutdown record; the Lease is released.
+	// PhaseStopped: shut down gracefully, with a shutdown record; the Lease is released.
 	PhaseStopped Phase = "Stopped"
 )
 
-// Report is what a daemon says of itself, as JSON in the annotation AnnotationReport of its Lease:
-// the wire between daemon and operator. At most MaxReportBytes.
+// Report is the status that a daemon publishes for the operator, as JSON in the annotation
+// AnnotationReport of its Lease. It is at most MaxReportBytes long.
 type Report struct {
-	// version of this form: 1.
+	// version of the format: 1.
 	Version int `json:"version"`
-	// podUID and bootID of the daemon; together they are the Lease's holder.
+	// podUID and bootID of the daemon; together they form the Lease's holder identity.
 	PodUID string `json:"podUID,omitempty"`
 	BootID string `json:"bootID"`
-	// epoch that the daemon took with the Lease: one more than any before.
+	// epoch that the daemon acquired with the Lease, one higher than any before. It is the fencing
+	// token.
 	Epoch int64 `json:"epoch"`
 	// time of the report in Unix milliseconds, on the daemon's clock.
 	UnixMilli int64 `json:"ms"`
-	// phase, and for PhaseHalted why.
+	// phase, with a reason and message for PhaseHalted.
 	Phase   Phase  `json:"phase"`
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
-	// configDigest of the TOML's bytes, specDigest of the kernel's: "sha256:<hex>".
+	// configDigest is the digest of taud.toml, and specDigest that of the kernel: "sha256:<hex>".
 	ConfigDigest string `json:"configDigest,omitempty"`
 	SpecDigest   string `json:"specDigest,omitempty"`
 	// engine that runs the specs, such as "embedded".
 	Engine string `json:"engine,omitempty"`
 	// tick last committed.
 	Tick int64 `json:"tick"`
-	// healthy: the last tick had all invariants, no stall, no anomaly.
+	// healthy: at the last tick all invariants held, with no stall and no anomaly.
 	Healthy bool `json:"healthy"`
 	// oracleFresh: the last tick had a quorum of fresh sources.
 	OracleFresh bool `json:"oracleFresh"`
@@ -54,32 +56,32 @@ type Report struct {
 	Position PositionReport `json:"position"`
 	// ledger head that the report is about.
 	Ledger *LedgerReport `json:"ledger,omitempty"`
-	// proof that this head continues an earlier one. Left out where the report would be too long
-	// with it.
+	// proof that this head extends an earlier one. It is omitted if the report would exceed
+	// MaxReportBytes.
 	Proof *ConsistencyProof `json:"proof,omitempty"`
-	// decision says in one sentence what was wanted at the last tick, and what came of it.
+	// decision summarizes the last tick in one sentence: the signal and its outcome.
 	Decision string `json:"decision,omitempty"`
 	// anomaly is the first one of the last tick. It is absent after a healthy tick.
 	Anomaly *AnomalyReport `json:"anomaly,omitempty"`
-	// freshSources names the sources whose prices counted at the last tick. Then it says why each of
-	// the others did not, such as "a, b; not c (connect: connection refused)".
+	// freshSources lists the sources whose prices were used at the last tick, followed by the reason
+	// for excluding each of the others, such as "a, b; not c (connect: connection refused)".
 	FreshSources string `json:"freshSources,omitempty"`
-	// openIntent: an order whose outcome is not known yet.
+	// openIntent: the status of an order is not known yet.
 	OpenIntent bool `json:"openIntent,omitempty"`
-	// resting: the daemon obeys the command Rest. After this report it buys nothing until the
-	// command is taken back.
+	// resting: the daemon is reduce-only, as the Rest command requests. After this report it buys
+	// nothing until the command is withdrawn.
 	Resting bool `json:"resting,omitempty"`
-	// draining: a Flatten command is being carried out, or is done (then position.quantity is "0").
+	// draining: a Flatten command is in progress, or complete (then position.quantity is "0").
 	Draining bool `json:"draining,omitempty"`
 	// acknowledged: the incident that was last released by an acknowledgement.
 	Acknowledged string `json:"acknowledged,omitempty"`
 }
 
-// AnomalyReport is something that a healthy tick does not have.
+// AnomalyReport describes why a tick was unhealthy.
 type AnomalyReport struct {
 	// code of the anomaly, such as OracleStale.
 	Code string `json:"code"`
-	// detail for people.
+	// detail is a human-readable description.
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -87,51 +89,51 @@ type AnomalyReport struct {
 type QuarantineReport struct {
 	// active: no risk is taken on.
 	Active bool `json:"active"`
-	// incident that the quarantine is about, unique in the ledger: what the annotation
-	// taudaemon.io/release names.
+	// incident identifies the quarantine, uniquely within the ledger. It is the value for the
+	// annotation taudaemon.io/release.
 	// +optional
 	Incident string `json:"incident,omitempty"`
 	// reason code of the first anomaly, such as OracleStale.
 	// +optional
 	Reason string `json:"reason,omitempty"`
-	// sinceTick: the tick that began it.
+	// sinceTick is the tick at which the quarantine began.
 	// +optional
 	SinceTick int64 `json:"sinceTick,omitempty"`
 	// release: Auto, or Manual where an acknowledgement is needed.
 	// +optional
 	Release ReleasePolicy `json:"release,omitempty"`
-	// cleanTicks counted so far, of those that an Auto release needs.
+	// cleanTicks counted so far towards an Auto release.
 	// +optional
 	CleanTicks int64 `json:"cleanTicks,omitempty"`
 }
 
-// PositionReport is the net of the ledger's own fills.
+// PositionReport is the net position from the fills in the ledger.
 type PositionReport struct {
 	// quantity in base units.
 	Quantity string `json:"quantity"`
-	// cost of what is held, fees and gas included, in quote units.
+	// cost basis of the position, including fees and gas, in quote units.
 	// +optional
 	Cost string `json:"cost,omitempty"`
 	// entryTick: the tick of the buy.
 	// +optional
 	EntryTick int64 `json:"entryTick,omitempty"`
-	// realised profit since the ledger's start, net of all costs, in quote units.
+	// realised PnL since the start of the ledger, net of all costs, in quote units.
 	// +optional
 	Realised string `json:"realised,omitempty"`
 	// burned since the ledger's start, in quote units.
 	// +optional
 	Burned string `json:"burned,omitempty"`
-	// exitOwed: a sell is tried at every tick until the position is flat.
+	// exitOwed: an exit is pending. The sell is retried at every tick until the position is flat.
 	// +optional
 	ExitOwed bool `json:"exitOwed,omitempty"`
 }
 
-// LedgerReport is a head of the ledger, signed by the ledger's own key. In status it never goes
-// back: what the operator has shown once, a rolled-back ledger cannot make unsaid.
+// LedgerReport is a ledger head, signed with the ledger's key. In status it never moves backwards:
+// a rolled-back ledger cannot retract a head that the operator has published.
 //
-// What is signed is the C2SP checkpoint of that origin, size and root, with one extension line:
-// "leaf " and head. So whoever has a LedgerReport has a signed checkpoint, and a C2SP witness can
-// cosign it.
+// The signature covers the C2SP checkpoint of origin, size and root, with one extension line: "leaf
+// " followed by head. A LedgerReport is therefore a signed checkpoint, which a C2SP witness can
+// cosign.
 //
 // +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size >= oldSelf.size",fieldPath=".size",message="must not fall within one origin: a ledger only grows"
 // +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size != oldSelf.size || self.head == oldSelf.head",fieldPath=".head",messageExpression="'must stay the same at the same size of one origin: expected ' + oldSelf.head + ', found ' + self.head"
@@ -154,8 +156,8 @@ type LedgerReport struct {
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	Root string `json:"root,omitempty"`
-	// key that the ledger signs with, as a note verifier key: what taud ledger verify --key takes.
-	// The operator pins the first that it sees.
+	// key is the ledger's public key, as a note verifier key. It is the value for taud ledger verify
+	// --key. The operator pins the first key that it sees.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Key string `json:"key,omitempty"`
@@ -163,23 +165,23 @@ type LedgerReport struct {
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Signature string `json:"signature,omitempty"`
-	// rotation: signature by the key before this one, base64, over the origin, the line "ledger key
-	// rotation v1" and key.
+	// rotation is the previous key's signature, base64, over the origin, the line "ledger key rotation
+	// v1" and key.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Rotation string `json:"rotation,omitempty"`
 }
 
-// ConsistencyProof is an RFC 6962 consistency proof that the ledger of the report begins with the
-// first From records of what was witnessed.
+// ConsistencyProof is an RFC 6962 proof that the reported ledger extends the witnessed tree of From
+// records.
 type ConsistencyProof struct {
-	// from: the size that the proof leads from, in records.
+	// from is the size of the older tree, in records.
 	From int64 `json:"from"`
-	// hashes of the proof in order, base64; none where from is the reported size.
+	// hashes of the proof in order, base64. It is empty if from equals the reported size.
 	Hashes []string `json:"hashes,omitempty"`
 }
 
-// RefusedHead is a head that a daemon reported and the operator did not believe, and why.
+// RefusedHead is a reported ledger head that failed verification, with the reason.
 type RefusedHead struct {
 	// origin, size, head, root, key and signature as they were reported.
 	// +kubebuilder:validation:MaxLength=256
@@ -193,52 +195,54 @@ type RefusedHead struct {
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	Root string `json:"root,omitempty"`
-	// key that it says it is signed by.
+	// key that the head claims to be signed with.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Key string `json:"key,omitempty"`
-	// signature: with it, a fork can be shown to others.
+	// signature of the head. It lets you prove a fork to third parties.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Signature string `json:"signature,omitempty"`
-	// epoch of the daemon that reported it. The refusal stands until a later one reports a head
-	// that can be believed.
+	// epoch of the daemon that reported the head. The refusal stays in force until a daemon with a
+	// later epoch reports a head that passes verification.
 	Epoch int64 `json:"epoch"`
-	// reason in one word, as in the condition LedgerConsistent.
+	// reason code, as in the LedgerConsistent condition.
 	Reason string `json:"reason"`
-	// expected, and found instead.
+	// expected is what verification required.
 	// +kubebuilder:validation:MaxLength=1024
 	Expected string `json:"expected"`
-	// found instead of what was expected.
+	// found is what was reported instead.
 	// +kubebuilder:validation:MaxLength=1024
 	Found string `json:"found"`
 }
 
-// Commands are the operator's orders to a daemon, as JSON in the annotation AnnotationCommands of
-// its Lease. They are a state, not a queue: the daemon compares and records what changed. They
-// reach a running pod without rolling it.
+// Commands are the operator's instructions to a daemon, as JSON in the annotation
+// AnnotationCommands of its Lease. They are desired state, not a queue: the daemon compares them
+// with the previous ones and records what changed. They reach a running pod without a restart.
 type Commands struct {
 	// acknowledge: the incident to release.
 	Acknowledge string `json:"acknowledge,omitempty"`
-	// flatten: sell the position and take on nothing new.
+	// flatten: sell the position and open no new one.
 	Flatten bool `json:"flatten,omitempty"`
-	// rest: buy nothing. A position is kept, and the strategy may still sell it.
+	// rest: reduce-only. The daemon buys nothing; it keeps a position, which the strategy may still
+	// sell.
 	Rest bool `json:"rest,omitempty"`
 	// flattenIfDeleted: spec.onStop is Flatten. The daemon then sells its position when the trading
-	// hours end. If it is told to end, it watches whether its Lease is deleted too, and if so sells
+	// hours end. On termination it checks whether its Lease is being deleted too, and if so sells
 	// first.
 	FlattenIfDeleted bool `json:"flattenIfDeleted,omitempty"`
-	// halt, with its reason: no further tick, no ledger record after the one of this command, no
-	// venue call. It ends when it is taken back: the daemon then starts anew.
+	// halt is the kill switch, and holds the reason. The daemon stops ticking, writes no ledger record
+	// after the one for this command, and makes no venue call. It restarts when the command is
+	// withdrawn.
 	Halt string `json:"halt,omitempty"`
 	// logLevel of the daemon, if it is not info.
 	LogLevel string `json:"logLevel,omitempty"`
-	// retention permits to delete old segments of the ledger; left out, none may be.
+	// retention permits deleting old ledger segments. If absent, none may be deleted.
 	Retention RetentionCommand `json:"retention,omitzero"`
 }
 
-// RetentionCommand permits a daemon to delete the sealed segments of its ledger whose records are
-// all older than KeepMillis and below Size. It is obeyed only by the ledger of that origin and only
+// RetentionCommand permits a daemon to delete the sealed ledger segments whose records are all
+// older than KeepMillis and below Size. It applies only to the ledger with that origin, and only
 // while its tree at Size has that root.
 type RetentionCommand struct {
 	// keepMillis: how long records are kept, in milliseconds, at least an hour:
@@ -250,25 +254,25 @@ type RetentionCommand struct {
 	Root   string `json:"root,omitempty"`
 }
 
-// Witnessed is what the operator tells a daemon of the heads that it has witnessed, as JSON in the
-// annotation AnnotationWitnessed of its Lease. It is there only while the daemon has to know: on a
-// Lease without a report, and while a report is not believed. Otherwise a daemon proves from the
-// head in the report that it replaces, and the operator, which has witnessed that one, has nothing
-// to write.
+// Witnessed tells a daemon which head the operator witnessed last, as JSON in the annotation
+// AnnotationWitnessed of its Lease. It is present only while the daemon needs it: on a Lease
+// without a report, and while the reported head is not accepted. Otherwise the daemon proves
+// consistency with the head in its previous report, which the operator has already witnessed, so
+// the operator need not write anything.
 type Witnessed struct {
-	// origin, size, head and root of the head last witnessed. The next report's proof has to lead
-	// from it, and a ledger must begin with it to be opened. A size of 0 says nothing.
+	// origin, size, head and root of the last witnessed head. The next report's proof must start from
+	// it, and the daemon opens only a ledger that extends it. A size of 0 means no head.
 	Origin string `json:"origin,omitempty"`
 	Size   int64  `json:"size,omitempty"`
 	Head   string `json:"head,omitempty"`
 	Root   string `json:"root,omitempty"`
-	// acceptOrigin: a ledger of this origin may be opened though it does not continue the one
-	// above: the annotation taudaemon.io/accept-ledger.
+	// acceptOrigin: a ledger with this origin may be opened even though it does not extend the head
+	// above. It comes from the annotation taudaemon.io/accept-ledger.
 	AcceptOrigin string `json:"acceptOrigin,omitempty"`
 }
 
-// Time is the report's time.
+// Time returns the time of the report, on the daemon's clock.
 func (r *Report) Time() metav1.Time { return metav1.NewTime(time.UnixMilli(r.UnixMilli)) }
 
-// SourceNotFresh stands in Report.FreshSources before each source whose price did not count.
+// SourceNotFresh precedes each excluded source in Report.FreshSources.
 const SourceNotFresh = "; not "

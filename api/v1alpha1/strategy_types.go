@@ -2,7 +2,7 @@ package v1alpha1
 
 import corev1 "k8s.io/api/core/v1"
 
-// StrategySpec names the one source of proposals, and says how it is asked.
+// StrategySpec selects the single source of proposals, and how it is queried.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x, x)",message="needs exactly one of signal, http, container and inbox"
 // +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="takes no every, history and timeout with inbox, which is asked nothing: leave them out"
@@ -11,42 +11,42 @@ type StrategySpec struct {
 	// +optional
 	Signal *SignalStrategy `json:"signal,omitempty"`
 
-	// http asks a service.
+	// http queries an HTTP service.
 	// +optional
 	HTTP *HTTPStrategy `json:"http,omitempty"`
 
-	// container runs your own image beside the daemon, which asks it over localhost. The container
-	// gets no Secret and no token.
+	// container runs your own image as a sidecar, which the daemon queries over localhost. The
+	// container gets no Secret and no token.
 	// +optional
 	Container *ContainerStrategy `json:"container,omitempty"`
 
-	// inbox takes proposals that are pushed, such as TradingView's alerts. The Service NAME-taud
-	// has the port inbox for them.
+	// inbox receives proposals by webhook, such as TradingView alerts, on the port inbox of the
+	// Service NAME-taud.
 	// +optional
 	Inbox *InboxStrategy `json:"inbox,omitempty"`
 
-	// every: the strategy is asked once in so many ticks. Default: 1.
+	// every is the number of ticks between two requests to the strategy. Default: 1.
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	// +optional
 	Every int32 `json:"every,omitempty"`
 
-	// timeout for an answer. If absent, it is half of tick.deadline.
+	// timeout for a response. If absent, it is half of tick.deadline.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1ms') && duration(self) <= duration('10m')",message="must be from 1ms to 10m"
 	// +optional
 	Timeout Duration `json:"timeout,omitempty"`
 
-	// history is how many of the last bars the first question has. Set it to your longest window,
-	// because most edits restart a strategy's container too. Default: 0.
+	// history is the number of recent bars in the first request. Set it to your longest lookback
+	// window, because most edits also restart a strategy's container. Default: 0.
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=10000
 	// +optional
 	History int32 `json:"history,omitempty"`
 
-	// silentTicks: after so many questions in a row without an answer, a position is sold. 0: never.
-	// Default: 0.
+	// silentTicks is the number of consecutive unanswered requests after which a position is sold. 0:
+	// never. Default: 0.
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=1000000
@@ -56,15 +56,16 @@ type StrategySpec struct {
 
 // SignalStrategy is the built-in example. Nothing is bought while its windows are filling.
 type SignalStrategy struct {
-	// bandWindow: ticks of the mean that the price is compared with. Default: 20.
+	// bandWindow is the length, in ticks, of the moving average that the price is compared with.
+	// Default: 20.
 	// +kubebuilder:default=20
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1024
 	// +optional
 	BandWindow int32 `json:"bandWindow,omitempty"`
 
-	// bandBps: the price is low if it is at least this far below the mean, in basis points. With a
-	// negative value, a price up to so far above the mean counts as low too. Default: 50.
+	// bandBps: the price is low if it is at least this far below the moving average, in basis points.
+	// With a negative value, a price up to that far above the average also counts as low. Default: 50.
 	// +kubebuilder:default=50
 	// +kubebuilder:validation:Minimum=-5000
 	// +kubebuilder:validation:Maximum=5000
@@ -78,8 +79,8 @@ type SignalStrategy struct {
 	// +optional
 	TargetBps *int32 `json:"targetBps,omitempty"`
 
-	// trendWindow: the trend is up if the price is above that of so many ticks ago. 0: always up.
-	// Default: 1.
+	// trendWindow: the trend is up if the price is higher than it was this many ticks ago. 0: always
+	// up. Default: 1.
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=1024
@@ -100,38 +101,38 @@ type SignalStrategy struct {
 	MinVolume Decimal `json:"minVolume,omitempty"`
 }
 
-// HTTPStrategy asks a service: the daemon posts a question and reads the answer.
+// HTTPStrategy queries an HTTP service: the daemon posts a request and reads the response.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.secretRef) || self.url.startsWith('https://')",fieldPath=".url",message="must be https with secretRef: the token travels with every question"
 type HTTPStrategy struct {
-	// url that the questions are posted to. With secretRef it must be https.
+	// url that requests are posted to. With secretRef it must be https.
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^https?://[^\s]+$')`,message="must begin with https:// or http://, and have no spaces"
 	URL string `json:"url"`
 
-	// secretRef: the Secret's key token is sent as the bearer token. Its key allowed-hosts must name
-	// the host of url.
+	// secretRef names the Secret whose key token is sent as the bearer token. Its key allowed-hosts
+	// must list the host of url.
 	// +optional
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
 }
 
-// ContainerStrategy is your own image. The environment variable PORT says where on localhost it has
-// to listen. The container runs as the daemon's user, with a read-only root. No volume can be
-// mounted, so files such as a model belong into the image.
+// ContainerStrategy runs your own image. It must listen on localhost, on the port in the
+// environment variable PORT. The container runs as the daemon's user, with a read-only root
+// filesystem. Volumes cannot be mounted, so build files such as a model into the image.
 type ContainerStrategy struct {
-	// image of the strategy. Name it by digest, so that it can't change under a running agent.
+	// image of the strategy. Pin it by digest, so that it cannot change under a running agent.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^\S+$')`,message="must be an image without spaces, such as registry.example/name:1"
 	Image string `json:"image"`
 
-	// command instead of the image's own entry point.
+	// command overrides the image's entrypoint.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	// +optional
 	Command []string `json:"command,omitempty"`
 
-	// args instead of the image's own.
+	// args overrides the image's arguments.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	// +optional
@@ -145,14 +146,14 @@ type ContainerStrategy struct {
 	// +optional
 	Env []EnvVar `json:"env,omitempty"`
 
-	// resources of the container. A GPU is a limit, such as nvidia.com/gpu: 1.
+	// resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1.
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 }
 
-// InboxStrategy takes proposals that are pushed.
+// InboxStrategy receives proposals by webhook.
 type InboxStrategy struct {
-	// secretRef: the Secret's key token must come with each proposal. It stands in the header
-	// Authorization, or in the path: /inbox/TOKEN.
+	// secretRef names the Secret whose key token must accompany each proposal, either in the
+	// Authorization header or in the path: /inbox/TOKEN.
 	SecretRef SecretReference `json:"secretRef"`
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // AnnotationAnchors holds, on the volume claim, the Anchors of the volume's ledgers as JSON. A
-// resource that is made anew finds them there.
+// recreated resource recovers them from there.
 const AnnotationAnchors = "taudaemon.io/ledger-anchors"
 
 // Anchor is a ledger head that the operator witnessed, with the key that it pinned.
@@ -22,7 +22,7 @@ type Anchor struct {
 	Time metav1.Time `json:"time"`
 }
 
-// Anchors has the anchor of each ledger on a volume, by the ledger's folder.
+// Anchors maps the folder of each ledger on a volume to its anchor.
 type Anchors map[string]Anchor
 
 // EncodeAnchors returns the value of the annotation.
@@ -34,7 +34,7 @@ func EncodeAnchors(a Anchors) (string, error) {
 	return string(b), nil
 }
 
-// DecodeAnchors returns the anchors among a claim's annotations. There are none on a new claim.
+// DecodeAnchors returns the anchors in a claim's annotations. A new claim has none.
 func DecodeAnchors(annotations map[string]string) (Anchors, error) {
 	text, found := annotations[AnnotationAnchors]
 	if !found {
@@ -47,9 +47,9 @@ func DecodeAnchors(annotations map[string]string) (Anchors, error) {
 	return a, nil
 }
 
-// BuildClaimAnchors returns what sets the anchors and our labels on the claim of that UID. The
-// operator applies them under a field manager of its own, so claim and anchors change apart. The
-// UID keeps the request from creating a claim if the old one is gone.
+// BuildClaimAnchors returns the apply configuration that sets the anchors and our labels on the
+// claim with that UID. The operator applies it with a separate field manager, so claim and anchors
+// change independently. The UID prevents the request from creating a claim if the old one is gone.
 func BuildClaimAnchors(td *v1alpha1.TauDaemon, claim types.UID, encoded string) *applycore.PersistentVolumeClaimApplyConfiguration {
 	return applycore.PersistentVolumeClaim(ChildName(td.Name), td.Namespace).WithUID(claim).WithLabels(Labels(td.Name)).
 		WithAnnotations(map[string]string{AnnotationAnchors: encoded})

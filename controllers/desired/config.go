@@ -23,7 +23,7 @@ const digestDigits = 10
 // scale of the amounts in taud.toml: they are integers of 1e-9 units, as in package fixed.
 const scale = 1_000_000_000
 
-// Agent is what a spec becomes: a configuration, and the pod template that mounts it.
+// Agent is a rendered spec: a configuration, and the pod template that mounts it.
 type Agent struct {
 	ConfigMap *applycore.ConfigMapApplyConfiguration
 	Template  *Template
@@ -31,9 +31,9 @@ type Agent struct {
 	Config *config.Config
 }
 
-// Render returns the configuration and the pod template of a spec. specs are the Tau specs that the
-// pod is given, by file name. Package config has accepted the result. An error lists the spec's
-// faults, one a line, and then nothing of the spec may reach a pod.
+// Render returns the configuration and the pod template for a spec. specs are the Tau specs to
+// mount, by file name. The result has passed validation by package config. An error lists the
+// spec's problems, one per line; no part of that spec may then reach a pod.
 func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) (*Agent, error) {
 	if settings.Image == "" && td.Spec.Pod.Image == "" {
 		return nil, errors.New("spec.pod.image: expected an image, since the operator was started without a default one")
@@ -70,12 +70,12 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) 
 	return &Agent{ConfigMap: configMap, Template: template, Config: accepted}, nil
 }
 
-// buildConfigMap returns an immutable ConfigMap that is named by its content. So the configuration
-// of a running pod never changes.
+// buildConfigMap returns an immutable ConfigMap that is named by a digest of its content, so the
+// configuration of a running pod never changes.
 func buildConfigMap(td *v1alpha1.TauDaemon, data map[string]string) *applycore.ConfigMapApplyConfiguration {
 	h := sha256.New()
 	for _, file := range slices.Sorted(maps.Keys(data)) {
-		// With the length, two different sets of files never have the same digest.
+		// The length prefix makes the encoding of a set of files unambiguous.
 		fmt.Fprintf(h, "%s %d\n%s", file, len(data[file]), data[file])
 	}
 	name := ChildName(td.Name) + "-" + hex.EncodeToString(h.Sum(nil))[:digestDigits]
@@ -87,7 +87,7 @@ func buildConfigMap(td *v1alpha1.TauDaemon, data map[string]string) *applycore.C
 }
 
 // configFileOf returns the spec as taud.toml. It starts from the defaults of package config, which
-// are those of the schema too.
+// match those of the schema.
 //
 // onStop, updatePolicy, logLevel and the ledger's retention and volume are not in the file: they
 // change without a restart of the pod.
@@ -152,8 +152,8 @@ var (
 	fileIndex   = regexp.MustCompile(`\[[0-9]+\]`)
 )
 
-// inSpec words the faults of a rendered file for people who only see the resource. It puts the
-// fields of the spec in place of the file's keys, and a source's name in place of its index.
+// inSpec rewrites validation errors of a rendered file for users who only see the resource. It
+// replaces the file's keys with the spec's field paths, and a source's index with its name.
 func inSpec(f *config.File, faults error) error {
 	text := fileAndLine.ReplaceAllLiteralString(faults.Error(), "")
 	return errors.New(fileKey.ReplaceAllStringFunc(text, func(key string) string {
@@ -173,8 +173,8 @@ func inSpec(f *config.File, faults error) error {
 	}))
 }
 
-// reportsPerLease is how often the daemon reports while its Lease lasts. Changes of health and
-// quarantine are reported at once.
+// reportsPerLease is how often the daemon reports per lease duration. Changes of health and
+// quarantine are reported immediately.
 const reportsPerLease = 3
 
 func setRisk(f *config.File, r *v1alpha1.RiskSpec, e *v1alpha1.EffectiveRisk, a *amounts) {
@@ -201,7 +201,7 @@ func setRisk(f *config.File, r *v1alpha1.RiskSpec, e *v1alpha1.EffectiveRisk, a 
 // amounts converts decimals exactly, and keeps the first error.
 type amounts struct{ err error }
 
-// set converts d, or keeps the default if the spec names no amount.
+// set converts d, or keeps the default if d is empty.
 func (a *amounts) set(to *config.Scaled, field string, d v1alpha1.Decimal) {
 	if d == "" {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
-// Bounds of what is derived.
+// Bounds of the derived values.
 const (
 	shortestDeadline = time.Second
 	usualDeadline    = 5 * time.Second
@@ -20,19 +20,19 @@ const (
 	longestAge       = 24 * time.Hour
 )
 
-// Effective returns the values of the fields that a spec may leave out and that depend on others.
-// It is the one place that derives them, for the configuration and for status.effective.
+// Effective returns the values of the optional fields whose defaults depend on other fields. It is
+// the only place that derives them, for both the configuration and status.effective.
 func Effective(td *v1alpha1.TauDaemon) (e v1alpha1.EffectiveStatus) {
 	s := &td.Spec
 	e.Tick.Deadline = cmp.Or(s.Tick.Deadline, text(deadline(s)))
 	e.Lease.Duration = cmp.Or(s.Lease.Duration, text(min(max(4*e.Tick.Deadline.Value(), shortestLease), longestLease)))
 
-	sources := max(len(s.Oracle.Exchanges)+len(s.Oracle.Sources), 1) // a simulated source stands in for none
+	sources := max(len(s.Oracle.Exchanges)+len(s.Oracle.Sources), 1) // without sources, a simulated one is used
 	e.Oracle.MinQuorum = ptr.Deref(s.Oracle.MinQuorum, int32(sources/2+1))
 	e.Risk.MaxPositionQuantity = cmp.Or(s.Risk.MaxPositionQuantity, s.Economics.TradeQuantity)
 	age, ticks, drawdown := s.Oracle.MaxAge, int32(12), int32(200)
 	if ownStrategy(s) {
-		// Such a strategy decides itself when it sells.
+		// A user's strategy manages its own exits.
 		age, ticks, drawdown = text(min(3*age.Value(), longestAge)), 1_000_000, 1000
 	}
 	e.Oracle.MaxAgeHeld = cmp.Or(s.Oracle.MaxAgeHeld, age)
@@ -41,7 +41,7 @@ func Effective(td *v1alpha1.TauDaemon) (e v1alpha1.EffectiveStatus) {
 	return e
 }
 
-// LeaseDuration returns how long the agent's Lease holds after its last renewal.
+// LeaseDuration returns how long the agent's Lease is valid after its last renewal.
 func LeaseDuration(td *v1alpha1.TauDaemon) time.Duration { return Effective(td).Lease.Duration.Value() }
 
 func deadline(s *v1alpha1.TauDaemonSpec) time.Duration {
@@ -57,7 +57,7 @@ func ownStrategy(s *v1alpha1.TauDaemonSpec) bool {
 	return s.Strategy != nil && s.Strategy.Signal == nil
 }
 
-// text returns a duration as people write it: 3m, not 3m0s.
+// text formats a duration without trailing zero units: 3m, not 3m0s.
 func text(d time.Duration) v1alpha1.Duration {
 	short := d.String()
 	if strings.HasSuffix(short, "m0s") {

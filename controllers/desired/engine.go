@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
-// Where the Tau binary is in the pod, and where its processes have their pipes and files. taud
-// makes the folders for them in TMPDIR.
+// Where the Tau binary is mounted in the pod, and where its processes keep their pipes and files.
+// taud creates the folders for those in TMPDIR.
 const (
 	binaryDir    = "/opt/tau"
 	binaryVolume = "tau"
@@ -19,11 +19,10 @@ const (
 	runDirAtMost = 64 << 20
 )
 
-// The memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process took 71
-// to 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/engines.md). The
-// request covers all of that, so a node that is short of memory does not evict this pod first. The
-// limits add some room. The binary's highest need was not measured, so pod.resources may have to
-// name more.
+// Memory for the binary's processes, in bytes. On Tau 0.7.0-alpha the kernel's process used 71 to
+// 110 MB, the largest one 241 MB, and all nine together about 920 MB (docs/engines.md). The request
+// covers all of that, so a node under memory pressure does not evict this pod first. The limits add
+// some headroom. The binary's peak usage was not measured, so pod.resources may have to be higher.
 const (
 	processMemory     = 112 << 20
 	onlyProcessAtMost = 192 << 20

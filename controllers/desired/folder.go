@@ -6,15 +6,16 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// AnnotationLedger holds, on a pod and its template, the name of the ledger's folder. So it says
-// which mode and market the pod runs.
+// AnnotationLedger holds, on a pod and its template, the name of the ledger's folder, which
+// identifies the mode and market that the pod runs.
 const AnnotationLedger = "taudaemon.io/ledger"
 
-// livePrefix begins the folder of every ledger of real trades.
+// livePrefix is the prefix of every live ledger's folder.
 const livePrefix = "live"
 
 // LedgerFolder returns the name of the ledger's folder, such as paper-ETH-USD. Each mode and market
-// has a ledger of its own: a position on paper is held nowhere, and a real one must not be lost.
+// has its own ledger, because a paper position does not exist at the venue and a live one must not
+// be lost.
 func LedgerFolder(td *v1alpha1.TauDaemon) string {
 	folder := strings.ToLower(string(td.Spec.Mode))
 	if td.Spec.Market != "" {

@@ -18,7 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// This file says who may write an agent's Lease, and what:
+// This file holds the rules for who may write which parts of an agent's Lease:
 //
 //   - The operator creates the Lease (BuildLease). On an existing one it writes labels, owner,
 //     commands, and what it has witnessed of the ledger (BuildLeaseOrders).
@@ -26,15 +26,15 @@ import (
 //     the old report. If the next daemon is live, it also removes the release mark and sets the
 //     duration. See applier.newLedger.
 //   - The agent's own daemon writes holder, times, duration, epoch, release mark and report. Its
-//     right covers the whole Lease, because Kubernetes can't limit a right to fields. It can't
+//     permission covers the whole Lease, because RBAC cannot restrict access to fields. It cannot
 //     create or delete a Lease. With onStop: Flatten it may also read its Namespace.
 //
-// The release mark is the annotation taudaemon.io/released. A daemon sets it when it gives the
-// Lease back. With the mark, the next daemon takes the Lease at once. Without it, the next daemon
+// The release mark is the annotation taudaemon.io/released. A daemon sets it when it releases the
+// Lease. With the mark, the next daemon acquires the Lease immediately. Without it, the next daemon
 // first waits until no earlier one can act.
 //
-// Give nobody else the right to write the Lease. Whoever can write it can make two daemons act.
-// Which of two daemons may take the Lease is decided in daemon/lease/classify.go.
+// Grant nobody else write access to the Lease: any writer can make two daemons act at once.
+// daemon/lease/classify.go decides which of two daemons may acquire the Lease.
 
 // Epoch returns the epoch of the last daemon that reported, or 0.
 func Epoch(td *v1alpha1.TauDaemon) int64 {
@@ -45,12 +45,12 @@ func Epoch(td *v1alpha1.TauDaemon) int64 {
 }
 
 // BuildLease returns the Lease as the operator creates it. The operator writes the Lease's spec
-// only while no daemon runs, because the daemon writes it from then on. The new Lease carries the
-// last epoch in status, so the epochs of a resource go on after its Lease was deleted.
+// only while no daemon runs; after that it belongs to the daemon. The new Lease carries the last
+// epoch from status, so epochs keep increasing after a Lease was deleted.
 //
-// longest is the longest lease duration that another daemon of the account may have: the next
-// daemon waits accordingly. If released is true, no daemon can be left, and the next one need not
-// wait.
+// longest is the longest lease duration that another daemon on the account may have, and the next
+// daemon waits accordingly. released means that no earlier daemon can exist, so the next one need
+// not wait.
 func BuildLease(td *v1alpha1.TauDaemon, longest time.Duration, released bool) *coordinationv1.Lease {
 	epoch := Epoch(td)
 	lease := &coordinationv1.Lease{
@@ -82,10 +82,10 @@ func leaseLabels(td *v1alpha1.TauDaemon, account string) map[string]string {
 	return labels
 }
 
-// BuildLeaseOrders returns what the operator applies to the existing Lease of that UID. That is its
-// labels and owner, the commands, and what the daemon must learn about the witnessed ledger head.
-// The UID keeps the request from creating a Lease without an epoch if the old one is gone. account
-// is the digest of the venue account that the agent may use, or "".
+// BuildLeaseOrders returns what the operator applies to the existing Lease with that UID: its
+// labels and owner, the commands, and the witnessed ledger head. The UID prevents the request from
+// creating a Lease without an epoch if the old one is gone. account is the digest of the venue
+// account that the agent may use, or "".
 func BuildLeaseOrders(td *v1alpha1.TauDaemon, lease types.UID, account string, c v1alpha1.Commands,
 	w v1alpha1.Witnessed) (*applycoordination.LeaseApplyConfiguration, error) {
 	commands, err := encodeUnlessZero(c)
@@ -119,7 +119,8 @@ func encodeUnlessZero[T comparable](v T) (string, error) {
 	return string(b), nil
 }
 
-// Asks reports whether the Lease carries w, so that the daemon's next report answers it.
+// Asks reports whether the Lease already carries w, so that the daemon's next report responds to
+// it.
 func Asks(lease *coordinationv1.Lease, w v1alpha1.Witnessed) bool {
 	encoded, err := encodeUnlessZero(w)
 	return err == nil && lease != nil && lease.Annotations[v1alpha1.AnnotationWitnessed] == encoded
@@ -134,11 +135,11 @@ func BuildServiceAccount(td *v1alpha1.TauDaemon) *applycore.ServiceAccountApplyC
 		WithAutomountServiceAccountToken(false)
 }
 
-// BuildRole returns the daemon's right to read and update its one Lease. The daemon may not create
-// the Lease, so a new one always carries the epoch that the operator knows.
+// BuildRole returns the Role that lets the daemon read and update its own Lease. The daemon may not
+// create the Lease, so a new one always carries the epoch that the operator knows.
 //
-// With onStop: Flatten, the daemon may also read its namespace. A namespace that is deleted takes
-// its pods first. So only the namespace itself tells the daemon in time that it must sell.
+// With onStop: Flatten, the daemon may also read its namespace. Deleting a namespace deletes its
+// pods first, so only the namespace itself shows the daemon in time that it must sell.
 func BuildRole(td *v1alpha1.TauDaemon) *applyrbac.RoleApplyConfiguration {
 	role := applyrbac.Role(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
@@ -158,7 +159,7 @@ func BuildRole(td *v1alpha1.TauDaemon) *applyrbac.RoleApplyConfiguration {
 	return role
 }
 
-// BuildRoleBinding returns what gives the Role to the ServiceAccount.
+// BuildRoleBinding returns the binding of the Role to the ServiceAccount.
 func BuildRoleBinding(td *v1alpha1.TauDaemon) *applyrbac.RoleBindingApplyConfiguration {
 	return applyrbac.RoleBinding(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).

@@ -20,22 +20,22 @@ const (
 	LabelName = "taudaemon.io/name"
 	// LabelAccount holds, on the Lease of a Live resource, the digest of its venue account.
 	LabelAccount = "taudaemon.io/account"
-	// AnnotationHeldLive marks a volume claim that ever held the ledger of a Live resource. The
-	// operator never has such a claim deleted.
+	// AnnotationHeldLive marks a volume claim that has held the ledger of a Live resource. The
+	// operator never causes the deletion of such a claim.
 	AnnotationHeldLive = "taudaemon.io/held-live-ledger"
-	// AnnotationLostHead marks a volume claim that the operator made in place of a deleted one. It
-	// holds the ledger head that was witnessed last on the deleted claim.
+	// AnnotationLostHead marks a volume claim that the operator created to replace a deleted one. It
+	// holds the last ledger head that was witnessed on the deleted claim.
 	AnnotationLostHead = "taudaemon.io/lost-head"
 	// AnnotationTemplate holds, on the StatefulSet, the approved pod template as JSON. The operator
 	// applies the approved template again while a newer one has to wait.
 	AnnotationTemplate = "taudaemon.io/approved-template"
-	// AnnotationInputs holds, on the StatefulSet, hashes of the spec that its pod was made from.
-	// They tell a person's edit from a new version of the daemon.
+	// AnnotationInputs holds, on the StatefulSet, hashes of the spec that its pod was created from.
+	// They distinguish a user's edit from a new version of the daemon.
 	AnnotationInputs = "taudaemon.io/inputs"
-	// AnnotationTemplateDigest tells which template a pod was made from.
+	// AnnotationTemplateDigest identifies the template that a pod was created from.
 	AnnotationTemplateDigest = "taudaemon.io/template-digest"
-	// AnnotationApplied holds, on every child, a digest of what was applied. It shows that a field
-	// is no longer wanted, which a comparison of the wanted fields can't show.
+	// AnnotationApplied holds, on every child, a digest of what was applied. It detects that a field
+	// is no longer wanted, which comparing the wanted fields cannot.
 	AnnotationApplied = "taudaemon.io/applied-digest"
 )
 
@@ -57,8 +57,8 @@ func ChildName(name string) string { return name + "-taud" }
 // PodName returns the name of the one pod, which has the StatefulSet's ordinal 0.
 func PodName(name string) string { return ChildName(name) + "-0" }
 
-// Labels returns the labels of every child and of the pod. The label app.kubernetes.io/instance is
-// left out: Argo CD takes an object with it for its own, and would prune the ledger's volume claim.
+// Labels returns the labels of every child and of the pod. It omits app.kubernetes.io/instance:
+// Argo CD treats an object with that label as its own, and would prune the ledger's volume claim.
 func Labels(name string) map[string]string {
 	return map[string]string{
 		labelApp:                       appName,
@@ -67,7 +67,7 @@ func Labels(name string) map[string]string {
 	}
 }
 
-// Digest returns the SHA-256 of v's JSON in hex. It fails only if v has no JSON form.
+// Digest returns the SHA-256 of v's JSON in hex. It fails only if v cannot be encoded.
 func Digest(v any) (string, error) {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -77,7 +77,7 @@ func Digest(v any) (string, error) {
 	return hex.EncodeToString(sum[:]), nil
 }
 
-// owner returns the reference that marks a child as the resource's own. The garbage collector
+// owner returns the controller reference from a child to the resource. The garbage collector
 // deletes the child with the resource.
 func owner(td *v1alpha1.TauDaemon) *applymeta.OwnerReferenceApplyConfiguration {
 	return applymeta.OwnerReference().

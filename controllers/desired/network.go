@@ -24,19 +24,19 @@ type Network struct {
 	APIPorts []int32
 }
 
-// dnsPorts are the ports of DNS pods: 53 mostly, and 5353 on OpenShift.
+// dnsPorts are the ports of DNS pods: usually 53, and 5353 on OpenShift.
 var dnsPorts = []int32{53, 5353}
 
-// BuildNetworkPolicy returns the policy of the agent's pod. The status page shows position and
-// target, so only pods in the scraper's namespace may read it; the kubelet's probes always pass.
-// The pod may connect to DNS, to the API server, and to the ports that its configuration and its
-// variables name: addresses has them all.
+// BuildNetworkPolicy returns the policy for the agent's pod. The status page shows the position and
+// target, so only pods in the scraper's namespace may read it; the kubelet's probes are always
+// allowed. The pod may connect to DNS, to the API server, and to the ports of the URLs in addresses
+// (see Agent.Addresses).
 //
-// A policy can't name hosts, so each port is open to every address. Policies add up: if only a
-// Secret names an unusual port, the user adds a policy for it.
+// A policy cannot name hosts, so each port is open to every address. Policies are additive: if an
+// unusual port appears only in a Secret, the user adds a policy for it.
 //
-// before is the existing policy while the pod still runs another configuration, else nil. Its ports
-// stay open, so that the old daemon can sell, and hears who pushes proposals.
+// before is the existing policy while the pod still runs another configuration, and nil otherwise.
+// Its ports stay open, so that the old daemon can still sell and receive pushed proposals.
 func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 	before *networkingv1.NetworkPolicy) *applynetworking.NetworkPolicyApplyConfiguration {
 	ports, namespaces := destinations(td.Namespace, addresses)
@@ -79,7 +79,7 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 			WithPorts(policyPorts(corev1.ProtocolTCP, []int32{HTTPPort})...))
 	}
 	if inbox {
-		// Proposals may come from anywhere, mostly through an Ingress. Each needs the token.
+		// Proposals may come from anywhere, usually through an Ingress. Each needs the token.
 		spec.WithIngress(applynetworking.NetworkPolicyIngressRule().WithPorts(policyPorts(corev1.ProtocolTCP, []int32{inboxPort})...))
 	}
 	return applynetworking.NetworkPolicy(ChildName(td.Name), td.Namespace).
@@ -92,7 +92,7 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 var urlForm = regexp.MustCompile(`\b(?:http|ws)(s?)://(?:[^/"@\s]*@)?(\[[^\]"]*\]|[^:/?#"\s]+)(?::(\d{1,5}))?`)
 
 // destinations returns the ports of all URLs in the configuration, and the namespaces of those that
-// name a Service of this cluster. A Service may lead to any port of its pods.
+// name a Service in this cluster. A Service may forward to any port of its pods.
 func destinations(own, configuration string) (ports map[int32]bool, namespaces map[string]bool) {
 	ports, namespaces = map[int32]bool{443: true}, map[string]bool{}
 	for _, match := range urlForm.FindAllStringSubmatch(configuration, -1) {
@@ -113,8 +113,8 @@ func destinations(own, configuration string) (ports map[int32]bool, namespaces m
 	return ports, namespaces
 }
 
-// Addresses returns the texts of the agent that name servers: its configuration, and the variables
-// of its containers, such as HTTPS_PROXY.
+// Addresses returns all text that may contain the agent's server URLs: its configuration, and its
+// containers' environment variables, such as HTTPS_PROXY.
 func (a *Agent) Addresses() string {
 	all := a.ConfigMap.Data[configFile]
 	for _, c := range a.Template.Apply.Spec.Containers {

@@ -17,7 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Where things are in the pod.
+// Paths in the pod.
 const (
 	// ConfigDir holds taud.toml and the specs.
 	ConfigDir = "/etc/taud"
@@ -33,13 +33,13 @@ const (
 // nonRoot is the user and group of the image. As fsGroup it makes the volume writable.
 const nonRoot = int64(65532)
 
-// settleSeconds is the time that a daemon has, after its lease has ended, to settle open orders and
-// write its shutdown record. The kubelet kills the process afterwards, and the next start recovers
+// settleSeconds is the time that a daemon has, after its lease has expired, to settle open orders
+// and write its shutdown record. Then the kubelet kills the process, and the next start recovers
 // from the ledger.
 const settleSeconds = 30
 
-// stopSeconds returns how long a pod may take to stop. A daemon whose resource is deleted with
-// onStop: Flatten sells first, for as long as its lease lasts. That is at least four tick
+// stopSeconds returns the pod's termination grace period. A daemon whose resource is deleted with
+// onStop: Flatten first sells, for as long as its lease lasts. That is at least four tick
 // deadlines.
 func stopSeconds(td *v1alpha1.TauDaemon) int64 {
 	return settleSeconds + int64(math.Ceil(LeaseDuration(td).Seconds()))
@@ -48,9 +48,9 @@ func stopSeconds(td *v1alpha1.TauDaemon) int64 {
 // tokenSeconds is the lifetime of the projected token. The kubelet renews the token in time.
 const tokenSeconds = 3600
 
-// buildTemplate returns the template of the pod that runs the daemon. The pod obeys Pod Security's
-// restricted profile, and its token and configuration are read-only. The daemon writes only to its
-// volume, and the Tau binary to a small folder in memory.
+// buildTemplate returns the template of the pod that runs the daemon. The pod meets the restricted
+// Pod Security Standard, and its token and configuration are read-only. The daemon writes only to
+// its volume, and the Tau binary only to a small in-memory folder.
 func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap string) (*Template, error) {
 	p, image := &td.Spec.Pod, cmp.Or(td.Spec.Pod.Image, settings.Image)
 	security := applycore.PodSecurityContext().
@@ -90,8 +90,7 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 	return &Template{Apply: ac, Digest: digest, ConfigMap: configMap, Image: image, Ledger: LedgerFolder(td)}, nil
 }
 
-// schedule sets what the spec says about where and how the pod runs. Agents are spread over nodes
-// if the spec does not say otherwise.
+// schedule applies the spec's scheduling settings. By default, agents are spread across nodes.
 func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
 	if len(p.NodeSelector) > 0 {
 		spec.WithNodeSelector(p.NodeSelector)
@@ -115,8 +114,8 @@ func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) er
 		convert(p.TopologySpreadConstraints, &spec.TopologySpreadConstraints))
 }
 
-// convert sets an apply configuration from the type of Kubernetes that has the same JSON. It leaves
-// it alone if there is nothing to set.
+// convert sets an apply configuration from the Kubernetes type with the same JSON form. It leaves
+// the target unchanged if from is nil.
 func convert[T any](from any, to *T) error {
 	encoded, err := json.Marshal(from)
 	if err != nil || string(encoded) == "null" {
@@ -140,7 +139,7 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 		WithPorts(containerPort(portName, HTTPPort)).
 		WithResources(resources(&td.Spec)).
 		WithSecurityContext(restricted()).
-		// A halted daemon, and one that verifies a long ledger, answers /livez. So these probes
+		// /livez responds even while the daemon is halted or verifying a long ledger, so these probes
 		// fail only if the process hangs.
 		WithStartupProbe(probe("/livez", 1, 120)).
 		WithLivenessProbe(probe("/livez", 10, 6)).
@@ -212,15 +211,15 @@ func probe(path string, period, failures int32) *applycore.ProbeApplyConfigurati
 		WithFailureThreshold(failures)
 }
 
-// What the daemon's container requests, and its memory limit, if the spec names no resources.
+// Default requests and memory limit of the daemon's container.
 const (
 	ownCPU          = "20m"
 	ownMemory       = 32 << 20
 	ownMemoryAtMost = 128 << 20
 )
 
-// resources returns the spec's resources, or small ones if the spec names none, with room for the
-// Tau binary. There is no CPU limit: throttling would stretch a tick past its deadline.
+// resources returns the spec's resources, or small defaults plus an allowance for the Tau binary.
+// There is no CPU limit, because throttling would stretch a tick past its deadline.
 func resources(s *v1alpha1.TauDaemonSpec) *applycore.ResourceRequirementsApplyConfiguration {
 	r := s.Pod.Resources
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {

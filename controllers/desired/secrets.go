@@ -24,7 +24,7 @@ func secretDir(ref *v1alpha1.SecretReference) string {
 	return secretsDir + "/" + ref.Name
 }
 
-// secretKeys are the keys that the pod gets of each Secret, by the Secret's name.
+// secretKeys maps each Secret's name to the keys that the pod mounts.
 type secretKeys map[string]map[string]bool
 
 func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
@@ -39,7 +39,7 @@ func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
 	}
 }
 
-// addInserted adds the keys that the texts ask for as $(KEY).
+// addInserted adds the keys that the texts reference as $(KEY).
 func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) error {
 	for _, text := range texts {
 		keys, err := credential.Inserted(text)
@@ -51,8 +51,8 @@ func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) 
 	return nil
 }
 
-// secretsOf returns the Secrets of a spec. Only mode Live has the venue's: a pod on paper can't
-// trade, whatever happens in it.
+// secretsOf returns the Secrets of a spec. The venue's Secret is included only in mode Live, so
+// even a compromised paper pod cannot trade.
 func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	all := secretKeys{}
 	for i := range s.Oracle.Sources {
@@ -89,12 +89,12 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	return all, nil
 }
 
-// volume returns the volume with all Secrets, readable for the daemon's group only. The kubelet
-// starts no pod before all needed keys exist. The volume is mounted whole, not by subPath, so the
-// kubelet brings an edited Secret to the running pod.
+// volume returns the volume with all Secrets, readable only by the daemon's group. The kubelet does
+// not start the pod until all required keys exist. The volume is mounted without subPath, so the
+// kubelet propagates edits of a Secret to the running pod.
 //
-// Some keys may be missing: the limits that the Secret's owner set, which package credential reads,
-// and the password of a keystore.
+// Some keys are optional: the limits set by the Secret's owner, which package credential reads, and
+// the password of a keystore.
 func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o440)
 	for _, name := range slices.Sorted(maps.Keys(s)) {

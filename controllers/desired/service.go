@@ -12,7 +12,7 @@ import (
 // HTTPPort is the port of /livez, /readyz, /statusz and /metrics.
 const HTTPPort = 8080
 
-// inboxPort takes the proposals of a strategy of kind inbox.
+// inboxPort receives the proposals of an inbox strategy.
 const inboxPort = 8081
 
 const (
@@ -20,11 +20,11 @@ const (
 	inboxPortName = "inbox"
 )
 
-// BuildService returns the headless Service that names the pod for people and scrapers. The Service
-// also leads to a pod that is not ready, because people need its status page most then.
+// BuildService returns the headless Service that gives the pod a name for users and scrapers. It
+// also publishes a pod that is not ready, because that is when its status page is needed most.
 //
-// before is the existing Service while the pod still runs another configuration, else nil. Its
-// inbox stays open: the pod may wait for the very proposal to sell.
+// before is the existing Service while the pod still runs another configuration, and nil otherwise.
+// Its inbox port stays open, because the update may be waiting for a proposal to sell.
 func BuildService(td *v1alpha1.TauDaemon, before *corev1.Service) *applycore.ServiceApplyConfiguration {
 	ports := []*applycore.ServicePortApplyConfiguration{servicePort(portName, HTTPPort)}
 	isInbox := func(p corev1.ServicePort) bool { return p.Port == inboxPort }

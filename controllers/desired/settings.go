@@ -11,21 +11,21 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Settings are what the operator was started with, and what it found out about the cluster. They
-// apply to every agent.
+// Settings hold the operator's flags and what it detected about the cluster. They apply to every
+// agent.
 type Settings struct {
 	// Image of the daemon, if the spec names none.
 	Image string
 	// Proxy has the operator's own proxy variables, such as HTTPS_PROXY.
 	Proxy []v1alpha1.EnvVar
-	// CABundle has certificates in PEM that agents trust besides the public ones.
+	// CABundle holds PEM certificates that agents trust in addition to the public roots.
 	CABundle string
-	// PlatformUser: the cluster chooses the user and groups of a pod, as OpenShift does.
+	// PlatformUser: the cluster assigns the user and groups of a pod, as OpenShift does.
 	PlatformUser bool
 }
 
-// EnvCertificates names the folder with the certificates that the daemon trusts besides the public
-// ones.
+// EnvCertificates names the folder with the certificates that the daemon trusts in addition to the
+// public roots.
 const EnvCertificates = "TAUD_CA_DIR"
 
 const (
@@ -35,11 +35,12 @@ const (
 	operatorsFile = "operator-ca.pem"
 )
 
-// errOpenPod: whoever edits a TauDaemon could read what the pod's Secrets are sent with.
+// errOpenPod: with their own proxy or CA, an editor of a TauDaemon could intercept requests that
+// carry the pod's credentials.
 var errOpenPod = errors.New("expected none in a pod with a Secret, since an editor could read with it what the Secret is sent for: " +
 	"set proxy and certificates at the operator")
 
-// checkPod returns an error if the spec chooses the proxy or the certificates of a pod with
+// checkPod returns an error if the spec sets the environment or the CA bundle of a pod with
 // Secrets.
 func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 	var errs []error
@@ -52,7 +53,7 @@ func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 	return errors.Join(errs...)
 }
 
-// fieldError names the field of the spec that err is about.
+// fieldError prefixes err with the path of a spec field.
 func fieldError(field string, err error) error { return fmt.Errorf("spec.%s: %w", field, err) }
 
 // mountSettings gives the daemon's container its proxy and the certificates that it trusts.

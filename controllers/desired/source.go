@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
-// sourceTables returns the oracle's sources as taud.toml has them: exchanges first.
+// sourceTables returns the oracle's sources in taud.toml form, exchanges first.
 func sourceTables(s *v1alpha1.TauDaemonSpec, a *amounts) (all []config.SourceTable) {
 	for _, exchange := range s.Oracle.Exchanges {
 		all = append(all, config.SourceTable{Name: strings.ToLower(string(exchange)), HTTP: ticker(exchange, s.Market)})
@@ -30,8 +30,8 @@ func krakenPair(market v1alpha1.Market) string {
 	return cmp.Or(own[base], base) + cmp.Or(own[quote], quote)
 }
 
-// ticker returns the recipe for an exchange's public price of a market. docs/oracles.md explains
-// the recipes.
+// ticker returns the HTTP source for an exchange's public price of a market. docs/oracles.md
+// explains each one.
 func ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *config.HTTPTable {
 	base, quote, _ := strings.Cut(string(market), "/")
 	switch exchange {
@@ -45,7 +45,7 @@ func ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *config.HTTPTabl
 		return &config.HTTPTable{URL: "https://api.exchange.coinbase.com/products/" + base + "-" + quote + "/ticker",
 			Price: "$.price", Time: "$.time"}
 	}
-	// The answer has one member, whose name is Kraken's own for the pair.
+	// The result has a single member, keyed by Kraken's own name for the pair.
 	return &config.HTTPTable{URL: "https://api.kraken.com/0/public/Ticker?pair=" + krakenPair(market), Price: "$.result.*.c[0]"}
 }
 

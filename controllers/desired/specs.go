@@ -26,7 +26,7 @@ const (
 	ownKernel = "kernel.tau"
 )
 
-// specsOf returns the specs of an agent: set without the bundled kernel that does not suit its
+// specsOf returns the specs of an agent: set, without the bundled kernel that does not match its
 // strategy.
 func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	set = maps.Clone(set)
@@ -48,10 +48,9 @@ func kernelOf(set map[string]string) string {
 	return bundledKernel
 }
 
-// ReplaceSpecs returns the bundled specs with the user's in their place, which are the content of
-// own. It refuses what the daemon would refuse: a spec that package lang does not accept, and a
-// spec without the streams of its contract. The error has a line for each fault, with file, line
-// and column if they are known.
+// ReplaceSpecs returns the bundled specs, overridden by the user's specs in own. It rejects what
+// the daemon would reject: a spec that package lang does not accept, or one that lacks the streams
+// of its contract. The error has one line per problem, with file, line and column where known.
 func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]string, error) {
 	set := maps.Clone(bundled)
 	var errs []error
@@ -104,7 +103,7 @@ func unknownKey(key string) error {
 		(contract.Supporting - 1).File())
 }
 
-// checkSpec checks one spec. name, CONFIGMAP/FILE, is what errors call it.
+// checkSpec validates one spec. name, in the form CONFIGMAP/FILE, identifies it in errors.
 func checkSpec(name, text string, bind func(tau.Info) error) error {
 	if len(text) > maxSpecBytes {
 		return fmt.Errorf("%s: expected at most %d bytes, found %d", name, maxSpecBytes, len(text))

@@ -24,8 +24,8 @@ type Template struct {
 	Ledger string
 }
 
-// Outline returns the part of the template from which ApprovedTemplate reads all but Apply, as
-// JSON. The operator's cache keeps no more of it.
+// Outline returns, as JSON, the parts of the template from which ApprovedTemplate reads every field
+// except Apply. The operator's cache keeps only this.
 func (t *Template) Outline() string {
 	outline := applycore.PodTemplateSpec().
 		WithAnnotations(map[string]string{AnnotationTemplateDigest: t.Digest, AnnotationLedger: t.Ledger}).
@@ -34,7 +34,7 @@ func (t *Template) Outline() string {
 			WithVolumes(applycore.Volume().WithConfigMap(applycore.ConfigMapVolumeSource().WithName(t.ConfigMap))))
 	encoded, err := json.Marshal(outline)
 	if err != nil {
-		panic(err) // it has only texts
+		panic(err) // it contains only strings
 	}
 	return string(encoded)
 }

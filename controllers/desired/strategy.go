@@ -12,8 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// The container of a strategy of the user's own. It listens on strategyPort of localhost, which the
-// variable PORT tells it.
+// The container of a user's strategy. It listens on localhost at strategyPort, which it gets in the
+// variable PORT.
 const (
 	strategyPort      = 8082
 	strategyTemp      = "strategy-tmp"
@@ -49,8 +49,8 @@ func setStrategy(f *config.File, s *v1alpha1.StrategySpec, a *amounts) {
 }
 
 // containerOf returns the strategy's container, or nil if the spec has none. The container gets no
-// token, no Secret and no volume but a small one at /tmp. If it crashes, the kubelet starts it
-// again, and the daemon runs on.
+// token, no Secret, and only a small volume at /tmp. If it crashes, the kubelet restarts it while
+// the daemon keeps running.
 func containerOf(s *v1alpha1.StrategySpec) *applycore.ContainerApplyConfiguration {
 	if s == nil || s.Container == nil {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
-// liveVenue is what the operator knows of a venue that trades with real money. Each such venue has
-// a file venue_NAME.go, and a case in venueOf. Nothing else in the operator tells venues apart.
+// liveVenue is the operator's view of a venue that trades real money. Each one has a file
+// venue_NAME.go and a case in venueOf. Nothing else in the operator distinguishes venues.
 type liveVenue interface {
 	// account names the account for Account, or returns "" if the spec names none.
 	account(namespace string) string
@@ -21,12 +21,12 @@ type liveVenue interface {
 	needs() venueNeeds
 }
 
-// venueNeeds is what a venue asks of the daemon's pod. They hold on paper too, so that a dry run
-// has the pod of the live agent.
+// venueNeeds are a venue's requirements on the daemon's pod. They also apply to paper trading, so
+// that a dry run uses the same pod as the live agent.
 type venueNeeds struct {
 	// deadline is the default of spec.tick.deadline.
 	deadline time.Duration
-	// confirmation is how long it takes until a sale counts.
+	// confirmation is the time until a sell is final.
 	confirmation time.Duration
 	// memory is added to the daemon's limit, in bytes.
 	memory int64
@@ -51,11 +51,11 @@ func needsOf(s *v1alpha1.TauDaemonSpec) venueNeeds {
 	return venueNeeds{}
 }
 
-// ConfirmationTime returns how long it takes until a sale counts at the agent's venue.
+// ConfirmationTime returns the time until a sell is final at the agent's venue.
 func ConfirmationTime(td *v1alpha1.TauDaemon) time.Duration { return needsOf(&td.Spec).confirmation }
 
-// Account names the venue account that the resource trades on, or returns "" on paper. Two Live
-// resources of one account would each take the other's balances and orders for their own.
+// Account names the venue account that the resource trades on, or returns "" for paper trading. Two
+// Live resources on one account would each mistake the other's balances and orders for their own.
 //
 // An agent that goes from Live to Paper keeps its account until its position is sold.
 func Account(td *v1alpha1.TauDaemon) string {
@@ -66,7 +66,7 @@ func Account(td *v1alpha1.TauDaemon) string {
 	return v.account(td.Namespace)
 }
 
-// AccountDigest returns a digest of Account that fits into a label, or "" on paper.
+// AccountDigest returns a digest of Account that fits into a label, or "" for paper trading.
 func AccountDigest(td *v1alpha1.TauDaemon) string {
 	account := Account(td)
 	if account == "" {
@@ -76,8 +76,8 @@ func AccountDigest(td *v1alpha1.TauDaemon) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// venueTable returns the venue's table in taud.toml. On paper it is the simulated venue, whatever
-// stands beside it.
+// venueTable returns the venue's table in taud.toml. In mode Paper it is the simulated venue, even
+// if a live one is configured too.
 func venueTable(s *v1alpha1.TauDaemonSpec, a *amounts) (t config.VenueTable) {
 	if s.Mode == v1alpha1.ModeLive {
 		if v := venueOf(s); v != nil {

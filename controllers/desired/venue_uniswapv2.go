@@ -18,7 +18,7 @@ const (
 	chainDeadline = 30 * time.Second
 	// blockTime is that of Ethereum. Most other chains are faster.
 	blockTime = 12 * time.Second
-	// keystoreMemory is what the daemon needs for a moment to decrypt a keystore of geth.
+	// keystoreMemory is the memory that the daemon briefly needs to decrypt a geth keystore.
 	keystoreMemory = 288 << 20
 )
 

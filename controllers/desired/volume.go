@@ -8,18 +8,18 @@ import (
 )
 
 // BuildVolumeClaim returns the claim for the ledger's volume. live is the existing claim, or nil. A
-// claim never shrinks, so the result asks for no less than live has.
+// claim cannot shrink, so the result never requests less than live.
 //
-// The claim outlives the resource, and a resource of the same name finds its ledger again. Only a
-// claim that never held a live ledger gets an owner, with onDelete: Delete, and goes with the
-// resource.
+// The claim outlives the resource, so a new resource of the same name finds its ledger again. It
+// gets an owner, and is deleted with the resource, only with onDelete: Delete and only if it never
+// held a live ledger.
 func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim) *applycore.PersistentVolumeClaimApplyConfiguration {
 	v := td.Spec.Ledger.Volume
 	size := v.Size
 	heldLive := td.Spec.Mode == v1alpha1.ModeLive || td.Status.Mode == v1alpha1.ModeLive
 	if live != nil {
 		heldLive = heldLive || live.Annotations[AnnotationHeldLive] != ""
-		// The API server refuses every change of a claim that is not bound yet.
+		// The API server rejects any change to a claim that is not bound yet.
 		if has := live.Spec.Resources.Requests[corev1.ResourceStorage]; has.Cmp(size) > 0 || live.Status.Phase != corev1.ClaimBound {
 			size = has
 		}
@@ -46,8 +46,8 @@ func BuildVolumeClaim(td *v1alpha1.TauDaemon, live *corev1.PersistentVolumeClaim
 	return ac
 }
 
-// LostLedger reports whether the head in status is of a ledger on a deleted claim. That ends when a
-// daemon on the new claim reports another head that is believed.
+// LostLedger reports whether the head in status belongs to a ledger on a deleted claim. That ends
+// when a daemon on the new claim reports a different head that is accepted.
 func LostLedger(td *v1alpha1.TauDaemon, claim *corev1.PersistentVolumeClaim) bool {
 	if claim == nil || td.Status.Ledger == nil {
 		return false

@@ -2,16 +2,16 @@ package plan
 
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
-// A person gives commands by annotations on the TauDaemon. They make no new generation, so GitOps
-// tools don't take them for a change of the spec.
+// Users give commands through annotations on the TauDaemon. Annotations do not change the
+// generation, so GitOps tools do not treat them as a change of the spec.
 
-// CommandAnnotations are the annotations that the operator obeys.
+// CommandAnnotations lists the annotations that the operator acts on.
 var CommandAnnotations = []string{v1alpha1.AnnotationRelease, v1alpha1.AnnotationAcceptLedger, v1alpha1.AnnotationStop}
 
 // longestCommand bounds an annotation's value, in bytes. All commands must fit on the Lease.
 const longestCommand = 128
 
-// Command returns the value of a command, or "" if it is not given or too long to be one.
+// Command returns the value of a command annotation, or "" if it is absent or too long.
 func Command(td *v1alpha1.TauDaemon, annotation string) string {
 	if value := td.Annotations[annotation]; len(value) <= longestCommand {
 		return value
@@ -19,7 +19,7 @@ func Command(td *v1alpha1.TauDaemon, annotation string) string {
 	return ""
 }
 
-// logLevel returns the level that the daemon must be told, or "" for the usual one.
+// logLevel returns the level to send to the daemon, or "" for the default.
 func logLevel(td *v1alpha1.TauDaemon) string {
 	if td.Spec.LogLevel == "info" {
 		return ""

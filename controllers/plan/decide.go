@@ -12,48 +12,47 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// Plan is what a pass will do.
+// Plan is what one reconcile will do.
 type Plan struct {
-	// Stalled says what a person has to change, or is nil.
+	// Stalled is the problem that needs manual intervention, or nil.
 	Stalled *Problem
-	// Waiting says which children of an earlier resource have to go first, or "".
+	// Waiting names a child of an earlier resource that must be deleted first, or is "".
 	Waiting string
 	// HandsOff: no child is applied. Commands still reach the daemon.
 	HandsOff bool
-	// Frozen: the pod that runs stays as it is, and no pod is started. The agent still obeys
-	// a stop.
+	// Frozen: a running pod is left as it is, and no pod is started. A stop still takes effect.
 	Frozen bool
 
 	// Template to apply: the wanted or the approved one, or nil if there is none yet.
 	Template *desired.Template
-	// Held says why the wanted template is not applied yet, or the pod not replaced, or is nil.
+	// Held is the reason why the wanted template is not applied or the pod not replaced yet, or nil.
 	Held *Problem
-	// NewLedger: nothing runs, and the next pod has the ledger of another mode or market.
+	// NewLedger: no pod runs, and the next one uses the ledger of another mode or market.
 	NewLedger bool
 	// Replicas of the StatefulSet.
 	Replicas int32
-	// DeletePod is the UID of a pod of an old template that is replaced now, or "".
+	// DeletePod is the UID of the outdated pod to delete now, or "".
 	DeletePod types.UID
 
 	// Commands for the daemon.
 	Commands v1alpha1.Commands
-	// TellDaemon is what the daemon must learn about the witnessed ledger head.
+	// TellDaemon is the witnessed ledger head to publish on the Lease, or zero.
 	TellDaemon v1alpha1.Witnessed
 	// Anchors to write to the volume claim, or nil if none is due.
 	Anchors desired.Anchors
 	// Flattening: the stop waits for the position to be sold.
 	Flattening bool
-	// GaveUp says why a stop no longer waits for the sale, or "".
+	// GaveUp is the reason why a stop no longer waits for the sale, or "".
 	GaveUp string
-	// ReleaseFinalizer lets the deletion go on.
+	// ReleaseFinalizer lets the deletion proceed.
 	ReleaseFinalizer bool
 }
 
-// Problem says why something is not as declared.
+// Problem is the reason code and message of a condition that is not as declared.
 type Problem struct{ Reason, Message string }
 
-// Decide returns what to do about what was observed. It is pure, and every rule with consequences
-// is here, in stop.go or in update.go.
+// Decide returns the plan for what was observed. It is pure, and does not modify o. Its rules are
+// in this file, stop.go and update.go.
 func Decide(o *Observed) *Plan {
 	td := o.TauDaemon
 	p := &Plan{
@@ -69,8 +68,7 @@ func Decide(o *Observed) *Plan {
 	}
 	decideStop(o, p)
 	if !td.DeletionTimestamp.IsZero() {
-		// The garbage collector deletes the children. If the operator applied one now, it would
-		// come back.
+		// The garbage collector deletes the children. Applying one now would recreate it.
 		p.HandsOff = true
 		p.ReleaseFinalizer = !p.Flattening
 		return p
@@ -82,8 +80,8 @@ func Decide(o *Observed) *Plan {
 	return p
 }
 
-// decideStalled finds what a person has to change before the operator can go on. A stalled resource
-// still stops on request, and a running daemon is not stopped by a bad edit.
+// decideStalled finds problems that need manual intervention. A stalled resource still stops on
+// request, and a bad edit does not stop a running daemon.
 func decideStalled(o *Observed, p *Plan) {
 	volume := claimProblem(o)
 	p.Frozen = o.Frozen()
@@ -107,22 +105,22 @@ func decideStalled(o *Observed, p *Plan) {
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	}
-	// Nothing is begun that could not go on. An invalid configuration may be mended any time, so
-	// the other children are made.
+	// Create no children for an agent that cannot start. The exception is an invalid configuration,
+	// which may be fixed at any time.
 	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}
 }
 
-// Frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
-// venue account is in use trades on paper until the account is free.
+// Frozen reports whether the pod must stay as it is until the user intervenes. A paper agent whose
+// venue account is in use keeps paper trading until the account is free.
 func (o *Observed) Frozen() bool {
 	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
 		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 
-// claimProblem says what is wrong with the volume claim, or returns nil.
+// claimProblem returns what is wrong with the volume claim, or nil.
 func claimProblem(o *Observed) *Problem {
 	if o.Claim == nil {
 		return nil
@@ -144,7 +142,7 @@ func podNeeds(object string) bool {
 	return !strings.HasPrefix(object, "Service ") && !strings.HasPrefix(object, "NetworkPolicy ")
 }
 
-// mismatch says where an existing claim differs from the spec in a field that can't be changed, or
+// mismatch describes how an existing claim differs from the spec in an immutable field, or returns
 // "".
 func mismatch(claim *corev1.PersistentVolumeClaim, v v1alpha1.VolumeSpec) string {
 	if v.StorageClassName != nil && claim.Spec.StorageClassName != nil && *v.StorageClassName != *claim.Spec.StorageClassName {
@@ -158,7 +156,7 @@ func mismatch(claim *corev1.PersistentVolumeClaim, v v1alpha1.VolumeSpec) string
 	return ""
 }
 
-// mode returns the mode that runs.
+// mode returns the running mode.
 func (o *Observed) mode() v1alpha1.Mode { return desired.ModeOf(o.ledger()) }
 
 // ledger returns the folder of the ledger that the agent's pod has, or would have.
@@ -172,6 +170,7 @@ func (o *Observed) ledger() string {
 	return desired.LedgerFolder(o.TauDaemon)
 }
 
+// LiveReplicas returns spec.replicas of the existing StatefulSet, or 0 if there is none.
 func (o *Observed) LiveReplicas() int32 {
 	if o.StatefulSet == nil {
 		return 0
@@ -182,7 +181,7 @@ func (o *Observed) LiveReplicas() int32 {
 	return *o.StatefulSet.Spec.Replicas
 }
 
-// Clip shortens a text to at most that many bytes, without cutting a character.
+// Clip truncates text to at most the given number of bytes, and returns valid UTF-8.
 func Clip(text string, bytes int) string {
 	return strings.ToValidUTF8(text[:min(bytes, len(text))], "")
 }

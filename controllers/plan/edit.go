@@ -8,35 +8,37 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// This file says who changed the wanted template: a person, or a new operator. The StatefulSet
-// records the inputs of its pod. So every operator gives the same answer, whenever the edit came.
-// The record is not in the pod's template, and writing it restarts nothing.
+// This file attributes a change of the wanted template to a user's edit or to an operator upgrade.
+// The StatefulSet records the inputs of its pod, so every operator reaches the same result,
+// whenever the edit was made. The record is outside the pod template, so writing it restarts
+// nothing.
 
-// Inputs has hashes of what a person gives to a pod's template.
+// Inputs holds hashes of the user's inputs to a pod template. Its String form is the value of the
+// annotation desired.AnnotationInputs.
 type Inputs struct {
-	// generation is of the resource's UID and generation.
+	// generation covers the resource's UID and generation.
 	generation uint64
-	// spec is of the fields that can change a pod.
+	// spec covers the fields that can change a pod.
 	spec uint64
-	// ownSpecs is of the ConfigMap of spec.engine.specs, or 0.
+	// ownSpecs covers the ConfigMap of spec.engine.specs, or is 0.
 	ownSpecs uint64
 }
 
-// inputsFormat is the form of the annotation desired.AnnotationInputs.
+// inputsFormat is the format of the annotation desired.AnnotationInputs.
 const inputsFormat = "%x %x %x"
 
 func (in Inputs) String() string {
 	return fmt.Sprintf(inputsFormat, in.generation, in.spec, in.ownSpecs)
 }
 
-// InputsOf returns the inputs of the wanted template.
+// InputsOf returns the inputs of the wanted template. ownSpecs is UserSpecs.Own.
 func InputsOf(td *v1alpha1.TauDaemon, ownSpecs uint64) Inputs {
 	s := td.Spec
 	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel, s.Ledger = false, "", "", "", v1alpha1.LedgerSpec{}
 	return Inputs{generation: Hash(string(td.UID), fmt.Sprint(td.Generation)), spec: HashJSON(s), ownSpecs: ownSpecs}
 }
 
-// HashJSON returns a hash of a value that was read from JSON.
+// HashJSON returns a hash of v's JSON encoding. It panics if v cannot be encoded.
 func HashJSON(v any) uint64 {
 	encoded, err := json.Marshal(v)
 	if err != nil {
@@ -45,8 +47,8 @@ func HashJSON(v any) uint64 {
 	return Hash(string(encoded))
 }
 
-// podInputs returns the inputs that the StatefulSet records. Without a record it returns the wanted
-// ones: an edit that waits does less harm than a restart that nobody asked for.
+// podInputs returns the inputs recorded on the StatefulSet. Without a record it returns the wanted
+// ones, because a delayed edit does less harm than an unrequested restart.
 func (o *Observed) podInputs() (in Inputs) {
 	if o.StatefulSet == nil {
 		return o.Inputs
@@ -58,15 +60,15 @@ func (o *Observed) podInputs() (in Inputs) {
 	return in
 }
 
-// Edited reports whether a person changed the inputs since the pod was made. A new CRD may add a
-// default to the spec. That makes no new generation, and is no edit.
+// Edited reports whether the user changed the inputs since the pod was created. A new CRD may add a
+// default to the spec; that does not change the generation, and is not an edit.
 func (o *Observed) Edited() bool {
 	was, is := o.podInputs(), o.Inputs
 	return was.ownSpecs != is.ownSpecs || was.spec != is.spec && was.generation != is.generation
 }
 
-// InputsToRecord returns what the StatefulSet records together with template t. The old record
-// stays while the old pod does, so an edit remains an edit until it has arrived.
+// InputsToRecord returns the inputs to record on the StatefulSet with template t. The old record
+// stays as long as the old pod does, so an edit counts as one until it has rolled out.
 func (o *Observed) InputsToRecord(t *desired.Template) Inputs {
 	if o.Wanted != nil && t.Digest == o.Wanted.Template.Digest && !o.outdated() {
 		return o.Inputs

@@ -10,25 +10,26 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness"
 )
 
-// AnchorInterval is how long the anchor on the volume claim may be behind the head in status. Only
-// a resource that is made anew needs the anchor, and writing it at every report would double the
-// operator's writes. A first head, a new key, a new origin and an orderly stop are written at once.
+// AnchorInterval is how long the anchor on the volume claim may lag behind the head in status. Only
+// a recreated resource needs the anchor, and writing it for every report would double the
+// operator's writes. A first head, a new key, a new origin and a graceful stop are written
+// immediately.
 const AnchorInterval = 10 * time.Minute
 
-// longestHalt bounds the reason of a halt that is ordered, in bytes.
+// longestHalt bounds the reason in a halt command, in bytes.
 const longestHalt = 512
 
-// HeadState is what is known of the ledger, and the verdict on the reported head. Package witness
-// judges.
+// HeadState holds what is known about the ledger, and package witness's verdict on the reported
+// head.
 type HeadState struct {
-	// Before is the head witnessed last of the agent's ledger. It comes from status, or from the
+	// Before is the last witnessed head of the agent's ledger. It comes from status, or from the
 	// claim's anchor if status has none.
 	Before *v1alpha1.LedgerReport
-	// BeforeErr is set if there are anchors that can't be read.
+	// BeforeErr is set if the anchors are needed and cannot be decoded.
 	BeforeErr error
 	// Anchors on the claim.
 	Anchors desired.Anchors
-	// Head of the present report, or nil if there is none to judge.
+	// Head is the head in the current report, or nil if there is none to verify.
 	Head *v1alpha1.LedgerReport
 	// Verdict on Head.
 	Verdict witness.Verdict
@@ -36,8 +37,9 @@ type HeadState struct {
 	Refused *v1alpha1.RefusedHead
 }
 
-// ObserveHead judges the reported head against what is known. It counts the reports that lack a proof
-// although the operator asked for one.
+// ObserveHead verifies the reported head against the last witnessed one, and sets o.HeadState. It
+// counts the reports that lack a proof that the operator requested. newReport is the result of
+// ObserveReport; call both that and ReadTemplate first.
 func (o *Observed) ObserveHead(newReport bool) {
 	w, td := &o.HeadState, o.TauDaemon
 	w.Refused = td.Status.RefusedHead
@@ -66,8 +68,8 @@ func (o *Observed) ObserveHead(newReport bool) {
 		Waited: before})
 	switch w.Verdict.Outcome {
 	case witness.Unproven:
-		// Only reports from after the question count. A daemon that does not tick may have no
-		// ledger to prove anything with, and does not trade.
+		// Only reports made after the request count. A daemon that is not ticking may have no ledger to
+		// build a proof from, and does not trade.
 		if newReport && r.Phase == v1alpha1.PhaseRunning && o.asked() {
 			o.Memory.waited, o.Memory.counted = o.Memory.waited+1, true
 		}
@@ -78,8 +80,8 @@ func (o *Observed) ObserveHead(newReport bool) {
 	}
 }
 
-// fromStatus returns the head that status shows, or nil if that is of another ledger than the one
-// in folder. Status keeps the head of the mode or market before until the new ledger has one.
+// fromStatus returns the head in status, or nil if it belongs to a ledger other than the one in
+// folder. Status keeps the head of the previous mode or market until the new ledger has one.
 func (w *HeadState) fromStatus(status *v1alpha1.LedgerReport, folder string) *v1alpha1.LedgerReport {
 	for other, a := range w.Anchors {
 		if status != nil && other != folder && a.Origin == status.Origin {
@@ -89,7 +91,7 @@ func (w *HeadState) fromStatus(status *v1alpha1.LedgerReport, folder string) *v1
 	return status
 }
 
-// anchorOf returns the head that the claim has of the ledger in folder, or nil.
+// anchorOf returns the claim's anchor for the ledger in folder, or nil.
 func (w *HeadState) anchorOf(folder string) *v1alpha1.LedgerReport {
 	a, found := w.Anchors[folder]
 	if !found {
@@ -107,7 +109,7 @@ func refusal(r *v1alpha1.Report, v witness.Verdict) *v1alpha1.RefusedHead {
 	}
 }
 
-// Accepted returns the head that this pass accepts, or nil.
+// Accepted returns the head that this reconcile accepts, or nil.
 func (w *HeadState) Accepted() *v1alpha1.LedgerReport {
 	if w.Head == nil || w.Verdict.Outcome != witness.Accepted {
 		return nil
@@ -115,10 +117,10 @@ func (w *HeadState) Accepted() *v1alpha1.LedgerReport {
 	return w.Head
 }
 
-// Unproven reports whether the present head is not believed yet.
+// Unproven reports whether the current head is still waiting for its proof.
 func (w *HeadState) Unproven() bool { return w.Head != nil && w.Verdict.Outcome == witness.Unproven }
 
-// halt returns the reason of the halt that a refusal orders, or "".
+// halt returns the reason for the halt command that a refusal triggers, or "".
 func (w *HeadState) halt() string {
 	if w.Refused == nil {
 		return ""
@@ -126,14 +128,15 @@ func (w *HeadState) halt() string {
 	return Clip(RefusalText(w.Refused), longestHalt)
 }
 
+// RefusalText formats a refusal as "REASON: expected X, found Y".
 func RefusalText(r *v1alpha1.RefusedHead) string {
 	return fmt.Sprintf("%s: expected %s, found %s", r.Reason, r.Expected, r.Found)
 }
 
-// unknownToDaemon returns what the daemon must learn about the witnessed head, or zero if it
-// already knows. So the usual report causes no write to the Lease. A daemon whose last report
-// proved nothing must learn which head to prove from. With a new Lease it must learn what its
-// ledger has to continue.
+// unknownToDaemon returns what the daemon needs to know about the witnessed head, or zero if it
+// already knows, so that a typical report causes no write to the Lease. A daemon whose last report
+// proved nothing needs the head to prove from. With a new Lease, it needs the head that its ledger
+// must extend.
 func (o *Observed) unknownToDaemon() v1alpha1.Witnessed {
 	w := &o.HeadState
 	var told v1alpha1.Witnessed
@@ -157,10 +160,10 @@ func headOf(k *v1alpha1.LedgerReport, accept string) v1alpha1.Witnessed {
 	return v1alpha1.Witnessed{Origin: k.Origin, Size: k.Size, Head: k.Head, Root: k.Root, AcceptOrigin: accept}
 }
 
-// retention returns what the daemon may delete of its ledger. Those are records that are older than
-// the spec keeps, up to the head on the volume claim. That head outlives the resource, so nobody
-// can later forge the deleted records. While a head is refused, everything is evidence, and nothing
-// is deleted.
+// retention returns what the daemon may delete from its ledger: records older than the spec's
+// retention, up to the head anchored on the volume claim. That head outlives the resource, so the
+// deleted records cannot be forged later. While a head is refused, every record is evidence and
+// nothing is deleted.
 func (o *Observed) retention() v1alpha1.RetentionCommand {
 	keep, a := o.TauDaemon.Spec.Ledger.Retention.Value(), o.HeadState.anchorOf(o.ledger())
 	known := o.HeadState.Before
@@ -171,12 +174,12 @@ func (o *Observed) retention() v1alpha1.RetentionCommand {
 	return v1alpha1.RetentionCommand{KeepMillis: keep.Milliseconds(), Origin: a.Origin, Size: a.Size, Root: a.Root}
 }
 
-// asked reports whether the Lease already says what the daemon must learn. Then its next report
-// answers.
+// asked reports whether the Lease already carries the proof request, so that the daemon's next
+// report should satisfy it.
 func (o *Observed) asked() bool { return desired.Asks(o.Lease, o.unknownToDaemon()) }
 
-// anchorsDue returns the anchors that have to be written to the claim now, or nil. While no pod
-// runs, the anchor has the last head: the next pod may have the ledger of another mode.
+// anchorsDue returns the anchors to write to the claim now, or nil. While no pod runs, the anchor
+// is brought up to the last head, because the next pod may use another mode's ledger.
 func (o *Observed) anchorsDue() desired.Anchors {
 	w, folder := &o.HeadState, o.ledger()
 	head := w.Accepted()

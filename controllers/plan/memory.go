@@ -7,30 +7,33 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Memory is what the operator remembers of one resource.
+// Memory is the operator's state for one resource between reconciles. It is not persisted, and the
+// zero value is the state after a restart.
 type Memory struct {
+	// UID identifies the resource. A recreated resource starts with an empty Memory.
 	UID types.UID
-	// report is a hash of the last report annotation, and reportSeen the time when it was first
+	// report is a hash of the last report annotation, and ReportSeen the time when it was first
 	// seen.
 	report     uint64
 	ReportSeen time.Time
-	// waited counts the reports in a row that lacked the proof that was asked for. counted tells
-	// whether the present report is among them.
+	// waited counts the consecutive reports that lacked the requested proof. counted is true if the
+	// current report is among them.
 	waited  int
 	counted bool
-	// FlattenSince is when the operator first ordered to sell the position before a stop, or zero.
+	// FlattenSince is when the operator first began to wait for the sale before a stop, or zero.
 	FlattenSince time.Time
-	// InPlace is a hash of the children when all of them were as wanted, or 0.
+	// InPlace is the fingerprint of the children when all of them were up to date, or 0.
 	InPlace uint64
-	// Ungrown says why the volume can't grow, as tried when the claim had that resource version.
+	// Ungrown is the reason why the volume cannot grow. UngrownAt identifies the attempt, by the
+	// resource's generation and the claim's resource version.
 	Ungrown, UngrownAt string
-	// Specs are the user's own, as last read.
+	// Specs are the user's specs, as last read.
 	Specs UserSpecs
 	// ImageVolume is the last dry run of a template with an image volume.
 	ImageVolume ImageVolumeCheck
 }
 
-// Remember returns what the next pass needs.
+// Remember returns the Memory for the next reconcile.
 func Remember(o *Observed, p *Plan) Memory {
 	m := o.Memory
 	switch {
@@ -42,11 +45,11 @@ func Remember(o *Observed, p *Plan) Memory {
 	return m
 }
 
-// sees notes the report annotation, and reports whether it is another one than before.
+// sees records the report annotation, and reports whether it has changed.
 //
-// After a restart the operator can't know how long the report has been there, so it believes the
-// report's own time. Otherwise a daemon that died while the operator was away would look alive for
-// one more limit. If the daemon's clock is wrong, its next report corrects that.
+// After a restart the operator cannot know how long the report has been there, so it trusts the
+// report's own timestamp. Otherwise a daemon that died while the operator was down would look alive
+// for one more staleness limit. If the daemon's clock is wrong, its next report corrects that.
 func (m *Memory) sees(s leaseReport, now time.Time) (another bool) {
 	sum := Hash(s.encoded)
 	switch {
@@ -63,10 +66,10 @@ func (m *Memory) sees(s leaseReport, now time.Time) (another bool) {
 	return another
 }
 
-// The ConfigMap with a user's specs has no label of ours, and a watch on every ConfigMap would fill
-// the cache. So the operator reads it at once when the resource changed, and else every
-// specsRefresh. While something is wrong with the ConfigMap, a person or a GitOps tool is probably
-// mending it, and specsRetry applies.
+// The ConfigMap with a user's specs does not carry our label, and watching every ConfigMap would
+// fill the cache. So the operator reads it when the resource changes, and otherwise every
+// SpecsRefresh. While it is missing or invalid, the user or a GitOps tool is probably fixing it,
+// and SpecsRetry applies.
 const (
 	SpecsRefresh = time.Minute
 	SpecsRetry   = 10 * time.Second
@@ -107,7 +110,7 @@ type ImageVolumeCheck struct {
 	Err    error
 }
 
-// Hash returns a hash of the texts, and of where each one ends.
+// Hash returns a non-cryptographic hash (FNV-1a) of the texts and their boundaries.
 func Hash(texts ...string) uint64 {
 	h := fnv.New64a()
 	for _, text := range texts {

@@ -14,20 +14,20 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// Observed is all that one pass knows. decide and computeStatus are functions of it.
+// Observed is everything that one reconcile knows. Decide and status.Compute are functions of it.
 type Observed struct {
 	TauDaemon *v1alpha1.TauDaemon
 	Now       time.Time
 
-	// Wanted is what the spec asks for, but in mode Live if lostLive says so. It is nil if WantedErr
-	// is set.
+	// Wanted is the rendered spec, forced to mode Live if LostLive is true. It is nil if WantedErr is
+	// set.
 	Wanted    *desired.Agent
 	WantedErr error
-	// Inputs are what a person gave to Wanted.
+	// Inputs are the user's inputs to Wanted.
 	Inputs Inputs
-	// Stop says whether a person wants the agent to stop.
+	// Stop is the user's request to stop the agent, if any.
 	Stop StopOrder
-	// NoSlot says why a new version of the daemon may not reach the agent yet, or is nil.
+	// NoSlot is the reason why the agent got no rollout slot for a new version of the daemon, or nil.
 	NoSlot *Problem
 	// ImageRefused is the spec's image if the operator's settings don't allow it, else "".
 	ImageRefused string
@@ -48,24 +48,24 @@ type Observed struct {
 	// Pod is the one that our StatefulSet controls, or nil.
 	Pod *corev1.Pod
 
-	// Taken names the objects that have a child's name and are not ours.
+	// Taken names the foreign objects that have the name of a child, as "KIND NAME".
 	Taken []string
 	// Leaving names the children of an earlier resource of our name that are being deleted.
 	Leaving []string
 
-	// AccountUser names what else uses the venue account of a Live resource, or "".
+	// AccountUser names the other user of a Live resource's venue account, or is "".
 	AccountUser string
 
-	// ReportState is the daemon's report, and whether it may be believed.
+	// ReportState is the daemon's report, and whether it is current.
 	ReportState ReportState
 	// HeadState is the witnessed ledger head, and the verdict on the reported one.
 	HeadState HeadState
-	// Memory is from before this pass, with this pass's report noted.
+	// Memory is the state from the previous reconcile, updated with this reconcile's report.
 	Memory Memory
 }
 
-// ReadTemplate reads the template that was applied last. The cache holds only its outline, so the
-// template itself is left out: see applier.whole.
+// ReadTemplate sets o.Applied from the StatefulSet. The cache holds only an outline of the
+// template, so Apply is left nil: see applier.whole in package controllers.
 func (o *Observed) ReadTemplate() {
 	if o.StatefulSet == nil {
 		return
@@ -81,15 +81,16 @@ func (o *Observed) HasLease() bool {
 	return o.Lease != nil && metav1.IsControlledBy(o.Lease, o.TauDaemon)
 }
 
-// HasAccount reports whether the resource keeps that venue account without asking whether it is
-// free. A live agent does if its Lease names the account. On paper it has no right to the account,
+// HasAccount reports whether the resource may keep that venue account without checking that it is
+// free. A live agent may if its Lease names the account. A paper agent has no claim to the account,
 // even if its Lease still names it.
 func (o *Observed) HasAccount(account string) bool {
 	return o.HasLease() && o.Lease.Labels[desired.LabelAccount] == account &&
 		(account == "" || o.TauDaemon.Status.Mode == v1alpha1.ModeLive)
 }
 
-// ObserveReport judges the report on the Lease, and reports whether it is a new one.
+// ObserveReport sets o.ReportState from the report on the Lease, and reports whether that report is
+// new.
 func (o *Observed) ObserveReport() (newReport bool) {
 	onLease := readReport(o.Lease)
 	newReport = o.Memory.sees(onLease, o.Now)
@@ -97,6 +98,7 @@ func (o *Observed) ObserveReport() (newReport bool) {
 	return newReport
 }
 
+// ConfigMap returns the resource's ConfigMap with that name, or nil.
 func (o *Observed) ConfigMap(name string) *corev1.ConfigMap {
 	for i := range o.ConfigMaps {
 		if o.ConfigMaps[i].Name == name {
@@ -106,6 +108,8 @@ func (o *Observed) ConfigMap(name string) *corev1.ConfigMap {
 	return nil
 }
 
+// SlimPod returns the parts of pod that this package and package status read. The operator caches
+// only these.
 func SlimPod(pod *corev1.Pod) *corev1.Pod {
 	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
@@ -127,7 +131,7 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 		}
 	}
 	for _, v := range pod.Spec.Volumes {
-		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded
+		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded in package status
 			bare.Spec.Volumes = []corev1.Volume{v}
 		}
 	}

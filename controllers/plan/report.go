@@ -17,17 +17,17 @@ import (
 // LongestLease is the longest lease duration that a spec may ask for.
 const LongestLease = 10 * time.Minute
 
-// StaleSlack is how late a report may be without the daemon being at fault. The API server, the
-// watch and the operator's queue take time too.
+// StaleSlack is how late a report may arrive before it counts as stale. It allows for latency in
+// the API server, the watch and the operator's work queue.
 const StaleSlack = 5 * time.Second
 
-// Verdict says whether a report may be believed, and if not, why not.
+// Verdict classifies the report on the Lease. Only ReportCurrent may be acted on.
 type Verdict string
 
 const (
 	// ReportNone: there is no report of the current pod.
 	ReportNone Verdict = "None"
-	// ReportUndecodable: the annotation can't be read.
+	// ReportUndecodable: the annotation cannot be decoded.
 	ReportUndecodable Verdict = "Undecodable"
 	// ReportOldPod: the report is from another pod than the current one.
 	ReportOldPod Verdict = "OldPod"
@@ -35,7 +35,7 @@ const (
 	ReportOldEpoch Verdict = "OldEpoch"
 	// ReportStale: the report is from the current pod, but too old.
 	ReportStale Verdict = "Stale"
-	// ReportCurrent: the report is from the current pod, and young enough.
+	// ReportCurrent: the report is from the current pod, and recent enough.
 	ReportCurrent Verdict = "Current"
 )
 
@@ -62,8 +62,8 @@ func (h ReportState) Current() *v1alpha1.Report {
 	return nil
 }
 
-// leaseReport is the report on a Lease: encoded is "" if there is none, and report is nil if it
-// can't be read.
+// leaseReport is the report on a Lease. encoded is "" if there is none, and report is nil if it
+// cannot be decoded.
 type leaseReport struct {
 	encoded string
 	report  *v1alpha1.Report
@@ -80,8 +80,8 @@ func readReport(lease *coordinationv1.Lease) (s leaseReport) {
 	return s
 }
 
-// judgeReport judges the report on the Lease. seen is when this operator first saw the report. The
-// report's age is measured on the operator's clock, because the daemon's may be wrong.
+// judgeReport classifies the report on the Lease. seen is when this operator first saw the report.
+// Its age is measured on the operator's clock, because the daemon's may be wrong.
 func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev1.Pod, s leaseReport, seen, now time.Time) ReportState {
 	if s.encoded == "" {
 		return ReportState{Verdict: ReportNone, Detail: whySilent(lease)}
@@ -112,8 +112,8 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	return h
 }
 
-// whySilent says why there is no report on the Lease. A live daemon first waits until no other one
-// can act on the venue account.
+// whySilent explains why there is no report on the Lease. A live daemon first waits until no other
+// daemon can act on the venue account.
 func whySilent(lease *coordinationv1.Lease) string {
 	const silent = "no report on the Lease yet"
 	if lease == nil || lease.Annotations[v1alpha1.AnnotationReleased] != "" || ptr.Deref(lease.Spec.HolderIdentity, "") != "" {
@@ -123,8 +123,8 @@ func whySilent(lease *coordinationv1.Lease) string {
 		ptr.Deref(lease.Spec.LeaseDurationSeconds, 0))
 }
 
-// runningLeaseDuration returns the lease duration of the daemon that runs, which reports three
-// times in it. The daemon writes it to the Lease. The spec may have an edit that is still held.
+// runningLeaseDuration returns the lease duration of the running daemon, which reports three times
+// per duration. It is read from the Lease, because the spec may contain an edit that is still held.
 func runningLeaseDuration(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease) time.Duration {
 	if seconds := ptr.Deref(lease.Spec.LeaseDurationSeconds, 0); seconds > 0 {
 		return min(time.Duration(seconds)*time.Second, LongestLease)
@@ -156,7 +156,7 @@ func decodeReport(encoded string) (*v1alpha1.Report, error) {
 	if a := r.Anomaly; a != nil && a.Code == "" {
 		return nil, errors.New("report on the Lease: anomaly.code: expected a code, found none")
 	}
-	// If one value breaks the schema, the API server refuses the whole status.
+	// If a single value violates the schema, the API server rejects the whole status.
 	if l := r.Ledger; l != nil && l.Size < 0 {
 		return nil, fmt.Errorf("report on the Lease: ledger.size: expected 0 or more, found %d", l.Size)
 	}

@@ -2,13 +2,13 @@ package plan
 
 import "time"
 
-// TakenRetry is the pause before the operator looks again at a name, an account or a turn that
-// others have. No event tells the operator when it is free.
+// TakenRetry is the delay before the operator checks again for a name, a venue account or a rollout
+// slot that is in use. No watch event signals that it has become free.
 const TakenRetry = 30 * time.Second
 
-// RequeueAfter returns when the next pass is due although no event comes, or 0. A report may become
-// stale then, or the time for a sale may be over. A taken name may be free, or the user may have
-// edited the specs.
+// RequeueAfter returns the delay until the next reconcile is due without a watch event, or 0 for
+// never. By then a report may have become stale, a sale may have timed out, a name may be free, or
+// the user may have edited the specs.
 func RequeueAfter(o *Observed, p *Plan) time.Duration {
 	var next time.Duration
 	sooner := func(d time.Duration) {

@@ -8,24 +8,25 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// This file holds the whole rule of a stop. stopOf says what stops an agent, and decideStop how its
-// daemon is stopped. With Flatten the position is sold first, within flattenLimit. With Keep
-// it is kept. If the pod is evicted before the sale, the next pod sells.
+// This file holds all the rules for stopping an agent. StopOf determines whether it must stop, and
+// decideStop how. With Flatten the position is sold first, within FlattenLimit. With Keep it is
+// kept. If the pod is evicted before the sale, the next pod sells.
 //
-// With Flatten, a deletion waits for the sale by a finalizer: see finalize.go. If a person removed
-// the finalizer, the daemon sells by itself when it sees its Lease go: see Loop.sellIfDeleted.
+// With Flatten, a finalizer makes a deletion wait for the sale: see controllers/finalize.go. If the
+// user removes the finalizer, the daemon sells on its own when it sees its Lease being deleted: see
+// Loop.sellIfDeleted.
 //
 // A Live agent whose venue account belongs to another agent is stopped too: see decideStalled. An
 // agent that changes its mode or market stops until its next pod begins: see decideLedger. Nothing
 // else stops an agent.
 
-// FlattenLimit returns how long a stop waits for the position to be sold. After that the stop goes
-// on, and the position is kept.
+// FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
+// proceeds, and the position is kept.
 func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
 	return 2*time.Minute + desired.ConfirmationTime(td)
 }
 
-// StopOrder says whether the agent must stop, and why.
+// StopOrder is a request to stop the agent, with its reason.
 type StopOrder struct {
 	// Why is "" if the agent should run.
 	Why string
@@ -33,9 +34,9 @@ type StopOrder struct {
 	Flatten bool
 }
 
-// StopOf returns whether a person wants the agent to stop. The annotation counts before the spec:
-// it says what happens to the position now. Any value of it stops the agent, since a typing error
-// must not let it trade on.
+// StopOf returns the user's request to stop the agent, or zero. The stop annotation takes
+// precedence over the spec, and decides what happens to the position. Any value stops the agent,
+// because a typo must not leave it trading.
 func StopOf(td *v1alpha1.TauDaemon) StopOrder {
 	value, annotated := td.Annotations[v1alpha1.AnnotationStop]
 	s := StopOrder{Flatten: td.Spec.OnStop == v1alpha1.StopFlatten}
@@ -69,7 +70,7 @@ func decideStop(o *Observed, p *Plan) {
 	if !o.Stop.Flatten || o.Pod == nil && !podComes {
 		return
 	}
-	// The command stays as long as the pod, because a daemon that is stopping must not buy again.
+	// The command stays as long as the pod exists, because a stopping daemon must not buy again.
 	p.Commands.Flatten = true
 	if o.StatefulSet == nil || o.LiveReplicas() == 0 || confirmedFlat(o.ReportState.Current()) {
 		return
@@ -87,15 +88,15 @@ func decideStop(o *Observed, p *Plan) {
 	}
 }
 
-// confirmedFlat reports whether the daemon obeyed the command to sell or to rest, and has nothing
-// left to sell. A report from before the command does not count: that daemon may be about to buy.
+// confirmedFlat reports whether the daemon has acknowledged the Flatten or Rest command and is
+// flat. A report from before the command does not count, because that daemon may be about to buy.
 func confirmedFlat(r *v1alpha1.Report) bool {
 	return r != nil && (r.Draining || r.Resting) && holdsNothing(r)
 }
 
 func holdsNothing(r *v1alpha1.Report) bool { return !r.OpenIntent && r.Position.Quantity == "0" }
 
-// ShowsPosition reports whether the agent held something when it last said what it holds.
+// ShowsPosition reports whether status shows an open position, as last reported.
 func ShowsPosition(td *v1alpha1.TauDaemon) bool {
 	return td.Status.Position != nil && td.Status.Position.Quantity != "0"
 }

@@ -14,33 +14,33 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// This file holds the whole rule of when a pod may be replaced. The new pod has another template:
-// a person changed the resource, or a new operator has another version of the daemon. edit.go tells
-// the two apart.
+// This file holds all the rules for replacing a pod. The template changes either because the user
+// edited the resource, or because a new operator brings a new version of the daemon. edit.go
+// distinguishes the two.
 //
 //	updatePolicy   after an edit                   for a new version of the daemon
-//	Automatic      at once                         when nothing is held or open, or after a day
+//	Automatic      immediately                     when flat with no open order, or after a day
 //	OnQuiet        when the agent is quiet         when the agent is quiet
-//	Manual         when a person deletes the pod   when a person deletes the pod
+//	Manual         when the user deletes the pod   when the user deletes the pod
 //
 // An agent is quiet if it reports no position, no open order and no quarantine. Without a report,
-// it is quiet if it never ticked, or if its last daemon proved that nothing is held. A daemon that
+// it is quiet if it never ticked, or if its last daemon proved that it was flat. A daemon that
 // could not start and knows of no position is quiet too.
 //
 // With Automatic, a new version does not wait for a daemon that is halted, that fails to start, or
 // whose last update failed. A pod that is evicted during a wait comes back with the old template.
 // An edit that replaces the pod also installs a new version that was waiting.
 //
-// A new version reaches agentsAtOnce agents at a time. If one becomes unhealthy with it, the others
-// keep theirs, however long they have waited. Before a pod goes, its daemon is ordered to buy
-// nothing. A daemon that holds nothing must first report that it obeys this order, except after an
-// edit with Automatic.
+// A new version rolls out to AgentsAtOnce agents at a time. If one becomes unhealthy with it, the
+// others keep their version, however long they have waited. Before a pod is deleted, its daemon is
+// set to reduce-only. A flat daemon must first acknowledge that in a report, except after an edit
+// with Automatic.
 //
 // Under every policy, the next pod has the new template in these cases:
 //
-//   - A person deletes the pod.
+//   - The user deletes the pod.
 //   - The agent is stopped and started again.
-//   - A live agent goes to paper. The operator replaces its pod, even with Manual, when the
+//   - A live agent switches to paper. The operator replaces its pod, even with Manual, once the
 //     position is proven to be sold. All other edits wait for that: see decideLedger.
 //
 // Under every policy, the pod stays in these cases:
@@ -48,29 +48,30 @@ import (
 //   - The spec is invalid, or its image is not allowed.
 //   - The spec needs an image volume, and the cluster has none.
 //   - The volume claim does not fit the spec, or is being deleted.
-//   - Somebody else's object has the name of a child that the pod needs (NameTaken).
-//   - An agent on paper is to go live, and its venue account is in use (AccountInUse).
-//   - The API server refuses a child.
+//   - A foreign object has the name of a child that the pod needs (NameTaken).
+//   - A paper agent is going live, and its venue account is in use (AccountInUse).
+//   - The API server rejects a child.
 //
-// The operator can't foresee that the next pod will lack a Secret or a node. Nothing else replaces
-// a pod. stop.go says what ends one for good.
+// The operator cannot predict that the next pod will lack a Secret or a node. Nothing else replaces
+// a pod. stop.go covers stopping one without a replacement.
 
 const (
 	// LongestWait is how long a new version of the daemon waits for an agent to sell its position.
 	LongestWait = 24 * time.Hour
-	// AgentsAtOnce is how many agents change to a new version at the same time.
+	// AgentsAtOnce is the number of rollout slots: how many agents update to a new version
+	// concurrently.
 	AgentsAtOnce = 3
-	// LongestStart is how long an agent may take to report a healthy tick of a new version. A long
-	// ledger takes minutes to replay.
+	// LongestStart is the progress deadline: how long a new version may take to report a healthy tick.
+	// A long ledger takes minutes to replay.
 	LongestStart = 10 * time.Minute
 )
 
-// whyNotReplace returns why the pod may not be replaced now, or nil if it may. A person's edit
-// takes effect as spec.updatePolicy says. A new version comes without anybody's wish, so with
-// Automatic it also waits until the agent holds nothing, and until it is the agent's turn.
+// whyNotReplace returns why the pod may not be replaced now, or nil if it may. An edit takes effect
+// according to spec.updatePolicy. A new version arrives unrequested, so even with Automatic it
+// waits until the agent is flat and has a rollout slot.
 //
-// A pod that a person deleted takes the new template in any case. A pod that was evicted, preempted
-// or lost with its node has the condition DisruptionTarget, and comes back with the approved one.
+// A pod that the user deleted always gets the new template. A pod that was evicted, preempted or
+// lost with its node has the condition DisruptionTarget, and comes back with the approved template.
 // So does a pod that is gone before the operator saw it terminate.
 func whyNotReplace(o *Observed, p *Plan) *Problem {
 	policy := o.TauDaemon.Spec.UpdatePolicy
@@ -90,7 +91,7 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 	if o.NoSlot != nil || o.refusedBefore() {
 		return o.NoSlot
 	}
-	// No buy may slip in between the last report and the pod's end.
+	// No buy may slip in between the last report and the pod's termination.
 	if r := o.ReportState.Current(); r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
 		p.Commands.Rest = true
 		reason := v1alpha1.ReasonUpdateHeld
@@ -102,15 +103,15 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 	return nil
 }
 
-// NewVersion reports whether the pod is outdated although no person changed anything: the operator
-// is a new one, or has another image for the daemons.
+// NewVersion reports whether the pod is outdated without an edit by the user: the operator was
+// upgraded, or has a different daemon image.
 func (o *Observed) NewVersion() bool {
 	return o.Wanted != nil && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
 }
 
-// WhyNotInterrupt returns why the agent itself should not be interrupted now, or nil. A pod that is
-// unable to start may need the new template. So without a report, the agent may be interrupted if
-// it never ticked, or if the daemon before left nothing behind.
+// WhyNotInterrupt returns why the agent's own state forbids a restart now, or nil. A pod that
+// cannot start may need the new template. So without a report, the agent may be restarted if it
+// never ticked, or if the previous daemon proved that it was flat.
 func (o *Observed) WhyNotInterrupt() *Problem {
 	r, automatic := o.ReportState.Current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
 	reason, prefix, suffix := v1alpha1.ReasonUpdateHeld, "updatePolicy OnQuiet: ", ""
@@ -147,8 +148,8 @@ func (o *Observed) WhyNotInterrupt() *Problem {
 	return &Problem{reason, prefix + why + suffix}
 }
 
-// waitsSince returns since when the pod does not run what it should. That time is in status, so it
-// outlives the operator.
+// waitsSince returns the time since which the pod has been outdated. It is stored in status, so it
+// survives an operator restart.
 func (o *Observed) waitsSince() time.Time {
 	if c := o.UpToDateBefore(); c != nil && c.Status == metav1.ConditionFalse {
 		return c.LastTransitionTime.Time
@@ -156,7 +157,7 @@ func (o *Observed) waitsSince() time.Time {
 	return o.Now.Truncate(time.Second)
 }
 
-// UpToDateBefore returns the condition UpToDate of the pass before, or nil.
+// UpToDateBefore returns the UpToDate condition from the previous reconcile, or nil.
 func (o *Observed) UpToDateBefore() *metav1.Condition {
 	return meta.FindStatusCondition(o.TauDaemon.Status.Conditions, v1alpha1.ConditionUpToDate)
 }
@@ -167,20 +168,22 @@ func (o *Observed) UpdateFailed() bool {
 	return c != nil && c.Reason == ReasonUpdateFailed
 }
 
-// refusedBefore reports whether the API server refused a child in the pass before. Then this pass
-// only tries again. It does not order the daemon to rest, and does not delete the pod.
+// refusedBefore reports whether the API server rejected a child in the previous reconcile. If so,
+// this reconcile only retries: it neither sets the daemon to reduce-only nor deletes the pod.
 func (o *Observed) refusedBefore() bool {
 	c := o.UpToDateBefore()
 	return c != nil && c.Reason == ReasonApplyRefused
 }
 
-// Progressing reports whether the agent got a new version and has not been healthy with it yet.
+// Progressing reports whether the UpToDate condition c shows a new version that has not been
+// healthy yet. c may be nil.
 func Progressing(c *metav1.Condition) bool {
 	return c != nil && (c.Reason == ReasonUpdating || c.Reason == ReasonUpdatingUnhealthy || c.Reason == ReasonUpdateFailed)
 }
 
-// WasUnhealthy reports whether the agent was unhealthy before it got the new version. Its health then
-// says nothing about that version. The reason of UpToDate tells that to the next operator too.
+// WasUnhealthy reports whether the agent was unhealthy before it got the new version. Its health is
+// then no evidence about that version. The reason of UpToDate preserves this across operator
+// restarts.
 func (o *Observed) WasUnhealthy() bool {
 	if c := o.UpToDateBefore(); Progressing(c) {
 		return c.Reason == ReasonUpdatingUnhealthy
@@ -188,7 +191,7 @@ func (o *Observed) WasUnhealthy() bool {
 	return !meta.IsStatusConditionTrue(o.TauDaemon.Status.Conditions, v1alpha1.ConditionHealthy)
 }
 
-// UpdatingReason returns the reason of UpToDate while the agent gets a new version.
+// UpdatingReason returns the reason of UpToDate while a new version rolls out to the agent.
 func (o *Observed) UpdatingReason() string {
 	if o.WasUnhealthy() {
 		return ReasonUpdatingUnhealthy
@@ -204,7 +207,7 @@ func failsToRun(pod *corev1.Pod) bool {
 	})
 }
 
-// Stuck reports whether a container waits for more than its creation.
+// Stuck reports whether a container is waiting for something other than its normal startup.
 func Stuck(w *corev1.ContainerStateWaiting) bool {
 	return w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
 }
@@ -256,7 +259,7 @@ func decideTemplate(o *Observed, p *Plan) {
 		return
 	}
 	if o.refusedBefore() {
-		return // the template is tried again, and the daemon trades on until it is accepted
+		return // retry the template; the daemon keeps trading until it is accepted
 	}
 	p.Commands.Rest = o.Pod != nil // no buy in the last seconds of a pod
 	// The pod is deleted only after the StatefulSet controller has seen the new template. Otherwise
@@ -269,9 +272,9 @@ func decideTemplate(o *Observed, p *Plan) {
 	}
 }
 
-// decideLedger brings the agent to another mode or market. Each has a ledger of its own, so the old
-// daemon stops before the next one starts. A live daemon buys nothing more, and stops only when its
-// position is sold: no other daemon would know of it.
+// decideLedger switches the agent to another mode or market. Each has its own ledger, so the old
+// daemon stops before the next one starts. A live daemon becomes reduce-only, and stops only when
+// its position is sold, because no other daemon would know about that position.
 func decideLedger(o *Observed, p *Plan) {
 	p.Template = o.Approved()
 	if o.mode() == v1alpha1.ModeLive {
@@ -302,8 +305,8 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 }
 
-// wayToPaper returns what else a person must know about the wait for mode Paper, and how it can
-// end.
+// wayToPaper returns the rest of the message about waiting for mode Paper, including how to end the
+// wait.
 func (o *Observed) wayToPaper() string {
 	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
 		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
@@ -316,14 +319,15 @@ func (o *Observed) wayToPaper() string {
 	return ". Other edits wait too"
 }
 
-// LostLive reports whether somebody deleted the StatefulSet of a live agent that is to sell its
-// position and go to paper. Then the live daemon comes back first, and decideLedger goes on.
+// LostLive reports whether the StatefulSet was deleted while a live agent was waiting to sell its
+// position and switch to paper. The live daemon is then recreated first, and decideLedger
+// continues.
 func (o *Observed) LostLive() bool {
 	td := o.TauDaemon
 	return o.StatefulSet == nil && td.Status.Mode == v1alpha1.ModeLive && td.Spec.Mode != v1alpha1.ModeLive && o.holdsLive() != ""
 }
 
-// holdsLive says why the live agent may still hold or buy a position, or returns "".
+// holdsLive returns why the live agent may still hold or open a position, or "".
 func (o *Observed) holdsLive() string {
 	r := o.ReportState.Last
 	if o.Pod != nil {
@@ -350,21 +354,21 @@ func (o *Observed) holdsLive() string {
 	return ""
 }
 
-// provesFlat reports whether r shows that nothing is held, and that nothing was bought after r. A
-// daemon does not report a buy at once. So r must be from a daemon that buys no more, and no later
-// daemon may have taken the Lease.
+// provesFlat reports whether r shows that the agent is flat and cannot have bought since. A daemon
+// does not report a buy immediately. So r must come from a daemon that has stopped buying, and no
+// later daemon may have acquired the Lease.
 func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
 	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
 }
 
-// leaseTakenAfter reports whether a daemon of a later epoch took the Lease.
+// leaseTakenAfter reports whether a daemon with a later epoch acquired the Lease.
 func (o *Observed) leaseTakenAfter(epoch int64) bool {
 	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
 }
 
-// neverTicked reports whether no daemon of this mode and market came as far as a tick. Perhaps the
-// Secret is missing, or the account is wrong. Then there is no position to wait for. A daemon that
-// took the Lease and has not reported since may have ticked.
+// neverTicked reports whether no daemon of this mode and market got as far as a tick, for example
+// because of a missing Secret or a wrong account. Then there is no position to wait for. A daemon
+// that acquired the Lease and has not reported since may have ticked.
 func (o *Observed) neverTicked() bool {
 	s, epoch := &o.TauDaemon.Status, desired.Epoch(o.TauDaemon)
 	ticked := s.Position != nil || o.HeadState.fromStatus(s.Ledger, o.ledger()) != nil
@@ -383,30 +387,31 @@ func (o *Observed) nothingRuns() bool {
 	return o.Pod == nil && o.LiveReplicas() == 0 && s.Status.Replicas == 0 && s.Status.ObservedGeneration >= s.Generation
 }
 
-// wouldLoseLedger reports whether a live ledger would begin on a volume that is deleted with the
-// resource. It waits until applier.growClaim has taken the claim from the resource.
+// wouldLoseLedger reports whether a live ledger would start on a volume that is deleted with the
+// resource. The start waits until applier.growClaim in package controllers has removed the claim's
+// owner reference.
 func (o *Observed) wouldLoseLedger() bool {
 	begins := desired.ModeOf(o.Wanted.Template.Ledger) == v1alpha1.ModeLive && o.TauDaemon.Status.Mode != v1alpha1.ModeLive
 	return begins && o.Claim != nil && metav1.IsControlledBy(o.Claim, o.TauDaemon)
 }
 
-// changesLedger reports whether the spec asks for another mode or market than the one that runs.
+// changesLedger reports whether the spec requests a mode or market other than the running one.
 func (o *Observed) changesLedger() bool {
 	return o.Applied != nil && o.Wanted != nil && o.Applied.Ledger != o.Wanted.Template.Ledger
 }
 
-// outdated reports whether the pod, or the next one, would not be of the wanted template.
+// outdated reports whether the current or next pod would not use the wanted template.
 func (o *Observed) outdated() bool {
 	wanted := o.Wanted.Template.Digest
 	if o.Pod != nil {
 		return o.PodDigest() != wanted
 	}
-	// If no pod runs and none is asked for, nothing is replaced.
+	// If no pod runs and none is requested, there is nothing to replace.
 	return o.LiveReplicas() > 0 && (o.Applied == nil || o.Applied.Digest != wanted)
 }
 
-// Approved returns the template that was approved last. It returns nil if a person removed the
-// record of that template or its ConfigMap, so that it can't be applied again.
+// Approved returns the last approved template. It returns nil if the record of that template or its
+// ConfigMap was removed, so that it cannot be applied again.
 func (o *Observed) Approved() *desired.Template {
 	if o.Applied == nil || o.ConfigMap(o.Applied.ConfigMap) == nil {
 		return nil
@@ -422,7 +427,8 @@ func (o *Observed) PodDigest() string {
 	return o.Pod.Annotations[desired.AnnotationTemplateDigest]
 }
 
-// ProgressTimeLeft returns how long a new version still has for its first report.
+// ProgressTimeLeft returns the time that a new version has left for its first report. It is
+// negative after the deadline.
 func (o *Observed) ProgressTimeLeft() time.Duration {
 	if o.Pod == nil {
 		return LongestStart

@@ -13,36 +13,36 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// view is what the conditions are functions of.
+// view is the input from which conditions are computed.
 type view struct {
 	o    *plan.Observed
 	p    *plan.Plan
 	done Result
 }
 
-// rule finds out whether something is the case. If so, it returns a reason and a message.
+// rule checks whether a situation applies. If so, it returns a reason and a message.
 type rule func(view) (reason, message string, is bool)
 
-// states lists what an agent may be besides running. The first rule that applies gives the state,
-// and the reason of Ready.
+// states lists the situations other than running normally, by priority. The first rule that applies
+// determines the state and the reason of Ready.
 var states = []struct {
 	is    rule
 	state v1alpha1.State
 }{
 	{deleting, v1alpha1.StateDeleting},       // nothing else matters
-	{planStalled, v1alpha1.StateStalled},     // a person has to act
-	{applyRefused, v1alpha1.StateStalled},    // a person has to act
-	{waiting, v1alpha1.StatePending},         // children of an earlier resource go first
+	{planStalled, v1alpha1.StateStalled},     // needs manual intervention
+	{applyRefused, v1alpha1.StateStalled},    // needs manual intervention
+	{waiting, v1alpha1.StatePending},         // an earlier resource's children are being deleted
 	{flattening, v1alpha1.StatePending},      // the daemon sells and stops
 	{changingMode, v1alpha1.StatePending},    // another mode or market begins soon
 	{rolling, v1alpha1.StatePending},         // the pod is being replaced
 	{podStopping, v1alpha1.StatePending},     // the pod terminates
-	{volumeLost, v1alpha1.StateStalled},      // a person has to restore the ledger
+	{volumeLost, v1alpha1.StateStalled},      // the user must restore the ledger
 	{suspended, v1alpha1.StateSuspended},     // nothing should run
 	{podMissing, v1alpha1.StatePending},      // nothing runs yet
-	{ledgerRefused, v1alpha1.StateHalted},    // the daemon reports a ledger that is not believed
-	{reportUnusable, v1alpha1.StateUnknown},  // the daemon is not heard any more
-	{noReport, v1alpha1.StatePending},        // the daemon was not heard yet
+	{ledgerRefused, v1alpha1.StateHalted},    // the reported ledger failed verification
+	{reportUnusable, v1alpha1.StateUnknown},  // the daemon has stopped reporting
+	{noReport, v1alpha1.StatePending},        // the daemon has not reported yet
 	{halted, v1alpha1.StateHalted},           // the daemon refuses to tick
 	{stopped, v1alpha1.StatePending},         // the daemon has shut down
 	{leaseNotHeld, v1alpha1.StatePending},    // the daemon may not act
@@ -51,8 +51,8 @@ var states = []struct {
 	{strategyDown, v1alpha1.StateRunning},    // the daemon guards its position, and gets no proposal
 }
 
-// kstatus is what kstatus, Flux and Argo CD read from a state. It is the status of Ready, and the
-// condition that is True beside it, or "".
+// kstatus maps a state to what kstatus, Flux and Argo CD read: the status of Ready, and the other
+// condition that is True, or "".
 var kstatus = map[v1alpha1.State]struct {
 	ready metav1.ConditionStatus
 	also  string
@@ -67,7 +67,7 @@ var kstatus = map[v1alpha1.State]struct {
 	v1alpha1.StateUnknown:     {metav1.ConditionUnknown, ""},
 }
 
-// conditions returns the agent's state, and all conditions that there are now.
+// conditions returns the agent's state and its current conditions.
 func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 	state, reason, message := v1alpha1.StateRunning, v1alpha1.ReasonReady, "runs as declared"
 	for _, s := range states {
@@ -110,12 +110,12 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 	)
 }
 
-// updateRules list why the pod does not run what this generation asks for.
+// updateRules lists the reasons why the pod may not be running this generation.
 var updateRules = []rule{updateHeld, frozen, notApplied, replacing, progressing}
 
-// upToDate returns the condition that says whether the pod runs this generation, by the version of
-// the daemon that it should have. A volume that can't grow is no matter of the pod. So the
-// condition stays True, and has another reason.
+// upToDate returns the condition that shows whether the pod runs this generation with the wanted
+// version of the daemon. A volume that cannot grow does not affect the pod, so the condition stays
+// True, with a different reason.
 func upToDate(v view) metav1.Condition {
 	for _, rule := range updateRules {
 		if reason, message, is := rule(v); is {
@@ -142,7 +142,7 @@ func updateHeld(v view) (string, string, bool) {
 	return v.p.Held.Reason, v.p.Held.Message, true
 }
 
-// frozen: the spec can't be had, so the pod keeps what it has.
+// frozen: the spec is stalled, so the pod keeps its configuration.
 func frozen(v view) (string, string, bool) {
 	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false
@@ -150,18 +150,18 @@ func frozen(v view) (string, string, bool) {
 	return v.p.Stalled.Reason, "the pod keeps its configuration: see the condition Stalled", true
 }
 
-// notApplied: the API server did not take the wanted template, or something that its pod needs.
+// notApplied: the API server did not accept the wanted template, or something that its pod needs.
 func notApplied(v view) (string, string, bool) {
 	const keeps = "the pod keeps its configuration: "
 	switch {
 	case v.done.Err == nil || v.o.Wanted == nil || v.o.PodDigest() == v.o.Wanted.Template.Digest:
 		return "", "", false
-	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template is there, and the pod could not be deleted
+	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template was applied, but deleting the pod failed
 		return "", "", false
 	case v.done.Refused != nil:
 		return plan.ReasonApplyRefused, keeps + v.done.Refused.Message, true
 	}
-	// After a passing error, the next pass must still know that the version before failed.
+	// After a transient error, the next reconcile must still know that the previous version failed.
 	return plan.ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.UpdateFailed()
 }
 
@@ -175,14 +175,14 @@ func replacing(v view) (string, string, bool) {
 		reason = v.o.UpdatingReason()
 	}
 	if v.o.UpdateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {
-		reason = plan.ReasonUpdateFailed // otherwise the next pass would wait for this pod to sell
+		reason = plan.ReasonUpdateFailed // otherwise the next reconcile would wait for this pod to sell
 	}
 	return reason, fmt.Sprintf("pod %s is being replaced to run configuration %s with image %s", v.o.Pod.Name, v.p.Template.ConfigMap,
 		v.p.Template.Image), true
 }
 
-// progressing: the agent got a new version of the daemon, and was not healthy with it yet. If it
-// was unhealthy before, the probation ends with any report, or without one after longestStart.
+// progressing: the agent got a new version of the daemon, and has not been healthy with it yet. If
+// it was already unhealthy, any report ends this, and so does plan.LongestStart without a report.
 func progressing(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
 	over := r != nil && r.Healthy || v.o.WasUnhealthy() && (r != nil || v.o.ProgressTimeLeft() <= 0)
@@ -202,8 +202,8 @@ func progressing(v view) (string, string, bool) {
 	return v.o.UpdatingReason(), "waiting for the first healthy tick of the new version of the daemon", true
 }
 
-// reported returns a condition about something that only a running daemon knows. Without a believed
-// report of a tick it is Unknown.
+// reported returns a condition that only a running daemon can determine. It is Unknown without a
+// current report of a tick.
 func reported(v view, kind string, of func(*v1alpha1.Report) (holds bool, reason, message string)) metav1.Condition {
 	c := metav1.Condition{Type: kind, Status: metav1.ConditionUnknown}
 	var violated bool
@@ -250,8 +250,8 @@ func suspended(v view) (string, string, bool) {
 	return v1alpha1.ReasonSuspended, message, v.o.Stop.Why != "" && !v.p.Flattening
 }
 
-// volumeLost: the claim of a stopped agent was deleted, and nobody has accepted a restored ledger.
-// It holds no pod up, because a daemon itself refuses to start without its ledger.
+// volumeLost: the claim of a stopped agent was deleted, and no restored ledger has been accepted.
+// This does not block a pod, because the daemon itself refuses to start without its ledger.
 func volumeLost(v view) (string, string, bool) {
 	td := v.o.TauDaemon
 	if v.o.Stop.Why == "" || !desired.LostLedger(td, v.o.Claim) {
@@ -274,7 +274,7 @@ func podMissing(v view) (string, string, bool) {
 	return "", "", false
 }
 
-// strategyDown: the container of the user's strategy has ended, or can't start.
+// strategyDown: the user's strategy container has terminated, or cannot start.
 func strategyDown(v view) (string, string, bool) {
 	if v.o.Pod == nil {
 		return "", "", false
@@ -291,14 +291,15 @@ func strategyDown(v view) (string, string, bool) {
 		default:
 			continue
 		}
-		return v1alpha1.ReasonStrategyDown, fmt.Sprintf("the daemon runs, but its strategy's container %s. That container must keep serving HTTP "+
-			"on $PORT: see kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
+		return v1alpha1.ReasonStrategyDown,
+			fmt.Sprintf("the daemon runs, but its strategy's container %s. That container must keep serving HTTP "+
+				"on $PORT: see kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
 	}
 	return "", "", false
 }
 
-// unboundClaim returns the way out of a mistyped storage class, if the pod may be waiting for that.
-// Otherwise it returns "". The operator has no right to look whether the class exists.
+// unboundClaim returns advice on fixing a mistyped storage class if the pod may be waiting for one,
+// and "" otherwise. The operator has no permission to check whether the class exists.
 func unboundClaim(o *plan.Observed) string {
 	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
 	if class == nil || o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
@@ -308,7 +309,7 @@ func unboundClaim(o *plan.Observed) string {
 		"delete this resource and that claim, and apply the resource with the right class)", o.Claim.Name, *class)
 }
 
-// rolling: the pod is being replaced, and nobody holds that up.
+// rolling: the pod is being replaced, and the update is not held.
 func rolling(v view) (string, string, bool) {
 	_, message, is := replacing(v)
 	return v1alpha1.ReasonRolling, message, is && v.p.Held == nil
@@ -321,8 +322,8 @@ func podStopping(v view) (string, string, bool) {
 	return plan.ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
 }
 
-// changingMode: the agent leaves a mode or market, and nobody but the position holds that up. If
-// the daemon that should sell is halted or not heard, the state says that instead.
+// changingMode: the agent is switching mode or market, and only its position delays that. If the
+// daemon that should sell is halted or not reporting, the state shows that instead.
 func changingMode(v view) (string, string, bool) {
 	if v.p.Held == nil || v.p.Held.Reason != v1alpha1.ReasonChangingMode {
 		return "", "", false
@@ -335,7 +336,7 @@ func changingMode(v view) (string, string, bool) {
 	return v.p.Held.Reason, v.p.Held.Message, true
 }
 
-// reportUnusable: the current pod was heard, but not lately or not clearly.
+// reportUnusable: the report is stale or cannot be decoded.
 func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {
 	case plan.ReportStale:
@@ -350,7 +351,7 @@ func noReport(v view) (string, string, bool) {
 	return v1alpha1.ReasonNoReport, v.o.ReportState.Detail, v.o.ReportState.Current() == nil
 }
 
-// noTick: a daemon that has just started says nothing about ticks.
+// noTick: the daemon has just started, and has not reported a tick.
 func noTick(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
 	return v1alpha1.ReasonNoReport, "the daemon has started and not ticked yet", r != nil && !r.Healthy && r.Anomaly == nil && r.Decision == ""
@@ -442,7 +443,8 @@ func waiting(v view) (string, string, bool) {
 	return plan.ReasonWaitingForDeletion, v.p.Waiting, v.p.Waiting != ""
 }
 
-// applyFailed: the operator tries again. What the API server refuses for good is a stall instead.
+// applyFailed: a transient error, which the operator retries. A permanent rejection is a stall
+// instead.
 func applyFailed(v view) (string, string, bool) {
 	if v.done.Err == nil || v.done.Refused != nil || IsConflict(v.done.Err) {
 		return "", "", false

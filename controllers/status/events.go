@@ -16,11 +16,11 @@ const (
 	warning = corev1.EventTypeWarning
 )
 
-// Event is an Event that will be written.
+// Event is a Kubernetes Event to record on the TauDaemon.
 type Event struct{ Type, Reason, Action, Message string }
 
-// Transitions returns the Events about the change from one status to the next. There is none if
-// nothing important changed, however often a pass runs.
+// Transitions returns the Events for the change from one status to the next. It returns none if
+// nothing significant changed, so repeated reconciles record no duplicates.
 func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	var notes []Event
 	became := func(kind string, status metav1.ConditionStatus) (*metav1.Condition, bool) {
@@ -41,7 +41,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {
 		add(warning, c.Reason, "Refuse", c.Message)
 	}
-	// An update that has to wait says why, and says it again when the reason is another.
+	// A held update gets an Event with its reason, and another one whenever the reason changes.
 	if was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionUpToDate),
 		meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionUpToDate); is != nil && updateWaits[is.Reason] != "" &&
 		(was == nil || was.Reason != is.Reason) {

@@ -9,22 +9,22 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// Result is what apply did.
+// Result is the outcome of applying a plan.
 type Result struct {
 	// Wrote: at least one write request was sent.
 	Wrote bool
-	// Refused is what the API server refuses, and would refuse again, or nil.
+	// Refused is a permanent rejection by the API server, or nil.
 	Refused *plan.Problem
-	// Ungrown says why the volume did not get the size that the spec asks for, or "".
+	// Ungrown is the reason why the volume was not expanded to the requested size, or "".
 	Ungrown string
-	// Events are Events about what was done. Other Events follow from the change of status.
+	// Events describe the actions taken. Other Events come from Transitions.
 	Events []Event
-	// Err is everything that went wrong.
+	// Err joins all errors.
 	Err error
 }
 
-// IsConflict reports whether err says only that somebody else wrote first. That is no error: the next
-// pass sees what was written.
+// IsConflict reports whether err consists only of write conflicts (Conflict or AlreadyExists).
+// Those are not failures: the next reconcile sees the other writer's change.
 func IsConflict(err error) bool {
 	var joined interface{ Unwrap() []error }
 	if errors.As(err, &joined) {

@@ -18,14 +18,14 @@ import (
 // shortHeadDigits is how many digits of the ledger's head the column HEAD shows.
 const shortHeadDigits = 12
 
-// Compute returns the new status. It is a pure function of what was observed, decided and
-// done. If no report may be believed, the facts from the last report stay, and the conditions about
-// them are Unknown.
+// Compute returns the new status. It is a pure function of what was observed, planned and applied.
+// Without a current report, the last reported facts remain, and their conditions are Unknown.
 func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonStatus {
 	s := o.TauDaemon.Status.DeepCopy()
 	s.ObservedGeneration = o.TauDaemon.Generation
 	if p.Template != nil {
-		// While it is not certain what runs, it counts as live: the API server then keeps the venue.
+		// While the running mode is uncertain, assume Live, so that the API server keeps rejecting
+		// changes of the venue.
 		if mode := desired.ModeOf(p.Template.Ledger); done.Err == nil || mode == v1alpha1.ModeLive {
 			s.Mode = mode
 		}
@@ -34,7 +34,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		s.Effective = new(desired.Effective(o.TauDaemon))
 	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {
-		// These facts are about the ledger before. A position on paper must not show as a live one.
+		// These facts belong to the previous ledger. A paper position must not show as a live one.
 		s.Tick, s.Decision, s.Position, s.Quarantine = 0, "", nil, nil
 	}
 	mirror(s, o)
@@ -49,7 +49,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	return s
 }
 
-// mirror copies into status what a believed report says, except for the ledger head.
+// mirror copies a current report into status, except for the ledger head.
 func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 	r := o.ReportState.Current()
 	if r == nil {
@@ -64,7 +64,7 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 	if t := o.Applied; t != nil && t.Digest == o.PodDigest() {
 		d.Image, d.ConfigMap = t.Image, t.ConfigMap
 	}
-	// A halted daemon may know nothing of its ledger. Then the known facts stay.
+	// A halted daemon may not have read its ledger. Then the known facts remain.
 	if r.Tick > 0 || r.Phase == v1alpha1.PhaseRunning {
 		s.Tick = r.Tick
 	}
@@ -99,14 +99,14 @@ func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *plan.
 	sort.Slice(s.Conditions, func(i, j int) bool { return s.Conditions[i].Type < s.Conditions[j].Type })
 }
 
-// podTrouble says why the pod does not run, or returns "" if it runs.
+// podTrouble returns why the pod is not running, or "" if it is.
 func podTrouble(pod *corev1.Pod) string {
 	if pod == nil {
 		return "the pod is not created yet"
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name != desired.ContainerName {
-			continue // a strategy that does not run keeps no daemon from its work
+			continue // a failed strategy container does not stop the daemon
 		}
 		switch {
 		case c.State.Running != nil:
@@ -127,8 +127,8 @@ func podTrouble(pod *corev1.Pod) string {
 	return fmt.Sprintf("pod %s is %s", pod.Name, pod.Status.Phase)
 }
 
-// secretsNeeded names the Secrets without which the pod does not start. The operator can't look
-// whether they are there.
+// secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether
+// they exist.
 func secretsNeeded(pod *corev1.Pod) string {
 	var names []string
 	for _, v := range pod.Spec.Volumes {

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// maxSize is the most records that a ledger can have.
+// maxSize is the maximum number of records in a ledger.
 const maxSize = 1<<53 - 1
 
 // parsed is a head in its binary form.
@@ -52,7 +52,7 @@ func (p *parsed) signed() *mismatch {
 	return verify(p.Origin, p.Key, p.checkpoint(), p.Signature)
 }
 
-// rotated checks that the key before signed a rotation to the head's key.
+// rotated checks that the previous key signed a rotation to the head's key.
 func rotated(before string, head *v1alpha1.LedgerReport) *mismatch {
 	if head.Rotation == "" {
 		return &mismatch{"the pinned key " + before, head.Key + ", without a rotation"}
@@ -73,7 +73,7 @@ func verify(origin, key, text, signature string) *mismatch {
 		return &mismatch{"a key of " + clip(origin), "one of " + clip(verifier.Name())}
 	}
 	expected := fmt.Sprintf("a signature by %s+%08x", origin, verifier.KeyHash())
-	// A signature must have its one canonical spelling. Otherwise it could add lines to the note.
+	// Require the canonical encoding. Otherwise a signature could inject lines into the note.
 	if b, err := base64.StdEncoding.Strict().DecodeString(signature); err != nil || base64.StdEncoding.EncodeToString(b) != signature {
 		return &mismatch{expected + " in base64", clip(signature)}
 	}

@@ -9,24 +9,25 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// This file holds the whole rule of a reported ledger head. Judge accepts the head, waits for its
-// proof, or refuses it for one of the reasons below. Nothing else in the operator refuses a head.
+// This file holds all the rules for verifying a reported ledger head. Judge accepts the head, waits
+// for its proof, or refuses it for one of the reasons below. Nothing else in the operator refuses a
+// head.
 //
-// An origin is the name of one ledger. A ledger that is new, or restored from a backup, has a new
+// An origin identifies one ledger. A ledger that is new, or restored from a backup, has a new
 // origin. An anchor is the operator's copy of a witnessed head on the volume claim, which outlives
-// the resource. If neither status nor an anchor has a head, the first signed head is taken on
-// trust.
+// the resource. If neither status nor an anchor has a head, the first signed head is trusted on
+// first use.
 //
-// A refusal orders the daemon to halt, and the halt lasts until a head is accepted. After a
-// refusal, reports are ignored until the daemon starts anew or a person accepts the new origin: see
-// func Stands. controllers/plan/head.go hands Judge every other head that the current pod reports in
-// time. docs/witness.md says what a person can do.
+// A refusal orders the daemon to halt until a head is accepted. After a refusal, reports are
+// ignored until the daemon restarts or the user accepts the new origin: see Stands.
+// controllers/plan/head.go passes Judge every other head in a current report. docs/witness.md
+// describes the recovery steps.
 //
-// The daemon checks too. At its start it refuses a ledger that does not continue the head that is
-// known on its Lease: see daemon/cmd/taud/known.go.
+// The daemon checks too. At startup it rejects a ledger that does not extend the head on its Lease:
+// see daemon/cmd/taud/known.go.
 
-// MaxUnproven is how many reports in a row may lack the proof that the operator asked for. The next
-// one without it is refused.
+// MaxUnproven is how many consecutive reports may lack the requested proof. The next one without it
+// is refused.
 const MaxUnproven = 3
 
 // ReasonProofPending is the reason of a Verdict that is Unproven.
@@ -41,30 +42,31 @@ const (
 	// ReasonProofInvalid: the proof does not show that the ledger begins with the witnessed
 	// records.
 	ReasonProofInvalid = "LedgerProofInvalid"
-	// ReasonProofMissing: the proof, the key or the signature did not come.
+	// ReasonProofMissing: the proof, the key or the signature is still missing after MaxUnproven
+	// reports.
 	ReasonProofMissing = "LedgerProofMissing"
 	// ReasonSignatureInvalid: the head is not signed by the key that it names.
 	ReasonSignatureInvalid = "LedgerSignatureInvalid"
-	// ReasonKeyChanged: another key than the pinned one signed the head, without a rotation.
+	// ReasonKeyChanged: a key other than the pinned one signed the head, without a rotation.
 	ReasonKeyChanged = "LedgerKeyChanged"
-	// ReasonNewOrigin: the head is from another ledger, which nobody has accepted.
+	// ReasonNewOrigin: the head is from another ledger, which the user has not accepted.
 	ReasonNewOrigin = "LedgerNewOrigin"
-	// ReasonMalformed: the head has not the form of one.
+	// ReasonMalformed: the head is malformed.
 	ReasonMalformed = "LedgerMalformed"
-	// ReasonAnchorUnreadable: the head witnessed before can't be read.
+	// ReasonAnchorUnreadable: the last witnessed head cannot be decoded.
 	ReasonAnchorUnreadable = "LedgerAnchorUnreadable"
 )
 
-// Outcome of a judgement.
+// Outcome is the result of verifying a head.
 type Outcome int
 
 // The outcomes.
 const (
-	// Unproven: the head is not believed yet, and the one before stands.
+	// Unproven: the head is not verified yet, and the previous one remains.
 	Unproven Outcome = iota
-	// Accepted: this head is now the one witnessed last.
+	// Accepted: the head is now the last witnessed one.
 	Accepted
-	// Refused: the head contradicts a witnessed one, or can't be believed.
+	// Refused: the head contradicts a witnessed one, or fails verification.
 	Refused
 )
 
@@ -79,17 +81,17 @@ func (v Verdict) Message() string {
 	return fmt.Sprintf("expected %s, found %s", v.Expected, v.Found)
 }
 
-// Case is what is judged.
+// Case is the input to Judge.
 type Case struct {
-	// Before is the head witnessed last, or nil. BeforeErr says why it can't be read, if it can't.
+	// Before is the last witnessed head, or nil. BeforeErr is set if it cannot be decoded.
 	Before    *v1alpha1.LedgerReport
 	BeforeErr error
-	// AcceptOrigin is another origin that a person has accepted, or "".
+	// AcceptOrigin is another origin that the user has accepted, or "".
 	AcceptOrigin string
 	// Head and Proof as reported. Head is required.
 	Head  *v1alpha1.LedgerReport
 	Proof *v1alpha1.ConsistencyProof
-	// Waited is how many reports in a row before this one were Unproven, although the daemon knew
+	// Waited is how many consecutive reports before this one were Unproven, although the daemon knew
 	// which size to prove from.
 	Waited int
 }
@@ -133,7 +135,7 @@ func Judge(c Case) Verdict {
 	return c.continues(known, head)
 }
 
-// continues judges a head of the same origin, signed by the right key.
+// continues verifies a head with the same origin, signed by the right key.
 func (c *Case) continues(known, head *parsed) Verdict {
 	switch {
 	case head.size < known.size:
@@ -162,7 +164,7 @@ func (c *Case) wait(expected, found string) Verdict {
 	return Verdict{Refused, ReasonProofMissing, expected, fmt.Sprintf("%s, %d reports in a row", found, c.Waited+1)}
 }
 
-// has says whether a ledger of another origin begins with the witnessed records.
+// has describes whether a ledger with another origin begins with the witnessed records.
 func (c *Case) has(known, head *parsed) string {
 	switch {
 	case head.size < known.size:
@@ -198,12 +200,12 @@ func prove(known, head *parsed, p *v1alpha1.ConsistencyProof) *mismatch {
 	return nil
 }
 
-// maxProof is the most hashes in a proof. A tree of 2^53 records needs fewer.
+// maxProof is the maximum number of hashes in a proof. A tree of 2^53 records needs fewer.
 const maxProof = 64
 
-// Stands reports whether a refusal is still in force for a report of that epoch. Only a later boot
-// is judged anew, whoever restarted the daemon. The exception is a new origin that a person has
-// accepted since.
+// Stands reports whether a refusal is still in force for a report with that epoch. Only a later
+// epoch is verified again, whatever caused the restart. The exception is a new origin that the user
+// has accepted since.
 func Stands(refused *v1alpha1.RefusedHead, epoch int64, acceptOrigin string) bool {
 	if refused == nil || epoch > refused.Epoch {
 		return false
@@ -211,7 +213,7 @@ func Stands(refused *v1alpha1.RefusedHead, epoch int64, acceptOrigin string) boo
 	return refused.Reason != ReasonNewOrigin || refused.Origin != acceptOrigin
 }
 
-// mismatch says what was expected and what was found.
+// mismatch holds what was expected and what was found.
 type mismatch struct{ Expected, Found string }
 
 // clip quotes a text in an error, shortened if it is long.

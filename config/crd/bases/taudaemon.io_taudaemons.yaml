@@ -97,9 +97,9 @@ spec:
                   burnShareBps:
                     default: 0
                     description: |-
-                      burnShareBps is the share of a position's realised profit that is burned, in basis points. It is
-                      burned as soon as the position is sold. venue.uniswapV2.burnAddress says where to. 0 burns
-                      nothing. Default: 0.
+                      burnShareBps is the share of a trade's realized profit that is burned, in basis points. The burn
+                      happens as soon as the position is sold; venue.uniswapV2.burnAddress sets its destination. 0
+                      burns nothing. Default: 0.
                     format: int32
                     maximum: 10000
                     minimum: 0
@@ -135,8 +135,8 @@ spec:
                   minProfit:
                     default: "0"
                     description: |-
-                      minProfit: what a sale must earn after all costs to count as a profit, in quote units. It
-                      only decides about a burn, and holds up no sale. Default: 0.
+                      minProfit is the net PnL that a trade needs to count as profitable, in quote units. It only
+                      gates the burn, and never blocks a sell. Default: 0.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -146,16 +146,16 @@ spec:
                   slippageBpsLimit:
                     default: 10
                     description: |-
-                      slippageBpsLimit: how far from the median an order's limit lies, in basis points. A fill beyond
-                      it is an anomaly. Default: 10.
+                      slippageBpsLimit is the distance of an order's limit price from the median, in basis points. A
+                      fill beyond it is an anomaly. Default: 10.
                     format: int32
                     maximum: 5000
                     minimum: 0
                     type: integer
                   tradeQuantity:
                     description: |-
-                      tradeQuantity of one buy, in base units and in quotes, such as "0.5". A position is one buy:
-                      while it is held, nothing more is bought.
+                      tradeQuantity is the size of one buy in base units, as a string such as "0.5". A position is a
+                      single buy: the agent never adds to it.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -169,22 +169,22 @@ spec:
                 type: object
               engine:
                 default: {}
-                description: engine says what runs the specs.
+                description: engine configures the engine that runs the specs.
                 properties:
                   specs:
-                    description: specs of the user's own, instead of the bundled V35
-                      set.
+                    description: specs replaces the bundled V35 specs with your own.
                     properties:
                       configMapRef:
                         description: |-
-                          configMapRef names a ConfigMap in the resource's namespace. Its keys are file names.
-                          kernel.tau replaces the kernel. The supporting specs 01_profit_witness.tau to
-                          08_exit_adapter.tau are replaced all eight or none, since they are proven together. Another
-                          key is refused.
+                          configMapRef names a ConfigMap in the resource's namespace. Its keys are file names. kernel.tau
+                          replaces the kernel. The supporting specs, 01_profit_witness.tau to 08_exit_adapter.tau, must be
+                          replaced all together or not at all, because they are proven together. Any other key is
+                          rejected.
 
-                          The operator copies the content into the agent's own immutable ConfigMap, within a minute of
-                          a change. That changes the pod's template, and updatePolicy applies. A spec that an engine
-                          could not run, or that lacks a stream, never reaches a pod: Stalled, InvalidConfig.
+                          The operator copies the content into the agent's own immutable ConfigMap within a minute of a
+                          change. That changes the pod template, so updatePolicy applies. A spec that an engine cannot
+                          run, or that lacks a stream, never reaches a pod: the resource becomes Stalled with reason
+                          InvalidConfig.
                         properties:
                           name:
                             description: name of the ConfigMap.
@@ -203,10 +203,11 @@ spec:
                     type: object
                   tau:
                     description: |-
-                      tau: the user's own Tau binary, with type Tau or Both. The image or claim must hold the binary,
-                      its dynamic loader and its shared libraries, as a system with Tau installed does. It is mounted
-                      at /opt/tau, and the binary starts through that loader. A static binary needs neither. Tau's
-                      licence restricts use for profit. docs/engines.md has the set-up and the measured costs.
+                      tau locates your own Tau binary, for type Tau or Both. The image or claim must contain the
+                      binary, its dynamic loader and its shared libraries, laid out as on a system with Tau installed.
+                      It is mounted at /opt/tau, and the binary is started through that loader. A static binary needs
+                      neither loader nor libraries. Tau's licence restricts use for profit. See docs/engines.md for
+                      the setup and the measured costs.
                     properties:
                       claimName:
                         description: |-
@@ -221,10 +222,10 @@ spec:
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                       image:
                         description: |-
-                          image that holds the binary with its loader and libraries.
-                          It is mounted read-only as an image volume: Kubernetes 1.35 or later,
-                          and a container runtime that can. It is pulled if the node has it not; best named by digest,
-                          so that the binary cannot change beneath a ledger.
+                          image that contains the binary, its loader and its libraries. It is mounted read-only as an
+                          image volume, which needs Kubernetes 1.35 or later and a container runtime that supports it. The
+                          pull policy is IfNotPresent. Pin it by digest, so that the binary cannot change during the life
+                          of a ledger.
                         maxLength: 512
                         minLength: 1
                         type: string
@@ -234,8 +235,8 @@ spec:
                       path:
                         default: /usr/bin/tau
                         description: |-
-                          path of the binary in the image or volume, absolute. Symbolic links resolve inside the image or
-                          volume. It must be the ELF file, not a wrapper script. Default: /usr/bin/tau.
+                          path is the absolute path of the binary in the image or volume. Symbolic links resolve inside
+                          the image or volume. It must be the ELF file, not a wrapper script. Default: /usr/bin/tau.
                         maxLength: 256
                         type: string
                         x-kubernetes-validations:
@@ -257,8 +258,8 @@ spec:
                       runs:
                         default: All
                         description: |-
-                          runs: All, or the Kernel alone, which takes one process instead of nine. Where pod.resources
-                          names none, the memory limit allows for them, and the CPU request is 500m. Default: All.
+                          runs: All, or only the Kernel, which needs one process instead of nine. If pod.resources is
+                          absent, the memory limit includes these processes and the CPU request is 500m. Default: All.
                         enum:
                         - All
                         - Kernel
@@ -270,8 +271,8 @@ spec:
                   type:
                     default: Embedded
                     description: |-
-                      type of the engine. Embedded needs next to nothing: a tick's nine specs take microseconds.
-                      Tau and Both need the user's own Tau binary; what that costs is at tau. Default: Embedded.
+                      type of the engine. Embedded is cheap: the nine specs of a tick take microseconds. Tau and Both
+                      need your own Tau binary; see tau for its cost. Default: Embedded.
                     enum:
                     - Embedded
                     - Tau
@@ -290,13 +291,14 @@ spec:
                   rule: '!has(self.type) || self.type != ''Embedded'' || !has(self.tau)'
               lease:
                 default: {}
-                description: 'lease: only one daemon of the agent can hold it, and
-                  without it no order leaves the daemon.'
+                description: |-
+                  lease configures leader election. Only one daemon of the agent can hold the Lease, and a daemon
+                  submits no order without it.
                 properties:
                   duration:
                     description: |-
-                      duration: nothing leaves the daemon once the last renewal is older. If absent, it is four times
-                      tick.deadline, but at least 30s. The daemon reports three times in it.
+                      duration for which a renewal is valid. After that the daemon submits nothing. If absent, it is
+                      four times tick.deadline, but at least 30s. The daemon reports three times per duration.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -308,8 +310,8 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   onRisk:
                     default: Exit
-                    description: 'onRisk says what happens to a position while the
-                      Lease is about to be lost. Default: Exit.'
+                    description: 'onRisk selects what happens to a position when the
+                      Lease is about to expire. Default: Exit.'
                     enum:
                     - Exit
                     - Hold
@@ -317,14 +319,14 @@ spec:
                 type: object
               ledger:
                 default: {}
-                description: ledger keeps the record of every tick.
+                description: ledger configures the ledger, which records every tick.
                 properties:
                   retention:
                     description: |-
-                      retention: how long records are kept, by the daemon's clock, such as 2160h for 90 days. If
-                      absent, all are kept for good.
-                      The hashes of deleted records stay, so the ledger still verifies and proves the rest. Deleted
-                      records can't be restored: take a backup before. A change does not restart the pod.
+                      retention is how long records are kept, by the daemon's clock, such as 2160h for 90 days. If
+                      absent, records are kept forever. The hashes of deleted records remain, so the rest of the
+                      ledger can still be verified and proven. Deleted records cannot be restored: take a backup
+                      first. Changing it does not restart the pod.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -353,8 +355,8 @@ spec:
                       onDelete:
                         default: Retain
                         description: |-
-                          onDelete says whether the volume outlives the resource. A volume that ever held the ledger of a
-                          Live agent always does. Default: Retain.
+                          onDelete controls whether the volume outlives the resource. A volume that ever held the ledger
+                          of a Live agent is always retained. Default: Retain.
                         enum:
                         - Retain
                         - Delete
@@ -365,8 +367,8 @@ spec:
                         - type: string
                         default: 10Gi
                         description: |-
-                          size that is requested. It may grow if the storage class can do that. A smaller size than the
-                          volume has changes nothing. Default: 10Gi.
+                          size to request. It can be increased if the storage class allows volume expansion. A value below
+                          the current size has no effect. Default: 10Gi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))))?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -390,8 +392,8 @@ spec:
                 type: object
               logLevel:
                 default: info
-                description: 'logLevel of the daemon: debug shows each tick''s facts.
-                  Default: info.'
+                description: 'logLevel of the daemon. debug logs the facts of each
+                  tick. Default: info.'
                 enum:
                 - debug
                 - info
@@ -410,9 +412,9 @@ spec:
               mode:
                 default: Paper
                 description: |-
-                  mode: Paper simulates the orders, Live sends them. Each mode and market has a ledger of its
-                  own. From Paper to Live, the agent starts without a position. From Live to Paper, it buys
-                  nothing more, and changes when its position is sold. Default: Paper.
+                  mode: Paper simulates orders (paper trading), Live submits them to the venue. Each mode and
+                  market has its own ledger. Going from Paper to Live, the agent starts without a position. Going
+                  from Live to Paper, it stops buying and switches once its position is sold. Default: Paper.
                 enum:
                 - Paper
                 - Live
@@ -428,18 +430,18 @@ spec:
                 type: string
               oracle:
                 default: {}
-                description: oracle says where prices come from and when they count
-                  as fresh.
+                description: oracle configures the price sources and their freshness
+                  rules.
                 properties:
                   exchanges:
                     default: []
                     description: |-
-                      exchanges that are asked for the price of spec.market. They only give prices: venue says where
-                      orders go. Each is a source of its own. Binance quotes in USDT, not in USD. Without exchanges
-                      and sources, a simulated price stands in, in mode Paper only.
+                      exchanges to poll for the price of spec.market. They only provide prices; venue selects where
+                      orders go. Each counts as one source. Binance quotes in USDT, not in USD. Without exchanges and
+                      sources, a simulated price is used, in mode Paper only.
                     items:
                       description: Exchange is an exchange whose public ticker the
-                        daemon can ask.
+                        daemon can poll.
                       enum:
                       - Binance
                       - Bitstamp
@@ -451,8 +453,8 @@ spec:
                     x-kubernetes-list-type: set
                   maxAge:
                     default: 60s
-                    description: 'maxAge of a source''s publish time. A source may
-                      set its own. Default: 60s.'
+                    description: 'maxAge of a price, measured from its publish time.
+                      A source may override it. Default: 60s.'
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -479,8 +481,8 @@ spec:
                   maxMoveBps:
                     default: 0
                     description: |-
-                      maxMoveBps of the median since the last tick that had a quorum, in basis points. A move beyond
-                      it is an anomaly, and that tick's median is not used. 0: no limit. Default: 0.
+                      maxMoveBps limits the move of the median since the last tick with a quorum, in basis points. A
+                      larger move is an anomaly, and that tick's median is not used. 0: no limit. Default: 0.
                     format: int32
                     maximum: 100000
                     minimum: 0
@@ -488,8 +490,8 @@ spec:
                   maxSkew:
                     default: 0s
                     description: |-
-                      maxSkew between the daemon's clock and those of the sources and the venue. Servers state whole
-                      seconds, so a smaller difference is not seen. 0s: no limit. Default: 0s.
+                      maxSkew limits the clock skew between the daemon and the sources or the venue. Servers report
+                      whole seconds, so a smaller skew is not detected. 0s: no limit. Default: 0s.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -501,18 +503,18 @@ spec:
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   minQuorum:
                     description: |-
-                      minQuorum: how many fresh sources must lie within toleranceBps of their median. If absent, it
-                      is more than half of all exchanges and sources.
+                      minQuorum is the number of fresh sources that must lie within toleranceBps of their median. If
+                      absent, it is a majority of all exchanges and sources.
                     format: int32
                     maximum: 16
                     minimum: 1
                     type: integer
                   sources:
                     default: []
-                    description: sources of the price besides exchanges.
+                    description: sources lists price sources in addition to exchanges.
                     items:
                       description: |-
-                        OracleSource is one source of the price: exactly one of chainlink, http, pyth, replay, simulated,
+                        OracleSource is one price source. Set exactly one of chainlink, http, pyth, replay, simulated and
                         uniswapV2.
                       properties:
                         chainlink:
@@ -520,14 +522,14 @@ spec:
                             from its contract on an EVM chain.
                           properties:
                             chainID:
-                              description: chainID of the chain; a node of another
-                                one is refused.
+                              description: chainID of the chain. A node on another
+                                chain is rejected.
                               format: int64
                               minimum: 1
                               type: integer
                             decimals:
-                              description: decimals that the feed's answers must have;
-                                those of the first answer if absent.
+                              description: decimals that the feed must report. If
+                                absent, the value in the first response is used.
                               format: int32
                               maximum: 18
                               minimum: 0
@@ -542,8 +544,9 @@ spec:
                                   hex digits'
                                 rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             rpcURL:
-                              description: rpcURL of the node's JSON-RPC, https. $(KEY)
-                                stands for the value of secretRef's KEY.
+                              description: |-
+                                rpcURL is the node's JSON-RPC endpoint, https. $(KEY) is replaced with the value of KEY in
+                                secretRef.
                               maxLength: 2048
                               type: string
                               x-kubernetes-validations:
@@ -555,8 +558,8 @@ spec:
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                             secretRef:
                               description: |-
-                                secretRef names the Secret whose keys stand in rpcURL. Its key allowed-hosts must name the
-                                node's host, such as mainnet.infura.io.
+                                secretRef names the Secret whose keys are substituted into rpcURL. Its key allowed-hosts must
+                                list the node's host, such as mainnet.infura.io.
                               properties:
                                 name:
                                   description: name of the Secret.
@@ -592,14 +595,14 @@ spec:
                                 description: HeaderValue is the value of an HTTP header.
                                 maxLength: 1024
                                 type: string
-                              description: 'headers of the request. Never write a
-                                key here: write $(KEY), and set secretRef.'
+                              description: 'headers of the request. Never put a credential
+                                here: write $(KEY) and set secretRef.'
                               maxProperties: 8
                               type: object
                             price:
                               description: |-
-                                price: path of the price in the document, such as $.result.XETHZUSD.c[0]. A JSON string or
-                                number; read exactly, never as a float.
+                                price is the path of the price in the document, such as $.result.XETHZUSD.c[0]. The value is a
+                                JSON string or number, and is parsed exactly, never as a float.
                               maxLength: 256
                               type: string
                               x-kubernetes-validations:
@@ -608,8 +611,8 @@ spec:
                                 rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                             secretRef:
                               description: |-
-                                secretRef names the Secret whose keys stand in url and headers. Its key allowed-hosts must name
-                                the host of url. url must then be https, also inside the cluster.
+                                secretRef names the Secret whose keys are substituted into url and headers. Its key
+                                allowed-hosts must list the host of url. url must then be https, even inside the cluster.
                               properties:
                                 name:
                                   description: name of the Secret.
@@ -630,9 +633,9 @@ spec:
                               type: object
                             time:
                               description: |-
-                                time: path of the publish time in the document (Unix seconds, milliseconds, or RFC 3339; told
-                                apart by size and form). Without it the time of receipt counts, so freshness then only says
-                                that the source answers.
+                                time is the path of the publish time in the document: Unix seconds, milliseconds or RFC 3339,
+                                detected by magnitude and format. If absent, the time of receipt is used, so freshness only
+                                shows that the source responds.
                               maxLength: 256
                               type: string
                               x-kubernetes-validations:
@@ -640,8 +643,8 @@ spec:
                                   begins with $, such as $.result.c[0]
                                 rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                             url:
-                              description: url of the document. $(KEY) stands for
-                                the value of secretRef's KEY, here and in headers.
+                              description: url of the document. $(KEY) is replaced
+                                with the value of KEY in secretRef, here and in headers.
                               maxLength: 2048
                               type: string
                               x-kubernetes-validations:
@@ -649,8 +652,9 @@ spec:
                                   have no spaces
                                 rule: self.matches(r'^https?://[^\s]+$')
                             volume:
-                              description: 'volume: path of the volume traded since
-                                the last document, if the source gives one.'
+                              description: volume is the path of the volume traded
+                                since the previous document, if the source provides
+                                it.
                               maxLength: 256
                               type: string
                               x-kubernetes-validations:
@@ -692,12 +696,12 @@ spec:
                               them, such as my-feed
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         pyth:
-                          description: pyth asks a Hermes server for a feed of the
-                            Pyth network.
+                          description: pyth reads a feed of the Pyth network from
+                            a Hermes server.
                           properties:
                             feed:
-                              description: 'feed: the price feed''s ID, 64 hex digits,
-                                with or without 0x before them.'
+                              description: 'feed is the price feed''s ID: 64 hex digits,
+                                with an optional 0x prefix.'
                               maxLength: 66
                               type: string
                               x-kubernetes-validations:
@@ -706,16 +710,16 @@ spec:
                                 rule: self.matches('^(0x)?[0-9a-fA-F]{64}$')
                             maxConfidenceBps:
                               description: |-
-                                maxConfidenceBps: a price whose confidence interval is wider, to either side and in basis
-                                points of the price, is refused; 50 if absent.
+                                maxConfidenceBps rejects a price whose confidence interval extends further to either side, in
+                                basis points of the price. 50 if absent.
                               format: int32
                               maximum: 5000
                               minimum: 1
                               type: integer
                             secretRef:
                               description: |-
-                                secretRef: the Secret's key token is the access token, if the server wants one. Its key
-                                allowed-hosts must name the host of url.
+                                secretRef names the Secret whose key token holds the access token, if the server requires one.
+                                Its key allowed-hosts must list the host of url.
                               properties:
                                 name:
                                   description: name of the Secret.
@@ -736,15 +740,15 @@ spec:
                               type: object
                             updates:
                               description: |-
-                                updates: Poll asks at every tick, Stream keeps a connection on which the server sends every
-                                price; Poll if absent.
+                                updates: Poll polls at every tick; Stream keeps a connection open on which the server sends
+                                every price. Poll if absent.
                               enum:
                               - Poll
                               - Stream
                               type: string
                             url:
                               description: url of the Hermes server, http or https,
-                                without the path of its interface.
+                                without the API path.
                               maxLength: 2048
                               type: string
                               x-kubernetes-validations:
@@ -761,8 +765,8 @@ spec:
                               with every request'
                             rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                         replay:
-                          description: replay plays a recorded series that the image
-                            ships.
+                          description: replay plays a recorded series that is bundled
+                            in the image.
                           properties:
                             offset:
                               description: 'offset: the row of tick 0, with times
@@ -772,16 +776,16 @@ spec:
                               minimum: 0
                               type: integer
                             series:
-                              description: series is the name of a series that the
-                                image ships.
+                              description: series is the name of a series that is
+                                bundled in the image.
                               enum:
                               - sp500-daily
                               type: string
                             times:
                               description: |-
-                                times: Stepped plays one row a tick, tick n row (offset + n) modulo the series' length,
-                                published at the tick. Recorded plays the row that is due on the clock, published at its own
-                                time, so that after its end it is stale. Stepped if absent.
+                                times: Stepped plays one row per tick, stamped with the tick's time; tick n gets row (offset +
+                                n) modulo the length of the series. Recorded plays the row that is due by the clock, with its
+                                recorded time, so the source becomes stale when the series ends. Stepped if absent.
                               enum:
                               - Stepped
                               - Recorded
@@ -796,8 +800,8 @@ spec:
                             rule: '!has(self.offset) || self.offset == 0 || !has(self.times)
                               || self.times != ''Recorded'''
                         simulated:
-                          description: simulated is a seeded random walk. It is not
-                            a market.
+                          description: simulated is a seeded random walk, not real
+                            market data.
                           properties:
                             seed:
                               description: seed of the walk.
@@ -826,12 +830,11 @@ spec:
                           type: object
                         uniswapV2:
                           description: |-
-                            uniswapV2 reads the spot price of a Uniswap V2 pair on an EVM chain. It can be moved by
-                            whoever pays for it: one of a quorum, never alone.
+                            uniswapV2 reads the spot price of a Uniswap V2 pair on an EVM chain. Anyone with enough capital
+                            can manipulate that price: use it as part of a quorum, never alone.
                           properties:
                             base:
-                              description: base is the address of the token whose
-                                price it is.
+                              description: base is the address of the token to price.
                               maxLength: 42
                               type: string
                               x-kubernetes-validations:
@@ -839,15 +842,15 @@ spec:
                                   hex digits'
                                 rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             chainID:
-                              description: chainID of the chain; a node of another
-                                one is refused.
+                              description: chainID of the chain. A node on another
+                                chain is rejected.
                               format: int64
                               minimum: 1
                               type: integer
                             minReserve:
                               description: |-
-                                minReserve of the other token that the pair must have: the less there is, the cheaper the
-                                price is moved. 0 if absent.
+                                minReserve is the pair's minimum reserve of the other token. The lower the liquidity, the
+                                cheaper it is to manipulate the price. 0 if absent.
                               maxLength: 20
                               type: string
                               x-kubernetes-validations:
@@ -866,8 +869,9 @@ spec:
                                   hex digits'
                                 rule: self.matches('^0x[0-9a-fA-F]{40}$')
                             rpcURL:
-                              description: rpcURL of the node's JSON-RPC, https. $(KEY)
-                                stands for the value of secretRef's KEY.
+                              description: |-
+                                rpcURL is the node's JSON-RPC endpoint, https. $(KEY) is replaced with the value of KEY in
+                                secretRef.
                               maxLength: 2048
                               type: string
                               x-kubernetes-validations:
@@ -879,8 +883,8 @@ spec:
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                             secretRef:
                               description: |-
-                                secretRef names the Secret whose keys stand in rpcURL. Its key allowed-hosts must name the
-                                node's host, such as mainnet.infura.io.
+                                secretRef names the Secret whose keys are substituted into rpcURL. Its key allowed-hosts must
+                                list the node's host, such as mainnet.infura.io.
                               properties:
                                 name:
                                   description: name of the Secret.
@@ -949,7 +953,7 @@ spec:
                   rule: '!has(self.exchanges) || !has(self.sources) || !self.sources.exists(s,
                     self.exchanges.exists(e, s.name == e.lowerAscii()))'
               pod:
-                description: pod shapes the agent's pod.
+                description: pod customizes the agent's pod.
                 properties:
                   affinity:
                     description: affinity of the pod.
@@ -1878,8 +1882,8 @@ spec:
                     type: object
                   caBundleRef:
                     description: |-
-                      caBundleRef names a ConfigMap. Each of its keys holds certificates that the daemon trusts
-                      besides the public ones. It is refused in a pod with credentials.
+                      caBundleRef names a ConfigMap. Each key holds CA certificates that the daemon trusts in addition
+                      to the public roots. It is rejected for a pod with credentials.
                     properties:
                       name:
                         description: name of the ConfigMap.
@@ -1895,11 +1899,12 @@ spec:
                     type: object
                   env:
                     description: |-
-                      env of the daemon's container, such as HTTPS_PROXY. It is refused in a pod with credentials:
-                      there the proxy comes from the operator's settings only.
+                      env of the daemon's container, such as HTTPS_PROXY. It is rejected for a pod with credentials,
+                      whose proxy can only come from the operator's settings.
                     items:
-                      description: EnvVar is an environment variable with a plain
-                        value. A Secret never becomes a variable.
+                      description: |-
+                        EnvVar is an environment variable with a literal value. Secrets are never exposed as environment
+                        variables.
                       properties:
                         name:
                           description: name of the variable.
@@ -1941,9 +1946,9 @@ spec:
                     description: imagePullSecrets for all images of the pod.
                     items:
                       description: |-
-                        SecretReference names a Secret in the resource's namespace. Each field that has a secretRef says
-                        which keys the Secret needs. The operator can't read Secrets: the kubelet mounts them into the
-                        pod, and updates them there.
+                        SecretReference names a Secret in the resource's namespace. Each secretRef field documents the
+                        keys that it needs. The operator cannot read Secrets: the kubelet mounts them into the pod and
+                        keeps them up to date.
                       properties:
                         name:
                           description: name of the Secret.
@@ -1983,8 +1988,9 @@ spec:
                     maxLength: 253
                     type: string
                   resources:
-                    description: resources of the daemon's container. If absent, they
-                      are small, with room for the Tau binary.
+                    description: |-
+                      resources of the daemon's container. If absent, small defaults apply, plus an allowance for the
+                      Tau binary.
                     properties:
                       claims:
                         description: |-
@@ -2086,8 +2092,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   topologySpreadConstraints:
                     description: |-
-                      topologySpreadConstraints of the pod. If absent, agents are spread over nodes where that is
-                      possible.
+                      topologySpreadConstraints of the pod. If absent, agents are spread across nodes on a best-effort
+                      basis.
                     items:
                       description: TopologySpreadConstraint specifies how to spread
                         matching pods among the given topology.
@@ -2265,21 +2271,22 @@ spec:
                 type: object
               quarantine:
                 default: {}
-                description: quarantine says how a quarantine ends. In a quarantine,
-                  the agent buys nothing.
+                description: quarantine configures how a quarantine ends. During a
+                  quarantine the agent buys nothing.
                 properties:
                   clearTicks:
                     default: 10
-                    description: 'clearTicks: clean ticks in a row that end an Auto
-                      quarantine. Default: 10.'
+                    description: 'clearTicks is the number of consecutive clean ticks
+                      that end an Auto quarantine. Default: 10.'
                     format: int32
                     maximum: 100000
                     minimum: 1
                     type: integer
                   failHoldTicks:
                     default: 2
-                    description: 'failHoldTicks: for how many ticks after an anomaly
-                      the specs are told of it. Default: 2.'
+                    description: |-
+                      failHoldTicks is the number of ticks for which an anomaly stays visible to the specs.
+                      Default: 2.
                     format: int32
                     maximum: 63
                     minimum: 2
@@ -2287,11 +2294,11 @@ spec:
                   release:
                     default: Auto
                     description: |-
-                      release: Auto or Manual. These are always Manual: ledger damage, an ambiguous order, a
-                      drawdown breach, and coins that the account lacks. So are a broken invariant, engines that
-                      disagree, and a spec that contradicts its guard. To release one: kubectl tau release NAME. The
-                      condition Quarantined has the same command without the plugin. Mend the cause first: if it
-                      lasts, a new quarantine begins at once. Default: Auto.
+                      release: Auto or Manual. Some causes always need a manual release: ledger damage, an ambiguous
+                      order, a drawdown breach, a balance shortfall, a broken invariant, engines that disagree, and a
+                      spec that contradicts its guard. To release, run kubectl tau release NAME; the Quarantined
+                      condition shows the equivalent command without the plugin. Fix the cause first: if it persists,
+                      a new quarantine begins immediately. Default: Auto.
                     enum:
                     - Auto
                     - Manual
@@ -2300,14 +2307,14 @@ spec:
               risk:
                 default: {}
                 description: |-
-                  risk limits what the strategy may do. A change needs a new pod. So with updatePolicy OnQuiet or
-                  Manual, a position that is held keeps the old limits.
+                  risk limits what the strategy may do. A change needs a new pod, so with updatePolicy OnQuiet or
+                  Manual an open position keeps the old limits.
                 properties:
                   cooldownTicks:
                     default: 8
                     description: |-
-                      cooldownTicks after a sell in which nothing is bought. 0 switches the cooldown off.
-                      Default: 8.
+                      cooldownTicks is the number of ticks after a sell during which nothing is bought. 0 disables the
+                      cooldown. Default: 8.
                     format: int32
                     maximum: 1023
                     minimum: 0
@@ -2315,28 +2322,29 @@ spec:
                   emergencySlippageBps:
                     default: 200
                     description: |-
-                      emergencySlippageBps: how far below the last good price a forced sell may go, in basis points. A
-                      lower price counts instead if most sources confirm it. Default: 200.
+                      emergencySlippageBps is how far below the last good price a forced sell may execute, in basis
+                      points. If a majority of sources confirms a lower price, that price is the reference instead.
+                      Default: 200.
                     format: int32
                     maximum: 5000
                     minimum: 0
                     type: integer
                   maxDailyLossBps:
                     description: |-
-                      maxDailyLossBps: how far equity may fall below what it was when the day of UTC began, in
-                      basis points. Then the position is sold, and nothing is bought until the next day. If
-                      absent, there is no limit. Set maxDrawdownBps higher than this. Otherwise it is breached
-                      first, and a person must release the agent. A lower limit also counts what was lost earlier
-                      today.
+                      maxDailyLossBps is how far equity may fall below its value at the start of the UTC day, in basis
+                      points. On a breach the position is sold, and nothing is bought until the next day. If absent,
+                      there is no limit. Set maxDrawdownBps higher than this; otherwise it is breached first, and the
+                      agent needs a manual release. If you lower the limit, losses from earlier in the day count
+                      towards it.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   maxDrawdownBps:
                     description: |-
-                      maxDrawdownBps from the peak of equity, in basis points. Equity is the account's quote money and
-                      the worth of the position. A breach begins a quarantine that a person must release. If absent,
-                      it is 200 with the built-in signal, and 1000 with a strategy of your own.
+                      maxDrawdownBps from peak equity, in basis points. Equity is the account's quote balance plus the
+                      value of the position. A breach causes a quarantine that needs a manual release. If absent, it
+                      is 200 with the built-in signal, and 1000 with your own strategy.
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -2355,17 +2363,17 @@ spec:
                       rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                   maxPositionTicks:
                     description: |-
-                      maxPositionTicks: for how many ticks since the buy a position may be held. If absent, it is
-                      1000000 with a strategy of your own, and 12 with the built-in signal. That signal sells
-                      within three ticks, so a higher value changes nothing for it.
+                      maxPositionTicks is the maximum holding period, in ticks since the buy. If absent, it is 1000000
+                      with your own strategy, and 12 with the built-in signal. That signal sells within three ticks,
+                      so a higher value has no effect on it.
                     format: int32
                     maximum: 1000000
                     minimum: 1
                     type: integer
                   maxTripsPerDay:
                     description: |-
-                      maxTripsPerDay: how many positions may be opened in a day of UTC. It blocks buys, never sells.
-                      If absent, there is no limit.
+                      maxTripsPerDay is the maximum number of trades (positions opened) per UTC day. It blocks buys,
+                      never sells. If absent, there is no limit.
                     format: int32
                     maximum: 1000000
                     minimum: 1
@@ -2380,15 +2388,15 @@ spec:
                     type: integer
                   takeProfitBps:
                     description: |-
-                      takeProfitBps sells when the price is this many basis points above the entry price. If
-                      absent, nothing is sold for that.
+                      takeProfitBps sells when the price is this many basis points above the entry price. If absent,
+                      there is no take-profit.
                     format: int32
                     maximum: 100000
                     minimum: 1
                     type: integer
                   tradingHours:
                     description: |-
-                      tradingHours in which the agent may buy. It may always sell. At their end, spec.onStop says
+                      tradingHours in which the agent may buy. It may always sell. When they end, spec.onStop selects
                       what happens to a position. If absent, the agent may always buy.
                     properties:
                       days:
@@ -2431,8 +2439,8 @@ spec:
                             0
                       to:
                         description: |-
-                          to, in hours and minutes, such as 22:00. If it is not later than from, it is of the next day. So
-                          00:00 to 00:00 is a whole day.
+                          to, in hours and minutes, such as 22:00. If it is not later than from, it falls on the next day,
+                          so 00:00 to 00:00 is a whole day.
                         maxLength: 5
                         type: string
                         x-kubernetes-validations:
@@ -2454,23 +2462,23 @@ spec:
                 type: object
               strategy:
                 description: |-
-                  strategy proposes to hold a position or none. The specs and risk decide. If absent, it is the
-                  built-in signal.
+                  strategy proposes the target position, long or flat. The specs and the risk limits decide. If
+                  absent, the built-in signal is used.
                 properties:
                   container:
                     description: |-
-                      container runs your own image beside the daemon, which asks it over localhost. The container
-                      gets no Secret and no token.
+                      container runs your own image as a sidecar, which the daemon queries over localhost. The
+                      container gets no Secret and no token.
                     properties:
                       args:
-                        description: args instead of the image's own.
+                        description: args overrides the image's arguments.
                         items:
                           type: string
                         maxItems: 64
                         type: array
                         x-kubernetes-list-type: atomic
                       command:
-                        description: command instead of the image's own entry point.
+                        description: command overrides the image's entrypoint.
                         items:
                           type: string
                         maxItems: 64
@@ -2479,8 +2487,9 @@ spec:
                       env:
                         description: env of the container.
                         items:
-                          description: EnvVar is an environment variable with a plain
-                            value. A Secret never becomes a variable.
+                          description: |-
+                            EnvVar is an environment variable with a literal value. Secrets are never exposed as environment
+                            variables.
                           properties:
                             name:
                               description: name of the variable.
@@ -2508,8 +2517,8 @@ spec:
                             to listen'
                           rule: '!self.exists(v, v.name == ''PORT'')'
                       image:
-                        description: image of the strategy. Name it by digest, so
-                          that it can't change under a running agent.
+                        description: image of the strategy. Pin it by digest, so that
+                          it cannot change under a running agent.
                         maxLength: 512
                         minLength: 1
                         type: string
@@ -2517,8 +2526,8 @@ spec:
                         - message: must be an image without spaces, such as registry.example/name:1
                           rule: self.matches(r'^\S+$')
                       resources:
-                        description: 'resources of the container. A GPU is a limit,
-                          such as nvidia.com/gpu: 1.'
+                        description: 'resources of the container. Request a GPU as
+                          a limit, such as nvidia.com/gpu: 1.'
                         properties:
                           claims:
                             description: |-
@@ -2581,8 +2590,8 @@ spec:
                     type: object
                   every:
                     default: 1
-                    description: 'every: the strategy is asked once in so many ticks.
-                      Default: 1.'
+                    description: 'every is the number of ticks between two requests
+                      to the strategy. Default: 1.'
                     format: int32
                     maximum: 1000000
                     minimum: 1
@@ -2590,19 +2599,19 @@ spec:
                   history:
                     default: 0
                     description: |-
-                      history is how many of the last bars the first question has. Set it to your longest window,
-                      because most edits restart a strategy's container too. Default: 0.
+                      history is the number of recent bars in the first request. Set it to your longest lookback
+                      window, because most edits also restart a strategy's container. Default: 0.
                     format: int32
                     maximum: 10000
                     minimum: 0
                     type: integer
                   http:
-                    description: http asks a service.
+                    description: http queries an HTTP service.
                     properties:
                       secretRef:
                         description: |-
-                          secretRef: the Secret's key token is sent as the bearer token. Its key allowed-hosts must name
-                          the host of url.
+                          secretRef names the Secret whose key token is sent as the bearer token. Its key allowed-hosts
+                          must list the host of url.
                         properties:
                           name:
                             description: name of the Secret.
@@ -2621,7 +2630,7 @@ spec:
                         - name
                         type: object
                       url:
-                        description: url that the questions are posted to. With secretRef
+                        description: url that requests are posted to. With secretRef
                           it must be https.
                         maxLength: 2048
                         type: string
@@ -2639,13 +2648,13 @@ spec:
                       rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                   inbox:
                     description: |-
-                      inbox takes proposals that are pushed, such as TradingView's alerts. The Service NAME-taud
-                      has the port inbox for them.
+                      inbox receives proposals by webhook, such as TradingView alerts, on the port inbox of the
+                      Service NAME-taud.
                     properties:
                       secretRef:
                         description: |-
-                          secretRef: the Secret's key token must come with each proposal. It stands in the header
-                          Authorization, or in the path: /inbox/TOKEN.
+                          secretRef names the Secret whose key token must accompany each proposal, either in the
+                          Authorization header or in the path: /inbox/TOKEN.
                         properties:
                           name:
                             description: name of the Secret.
@@ -2673,16 +2682,17 @@ spec:
                       bandBps:
                         default: 50
                         description: |-
-                          bandBps: the price is low if it is at least this far below the mean, in basis points. With a
-                          negative value, a price up to so far above the mean counts as low too. Default: 50.
+                          bandBps: the price is low if it is at least this far below the moving average, in basis points.
+                          With a negative value, a price up to that far above the average also counts as low. Default: 50.
                         format: int32
                         maximum: 5000
                         minimum: -5000
                         type: integer
                       bandWindow:
                         default: 20
-                        description: 'bandWindow: ticks of the mean that the price
-                          is compared with. Default: 20.'
+                        description: |-
+                          bandWindow is the length, in ticks, of the moving average that the price is compared with.
+                          Default: 20.
                         format: int32
                         maximum: 1024
                         minimum: 1
@@ -2710,8 +2720,8 @@ spec:
                       trendWindow:
                         default: 1
                         description: |-
-                          trendWindow: the trend is up if the price is above that of so many ticks ago. 0: always up.
-                          Default: 1.
+                          trendWindow: the trend is up if the price is higher than it was this many ticks ago. 0: always
+                          up. Default: 1.
                         format: int32
                         maximum: 1024
                         minimum: 0
@@ -2728,14 +2738,15 @@ spec:
                   silentTicks:
                     default: 0
                     description: |-
-                      silentTicks: after so many questions in a row without an answer, a position is sold. 0: never.
-                      Default: 0.
+                      silentTicks is the number of consecutive unanswered requests after which a position is sold. 0:
+                      never. Default: 0.
                     format: int32
                     maximum: 1000000
                     minimum: 0
                     type: integer
                   timeout:
-                    description: timeout for an answer. If absent, it is half of tick.deadline.
+                    description: timeout for a response. If absent, it is half of
+                      tick.deadline.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2756,17 +2767,18 @@ spec:
                     && !has(self.timeout)'
               suspend:
                 description: |-
-                  suspend stops the agent and keeps its volume. onStop says what happens to a position. If the
-                  position is kept, nobody guards it. To stop only the buying, use risk.tradingHours.
+                  suspend stops the agent and keeps its volume. onStop selects what happens to a position. A
+                  position that is kept is unmanaged: no stop or limit protects it. To stop only the buying, use
+                  risk.tradingHours.
                 type: boolean
               tick:
                 default: {}
-                description: tick is the beat of the daemon.
+                description: tick sets the timing of the daemon's ticks.
                 properties:
                   deadline:
                     description: |-
-                      deadline of one tick, from the question for prices to the ledger. A tick past it is an anomaly.
-                      If absent, it is the interval, but at least 1s and at most 5s. With venue.kraken it is 5s, with
+                      deadline of one tick, from fetching prices to writing the ledger. Missing it is an anomaly. If
+                      absent, it is the interval, clamped to between 1s and 5s. With venue.kraken it is 5s, with
                       venue.uniswapV2 30s. With engine.tau.protocol File and runs All it is 30s.
                     maxLength: 20
                     type: string
@@ -2781,9 +2793,9 @@ spec:
                   interval:
                     default: 1m
                     description: |-
-                      interval between the starts of two ticks. A position is held for a number of ticks, in which
-                      it has to earn its fees. So minutes to hours are usual. risk.cooldownTicks and
-                      quarantine.clearTicks count ticks too: lower them for long ticks. Default: 1m.
+                      interval between the starts of two ticks. A position is held for a limited number of ticks and
+                      must earn its fees in that time, so minutes to hours are typical. risk.cooldownTicks and
+                      quarantine.clearTicks also count ticks: lower them for long intervals. Default: 1m.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2797,13 +2809,11 @@ spec:
               updatePolicy:
                 default: Automatic
                 description: |-
-                  updatePolicy says when the pod may restart with a change.
-                  Automatic: your edits restart it at once, and it keeps its position. A new version of the daemon
-                  waits until no position is held and no order is open, for at most 24 hours.
-                  OnQuiet: both wait until the daemon reports no position, no open order and no quarantine.
-                  Manual: both wait until you delete the pod.
-                  With Automatic and OnQuiet, a new version reaches three agents at a time.
-                  Default: Automatic.
+                  updatePolicy controls when a change may restart the pod. Automatic: your edits restart it
+                  immediately, and the position is kept. A new version of the daemon waits until there is no
+                  position and no open order, for at most 24 hours. OnQuiet: both wait until the daemon reports no
+                  position, no open order and no quarantine. Manual: both wait until you delete the pod. With
+                  Automatic and OnQuiet, a new version rolls out to three agents at a time. Default: Automatic.
                 enum:
                 - Automatic
                 - OnQuiet
@@ -2811,8 +2821,8 @@ spec:
                 type: string
               venue:
                 default: {}
-                description: venue is where orders go in mode Live. It may stand here
-                  in mode Paper too.
+                description: venue is where orders go in mode Live. It may also be
+                  set in mode Paper.
                 properties:
                   kraken:
                     description: kraken is the spot market of the exchange Kraken.
@@ -2820,8 +2830,8 @@ spec:
                       deadMan:
                         default: 60s
                         description: |-
-                          deadMan is the time after which the exchange cancels all orders of the account by itself.
-                          The daemon renews it at ticks with a position or an open order. 0s switches it off.
+                          deadMan is the timeout of the dead man's switch, after which the exchange cancels all orders on
+                          the account. The daemon renews it at ticks with a position or an open order. 0s disables it.
                           Default: 60s.
                         maxLength: 20
                         type: string
@@ -2835,9 +2845,10 @@ spec:
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       secretRef:
                         description: |-
-                          secretRef: the Secret's keys are api-key and private-key. Mode Live needs it. Mode Paper does
-                          not mount it. Only one Live agent may use an account, and a second one is Stalled. Two Secrets
-                          for one account are not noticed, and their agents would disturb each other.
+                          secretRef names a Secret with the keys api-key and private-key. Mode Live requires it; mode
+                          Paper does not mount it. Only one Live agent may use an account, and a second one becomes
+                          Stalled. Two Secrets for the same account are not detected, and their agents would interfere
+                          with each other.
                         properties:
                           name:
                             description: name of the Secret.
@@ -2857,8 +2868,8 @@ spec:
                         type: object
                       url:
                         default: https://api.kraken.com
-                        description: 'url of the REST interface, https and without
-                          a path. Default: https://api.kraken.com.'
+                        description: 'url of the REST API, https and without a path.
+                          Default: https://api.kraken.com.'
                         maxLength: 256
                         type: string
                         x-kubernetes-validations:
@@ -2868,23 +2879,23 @@ spec:
                     type: object
                   paper:
                     default: {}
-                    description: paper says how mode Paper simulates orders. Mode
-                      Live ignores it.
+                    description: paper configures the simulated venue of mode Paper.
+                      Mode Live ignores it.
                     properties:
                       ambiguousBps:
                         default: 0
                         description: |-
-                          ambiguousBps is the share of orders that are answered ambiguously, in basis points. The reply
-                          is lost, the order is lost, or the reply comes late. Such an order ends in a quarantine that
-                          a person must release. Default: 0.
+                          ambiguousBps is the share of orders with an ambiguous outcome, in basis points: the response is
+                          lost, the order is lost, or the response is late. Such an order causes a quarantine that needs a
+                          manual release. Default: 0.
                         format: int32
                         maximum: 10000
                         minimum: 0
                         type: integer
                       latency:
                         default: 0s
-                        description: 'latency until an order is carried out. Until
-                          then it is pending. Default: 0s.'
+                        description: 'latency until an order executes. Until then
+                          it is pending. Default: 0s.'
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -2897,7 +2908,7 @@ spec:
                       partialBps:
                         default: 0
                         description: |-
-                          partialBps is the share of orders that are filled in part, or in two parts, in basis points.
+                          partialBps is the share of orders that are filled partially, or in two fills, in basis points.
                           Default: 0.
                         format: int32
                         maximum: 10000
@@ -2917,7 +2928,7 @@ spec:
                           rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       rejectBps:
                         default: 0
-                        description: 'rejectBps is the share of orders that are refused,
+                        description: 'rejectBps is the share of orders that are rejected,
                           in basis points. Default: 0.'
                         format: int32
                         maximum: 10000
@@ -2926,7 +2937,7 @@ spec:
                       seed:
                         default: 0
                         description: |-
-                          seed of what happens to orders: the same seed does the same to an order of the same ID.
+                          seed of the fault injection. The same seed and order ID always give the same outcome.
                           Default: 0.
                         format: int64
                         minimum: 0
@@ -2945,8 +2956,8 @@ spec:
                       EVM chain.
                     properties:
                       account:
-                        description: account that trades. It must be the key's own.
-                          Mode Live needs it.
+                        description: account that trades. It must be the address of
+                          the private key. Mode Live requires it.
                         maxLength: 42
                         type: string
                         x-kubernetes-validations:
@@ -2968,8 +2979,8 @@ spec:
                         - message: 'must be an address in quotes: 0x and 40 hex digits'
                           rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       chainID:
-                        description: chainID of the chain. A node of another chain
-                          is refused.
+                        description: chainID of the chain. A node on another chain
+                          is rejected.
                         format: int64
                         minimum: 1
                         type: integer
@@ -2984,16 +2995,16 @@ spec:
                       gasMarginBps:
                         default: 15000
                         description: |-
-                          gasMarginBps is added to the node's estimate of gas, in basis points. Estimates have been
-                          seen to be too low by more than half. Default: 15000.
+                          gasMarginBps is added to the node's gas estimate, in basis points. Estimates have been seen to
+                          be too low by more than half. Default: 15000.
                         format: int32
                         maximum: 50000
                         minimum: 0
                         type: integer
                       maxGasPriceGwei:
                         default: 100
-                        description: 'maxGasPriceGwei: above this gas price nothing
-                          is sent. Default: 100.'
+                        description: 'maxGasPriceGwei is the gas price above which
+                          no transaction is sent. Default: 100.'
                         format: int32
                         maximum: 100000
                         minimum: 1
@@ -3001,8 +3012,8 @@ spec:
                       nativePrice:
                         default: "0"
                         description: |-
-                          nativePrice is the price of one native coin in quote units, to book gas. Leave it at 0 if base
-                          is the wrapped native coin: then the order's own price counts. Default: 0.
+                          nativePrice is the price of one native coin in quote units, used to account for gas. Leave it at
+                          0 if base is the wrapped native coin: the order's own price is then used. Default: 0.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -3012,8 +3023,8 @@ spec:
                             with at most nine digits before and nine after the point
                           rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       quote:
-                        description: quote is the address of the token that it is
-                          paid with.
+                        description: quote is the address of the token that pays for
+                          it.
                         maxLength: 42
                         type: string
                         x-kubernetes-validations:
@@ -3029,8 +3040,8 @@ spec:
                           rule: self.matches('^0x[0-9a-fA-F]{40}$')
                       rpcURL:
                         description: |-
-                          rpcURL of the node's JSON-RPC, https. $(KEY) stands for the value of secretRef's KEY. Orders go
-                          through this node alone, so without it nothing can be sold.
+                          rpcURL is the node's JSON-RPC endpoint, https. $(KEY) is replaced with the value of KEY in
+                          secretRef. All orders go through this node, so nothing can be sold while it is unavailable.
                         maxLength: 2048
                         type: string
                         x-kubernetes-validations:
@@ -3042,12 +3053,13 @@ spec:
                           rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                       secretRef:
                         description: |-
-                          secretRef: the Secret's entry "key" holds the account's private key in hex, or an encrypted
-                          keystore. The entry "password" opens the keystore. rpcURL may name further entries.
+                          secretRef names the Secret whose entry "key" holds the account's private key in hex, or an
+                          encrypted keystore. The entry "password" decrypts the keystore. rpcURL may refer to further
+                          entries.
 
-                          The Secret also says what the account may do. Its keys allowed-hosts, allowed-chain,
-                          allowed-router and max-order are needed to trade, and allowed-burn-address to burn. See
-                          docs/security.md. Mode Live needs secretRef. Mode Paper does not mount it.
+                          The Secret also restricts what the account may do. Trading requires its keys allowed-hosts,
+                          allowed-chain, allowed-router and max-order, and burning requires allowed-burn-address. See
+                          docs/security.md. Mode Live requires secretRef; mode Paper does not mount it.
                         properties:
                           name:
                             description: name of the Secret.
@@ -3162,8 +3174,8 @@ spec:
             properties:
               conditions:
                 description: |-
-                  conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent.
-                  Reconciling and Stalled are there only while they are True.
+                  conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
+                  and Stalled are present only while True.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3235,7 +3247,8 @@ spec:
                     description: engine that runs the specs.
                     type: string
                   epoch:
-                    description: epoch grows by one with every start of a daemon.
+                    description: epoch is the fencing token. It increases by one with
+                      every start of a daemon.
                     format: int64
                     type: integer
                   image:
@@ -3256,13 +3269,13 @@ spec:
                     type: string
                 type: object
               decision:
-                description: 'decision at that tick in words: what was wanted, and
-                  what was done or why not.'
+                description: 'decision summarizes that tick: the signal, and the action
+                  taken or the reason for taking none.'
                 type: string
               effective:
                 description: |-
-                  effective has the values of fields that a spec may leave out. They stand at the spec's own
-                  paths, so they can be copied there.
+                  effective shows the values in use for optional fields with derived defaults. It has the same
+                  paths as the spec, so values can be copied there.
                 properties:
                   lease:
                     description: lease of the spec.
@@ -3328,8 +3341,8 @@ spec:
                 type: object
               ledger:
                 description: |-
-                  ledger head last witnessed, of the mode that runs. It is signed by the pinned key, and proven to
-                  continue every head that was here before.
+                  ledger is the last witnessed ledger head of the running mode. It is signed by the pinned key and
+                  proven consistent with every earlier head in this field.
                 properties:
                   head:
                     description: 'head: leaf hash of the last record, hex.'
@@ -3337,8 +3350,8 @@ spec:
                     type: string
                   key:
                     description: |-
-                      key that the ledger signs with, as a note verifier key: what taud ledger verify --key takes.
-                      The operator pins the first that it sees.
+                      key is the ledger's public key, as a note verifier key. It is the value for taud ledger verify
+                      --key. The operator pins the first key that it sees.
                     maxLength: 512
                     type: string
                   origin:
@@ -3351,8 +3364,8 @@ spec:
                     type: string
                   rotation:
                     description: |-
-                      rotation: signature by the key before this one, base64, over the origin, the line "ledger key
-                      rotation v1" and key.
+                      rotation is the previous key's signature, base64, over the origin, the line "ledger key rotation
+                      v1" and key.
                     maxLength: 256
                     type: string
                   shortHead:
@@ -3393,7 +3406,8 @@ spec:
                   rule: self.origin != oldSelf.origin || !has(oldSelf.key) || (has(self.key)
                     && (self.key == oldSelf.key || has(self.rotation)))
               mode:
-                description: mode that runs. spec.mode is the mode that is wanted.
+                description: mode that is currently running. spec.mode is the desired
+                  mode.
                 enum:
                 - Paper
                 - Live
@@ -3401,8 +3415,8 @@ spec:
               observedGeneration:
                 default: -1
                 description: |-
-                  observedGeneration is the generation of the spec that this status is about. It is -1 until an
-                  operator has seen the resource.
+                  observedGeneration is the generation of the spec that this status describes. It is -1 until an
+                  operator has reconciled the resource.
                 format: int64
                 type: integer
               position:
@@ -3412,51 +3426,52 @@ spec:
                     description: burned since the ledger's start, in quote units.
                     type: string
                   cost:
-                    description: cost of what is held, fees and gas included, in quote
-                      units.
+                    description: cost basis of the position, including fees and gas,
+                      in quote units.
                     type: string
                   entryTick:
                     description: 'entryTick: the tick of the buy.'
                     format: int64
                     type: integer
                   exitOwed:
-                    description: 'exitOwed: a sell is tried at every tick until the
-                      position is flat.'
+                    description: 'exitOwed: an exit is pending. The sell is retried
+                      at every tick until the position is flat.'
                     type: boolean
                   quantity:
                     description: quantity in base units.
                     type: string
                   realised:
-                    description: realised profit since the ledger's start, net of
+                    description: realised PnL since the start of the ledger, net of
                       all costs, in quote units.
                     type: string
                 required:
                 - quantity
                 type: object
               quarantine:
-                description: quarantine that is on. It is absent without one.
+                description: quarantine describes the active quarantine, if there
+                  is one.
                 properties:
                   cleanTicks:
-                    description: cleanTicks counted so far, of those that an Auto
-                      release needs.
+                    description: cleanTicks counted so far towards an Auto release.
                     format: int64
                     type: integer
                   incident:
-                    description: incident that began it. The annotation taudaemon.io/release
-                      names it to release it.
+                    description: |-
+                      incident identifies the quarantine. To release it, set the annotation taudaemon.io/release to
+                      this value.
                     type: string
                   reason:
                     description: reason of the first anomaly, such as OracleStale.
                     type: string
                   release:
-                    description: 'release: Auto, or Manual if a person has to release
+                    description: 'release: Auto, or Manual if you have to release
                       it.'
                     enum:
                     - Auto
                     - Manual
                     type: string
                   sinceTick:
-                    description: sinceTick is the tick that began it.
+                    description: sinceTick is the tick at which the quarantine began.
                     format: int64
                     type: integer
                 required:
@@ -3468,21 +3483,21 @@ spec:
                 type: object
               refusedHead:
                 description: |-
-                  refusedHead was reported and is not believed. It stays until a daemon that started later reports
-                  a head that is.
+                  refusedHead is a reported head that failed verification. It stays until a daemon that started
+                  later reports a head that passes.
                 properties:
                   epoch:
                     description: |-
-                      epoch of the daemon that reported it. The refusal stands until a later one reports a head
-                      that can be believed.
+                      epoch of the daemon that reported the head. The refusal stays in force until a daemon with a
+                      later epoch reports a head that passes verification.
                     format: int64
                     type: integer
                   expected:
-                    description: expected, and found instead.
+                    description: expected is what verification required.
                     maxLength: 1024
                     type: string
                   found:
-                    description: found instead of what was expected.
+                    description: found is what was reported instead.
                     maxLength: 1024
                     type: string
                   head:
@@ -3490,7 +3505,7 @@ spec:
                     maxLength: 128
                     type: string
                   key:
-                    description: key that it says it is signed by.
+                    description: key that the head claims to be signed with.
                     maxLength: 512
                     type: string
                   origin:
@@ -3499,14 +3514,15 @@ spec:
                     maxLength: 256
                     type: string
                   reason:
-                    description: reason in one word, as in the condition LedgerConsistent.
+                    description: reason code, as in the LedgerConsistent condition.
                     type: string
                   root:
                     description: root of the tree over all records.
                     maxLength: 128
                     type: string
                   signature:
-                    description: 'signature: with it, a fork can be shown to others.'
+                    description: signature of the head. It lets you prove a fork to
+                      third parties.
                     maxLength: 256
                     type: string
                   size:

@@ -103,8 +103,8 @@ func (p *plugin) printVerified(out io.Writer, v *verified) error {
 	return err
 }
 
-// backup copies the ledger, and gives the copy the name folder once it is verified. A whole copy
-// that fails the check is evidence, so it stays under its temporary name.
+// backup copies the ledger, and renames the copy to folder once it is verified. A complete copy
+// that fails verification is evidence, so it is kept under its temporary name.
 func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error) {
 	if _, err := os.Lstat(folder); err == nil {
 		return nil, fmt.Errorf("FOLDER: expected a new name, found %s, which exists", folder)
@@ -120,8 +120,8 @@ func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error
 	return nil, err
 }
 
-// check copies the ledger into a new folder and verifies it there, against the key and the head in
-// the agent's status. So a daemon that lies about its own ledger is found out.
+// check copies the ledger into a new folder and verifies it locally, against the key and head in
+// the agent's status. That detects a daemon that misreports its own ledger.
 func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error) {
 	td, err := p.agent(c.Context(), name)
 	if err != nil {
@@ -162,15 +162,15 @@ func (p *plugin) download(ctx context.Context, name, folder string, warn io.Writ
 	if err = unpack(reader, folder); err == nil {
 		_, err = io.Copy(io.Discard, io.LimitReader(reader, 1<<20)) // waits for the sender's exit code
 	}
-	_ = reader.CloseWithError(err) // the sender need not go on
+	_ = reader.CloseWithError(err) // stops the sender
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(folder))
 	}
 	return nil
 }
 
-// unpack writes the files of a tar archive into a folder. The daemon made the archive, and may be
-// hostile: a name with a path, or anything but a file, is refused.
+// unpack extracts a tar archive into a folder. The archive comes from the daemon, which may be
+// compromised, so names with a path and entries other than regular files are rejected.
 func unpack(archive io.Reader, folder string) error {
 	files := tar.NewReader(archive)
 	for {

@@ -17,10 +17,10 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// screen is how many characters and lines a list may take. 0 is no limit, as for a file.
+// screen is the space for a list, in columns and lines. 0 means unlimited, as for a file.
 type screen struct{ width, height int }
 
-// screenOf returns the size of the terminal that a person reads, or zero for a file or a pipe.
+// screenOf returns the size of the terminal, or zero for a file or a pipe.
 func screenOf(out io.Writer) screen {
 	file, ok := out.(*os.File)
 	if !ok {
@@ -33,9 +33,9 @@ func screenOf(out io.Writer) screen {
 	return screen{cmp.Or(width, 80), cmp.Or(height, 24)} // a serial console does not know its size
 }
 
-// list prints a line for each agent, with its reason at the end. On a narrow screen, each reason
-// stands below its agent. On a short screen, agents in trouble come first, and the last line counts
-// the agents that are left out.
+// list prints one line per agent, ending with its reason. On a narrow screen, each reason goes
+// below its agent. On a short screen, unhealthy agents come first, and the last line counts the
+// omitted ones.
 func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size screen, now time.Time) error {
 	if len(agents) == 0 {
 		_, err := fmt.Fprintln(out, "No TauDaemon here. Use -n NAMESPACE, or -A for all namespaces.")
@@ -58,7 +58,7 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 	return err
 }
 
-// urgency returns a higher number for an agent that a person should see sooner.
+// urgency returns a higher number for an agent that needs attention sooner.
 func urgency(td *v1alpha1.TauDaemon) (n int) {
 	ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady)
 	calm := td.Status.State == v1alpha1.StateRunning || td.Status.State == v1alpha1.StateSuspended
@@ -71,8 +71,8 @@ func urgency(td *v1alpha1.TauDaemon) (n int) {
 	return n
 }
 
-// layOut returns a heading, and one or two lines for each agent. It leaves out whole columns until
-// the table fits the width, because a number that is cut would read as a smaller one.
+// layOut returns a heading, and one or two lines per agent. It drops whole columns until the table
+// fits the width, because a truncated number would look like a smaller one.
 func layOut(agents []v1alpha1.TauDaemon, columns []string, width int, now time.Time) []string {
 	everywhere := slices.Contains(columns, "NAMESPACE")
 	rows := table(agents, columns, now)
@@ -100,7 +100,7 @@ func layOut(agents []v1alpha1.TauDaemon, columns []string, width int, now time.T
 func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []string {
 	var text strings.Builder
 	aligned := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprint(aligned, strings.Join(columns, "\t")) // a Builder takes everything
+	_, _ = fmt.Fprint(aligned, strings.Join(columns, "\t")) // writing to a Builder cannot fail
 	for i := range agents {
 		td, position := &agents[i], position(&agents[i])
 		cells := map[string]string{
@@ -125,7 +125,7 @@ func widest(lines []string) (n int) {
 	return n
 }
 
-// clip cuts a text to a number of characters.
+// clip truncates s to a number of characters.
 func clip(s string, most int) string {
 	if all := []rune(s); len(all) > most {
 		return string(all[:max(most-1, 0)]) + "…"

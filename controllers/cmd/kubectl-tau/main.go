@@ -1,12 +1,12 @@
-// Command kubectl-tau is the plugin `kubectl tau`. It shows what agents do and why, and gives them
-// a person's commands.
+// Command kubectl-tau is the plugin `kubectl tau`. It shows what agents do and why, and sends them
+// commands.
 //
 //	kubectl tau status            # every agent of the namespace, a line each
-//	kubectl tau why eth-usd       # what was wanted at the last tick, and what came of it
+//	kubectl tau why eth-usd       # the signal at the last tick, and its outcome
 //	kubectl tau flatten eth-usd   # sell now, and stay stopped until `kubectl tau resume eth-usd`
 //
 // Commands to an agent are annotations on its resource. The plugin writes them as the field manager
-// taudaemon-cli, so a GitOps tool does not take them back.
+// taudaemon-cli, so that GitOps tools do not revert them.
 package main
 
 import (
@@ -66,7 +66,7 @@ func newRoot(p *plugin) *cobra.Command {
 	config := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
 		if c.DisableFlagParsing {
-			return nil // the command that completes: it parses --namespace later, and names connects
+			return nil // shell completion: --namespace is parsed later, and names connects then
 		}
 		if c.Name() == "help" || c.HasParent() && c.Parent().Name() == "completion" {
 			return nil // these need no cluster
@@ -79,7 +79,7 @@ func newRoot(p *plugin) *cobra.Command {
 	return root
 }
 
-// connect fills in what is not set yet. Tests set a client of their own.
+// connect initializes the fields that are not set yet. Tests inject their own client.
 func (p *plugin) connect(config clientcmd.ClientConfig) (err error) {
 	if p.client != nil {
 		return nil
@@ -109,7 +109,7 @@ func (p *plugin) agent(ctx context.Context, name string) (*v1alpha1.TauDaemon, e
 	return td, err
 }
 
-// kind is what scripts expect in JSON. The client leaves it out.
+// kind is set in JSON output, because scripts expect it and the client omits it.
 var kind = v1alpha1.GroupVersion.WithKind("TauDaemon")
 
 // agents returns the resources of the namespace, or of all namespaces.

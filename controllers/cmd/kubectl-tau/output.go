@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// format is the value of the flag --output. The zero value prints words for a person.
+// format is the value of the flag --output. The zero value prints human-readable text.
 type format string
 
 const formatJSON format = "json"
@@ -24,7 +24,7 @@ func (f *format) Set(text string) error {
 	return nil
 }
 
-// outputFlag gives the flag --output to commands.
+// outputFlag adds the flag --output to commands.
 func (p *plugin) outputFlag(commands ...*cobra.Command) {
 	for _, c := range commands {
 		c.Flags().VarP(&p.output, "output", "o", "json prints JSON, for scripts")

@@ -68,7 +68,7 @@ func whyCommand(p *plugin) *cobra.Command {
 	return c
 }
 
-// whyAt prints what the agent's ledger says of a tick.
+// whyAt prints the explanation of a tick from the agent's ledger.
 func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
 	var said strings.Builder
 	err := p.run(c.Context(), name, &said, c.ErrOrStderr(), "why", "--config", configPath, "--tick", strconv.FormatUint(tick, 10))
@@ -96,7 +96,7 @@ func (p *plugin) halted(ctx context.Context, name string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	// The state of a halted agent may say something else, such as that it waits to change its mode.
+	// The state of a halted agent may show something else, such as a pending change of mode.
 	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
 	return td.Status.State == v1alpha1.StateHalted || healthy != nil && healthy.Reason == v1alpha1.ReasonHalted, nil
 }
@@ -167,7 +167,7 @@ func (p *plugin) run(ctx context.Context, name string, out, warn io.Writer, args
 		VersionedParams(&corev1.PodExecOptions{
 			Container: desired.ContainerName, Command: append([]string{"/taud"}, args...), Stdout: true, Stderr: true,
 		}, scheme.ParameterCodec).URL()
-	// Proxies and old API servers may not know WebSocket.
+	// Proxies and old API servers may not support WebSocket.
 	socket, err := remotecommand.NewWebSocketExecutor(p.rest, http.MethodGet, url.String())
 	if err != nil {
 		return err
@@ -206,8 +206,8 @@ func openCommand(p *plugin) *cobra.Command {
 	return c
 }
 
-// forward makes the daemon's page available on a port of this machine until ctx ends. It calls
-// ready with the port once connections are taken.
+// forward forwards a local port to the daemon's status page until ctx ends. It calls ready with the
+// port once it accepts connections.
 func (p *plugin) forward(ctx context.Context, name string, port uint16, ready func(local uint16)) error {
 	core, pod, err := p.reach(ctx, name)
 	if err != nil {

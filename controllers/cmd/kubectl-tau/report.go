@@ -26,7 +26,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// logLines is how much of each log a report holds.
+// logLines is how many lines of each log a report includes.
 const logLines = int64(5000)
 
 func reportCommand(p *plugin) *cobra.Command {
@@ -35,7 +35,7 @@ func reportCommand(p *plugin) *cobra.Command {
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			file := args[0] + "-report.tar.gz"
-			// The last report stays until the new one is whole.
+			// The previous report is kept until the new one is complete.
 			f, err := os.CreateTemp(".", file+".*")
 			if err != nil {
 				return err
@@ -57,8 +57,8 @@ func reportCommand(p *plugin) *cobra.Command {
 	}
 }
 
-// report writes the archive, and returns what could not be gathered. An agent in trouble may have
-// no pod, and a person may lack a right.
+// report writes the archive, and returns what could not be collected. A failing agent may have no
+// pod, and the user may lack permissions.
 func (p *plugin) report(ctx context.Context, name string, out io.Writer, now time.Time) (missing []error, err error) {
 	td, err := p.agent(ctx, name)
 	if err != nil {
@@ -115,11 +115,12 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	return missing, errors.Join(err, archive.Close(), packed.Close())
 }
 
-// keyLike matches a word that is long enough for a key. Neither YAML nor JSON escapes or folds it.
+// keyLike matches a word that is long enough to be a credential. Neither YAML nor JSON escapes or
+// folds it.
 var keyLike = regexp.MustCompile(`[\w+/.~-]{8,}`)
 
-// hider hides the keys that a user may have written into the resource itself. Those are the long
-// words of variables, arguments and headers. The pod may still have those of an earlier spec.
+// hider redacts credentials that a user may have put into the resource itself: the long words in
+// environment variables, arguments and headers. The pod may still have those of an earlier spec.
 func hider(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 	var texts []string
 	env := td.Spec.Pod.Env
@@ -147,7 +148,7 @@ func hider(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 		}
 	}
 	words := keyLike.FindAllString(strings.Join(texts, " "), -1)
-	slices.SortFunc(words, func(a, b string) int { return len(b) - len(a) }) // one word may begin with another
+	slices.SortFunc(words, func(a, b string) int { return len(b) - len(a) }) // one word may be a prefix of another
 	var pairs []string
 	for _, word := range words {
 		pairs = append(pairs, word, "HIDDEN")
@@ -155,7 +156,7 @@ func hider(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// events returns the events of the agent and of its parts, a line each.
+// events returns the Events of the agent and its children, one per line.
 func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	list := &corev1.EventList{}
 	if err := p.client.List(ctx, list, client.InNamespace(p.namespace)); err != nil {
@@ -176,7 +177,7 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// ask returns what the daemon answers at a path of its page's port.
+// ask returns the daemon's response for a path on its status port.
 func (p *plugin) ask(ctx context.Context, name, path string) (body []byte, err error) {
 	ctx, stop := context.WithTimeout(ctx, 20*time.Second)
 	defer stop()

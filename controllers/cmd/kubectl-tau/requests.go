@@ -17,20 +17,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// fieldManager owns the annotations that the plugin writes. Flux takes back what a manager whose
-// name begins with kubectl wrote.
+// fieldManager owns the annotations that the plugin writes. Flux reverts changes by field managers
+// whose name begins with kubectl.
 const fieldManager = client.FieldOwner("taudaemon-cli")
 
-// request is a command of a person to an agent: an annotation, and what the status says when it has
-// come true.
+// request is a user's command to an agent: an annotation, and the status that shows its completion.
 type request struct {
 	use, short string
 	// annotation to write; a nil value removes it.
 	annotation func(*v1alpha1.TauDaemon) (key string, value *string, err error)
 	done       func(*v1alpha1.TauDaemon) bool
-	// failed says why the agent that is done did not obey. It is nil if that can't happen.
+	// failed returns an error if the command completed without having its intended effect. It is nil
+	// if that cannot happen.
 	failed func(*v1alpha1.TauDaemon) error
-	// meaning says what the agent does now, once done is true.
+	// meaning describes the agent's behaviour once done is true.
 	meaning string
 }
 
@@ -83,7 +83,7 @@ func stop(policy v1alpha1.StopPolicy) func(*v1alpha1.TauDaemon) (string, *string
 	return func(*v1alpha1.TauDaemon) (string, *string, error) { return v1alpha1.AnnotationStop, &value, nil }
 }
 
-// release returns the annotation that releases an incident, or the present one if incident is "".
+// release returns the annotation that releases an incident, or the current one if incident is "".
 func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error) {
 	return func(td *v1alpha1.TauDaemon) (string, *string, error) {
 		switch q := td.Status.Quarantine; {
@@ -100,7 +100,7 @@ func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error)
 
 func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
 
-// unsold returns an error unless a stopped agent is known to hold nothing.
+// unsold returns an error unless a stopped agent is known to be flat.
 func unsold(td *v1alpha1.TauDaemon) error {
 	quantity := position(td).Quantity
 	if quantity == "0" {
@@ -133,7 +133,7 @@ func requestCommands(p *plugin) []*cobra.Command {
 					return err
 				}
 				if halted && r.use == "release" {
-					return p.taud(c, args[0], "release", "--config", configPath, "--incident="+incident) // ends what halt began
+					return p.taud(c, args[0], "release", "--config", configPath, "--incident="+incident) // undoes halt
 				}
 				if incident != "" {
 					r.annotation = release(incident)
@@ -158,7 +158,7 @@ func requestCommands(p *plugin) []*cobra.Command {
 	return commands
 }
 
-// request gives the command, and waits until the status says that it was done.
+// request sends the command, and waits until the status shows that it has completed.
 func (p *plugin) request(ctx context.Context, name string, r request, patience time.Duration) error {
 	td, err := p.agent(ctx, name)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// refresh is the time between two looks of `kubectl tau top`.
+// refresh is the polling interval of `kubectl tau top`.
 const refresh = 2 * time.Second
 
 func statusCommand(p *plugin) *cobra.Command {
@@ -59,7 +59,7 @@ func topCommand(p *plugin) *cobra.Command {
 				}
 				if err := p.printAgents(c.Context(), &shown, everywhere, size); err != nil {
 					if size.width == 0 {
-						return err // a script gets one look, and its exit code
+						return err // without a terminal, run once and return the exit code
 					}
 					fmt.Fprintf(&shown, "error: %v\nTrying again every %v until Ctrl-C.\n", err, refresh)
 				}
@@ -91,7 +91,7 @@ func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool
 	return list(out, agents, everywhere, size, time.Now())
 }
 
-// reason says why an agent does what it does: its last decision, or what keeps it from ticking.
+// reason explains an agent's state: its last decision, or what prevents it from ticking.
 func reason(td *v1alpha1.TauDaemon) string {
 	if td.Status.State != v1alpha1.StateRunning && td.Status.State != v1alpha1.StateQuarantined {
 		if ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
@@ -102,7 +102,7 @@ func reason(td *v1alpha1.TauDaemon) string {
 	return orNone(td.Status.Decision)
 }
 
-// describe says in words what one agent does.
+// describe prints a human-readable description of one agent.
 func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	s, p := &td.Status, printer{out: out}
 	if s.ObservedGeneration < 0 || s.State == "" {
@@ -151,8 +151,8 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	if d := s.Daemon; d != nil {
 		p.printf("  runs           in pod %s on %s, reported %s ago\n", orNone(d.Pod), orNone(d.Node), reported(td, now))
 	}
-	// A daemon that is not heard shows in several conditions. The last ones, such as Stalled and
-	// Ready, say the most.
+	// A daemon that is not reporting shows up in several conditions. The last ones, such as Stalled
+	// and Ready, are the most informative.
 	said := map[string]bool{}
 	for _, c := range slices.Backward(s.Conditions) {
 		if wrong(c) && !said[c.Message] {
@@ -163,8 +163,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	return p.err
 }
 
-// wrong reports whether a condition tells of something that is not as it should be. A quarantine
-// has a line of its own.
+// wrong reports whether a condition indicates a problem. A quarantine is printed separately.
 func wrong(c metav1.Condition) bool {
 	switch c.Type {
 	case v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled:
@@ -175,13 +174,13 @@ func wrong(c metav1.Condition) bool {
 		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonStrategyDown
 	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow
 		return c.Reason != v1alpha1.ReasonUpToDate
-	case v1alpha1.ConditionOracleFresh: // it is True while enough of the other sources count
+	case v1alpha1.ConditionOracleFresh: // it is True as long as the other sources form a quorum
 		return c.Status != metav1.ConditionTrue || strings.Contains(c.Message, v1alpha1.SourceNotFresh)
 	}
 	return c.Status != metav1.ConditionTrue
 }
 
-// end says what ends the agent's quarantine.
+// end describes how the agent's quarantine ends.
 func end(td *v1alpha1.TauDaemon) string {
 	q := td.Status.Quarantine
 	if q.Reason == string(core.PositionGone) {

@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/controllers"
 )
 
-// uninstall is the command that the chart runs after it deleted the operator. It acts as the
-// leader, because an operator that still leads would undo its work.
+// uninstall is the command that the chart runs after deleting the operator. It acquires leadership
+// first, because an operator that is still the leader would undo its work.
 func uninstall(ctx context.Context, config *rest.Config, o options) error {
 	c, err := newClient(config)
 	if err != nil {
@@ -51,11 +51,11 @@ func uninstall(ctx context.Context, config *rest.Config, o options) error {
 // namespaceFile names the pod's own namespace.
 const namespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
 
-// leave does the work of uninstall if the operator has stopped because its namespace is being
-// deleted. Kubernetes ends all pods there first. So no other operator would remove the finalizers,
-// and the deletion would never end.
+// leave does the work of uninstall if the operator stopped because its namespace is being deleted.
+// Kubernetes terminates all pods there first, so no other operator would remove the finalizers, and
+// the deletion would hang forever.
 //
-// An operator that may not read its own namespace leaves everything as it is.
+// If the operator may not read its own namespace, leave does nothing.
 func leave(ctx context.Context, config *rest.Config, o options) error {
 	name := o.leaderNamespace
 	if text, err := os.ReadFile(namespaceFile); name == "" && err == nil {
@@ -65,7 +65,7 @@ func leave(ctx context.Context, config *rest.Config, o options) error {
 	if err != nil {
 		return err
 	}
-	// The pod has 15 s to stop, and ctx has ended already.
+	// The pod has 15 s to stop, and ctx is already cancelled.
 	ctx, stop := context.WithTimeout(context.WithoutCancel(ctx), 10*time.Second)
 	defer stop()
 	own := &corev1.Namespace{}

@@ -26,8 +26,7 @@ const (
 	Image = "registry.test/taud:1"
 )
 
-// Scene is what a pass finds, for tests without an API server. At first a daemon ticks, and the
-// operator has nothing to do.
+// Scene describes the cluster as a reconcile finds it. Tests edit its fields and call Observed.
 type Scene struct {
 	t  *testing.T
 	TD *v1alpha1.TauDaemon
@@ -47,12 +46,12 @@ type Scene struct {
 	Encoded string
 	Holder  string
 	Now     time.Time
-	// reported is when the operator first saw the report, and flattenSince when it first ordered to
-	// sell.
+	// reported is when the operator first saw the report, and FlattenSince when it first ordered a
+	// sale.
 	reported, FlattenSince time.Time
 	Taken, Leaving         []string
 	ImageRefused           string
-	// Image is the operator's default for the daemons. NewOperator: no person changed the spec.
+	// Image is the operator's default daemon image. NewOperator: the user did not edit the spec.
 	Image       string
 	NewOperator bool
 	NoSlot      *plan.Problem
@@ -96,7 +95,7 @@ func New(t *testing.T) *Scene {
 // Specs are the specs of the tests' agents.
 var Specs = map[string]string{"v35_integrated.tau": "# kernel\n"}
 
-// Observed returns what observe would return for the scene.
+// Observed returns what the operator would observe in the scene.
 func (s *Scene) Observed() *plan.Observed {
 	s.t.Helper()
 	o := &plan.Observed{TauDaemon: s.TD, Now: s.Now, Stop: plan.StopOf(s.TD), Claim: s.Claim, Taken: s.Taken, Leaving: s.Leaving,

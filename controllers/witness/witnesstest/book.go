@@ -1,5 +1,5 @@
-// Package witnesstest has a ledger for tests. It signs and proves as package daemon/ledger does,
-// over invented records.
+// Package witnesstest provides a fake ledger for tests. It signs and proves like package
+// daemon/ledger, over synthetic records.
 package witnesstest
 
 import (
@@ -25,15 +25,15 @@ type Book struct {
 	leaves []tlog.Hash
 }
 
-// New returns an empty Book. Its origin and key follow from name, so the same name gives the same
-// ledger.
+// New returns an empty Book. Its origin and key are derived from name, so the same name gives the
+// same ledger.
 func New(name string) *Book {
 	b := &Book{Origin: fmt.Sprintf("taudaemon.io/ledger/%x", sha256.Sum256([]byte(name)))}
 	b.SetKey(name)
 	return b
 }
 
-// SetKey makes the Book sign with the key that follows from name.
+// SetKey makes the Book sign with the key derived from name.
 func (b *Book) SetKey(name string) {
 	seed := sha256.Sum256([]byte("key of " + name))
 	private := ed25519.NewKeyFromSeed(seed[:])
@@ -51,8 +51,8 @@ func (b *Book) SetKey(name string) {
 	b.signer, b.key = signer, key
 }
 
-// Rotate makes the Book sign with the key that follows from name. It returns the old key's
-// signature of the new key.
+// Rotate makes the Book sign with the key derived from name. It returns the old key's signature of
+// the new key.
 func (b *Book) Rotate(name string) (rotation string) {
 	before := b.signer
 	b.SetKey(name)
@@ -119,8 +119,7 @@ func (b *Book) Head(size int64) *v1alpha1.LedgerReport {
 	}
 }
 
-// Prove returns the proof that the ledger at size continues the one at from, or nil if there is
-// none.
+// Prove returns the consistency proof between the sizes from and size, or nil if there is none.
 func (b *Book) Prove(from, size int64) *v1alpha1.ConsistencyProof {
 	if from < 1 || from > size {
 		return nil
