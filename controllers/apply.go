@@ -20,29 +20,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// outcome is what apply did.
-type outcome struct {
-	// Wrote: at least one write request was sent.
-	Wrote bool
-	// Refused is what the API server refuses, and would refuse again, or nil.
-	Refused *problem
-	// Ungrown says why the volume did not get the size that the spec asks for, or "".
-	Ungrown string
-	// Notes are Events about what was done. Other Events follow from the change of status.
-	Notes []note
-	// Err is everything that went wrong.
-	Err error
-}
-
-// apply carries the plan out. After a step that failed, the others are still tried: a volume that
-// can't grow must not keep a daemon from being suspended. But no pod is deleted unless all that its
-// successor needs is in place.
-func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
-	done := outcome{}
+// apply executes the plan. If a step fails, the remaining steps still run: a volume that cannot
+// grow must not prevent a suspend. But a pod is deleted only when everything that its successor
+// needs is in place.
+func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) status.Result {
+	done := status.Result{}
 	a := applier{Reconciler: r, o: o, p: p, done: &done}
-	if o.hasLease() {
+	if o.HasLease() {
 		a.do(a.orders(ctx))
 	}
 	a.do(a.anchor(ctx))
@@ -56,7 +44,8 @@ func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
 		a.childrenIfChanged(ctx)
 	}
 	if p.GaveUp != "" && done.Err == nil {
-		done.Notes = append(done.Notes, note{warning, "FlattenGaveUp", "Stop", "the position is kept: " + p.GaveUp})
+		done.Events = append(done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: "FlattenGaveUp", Action: "Stop",
+			Message: "the position is kept: " + p.GaveUp})
 	}
 	if done.Err != nil {
 		done.Err = fmt.Errorf("apply children of TauDaemon %s/%s: %w", o.TauDaemon.Namespace, o.TauDaemon.Name, done.Err)
@@ -64,52 +53,53 @@ func (r *Reconciler) apply(ctx context.Context, o *observed, p *plan) outcome {
 	return done
 }
 
-// applier is one run of apply.
+// applier holds the state of one call of apply.
 type applier struct {
 	*Reconciler
-	o    *observed
-	p    *plan
-	done *outcome
+	o    *plan.Observed
+	p    *plan.Plan
+	done *status.Result
 }
 
-// refused reports whether the API server would refuse the same request again.
+// refused reports whether err is a permanent rejection, which a retry would only repeat.
 func refused(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) }
 
-// do notes the error of a step. It is none that a namespace which is being deleted takes no new
-// child: the resource goes too.
+// do records the error of a step. It ignores the rejection of a new child by a terminating
+// namespace, because the resource is about to be deleted too.
 func (a *applier) do(err error) {
 	if err == nil || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return
 	}
 	if refused(err) {
-		a.done.Refused = &problem{ReasonApplyRefused, err.Error()}
+		a.done.Refused = &plan.Problem{Reason: plan.ReasonApplyRefused, Message: err.Error()}
 	}
 	a.done.Err = errors.Join(a.done.Err, err)
 }
 
-// childrenIfChanged compares and applies the children, unless all was in place in an earlier pass
-// and nothing has changed since. Most passes are about a report, and leave the children alone.
+// childrenIfChanged compares and applies the children, unless an earlier reconcile found them up to
+// date and nothing has changed since. Most reconciles are triggered by a report, and skip the
+// children.
 func (a *applier) childrenIfChanged(ctx context.Context) {
 	seen := a.fingerprint()
-	if seen == a.o.memory.inPlace && a.p.DeletePod == "" {
-		a.done.Ungrown = a.o.memory.ungrown
+	if seen == a.o.Memory.InPlace && a.p.DeletePod == "" {
+		a.done.Ungrown = a.o.Memory.Ungrown
 		return
 	}
 	before := a.done.Wrote
 	a.done.Wrote = false
 	a.children(ctx)
-	if a.o.memory.inPlace = 0; !a.done.Wrote && a.done.Err == nil {
-		a.o.memory.inPlace = seen
+	if a.o.Memory.InPlace = 0; !a.done.Wrote && a.done.Err == nil {
+		a.o.Memory.InPlace = seen
 	}
 	a.done.Wrote = a.done.Wrote || before
 }
 
-// fingerprint returns a hash of all that the children depend on, and of the children themselves.
+// fingerprint returns a hash of the children's resource versions and of everything they depend on.
 func (a *applier) fingerprint() uint64 {
 	o, p := a.o, a.p
 	all := []string{
-		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.hasLease()), o.Inputs.String(),
-		string(o.TauDaemon.Status.Mode), o.podDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
+		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease()), o.Inputs.String(),
+		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
 	}
 	if p.Template != nil {
 		all = append(all, p.Template.Digest)
@@ -124,10 +114,10 @@ func (a *applier) fingerprint() uint64 {
 	for i := range o.ConfigMaps {
 		all = append(all, o.ConfigMaps[i].Name, o.ConfigMaps[i].ResourceVersion)
 	}
-	return hash(all...)
+	return plan.Hash(all...)
 }
 
-// children applies the children in the order in which they need each other.
+// children applies the children in dependency order.
 func (a *applier) children(ctx context.Context) {
 	td, o, p := a.o.TauDaemon, a.o, a.p
 	a.do(applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td)))
@@ -135,7 +125,7 @@ func (a *applier) children(ctx context.Context) {
 	a.do(applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td)))
 	a.do(a.service(ctx))
 	a.do(a.networkPolicy(ctx))
-	if !o.hasLease() && o.AccountUser == "" {
+	if !o.HasLease() && o.AccountUser == "" {
 		a.do(a.lease(ctx))
 	}
 	if o.Claim == nil {
@@ -144,13 +134,13 @@ func (a *applier) children(ctx context.Context) {
 	if o.Wanted != nil && p.Template == o.Wanted.Template {
 		if err := a.configMap(ctx); err != nil {
 			a.do(err)
-			p.Template = o.approved() // a pod of the wanted template could not start
+			p.Template = o.Approved() // a pod of the wanted template could not start without it
 		}
 	}
 	if p.NewLedger {
 		if err := a.newLedger(ctx); err != nil {
 			a.do(err)
-			p.Template, p.Replicas = o.approved(), 0
+			p.Template, p.Replicas = o.Approved(), 0
 		}
 	}
 	if p.Template != nil {
@@ -160,13 +150,13 @@ func (a *applier) children(ctx context.Context) {
 			set, err = desired.BuildStatefulSet(td, template, p.Replicas)
 		}
 		if err == nil {
-			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.inputsToRecord(template).String()})
+			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.InputsToRecord(template).String()})
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)
-		if refused(err) { // the pod's template, but the agent must still stop on request
+		if refused(err) { // the template was rejected, but the agent must still stop on request
 			a.do(a.stop(ctx))
-			p.Template = o.approved()
+			p.Template = o.Approved()
 		} else if a.done.Err == nil {
 			a.do(a.roll(ctx))
 			a.do(a.prune(ctx))
@@ -177,15 +167,15 @@ func (a *applier) children(ctx context.Context) {
 	}
 }
 
-// growClaim applies the claim. Its class or a quota may not let it grow. Nothing else waits for
-// that, because an edit of the risk limits must still arrive. So it is no error, and the reason of
-// UpToDate shows it. It is tried again when the resource or the claim changes.
+// growClaim applies the claim. Its storage class or a quota may forbid expansion. That must not
+// block anything else, such as an edit of the risk limits, so it is reported in the reason of
+// UpToDate and not as an error. Expansion is retried when the resource or the claim changes.
 //
-// The rest of the claim is then applied without the new size. Otherwise a live ledger could go with
-// its resource.
+// The rest of the claim is then applied without the new size. Otherwise a live ledger could be
+// garbage collected with its resource.
 func (a *applier) growClaim(ctx context.Context) error {
-	m, at := &a.o.memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
-	if m.ungrown == "" || m.ungrownAt != at {
+	m, at := &a.o.Memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
+	if m.Ungrown == "" || m.UngrownAt != at {
 		ungrown, err := "", applyChild(ctx, a, a.o.Claim, desired.BuildVolumeClaim(a.o.TauDaemon, a.o.Claim))
 		if refused(err) {
 			ungrown = err.Error()
@@ -196,13 +186,14 @@ func (a *applier) growClaim(ctx context.Context) error {
 		if err != nil && !refused(err) {
 			return err
 		}
-		m.ungrown, m.ungrownAt = ungrown, at
+		m.Ungrown, m.UngrownAt = ungrown, at
 	}
-	a.done.Ungrown = m.ungrown
+	a.done.Ungrown = m.Ungrown
 	return nil
 }
 
-// whole returns the template with its Apply. The cache holds only an outline of the approved one.
+// whole returns the template with its Apply field set. The cache holds only an outline of the
+// approved template.
 func (a *applier) whole(ctx context.Context, t *desired.Template) (*desired.Template, error) {
 	if t.Apply != nil {
 		return t, nil
@@ -236,7 +227,7 @@ func (a *applier) networkPolicy(ctx context.Context) error {
 // ofOldPod returns a child with all its fields while the pod still runs another configuration, else
 // nil.
 func ofOldPod[T client.Object](ctx context.Context, a *applier, cached T) (before T, err error) {
-	if isNil(cached) || a.o.Wanted != nil && a.o.podDigest() == a.o.Wanted.Template.Digest {
+	if isNil(cached) || a.o.Wanted != nil && a.o.PodDigest() == a.o.Wanted.Template.Digest {
 		return before, nil
 	}
 	whole, err := a.content(ctx, cached)
@@ -263,14 +254,14 @@ func (a *applier) anchor(ctx context.Context) error {
 	return nil
 }
 
-// stop scales the StatefulSet to zero if the plan says so, and changes nothing else of it. Another
-// finalizer may hold a deleted resource for a long time, and the daemon must not trade on. With
-// --cascade=orphan the children stay as they are, for the resource that comes next.
+// stop scales the StatefulSet to zero if the plan requires it, and changes nothing else. Another
+// finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
+// --cascade=orphan the children are left as they are, for the next resource to adopt.
 //
-// A merge patch can't bring an object back that the garbage collector has deleted.
+// It uses a merge patch, which cannot recreate an object that the garbage collector has deleted.
 func (a *applier) stop(ctx context.Context) error {
 	orphaning := slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents)
-	if a.p.Replicas > 0 || a.o.liveReplicas() == 0 || orphaning {
+	if a.p.Replicas > 0 || a.o.LiveReplicas() == 0 || orphaning {
 		return nil
 	}
 	a.done.Wrote = true
@@ -283,11 +274,11 @@ func (a *applier) stop(ctx context.Context) error {
 	return nil
 }
 
-// configMap makes the ConfigMap of the wanted template. Its name is a digest of its content, so one
-// with other content is a forgery and is replaced.
+// configMap creates the ConfigMap of the wanted template. Its name is a digest of its content, so
+// an existing one with different content is forged and is replaced.
 func (a *applier) configMap(ctx context.Context) error {
 	want := a.o.Wanted.ConfigMap
-	cached := a.o.configMap(*want.Name)
+	cached := a.o.ConfigMap(*want.Name)
 	if cached == nil {
 		return applyChild(ctx, a, cached, want)
 	}
@@ -305,8 +296,8 @@ func (a *applier) configMap(ctx context.Context) error {
 	return applyChild(ctx, a, live, want)
 }
 
-// roll deletes the pod of an old template once, by its UID and with its own grace period. The
-// StatefulSet creates the next pod when the old one is gone.
+// roll deletes the outdated pod, with its own grace period. The UID precondition prevents deleting
+// its successor. The StatefulSet creates the next pod when the old one is gone.
 func (a *applier) roll(ctx context.Context) error {
 	if a.p.DeletePod == "" {
 		return nil
@@ -320,15 +311,16 @@ func (a *applier) roll(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
 	}
-	a.done.Notes = append(a.done.Notes, note{normal, "Rolled", "Roll",
-		fmt.Sprintf("pod %s is replaced to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
+	a.done.Events = append(a.done.Events, status.Event{Type: corev1.EventTypeNormal, Reason: "Rolled", Action: "Roll",
+		Message: fmt.Sprintf("pod %s is replaced to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
 	return nil
 }
 
-// prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a pass that
-// found everything in place, because until then a pod may be created from the template before.
+// prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a reconcile
+// that finds everything up to date, because until then a pod may still be created from the previous
+// template.
 func (a *applier) prune(ctx context.Context) error {
-	inPlace := a.o.podDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0
+	inPlace := a.o.PodDigest() == a.p.Template.Digest || a.o.Pod == nil && a.p.Replicas == 0
 	if a.done.Wrote || !inPlace {
 		return nil
 	}
@@ -346,15 +338,16 @@ func (a *applier) prune(ctx context.Context) error {
 	return nil
 }
 
-// notOurs reports whether the object of that kind and name is somebody else's, or an earlier
-// resource's that is being deleted.
+// notOurs reports whether the object with that kind and name is foreign, or belongs to an earlier
+// resource and is being deleted.
 func (a *applier) notOurs(kind, name string) bool {
 	object := kind + " " + name
 	return slices.Contains(a.o.Taken, object) || slices.Contains(a.o.Leaving, object)
 }
 
-// disown removes the owner of an earlier resource from a child, so that this resource can take the
-// child over. The garbage collector deletes no object whose owners changed meanwhile.
+// disown removes an earlier resource's owner reference from a child, so that this resource can
+// adopt it. The garbage collector does not delete an object whose owners have changed in the
+// meantime.
 func (a *applier) disown(ctx context.Context, live client.Object) error {
 	controller := metav1.GetControllerOf(live)
 	if controller == nil || controller.UID == a.o.TauDaemon.UID {
@@ -369,8 +362,8 @@ func (a *applier) disown(ctx context.Context, live client.Object) error {
 	return nil
 }
 
-// content returns the object with all its fields. The cache holds all of Leases and claims, and
-// little of the other kinds. configMap has read the whole one already.
+// content returns the object with all its fields. The cache holds Leases and claims in full, but
+// only metadata of the other kinds. configMap has already fetched the full ConfigMap.
 func (a *applier) content(ctx context.Context, cached client.Object) (client.Object, error) {
 	switch cached.(type) {
 	case *coordinationv1.Lease, *corev1.PersistentVolumeClaim, *corev1.ConfigMap:
@@ -391,8 +384,8 @@ type applyConfiguration[T any] interface {
 	GetName() *string
 }
 
-// applyChild applies one child if the live object lacks something that is wanted, or has something
-// that was applied before and is no longer wanted. It never touches an object that is not ours.
+// applyChild applies one child if the live object lacks a wanted field, or still has a field that
+// was applied before and is no longer wanted. It never touches an object that is not ours.
 func applyChild[T applyConfiguration[T]](ctx context.Context, a *applier, live client.Object, want T) error {
 	kind, name := *want.GetKind(), *want.GetName()
 	if a.notOurs(kind, name) {

@@ -31,10 +31,11 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// The operator's rights. It needs those on Leases and namespaces that it gives to a daemon, because
-// nobody may give rights that he lacks. It has no rights on Secrets or Nodes.
+// The operator's RBAC permissions. They include those on Leases and namespaces that it grants to a
+// daemon, because Kubernetes prevents privilege escalation. It has no access to Secrets or Nodes.
 //
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons/status,verbs=patch
@@ -53,8 +54,8 @@ import (
 // workers is how many resources are reconciled at a time.
 const workers = 4
 
-// CacheOptions keep the cache small. Of the children's kinds it holds only objects with our label,
-// and of those only what slim leaves.
+// CacheOptions keeps the cache small. For the children's kinds it holds only objects with our
+// label, reduced by slim.
 func CacheOptions() cache.Options {
 	labelled, err := labels.NewRequirement(desired.LabelName, selection.Exists, nil)
 	if err != nil {
@@ -79,11 +80,11 @@ func CacheOptions() cache.Options {
 	}
 }
 
-// slim removes from an object what the operator never reads from its cache. A thousand agents must
-// fit into the operator's memory, and anybody may put our label on large objects.
+// slim strips the fields that the operator never reads from its cache. A thousand agents must fit
+// into the operator's memory, and anyone can put our label on large objects.
 //
-// Of most children only the metadata stays. The resource version tells whether an object is still
-// the one that was compared. The API server has the rest.
+// For most children only the metadata is kept. The resource version shows whether an object has
+// changed since it was compared; the rest is fetched from the API server when needed.
 func slim(in any) (any, error) {
 	obj, ok := in.(client.Object)
 	if !ok {
@@ -91,7 +92,7 @@ func slim(in any) (any, error) {
 	}
 	switch obj := obj.(type) {
 	case *corev1.Pod:
-		return slimPod(obj), nil
+		return plan.SlimPod(obj), nil
 	case *corev1.PersistentVolumeClaim:
 		obj.ManagedFields = nil
 		return obj, nil
@@ -130,36 +131,8 @@ func outline(bare, set *appsv1.StatefulSet) {
 	}
 }
 
-func slimPod(pod *corev1.Pod) *corev1.Pod {
-	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
-		CreationTimestamp: pod.CreationTimestamp, DeletionTimestamp: pod.DeletionTimestamp, OwnerReferences: pod.OwnerReferences,
-		Labels:      map[string]string{desired.LabelName: pod.Labels[desired.LabelName]},
-		Annotations: map[string]string{desired.AnnotationTemplateDigest: pod.Annotations[desired.AnnotationTemplateDigest]},
-	}}
-	bare.Spec.NodeName, bare.Status.Phase = pod.Spec.NodeName, pod.Status.Phase
-	waits := false
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
-			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, State: c.State})
-		}
-		waits = waits || c.Name == desired.ContainerName && c.State.Waiting != nil
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.DisruptionTarget || c.Type == corev1.PodScheduled {
-			bare.Status.Conditions = append(bare.Status.Conditions, c)
-		}
-	}
-	for _, v := range pod.Spec.Volumes {
-		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded
-			bare.Spec.Volumes = []corev1.Volume{v}
-		}
-	}
-	return bare
-}
-
-// slimTauDaemon removes what only other programs read from a TauDaemon, such as the copy of the
-// manifest that kubectl apply keeps.
+// slimTauDaemon strips the fields of a TauDaemon that only other programs read, such as kubectl's
+// last-applied configuration.
 func slimTauDaemon(in any) (any, error) {
 	td, ok := in.(*v1alpha1.TauDaemon)
 	if !ok {
@@ -167,19 +140,19 @@ func slimTauDaemon(in any) (any, error) {
 	}
 	td.ManagedFields, td.Labels = nil, nil
 	for name := range td.Annotations {
-		if !slices.Contains(commandAnnotations, name) {
+		if !slices.Contains(plan.CommandAnnotations, name) {
 			delete(td.Annotations, name)
 		}
 	}
 	return td, nil
 }
 
-// ClientOptions make each pass see what the pass before wrote. Otherwise a cache that is behind
-// would make the operator write, and announce, the same again.
+// ClientOptions enables read-your-writes consistency, so each reconcile sees the previous one's
+// writes. Otherwise a stale cache would cause duplicate writes and Events.
 //
-// The client waits until the cache shows each write, and the cache holds no object without our
-// label. So a write that leaves such an object without the label would stop every worker. It needs
-// the option client.DisableReadYourWritesConsistency.
+// The client waits until the cache reflects each write, and the cache holds no object without our
+// label. So a write that leaves an object without the label would block every worker. Such a write
+// needs the option client.DisableReadYourWritesConsistency.
 func ClientOptions() client.Options {
 	return client.Options{Cache: &client.CacheOptions{EnableReadYourWritesConsistency: ptr.To(true)}}
 }
@@ -191,7 +164,7 @@ func APIPorts(ctx context.Context, c client.Reader) ([]int32, error) {
 	if err := c.Get(ctx, client.ObjectKey{Namespace: metav1.NamespaceDefault, Name: "kubernetes"}, slice); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read the API server's endpoints: %w", err)
 	}
-	ports := []int32{6443} // the usual one, in case the API server names none
+	ports := []int32{6443} // the conventional port, in case the API server lists none
 	for _, p := range slice.Ports {
 		if p.Port != nil {
 			ports = append(ports, *p.Port)
@@ -200,7 +173,8 @@ func APIPorts(ctx context.Context, c client.Reader) ([]int32, error) {
 	return ports, nil
 }
 
-// SetupWithManager has the manager run r, and fail its health check while a pass of r hangs.
+// SetupWithManager registers r with the manager, and adds a health check that fails while a
+// reconcile hangs.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	byLabel := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, obj client.Object) []reconcile.Request {
 		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: obj.GetNamespace(),
@@ -211,8 +185,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("taudaemon").
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: passLimit}).
-		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(personAsks)).
+		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout}).
+		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(userChanged)).
 		Owns(&corev1.ServiceAccount{}).
 		Owns(&corev1.Service{}).
 		Owns(&corev1.ConfigMap{}).
@@ -220,20 +194,20 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&networkingv1.NetworkPolicy{}).
-		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseSaysMore)).
+		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseChanged)).
 		// A claim may have no owner, and the owner of a pod is the StatefulSet.
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel).
 		Watches(&corev1.Pod{}, byLabel).
 		Complete(r)
 }
 
-// personAsks drops the operator's own writes of status. An edit and a deletion change the
+// userChanged filters out the operator's own status writes. An edit or a deletion changes the
 // generation, and a command changes an annotation.
-var personAsks = predicate.Funcs{
+var userChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.GetAnnotations(), e.ObjectNew.GetAnnotations()
 		return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() ||
-			slices.ContainsFunc(commandAnnotations, func(name string) bool {
+			slices.ContainsFunc(plan.CommandAnnotations, func(name string) bool {
 				was, stood := before[name]
 				is, stands := after[name]
 				return was != is || stood != stands
@@ -241,9 +215,9 @@ var personAsks = predicate.Funcs{
 	},
 }
 
-// leaseSaysMore drops plain renewals. The daemon renews the Lease every few seconds, and the
-// operator needs only its report, its commands, its holder and its epoch.
-var leaseSaysMore = predicate.Funcs{
+// leaseChanged filters out plain renewals. The daemon renews the Lease every few seconds, and the
+// operator needs only its report, commands, holder and epoch.
+var leaseChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok := e.ObjectOld.(*coordinationv1.Lease)
 		after, ok2 := e.ObjectNew.(*coordinationv1.Lease)

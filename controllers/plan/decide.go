@@ -1,4 +1,4 @@
-package controllers
+package plan
 
 import (
 	"fmt"
@@ -12,53 +12,52 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// plan is what a pass will do.
-type plan struct {
-	// Stalled says what a person has to change, or is nil.
-	Stalled *problem
-	// Waiting says which children of an earlier resource have to go first, or "".
+// Plan is what one reconcile will do.
+type Plan struct {
+	// Stalled is the problem that needs manual intervention, or nil.
+	Stalled *Problem
+	// Waiting names a child of an earlier resource that must be deleted first, or is "".
 	Waiting string
 	// HandsOff: no child is applied. Commands still reach the daemon.
 	HandsOff bool
-	// Frozen: the pod that runs stays as it is, and no pod is started. The agent still obeys
-	// a stop.
+	// Frozen: a running pod is left as it is, and no pod is started. A stop still takes effect.
 	Frozen bool
 
 	// Template to apply: the wanted or the approved one, or nil if there is none yet.
 	Template *desired.Template
-	// Held says why the wanted template is not applied yet, or the pod not replaced, or is nil.
-	Held *problem
-	// NewLedger: nothing runs, and the next pod has the ledger of another mode or market.
+	// Held is the reason why the wanted template is not applied or the pod not replaced yet, or nil.
+	Held *Problem
+	// NewLedger: no pod runs, and the next one uses the ledger of another mode or market.
 	NewLedger bool
 	// Replicas of the StatefulSet.
 	Replicas int32
-	// DeletePod is the UID of a pod of an old template that is replaced now, or "".
+	// DeletePod is the UID of the outdated pod to delete now, or "".
 	DeletePod types.UID
 
 	// Commands for the daemon.
 	Commands v1alpha1.Commands
-	// TellDaemon is what the daemon must learn about the witnessed ledger head.
+	// TellDaemon is the witnessed ledger head to publish on the Lease, or zero.
 	TellDaemon v1alpha1.Witnessed
 	// Anchors to write to the volume claim, or nil if none is due.
 	Anchors desired.Anchors
 	// Flattening: the stop waits for the position to be sold.
 	Flattening bool
-	// GaveUp says why a stop no longer waits for the sale, or "".
+	// GaveUp is the reason why a stop no longer waits for the sale, or "".
 	GaveUp string
-	// ReleaseFinalizer lets the deletion go on.
+	// ReleaseFinalizer lets the deletion proceed.
 	ReleaseFinalizer bool
 }
 
-// problem says why something is not as declared.
-type problem struct{ Reason, Message string }
+// Problem is the reason code and message of a condition that is not as declared.
+type Problem struct{ Reason, Message string }
 
-// decide returns what to do about what was observed. It is pure, and every rule with consequences
-// is here, in stop.go or in update.go.
-func decide(o *observed) *plan {
+// Decide returns the plan for what was observed. It is pure, and does not modify o. Its rules are
+// in this file, stop.go and update.go.
+func Decide(o *Observed) *Plan {
 	td := o.TauDaemon
-	p := &plan{
+	p := &Plan{
 		Commands: v1alpha1.Commands{
-			Acknowledge:      command(td, v1alpha1.AnnotationRelease),
+			Acknowledge:      Command(td, v1alpha1.AnnotationRelease),
 			FlattenIfDeleted: td.Spec.OnStop == v1alpha1.StopFlatten,
 			Halt:             o.HeadState.halt(),
 			LogLevel:         logLevel(td),
@@ -69,8 +68,7 @@ func decide(o *observed) *plan {
 	}
 	decideStop(o, p)
 	if !td.DeletionTimestamp.IsZero() {
-		// The garbage collector deletes the children. If the operator applied one now, it would
-		// come back.
+		// The garbage collector deletes the children. Applying one now would recreate it.
 		p.HandsOff = true
 		p.ReleaseFinalizer = !p.Flattening
 		return p
@@ -82,14 +80,14 @@ func decide(o *observed) *plan {
 	return p
 }
 
-// decideStalled finds what a person has to change before the operator can go on. A stalled resource
-// still stops on request, and a running daemon is not stopped by a bad edit.
-func decideStalled(o *observed, p *plan) {
+// decideStalled finds problems that need manual intervention. A stalled resource still stops on
+// request, and a bad edit does not stop a running daemon.
+func decideStalled(o *Observed, p *Plan) {
 	volume := claimProblem(o)
-	p.Frozen = o.frozen()
+	p.Frozen = o.Frozen()
 	switch {
 	case o.AccountUser != "":
-		p.Stalled = &problem{v1alpha1.ReasonAccountInUse,
+		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse,
 			fmt.Sprintf("the venue account (%s) is in use by %s, and only one daemon may trade on an account: "+
 				"delete that one, or set mode to Paper here, wait until status.mode is Paper, and then name another account",
 				desired.Account(o.TauDaemon), o.AccountUser)}
@@ -97,43 +95,43 @@ func decideStalled(o *observed, p *plan) {
 			p.Replicas = 0 // a stop that keeps the position
 		}
 	case len(o.Taken) > 0:
-		p.Stalled = &problem{v1alpha1.ReasonNameTaken,
+		p.Stalled = &Problem{v1alpha1.ReasonNameTaken,
 			fmt.Sprintf("%s exists and does not belong to this resource, so the operator leaves it alone: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
 	case o.ImageRefused != "":
-		p.Stalled = &problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
+		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
 			"remove the field, or have the operator started with --allowed-images=%s", o.ImageRefused, o.ImageRefused)}
 	case o.WantedErr != nil:
-		p.Stalled = &problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
+		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	}
-	// Nothing is begun that could not go on. An invalid configuration may be mended any time, so
-	// the other children are made.
+	// Create no children for an agent that cannot start. The exception is an invalid configuration,
+	// which may be fixed at any time.
 	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}
 }
 
-// frozen reports whether the pod must stay as it is until a person acts. An agent on paper whose
-// venue account is in use trades on paper until the account is free.
-func (o *observed) frozen() bool {
+// Frozen reports whether the pod must stay as it is until the user intervenes. A paper agent whose
+// venue account is in use keeps paper trading until the account is free.
+func (o *Observed) Frozen() bool {
 	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
 		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 
-// claimProblem says what is wrong with the volume claim, or returns nil.
-func claimProblem(o *observed) *problem {
+// claimProblem returns what is wrong with the volume claim, or nil.
+func claimProblem(o *Observed) *Problem {
 	if o.Claim == nil {
 		return nil
 	}
 	if o.Claim.DeletionTimestamp != nil {
-		return &problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted, "+
+		return &Problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted, "+
 			"and goes when the pod stops: "+
 			"copy the ledger before that, with taud ledger backup", o.Claim.Name)}
 	}
 	if text := mismatch(o.Claim, o.TauDaemon.Spec.Ledger.Volume); text != "" {
-		return &problem{ReasonVolumeMismatch,
+		return &Problem{ReasonVolumeMismatch,
 			text + ". Delete this resource and apply it with the claim's value, or delete the claim if its ledger is not needed"}
 	}
 	return nil
@@ -144,7 +142,7 @@ func podNeeds(object string) bool {
 	return !strings.HasPrefix(object, "Service ") && !strings.HasPrefix(object, "NetworkPolicy ")
 }
 
-// mismatch says where an existing claim differs from the spec in a field that can't be changed, or
+// mismatch describes how an existing claim differs from the spec in an immutable field, or returns
 // "".
 func mismatch(claim *corev1.PersistentVolumeClaim, v v1alpha1.VolumeSpec) string {
 	if v.StorageClassName != nil && claim.Spec.StorageClassName != nil && *v.StorageClassName != *claim.Spec.StorageClassName {
@@ -158,11 +156,11 @@ func mismatch(claim *corev1.PersistentVolumeClaim, v v1alpha1.VolumeSpec) string
 	return ""
 }
 
-// mode returns the mode that runs.
-func (o *observed) mode() v1alpha1.Mode { return desired.ModeOf(o.ledger()) }
+// mode returns the running mode.
+func (o *Observed) mode() v1alpha1.Mode { return desired.ModeOf(o.ledger()) }
 
 // ledger returns the folder of the ledger that the agent's pod has, or would have.
-func (o *observed) ledger() string {
+func (o *Observed) ledger() string {
 	switch {
 	case o.Applied != nil:
 		return o.Applied.Ledger
@@ -172,7 +170,8 @@ func (o *observed) ledger() string {
 	return desired.LedgerFolder(o.TauDaemon)
 }
 
-func (o *observed) liveReplicas() int32 {
+// LiveReplicas returns spec.replicas of the existing StatefulSet, or 0 if there is none.
+func (o *Observed) LiveReplicas() int32 {
 	if o.StatefulSet == nil {
 		return 0
 	}
@@ -180,4 +179,9 @@ func (o *observed) liveReplicas() int32 {
 		return 1
 	}
 	return *o.StatefulSet.Spec.Replicas
+}
+
+// Clip truncates text to at most the given number of bytes, and returns valid UTF-8.
+func Clip(text string, bytes int) string {
+	return strings.ToValidUTF8(text[:min(bytes, len(text))], "")
 }

@@ -1,0 +1,77 @@
+package plan
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file attributes a change of the wanted template to a user's edit or to an operator upgrade.
+// The StatefulSet records the inputs of its pod, so every operator reaches the same result,
+// whenever the edit was made. The record is outside the pod template, so writing it restarts
+// nothing.
+
+// Inputs holds hashes of the user's inputs to a pod template. Its String form is the value of the
+// annotation desired.AnnotationInputs.
+type Inputs struct {
+	// generation covers the resource's UID and generation.
+	generation uint64
+	// spec covers the fields that can change a pod.
+	spec uint64
+	// ownSpecs covers the ConfigMap of spec.engine.specs, or is 0.
+	ownSpecs uint64
+}
+
+// inputsFormat is the format of the annotation desired.AnnotationInputs.
+const inputsFormat = "%x %x %x"
+
+func (in Inputs) String() string {
+	return fmt.Sprintf(inputsFormat, in.generation, in.spec, in.ownSpecs)
+}
+
+// InputsOf returns the inputs of the wanted template. ownSpecs is UserSpecs.Own.
+func InputsOf(td *v1alpha1.TauDaemon, ownSpecs uint64) Inputs {
+	s := td.Spec
+	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel, s.Ledger = false, "", "", "", v1alpha1.LedgerSpec{}
+	return Inputs{generation: Hash(string(td.UID), fmt.Sprint(td.Generation)), spec: HashJSON(s), ownSpecs: ownSpecs}
+}
+
+// HashJSON returns a hash of v's JSON encoding. It panics if v cannot be encoded.
+func HashJSON(v any) uint64 {
+	encoded, err := json.Marshal(v)
+	if err != nil {
+		panic(err) // the API server sent the value as JSON
+	}
+	return Hash(string(encoded))
+}
+
+// podInputs returns the inputs recorded on the StatefulSet. Without a record it returns the wanted
+// ones, because a delayed edit does less harm than an unrequested restart.
+func (o *Observed) podInputs() (in Inputs) {
+	if o.StatefulSet == nil {
+		return o.Inputs
+	}
+	record := o.StatefulSet.Annotations[desired.AnnotationInputs]
+	if _, err := fmt.Sscanf(record, inputsFormat, &in.generation, &in.spec, &in.ownSpecs); err != nil {
+		return o.Inputs
+	}
+	return in
+}
+
+// Edited reports whether the user changed the inputs since the pod was created. A new CRD may add a
+// default to the spec; that does not change the generation, and is not an edit.
+func (o *Observed) Edited() bool {
+	was, is := o.podInputs(), o.Inputs
+	return was.ownSpecs != is.ownSpecs || was.spec != is.spec && was.generation != is.generation
+}
+
+// InputsToRecord returns the inputs to record on the StatefulSet with template t. The old record
+// stays as long as the old pod does, so an edit counts as one until it has rolled out.
+func (o *Observed) InputsToRecord(t *desired.Template) Inputs {
+	if o.Wanted != nil && t.Digest == o.Wanted.Template.Digest && !o.outdated() {
+		return o.Inputs
+	}
+	return o.podInputs()
+}

@@ -1,0 +1,121 @@
+package plan
+
+import (
+	"hash/fnv"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// Memory is the operator's state for one resource between reconciles. It is not persisted, and the
+// zero value is the state after a restart.
+type Memory struct {
+	// UID identifies the resource. A recreated resource starts with an empty Memory.
+	UID types.UID
+	// report is a hash of the last report annotation, and ReportSeen the time when it was first
+	// seen.
+	report     uint64
+	ReportSeen time.Time
+	// waited counts the consecutive reports that lacked the requested proof. counted is true if the
+	// current report is among them.
+	waited  int
+	counted bool
+	// FlattenSince is when the operator first began to wait for the sale before a stop, or zero.
+	FlattenSince time.Time
+	// InPlace is the fingerprint of the children when all of them were up to date, or 0.
+	InPlace uint64
+	// Ungrown is the reason why the volume cannot grow. UngrownAt identifies the attempt, by the
+	// resource's generation and the claim's resource version.
+	Ungrown, UngrownAt string
+	// Specs are the user's specs, as last read.
+	Specs UserSpecs
+	// ImageVolume is the last dry run of a template with an image volume.
+	ImageVolume ImageVolumeCheck
+}
+
+// Remember returns the Memory for the next reconcile.
+func Remember(o *Observed, p *Plan) Memory {
+	m := o.Memory
+	switch {
+	case p.Flattening && m.FlattenSince.IsZero():
+		m.FlattenSince = o.Now
+	case !p.Commands.Flatten:
+		m.FlattenSince = time.Time{}
+	}
+	return m
+}
+
+// sees records the report annotation, and reports whether it has changed.
+//
+// After a restart the operator cannot know how long the report has been there, so it trusts the
+// report's own timestamp. Otherwise a daemon that died while the operator was down would look alive
+// for one more staleness limit. If the daemon's clock is wrong, its next report corrects that.
+func (m *Memory) sees(s leaseReport, now time.Time) (another bool) {
+	sum := Hash(s.encoded)
+	switch {
+	case m.ReportSeen.IsZero():
+		m.ReportSeen = now
+		if s.report != nil && s.report.Time().Time.Before(now) {
+			m.ReportSeen = s.report.Time().Time
+		}
+	case sum != m.report:
+		m.ReportSeen = now
+	}
+	another = sum != m.report
+	m.report = sum
+	return another
+}
+
+// The ConfigMap with a user's specs does not carry our label, and watching every ConfigMap would
+// fill the cache. So the operator reads it when the resource changes, and otherwise every
+// SpecsRefresh. While it is missing or invalid, the user or a GitOps tool is probably fixing it,
+// and SpecsRetry applies.
+const (
+	SpecsRefresh = time.Minute
+	SpecsRetry   = 10 * time.Second
+)
+
+// UserSpecs is what the ConfigMap of spec.engine.specs held at the last read.
+type UserSpecs struct {
+	// Generation of the resource at that time.
+	Generation int64
+	Read       time.Time
+
+	UID             types.UID
+	ResourceVersion string
+	// Own is a hash of the ConfigMap's data.
+	Own uint64
+	// Set holds the user's specs and the bundled ones that they don't replace. It is nil if Err is
+	// set.
+	Set map[string]string
+	Err error
+}
+
+// Expires returns when the ConfigMap has to be read again.
+func (u *UserSpecs) Expires() time.Time {
+	if u.Err != nil {
+		return u.Read.Add(SpecsRetry)
+	}
+	return u.Read.Add(SpecsRefresh)
+}
+
+// ImageVolumeRetry is how long a failed imageVolumeCheck is cached. No watch event reports that a
+// feature gate was enabled.
+const ImageVolumeRetry = 30 * time.Second
+
+// ImageVolumeCheck is the cached result of the dry run of one pod template.
+type ImageVolumeCheck struct {
+	Digest string
+	At     time.Time
+	Err    error
+}
+
+// Hash returns a non-cryptographic hash (FNV-1a) of the texts and their boundaries.
+func Hash(texts ...string) uint64 {
+	h := fnv.New64a()
+	for _, text := range texts {
+		_, _ = h.Write([]byte(text))
+		_, _ = h.Write([]byte{0})
+	}
+	return h.Sum64()
+}

@@ -1,0 +1,139 @@
+package plan
+
+import (
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// Observed is everything that one reconcile knows. Decide and status.Compute are functions of it.
+type Observed struct {
+	TauDaemon *v1alpha1.TauDaemon
+	Now       time.Time
+
+	// Wanted is the rendered spec, forced to mode Live if LostLive is true. It is nil if WantedErr is
+	// set.
+	Wanted    *desired.Agent
+	WantedErr error
+	// Inputs are the user's inputs to Wanted.
+	Inputs Inputs
+	// Stop is the user's request to stop the agent, if any.
+	Stop StopOrder
+	// NoSlot is the reason why the agent got no rollout slot for a new version of the daemon, or nil.
+	NoSlot *Problem
+	// ImageRefused is the spec's image if the operator's settings don't allow it, else "".
+	ImageRefused string
+
+	// The children that are ours, or nil.
+	ServiceAccount *corev1.ServiceAccount
+	Role           *rbacv1.Role
+	RoleBinding    *rbacv1.RoleBinding
+	Service        *corev1.Service
+	NetworkPolicy  *networkingv1.NetworkPolicy
+	Lease          *coordinationv1.Lease
+	Claim          *corev1.PersistentVolumeClaim
+	StatefulSet    *appsv1.StatefulSet
+	// Applied is the template on the StatefulSet, without its Apply, or nil.
+	Applied *desired.Template
+	// ConfigMaps come without their data, which the cache does not hold.
+	ConfigMaps []corev1.ConfigMap
+	// Pod is the one that our StatefulSet controls, or nil.
+	Pod *corev1.Pod
+
+	// Taken names the foreign objects that have the name of a child, as "KIND NAME".
+	Taken []string
+	// Leaving names the children of an earlier resource of our name that are being deleted.
+	Leaving []string
+
+	// AccountUser names the other user of a Live resource's venue account, or is "".
+	AccountUser string
+
+	// ReportState is the daemon's report, and whether it is current.
+	ReportState ReportState
+	// HeadState is the witnessed ledger head, and the verdict on the reported one.
+	HeadState HeadState
+	// Memory is the state from the previous reconcile, updated with this reconcile's report.
+	Memory Memory
+}
+
+// ReadTemplate sets o.Applied from the StatefulSet. The cache holds only an outline of the
+// template, so Apply is left nil: see applier.whole in package controllers.
+func (o *Observed) ReadTemplate() {
+	if o.StatefulSet == nil {
+		return
+	}
+	if t, err := desired.ApprovedTemplate(o.StatefulSet); err == nil {
+		t.Apply = nil
+		o.Applied = t
+	}
+}
+
+// HasLease reports whether the resource owns a Lease.
+func (o *Observed) HasLease() bool {
+	return o.Lease != nil && metav1.IsControlledBy(o.Lease, o.TauDaemon)
+}
+
+// HasAccount reports whether the resource may keep that venue account without checking that it is
+// free. A live agent may if its Lease names the account. A paper agent has no claim to the account,
+// even if its Lease still names it.
+func (o *Observed) HasAccount(account string) bool {
+	return o.HasLease() && o.Lease.Labels[desired.LabelAccount] == account &&
+		(account == "" || o.TauDaemon.Status.Mode == v1alpha1.ModeLive)
+}
+
+// ObserveReport sets o.ReportState from the report on the Lease, and reports whether that report is
+// new.
+func (o *Observed) ObserveReport() (newReport bool) {
+	onLease := readReport(o.Lease)
+	newReport = o.Memory.sees(onLease, o.Now)
+	o.ReportState = judgeReport(o.TauDaemon, o.Lease, o.Pod, onLease, o.Memory.ReportSeen, o.Now)
+	return newReport
+}
+
+// ConfigMap returns the resource's ConfigMap with that name, or nil.
+func (o *Observed) ConfigMap(name string) *corev1.ConfigMap {
+	for i := range o.ConfigMaps {
+		if o.ConfigMaps[i].Name == name {
+			return &o.ConfigMaps[i]
+		}
+	}
+	return nil
+}
+
+// SlimPod returns the parts of pod that this package and package status read. The operator caches
+// only these.
+func SlimPod(pod *corev1.Pod) *corev1.Pod {
+	bare := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
+		CreationTimestamp: pod.CreationTimestamp, DeletionTimestamp: pod.DeletionTimestamp, OwnerReferences: pod.OwnerReferences,
+		Labels:      map[string]string{desired.LabelName: pod.Labels[desired.LabelName]},
+		Annotations: map[string]string{desired.AnnotationTemplateDigest: pod.Annotations[desired.AnnotationTemplateDigest]},
+	}}
+	bare.Spec.NodeName, bare.Status.Phase = pod.Spec.NodeName, pod.Status.Phase
+	waits := false
+	for _, c := range pod.Status.ContainerStatuses {
+		if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
+			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, State: c.State})
+		}
+		waits = waits || c.Name == desired.ContainerName && c.State.Waiting != nil
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.DisruptionTarget || c.Type == corev1.PodScheduled {
+			bare.Status.Conditions = append(bare.Status.Conditions, c)
+		}
+	}
+	for _, v := range pod.Spec.Volumes {
+		if waits && v.Name == desired.SecretsVolume { // see secretsNeeded in package status
+			bare.Spec.Volumes = []corev1.Volume{v}
+		}
+	}
+	return bare
+}

@@ -1,0 +1,102 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds all the rules for stopping an agent. StopOf determines whether it must stop, and
+// decideStop how. With Flatten the position is sold first, within FlattenLimit. With Keep it is
+// kept. If the pod is evicted before the sale, the next pod sells.
+//
+// With Flatten, a finalizer makes a deletion wait for the sale: see controllers/finalize.go. If the
+// user removes the finalizer, the daemon sells on its own when it sees its Lease being deleted: see
+// Loop.sellIfDeleted.
+//
+// A Live agent whose venue account belongs to another agent is stopped too: see decideStalled. An
+// agent that changes its mode or market stops until its next pod begins: see decideLedger. Nothing
+// else stops an agent.
+
+// FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
+// proceeds, and the position is kept.
+func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
+	return 2*time.Minute + desired.ConfirmationTime(td)
+}
+
+// StopOrder is a request to stop the agent, with its reason.
+type StopOrder struct {
+	// Why is "" if the agent should run.
+	Why string
+	// Flatten: the position is sold first.
+	Flatten bool
+}
+
+// StopOf returns the user's request to stop the agent, or zero. The stop annotation takes
+// precedence over the spec, and decides what happens to the position. Any value stops the agent,
+// because a typo must not leave it trading.
+func StopOf(td *v1alpha1.TauDaemon) StopOrder {
+	value, annotated := td.Annotations[v1alpha1.AnnotationStop]
+	s := StopOrder{Flatten: td.Spec.OnStop == v1alpha1.StopFlatten}
+	switch {
+	case annotated:
+		s.Flatten = value == string(v1alpha1.StopFlatten)
+		s.Why = fmt.Sprintf("until the annotation %s=%s is removed", v1alpha1.AnnotationStop, Clip(value, longestCommand))
+		if !s.Flatten && value != string(v1alpha1.StopKeep) {
+			s.Why += ", which means Keep: expected Keep or Flatten"
+		}
+	case td.Spec.Suspend:
+		s.Why = "while spec.suspend is true"
+	case !td.DeletionTimestamp.IsZero():
+		s.Why = "since the resource is being deleted"
+	default:
+		s.Flatten = false
+	}
+	return s
+}
+
+// decideStop decides whether the daemon runs. With Flatten the daemon sells its position before it
+// stops.
+func decideStop(o *Observed, p *Plan) {
+	if o.Stop.Why == "" {
+		p.Replicas = 1
+		return
+	}
+	// Between two pods, as when a node is drained, the next pod sells.
+	last := o.ReportState.Last
+	podComes := o.LiveReplicas() > 0 && (ShowsPosition(o.TauDaemon) || last != nil && !holdsNothing(last))
+	if !o.Stop.Flatten || o.Pod == nil && !podComes {
+		return
+	}
+	// The command stays as long as the pod exists, because a stopping daemon must not buy again.
+	p.Commands.Flatten = true
+	if o.StatefulSet == nil || o.LiveReplicas() == 0 || confirmedFlat(o.ReportState.Current()) {
+		return
+	}
+	switch report := o.ReportState.Current(); {
+	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
+		// The next pod would have nothing to sell.
+	case report != nil && report.Phase == v1alpha1.PhaseHalted:
+		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
+	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= FlattenLimit(o.TauDaemon):
+		p.GaveUp = fmt.Sprintf("the position was not sold within %s", FlattenLimit(o.TauDaemon))
+	default:
+		p.Flattening = true
+		p.Replicas = 1
+	}
+}
+
+// confirmedFlat reports whether the daemon has acknowledged the Flatten or Rest command and is
+// flat. A report from before the command does not count, because that daemon may be about to buy.
+func confirmedFlat(r *v1alpha1.Report) bool {
+	return r != nil && (r.Draining || r.Resting) && holdsNothing(r)
+}
+
+func holdsNothing(r *v1alpha1.Report) bool { return !r.OpenIntent && r.Position.Quantity == "0" }
+
+// ShowsPosition reports whether status shows an open position, as last reported.
+func ShowsPosition(td *v1alpha1.TauDaemon) bool {
+	return td.Status.Position != nil && td.Status.Position.Quantity != "0"
+}

@@ -1,0 +1,437 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds all the rules for replacing a pod. The template changes either because the user
+// edited the resource, or because a new operator brings a new version of the daemon. edit.go
+// distinguishes the two.
+//
+//	updatePolicy   after an edit                   for a new version of the daemon
+//	Automatic      immediately                     when flat with no open order, or after a day
+//	OnQuiet        when the agent is quiet         when the agent is quiet
+//	Manual         when the user deletes the pod   when the user deletes the pod
+//
+// An agent is quiet if it reports no position, no open order and no quarantine. Without a report,
+// it is quiet if it never ticked, or if its last daemon proved that it was flat. A daemon that
+// could not start and knows of no position is quiet too.
+//
+// With Automatic, a new version does not wait for a daemon that is halted, that fails to start, or
+// whose last update failed. A pod that is evicted during a wait comes back with the old template.
+// An edit that replaces the pod also installs a new version that was waiting.
+//
+// A new version rolls out to AgentsAtOnce agents at a time. If one becomes unhealthy with it, the
+// others keep their version, however long they have waited. Before a pod is deleted, its daemon is
+// set to reduce-only. A flat daemon must first acknowledge that in a report, except after an edit
+// with Automatic.
+//
+// Under every policy, the next pod has the new template in these cases:
+//
+//   - The user deletes the pod.
+//   - The agent is stopped and started again.
+//   - A live agent switches to paper. The operator replaces its pod, even with Manual, once the
+//     position is proven to be sold. All other edits wait for that: see decideLedger.
+//
+// Under every policy, the pod stays in these cases:
+//
+//   - The spec is invalid, or its image is not allowed.
+//   - The spec needs an image volume, and the cluster has none.
+//   - The volume claim does not fit the spec, or is being deleted.
+//   - A foreign object has the name of a child that the pod needs (NameTaken).
+//   - A paper agent is going live, and its venue account is in use (AccountInUse).
+//   - The API server rejects a child.
+//
+// The operator cannot predict that the next pod will lack a Secret or a node. Nothing else replaces
+// a pod. stop.go covers stopping one without a replacement.
+
+const (
+	// LongestWait is how long a new version of the daemon waits for an agent to sell its position.
+	LongestWait = 24 * time.Hour
+	// AgentsAtOnce is the number of rollout slots: how many agents update to a new version
+	// concurrently.
+	AgentsAtOnce = 3
+	// LongestStart is the progress deadline: how long a new version may take to report a healthy tick.
+	// A long ledger takes minutes to replay.
+	LongestStart = 10 * time.Minute
+)
+
+// whyNotReplace returns why the pod may not be replaced now, or nil if it may. An edit takes effect
+// according to spec.updatePolicy. A new version arrives unrequested, so even with Automatic it
+// waits until the agent is flat and has a rollout slot.
+//
+// A pod that the user deleted always gets the new template. A pod that was evicted, preempted or
+// lost with its node has the condition DisruptionTarget, and comes back with the approved template.
+// So does a pod that is gone before the operator saw it terminate.
+func whyNotReplace(o *Observed, p *Plan) *Problem {
+	policy := o.TauDaemon.Spec.UpdatePolicy
+	leaving := o.Pod != nil && !o.Pod.DeletionTimestamp.IsZero()
+	switch {
+	case leaving && (!disrupted(o.Pod) || o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest):
+		return nil
+	case policy == v1alpha1.UpdateManual:
+		return &Problem{v1alpha1.ReasonUpdateHeld, fmt.Sprintf("updatePolicy Manual: delete pod %s to run the new configuration",
+			desired.PodName(o.TauDaemon.Name))}
+	case policy == v1alpha1.UpdateAutomatic && !o.NewVersion():
+		return nil
+	}
+	if why := o.WhyNotInterrupt(); why != nil {
+		return why
+	}
+	if o.NoSlot != nil || o.refusedBefore() {
+		return o.NoSlot
+	}
+	// No buy may slip in between the last report and the pod's termination.
+	if r := o.ReportState.Current(); r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
+		p.Commands.Rest = true
+		reason := v1alpha1.ReasonUpdateHeld
+		if o.NewVersion() {
+			reason = o.UpdatingReason()
+		}
+		return &Problem{reason, "the daemon is ordered to buy nothing until its pod is replaced"}
+	}
+	return nil
+}
+
+// NewVersion reports whether the pod is outdated without an edit by the user: the operator was
+// upgraded, or has a different daemon image.
+func (o *Observed) NewVersion() bool {
+	return o.Wanted != nil && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
+}
+
+// WhyNotInterrupt returns why the agent's own state forbids a restart now, or nil. A pod that
+// cannot start may need the new template. So without a report, the agent may be restarted if it
+// never ticked, or if the previous daemon proved that it was flat.
+func (o *Observed) WhyNotInterrupt() *Problem {
+	r, automatic := o.ReportState.Current(), o.TauDaemon.Spec.UpdatePolicy == v1alpha1.UpdateAutomatic
+	reason, prefix, suffix := v1alpha1.ReasonUpdateHeld, "updatePolicy OnQuiet: ", ""
+	if automatic {
+		end := o.waitsSince().Add(LongestWait)
+		// A daemon that does not tick can't sell. It may need the new version, and so may one whose
+		// last update failed.
+		if !o.Now.Before(end) || o.UpdateFailed() || failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted {
+			return nil
+		}
+		reason, prefix = ReasonHoldsPosition, "a new version of the daemon is "
+		suffix = fmt.Sprintf("; from %s on the agent does not wait for that, and keeps its position", end.UTC().Format(time.RFC3339))
+	}
+	why := ""
+	switch {
+	case o.neverTicked():
+	case o.ReportState.Verdict == ReportOldPod && o.provesFlat(o.ReportState.Last):
+	case r == nil:
+		why = "waiting for a report of the daemon: " + o.ReportState.Detail
+	case r.Position.Quantity == "": // the daemon could not start
+	case r.Position.Quantity != "0":
+		why = fmt.Sprintf("waiting for the position of %s to be sold", r.Position.Quantity)
+	case r.OpenIntent:
+		why = "waiting for the outcome of an order"
+	case r.Quarantine.Active && !automatic:
+		why = fmt.Sprintf("waiting for the end of quarantine %s (%s)", r.Quarantine.Incident, r.Quarantine.Reason)
+	}
+	if why == "" {
+		return nil
+	}
+	if !automatic && o.Pod != nil && (r == nil || r.Phase == v1alpha1.PhaseHalted) {
+		suffix = "; to go on without that, delete pod " + o.Pod.Name
+	}
+	return &Problem{reason, prefix + why + suffix}
+}
+
+// waitsSince returns the time since which the pod has been outdated. It is stored in status, so it
+// survives an operator restart.
+func (o *Observed) waitsSince() time.Time {
+	if c := o.UpToDateBefore(); c != nil && c.Status == metav1.ConditionFalse {
+		return c.LastTransitionTime.Time
+	}
+	return o.Now.Truncate(time.Second)
+}
+
+// UpToDateBefore returns the UpToDate condition from the previous reconcile, or nil.
+func (o *Observed) UpToDateBefore() *metav1.Condition {
+	return meta.FindStatusCondition(o.TauDaemon.Status.Conditions, v1alpha1.ConditionUpToDate)
+}
+
+// UpdateFailed reports whether the agent became unhealthy with the version that it runs.
+func (o *Observed) UpdateFailed() bool {
+	c := o.UpToDateBefore()
+	return c != nil && c.Reason == ReasonUpdateFailed
+}
+
+// refusedBefore reports whether the API server rejected a child in the previous reconcile. If so,
+// this reconcile only retries: it neither sets the daemon to reduce-only nor deletes the pod.
+func (o *Observed) refusedBefore() bool {
+	c := o.UpToDateBefore()
+	return c != nil && c.Reason == ReasonApplyRefused
+}
+
+// Progressing reports whether the UpToDate condition c shows a new version that has not been
+// healthy yet. c may be nil.
+func Progressing(c *metav1.Condition) bool {
+	return c != nil && (c.Reason == ReasonUpdating || c.Reason == ReasonUpdatingUnhealthy || c.Reason == ReasonUpdateFailed)
+}
+
+// WasUnhealthy reports whether the agent was unhealthy before it got the new version. Its health is
+// then no evidence about that version. The reason of UpToDate preserves this across operator
+// restarts.
+func (o *Observed) WasUnhealthy() bool {
+	if c := o.UpToDateBefore(); Progressing(c) {
+		return c.Reason == ReasonUpdatingUnhealthy
+	}
+	return !meta.IsStatusConditionTrue(o.TauDaemon.Status.Conditions, v1alpha1.ConditionHealthy)
+}
+
+// UpdatingReason returns the reason of UpToDate while a new version rolls out to the agent.
+func (o *Observed) UpdatingReason() string {
+	if o.WasUnhealthy() {
+		return ReasonUpdatingUnhealthy
+	}
+	return ReasonUpdating
+}
+
+// failsToRun reports whether the daemon's container is stuck, as after crashes or for an image that
+// can't be pulled.
+func failsToRun(pod *corev1.Pod) bool {
+	return pod != nil && slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		return c.Name == desired.ContainerName && Stuck(c.State.Waiting)
+	})
+}
+
+// Stuck reports whether a container is waiting for something other than its normal startup.
+func Stuck(w *corev1.ContainerStateWaiting) bool {
+	return w != nil && w.Reason != "ContainerCreating" && w.Reason != "PodInitializing"
+}
+
+func disrupted(pod *corev1.Pod) bool {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
+			return true
+		}
+	}
+	return false
+}
+
+// decideTemplate chooses between the wanted and the approved template. With OnDelete a recreated
+// pod takes the template that is there. So the wanted one is applied only when the pod may be
+// replaced, and until then the approved one is applied again.
+func decideTemplate(o *Observed, p *Plan) {
+	if o.StatefulSet == nil {
+		if o.Wanted != nil && p.Waiting == "" && !o.wouldLoseLedger() {
+			p.Template = o.Wanted.Template
+		}
+		p.Commands.Rest = o.LostLive()
+		return
+	}
+	if o.mode() == v1alpha1.ModeLive && o.ledger() != desired.LedgerFolder(o.TauDaemon) { // also while the resource is stalled
+		p.Commands.Rest = true
+		p.Commands.Flatten = p.Commands.Flatten || o.TauDaemon.Spec.OnStop == v1alpha1.StopFlatten
+	}
+	if p.Frozen && o.LiveReplicas() == 0 {
+		p.Replicas = 0
+	}
+	if o.Wanted == nil || p.Frozen {
+		p.Template = o.Approved()
+		return
+	}
+	if o.changesLedger() {
+		decideLedger(o, p)
+		return
+	}
+	wanted := o.Wanted.Template
+	p.Template = wanted
+	if !o.outdated() {
+		return
+	}
+	if p.Held = whyNotReplace(o, p); p.Held != nil {
+		if approved := o.Approved(); approved != nil {
+			p.Template = approved
+		}
+		return
+	}
+	if o.refusedBefore() {
+		return // retry the template; the daemon keeps trading until it is accepted
+	}
+	p.Commands.Rest = o.Pod != nil // no buy in the last seconds of a pod
+	// The pod is deleted only after the StatefulSet controller has seen the new template. Otherwise
+	// the controller might create the next pod from the old one, and the pod would be replaced
+	// twice.
+	applied := o.Applied != nil && o.Applied.Digest == wanted.Digest
+	seen := applied && o.StatefulSet.Status.ObservedGeneration >= o.StatefulSet.Generation
+	if seen && o.Pod != nil && o.PodDigest() != wanted.Digest && p.Replicas > 0 && !p.Flattening && o.Pod.DeletionTimestamp.IsZero() {
+		p.DeletePod = o.Pod.UID
+	}
+}
+
+// decideLedger switches the agent to another mode or market. Each has its own ledger, so the old
+// daemon stops before the next one starts. A live daemon becomes reduce-only, and stops only when
+// its position is sold, because no other daemon would know about that position.
+func decideLedger(o *Observed, p *Plan) {
+	p.Template = o.Approved()
+	if o.mode() == v1alpha1.ModeLive {
+		if why := o.holdsLive(); why != "" {
+			p.Held = &Problem{v1alpha1.ReasonChangingMode,
+				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.wayToPaper()}
+			return
+		}
+	} else if o.Pod != nil {
+		if p.Held = whyNotReplace(o, p); p.Held != nil {
+			return
+		}
+	}
+	if !o.nothingRuns() {
+		p.Replicas = 0
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod stops, and the next one has the ledger %s", o.Wanted.Template.Ledger)}
+		return
+	}
+	if o.wouldLoseLedger() {
+		p.Replicas = 0
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins when PersistentVolumeClaim %s no longer belongs to "+
+			"the resource, so that the live ledger outlives it", o.Claim.Name)}
+		return
+	}
+	p.Template, p.NewLedger = o.Wanted.Template, true
+	if p.TellDaemon = (v1alpha1.Witnessed{}); o.HeadState.anchorOf(p.Template.Ledger) != nil {
+		p.TellDaemon = headOf(o.HeadState.anchorOf(p.Template.Ledger), Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger))
+	}
+}
+
+// wayToPaper returns the rest of the message about waiting for mode Paper, including how to end the
+// wait.
+func (o *Observed) wayToPaper() string {
+	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
+		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
+	switch r := o.ReportState.Current(); {
+	case o.Stop.Why != "":
+		return ". The agent is stopped " + o.Stop.Why + runAgain
+	case r == nil || r.Phase != v1alpha1.PhaseRunning:
+		return runAgain
+	}
+	return ". Other edits wait too"
+}
+
+// LostLive reports whether the StatefulSet was deleted while a live agent was waiting to sell its
+// position and switch to paper. The live daemon is then recreated first, and decideLedger
+// continues.
+func (o *Observed) LostLive() bool {
+	td := o.TauDaemon
+	return o.StatefulSet == nil && td.Status.Mode == v1alpha1.ModeLive && td.Spec.Mode != v1alpha1.ModeLive && o.holdsLive() != ""
+}
+
+// holdsLive returns why the live agent may still hold or open a position, or "".
+func (o *Observed) holdsLive() string {
+	r := o.ReportState.Last
+	if o.Pod != nil {
+		r = o.ReportState.Current()
+	}
+	switch known := o.TauDaemon.Status.Position; {
+	case o.neverTicked():
+		return ""
+	case r == nil && o.Pod != nil:
+		return o.ReportState.Detail
+	case r == nil && known != nil && known.Quantity != "0":
+		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
+	case r == nil:
+		return "the last report of the daemon is lost"
+	case r.Position.Quantity == "":
+		return fmt.Sprintf("the daemon does not know what it holds, since it could not start (%s)", r.Reason)
+	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
+		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
+	case !holdsNothing(r):
+		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
+	case !o.provesFlat(r):
+		return "the daemon has not confirmed yet that it holds nothing"
+	}
+	return ""
+}
+
+// provesFlat reports whether r shows that the agent is flat and cannot have bought since. A daemon
+// does not report a buy immediately. So r must come from a daemon that has stopped buying, and no
+// later daemon may have acquired the Lease.
+func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
+	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
+}
+
+// leaseTakenAfter reports whether a daemon with a later epoch acquired the Lease.
+func (o *Observed) leaseTakenAfter(epoch int64) bool {
+	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
+}
+
+// neverTicked reports whether no daemon of this mode and market got as far as a tick, for example
+// because of a missing Secret or a wrong account. Then there is no position to wait for. A daemon
+// that acquired the Lease and has not reported since may have ticked.
+func (o *Observed) neverTicked() bool {
+	s, epoch := &o.TauDaemon.Status, desired.Epoch(o.TauDaemon)
+	ticked := s.Position != nil || o.HeadState.fromStatus(s.Ledger, o.ledger()) != nil
+	if s.Ledger == nil && (o.HeadState.Before != nil || o.HeadState.BeforeErr != nil) {
+		ticked = true // an earlier resource of this name left the ledger, perhaps with a position
+	}
+	if last := o.ReportState.Last; last != nil {
+		epoch, ticked = max(epoch, last.Epoch), ticked || last.Position.Quantity != ""
+	}
+	return !ticked && o.Lease != nil && !o.leaseTakenAfter(epoch)
+}
+
+// nothingRuns reports whether the agent has no pod, and will get none.
+func (o *Observed) nothingRuns() bool {
+	s := o.StatefulSet
+	return o.Pod == nil && o.LiveReplicas() == 0 && s.Status.Replicas == 0 && s.Status.ObservedGeneration >= s.Generation
+}
+
+// wouldLoseLedger reports whether a live ledger would start on a volume that is deleted with the
+// resource. The start waits until applier.growClaim in package controllers has removed the claim's
+// owner reference.
+func (o *Observed) wouldLoseLedger() bool {
+	begins := desired.ModeOf(o.Wanted.Template.Ledger) == v1alpha1.ModeLive && o.TauDaemon.Status.Mode != v1alpha1.ModeLive
+	return begins && o.Claim != nil && metav1.IsControlledBy(o.Claim, o.TauDaemon)
+}
+
+// changesLedger reports whether the spec requests a mode or market other than the running one.
+func (o *Observed) changesLedger() bool {
+	return o.Applied != nil && o.Wanted != nil && o.Applied.Ledger != o.Wanted.Template.Ledger
+}
+
+// outdated reports whether the current or next pod would not use the wanted template.
+func (o *Observed) outdated() bool {
+	wanted := o.Wanted.Template.Digest
+	if o.Pod != nil {
+		return o.PodDigest() != wanted
+	}
+	// If no pod runs and none is requested, there is nothing to replace.
+	return o.LiveReplicas() > 0 && (o.Applied == nil || o.Applied.Digest != wanted)
+}
+
+// Approved returns the last approved template. It returns nil if the record of that template or its
+// ConfigMap was removed, so that it cannot be applied again.
+func (o *Observed) Approved() *desired.Template {
+	if o.Applied == nil || o.ConfigMap(o.Applied.ConfigMap) == nil {
+		return nil
+	}
+	return o.Applied
+}
+
+// PodDigest returns the digest of the template that the pod was made from, or "" without a pod.
+func (o *Observed) PodDigest() string {
+	if o.Pod == nil {
+		return ""
+	}
+	return o.Pod.Annotations[desired.AnnotationTemplateDigest]
+}
+
+// ProgressTimeLeft returns the time that a new version has left for its first report. It is
+// negative after the deadline.
+func (o *Observed) ProgressTimeLeft() time.Duration {
+	if o.Pod == nil {
+		return LongestStart
+	}
+	return LongestStart - o.Now.Sub(o.Pod.CreationTimestamp.Time)
+}

@@ -1,0 +1,34 @@
+package status
+
+import (
+	"errors"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// Result is the outcome of applying a plan.
+type Result struct {
+	// Wrote: at least one write request was sent.
+	Wrote bool
+	// Refused is a permanent rejection by the API server, or nil.
+	Refused *plan.Problem
+	// Ungrown is the reason why the volume was not expanded to the requested size, or "".
+	Ungrown string
+	// Events describe the actions taken. Other Events come from Transitions.
+	Events []Event
+	// Err joins all errors.
+	Err error
+}
+
+// IsConflict reports whether err consists only of write conflicts (Conflict or AlreadyExists).
+// Those are not failures: the next reconcile sees the other writer's change.
+func IsConflict(err error) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return !slices.ContainsFunc(joined.Unwrap(), func(err error) bool { return !IsConflict(err) })
+	}
+	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err)
+}
