@@ -16,7 +16,7 @@ type forgetful struct{ asked int }
 
 func (*forgetful) WantsHistory() bool { return false }
 
-func (f *forgetful) Ask(context.Context, *strategy.Question) core.Proposal {
+func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 	if f.asked++; f.asked%2 == 0 {
 		return core.Proposal{Missing: "it slept"}
 	}
@@ -34,7 +34,7 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 		t.Errorf("expected %+v, found %+v", want, s.Strategy)
 	}
 	text, err := json.Marshal(s)
-	if err != nil || len(s.Trips) > 0 || strings.Contains(string(text), "null") {
+	if err != nil || len(s.Trades) > 0 || strings.Contains(string(text), "null") {
 		t.Errorf("expected no trips and no null, found %s, %v", text, err)
 	}
 }

@@ -141,13 +141,13 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if o.Watch != nil {
 		o.Watch.Hold = c.Economics.TradeQty
 	}
-	person := &person{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
+	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
-		Config: c, Specs: specs, Gather: f.gather, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Tenure: person,
+		Config: c, Specs: specs, Gather: f.gather, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Leadership: user,
 		Clock: f.clock(), Log: logr.Discard(),
 		OnTick: func(obs *core.Observation, d *core.Decision, s *core.State) {
 			book.tick(obs, d, s)
-			person.look(s, obs.MS)
+			user.look(s, obs.MS)
 		},
 		NewVenue: func(*core.State, bool) (venue.Venue, error) { return book.over(paperVenue(c, f)), nil },
 		Boot:     core.Boot{Version: o.Version, Name: c.Name, BootID: "backtest", Mode: string(c.Mode), Specs: o.Specs},
@@ -160,13 +160,13 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		if program, ok := o.Strategy.(interface{ Ended() string }); ok && !o.RestartStrategy {
 			exited = program.Ended()
 		}
-		return exited == "" && person.ended == "" && f.beat()
+		return exited == "" && user.ended == "" && f.beat()
 	}
 	// The recording's digest is in the last record, not in the first. So no record depends on data
 	// that was unknown at its time.
 	end := func() string {
-		if person.ended != "" {
-			return person.ended + "; recording " + o.Data.Digest
+		if user.ended != "" {
+			return user.ended + "; recording " + o.Data.Digest
 		}
 		return "end of the recording " + o.Data.Digest
 	}
@@ -180,7 +180,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err != nil {
 		return nil, err
 	}
-	s.Ended, s.Releases = person.ended, person.releases
+	s.Ended, s.Releases = user.ended, user.releases
 	if s.Hold, err = hold(ctx, c, o.Data); err != nil {
 		return nil, err
 	}

@@ -118,7 +118,7 @@ func lines(t testing.TB, dir string) (all []string) {
 func TestARunWorkedOutByHand(t *testing.T) {
 	want := backtest.Summary{
 		Ticks: 17, FreshTicks: 14, QuarantinedTicks: 5, Buys: 3, Sells: 2, Won: 2,
-		Trips: []backtest.Trip{
+		Trades: []backtest.Trade{
 			{
 				EntryTick: 3, EntryMS: 1700000002000, ExitTick: 5, ExitMS: 1700000004000, Qty: val("2"), Entry: val("101.0505"), Exit: val("103.948"),
 				// The reference prices are 100 and 103.
@@ -133,7 +133,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 				Reason: "stale", Forced: true,
 			},
 		},
-		Exits: []backtest.Exits{{Reason: "stale", Trips: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trips: 1, Won: 1,
+		Exits: []backtest.Exits{{Reason: "stale", Trades: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trades: 1, Won: 1,
 			Net: val("5.157107")}},
 		// Gas: two actions a trip, the third buy, and the burn.
 		PnL: backtest.PnL{Gross: val("8"), Costs: backtest.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},
@@ -148,7 +148,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 	for _, kind := range []backtest.Kind{backtest.Trades, backtest.Candles} {
 		t.Run(string(kind), func(t *testing.T) {
 			if kind == backtest.Candles { // the candle that ends the gap says its open when it begins, a tick earlier
-				want.Trips[1].ExitTick, want.Trips[1].ExitMS, want.ExposureBps = 12, 1700000011000, 7*10_000/17
+				want.Trades[1].ExitTick, want.Trades[1].ExitMS, want.ExposureBps = 12, 1700000011000, 7*10_000/17
 			}
 			got := run(t, byHand(t, "max_age_ms = 3000", "max_age_ms = 1000"), readFile(t, "testdata/"+string(kind)+".csv"),
 				filepath.Join(t.TempDir(), "ledger"))
@@ -166,16 +166,16 @@ func TestARunWorkedOutByHand(t *testing.T) {
 
 // strip returns copies of the trips without their unexported counts.
 func strip(s backtest.Summary) backtest.Summary {
-	trips := make([]backtest.Trip, len(s.Trips))
-	for i := range s.Trips {
-		from, to := reflect.ValueOf(s.Trips[i]), reflect.ValueOf(&trips[i]).Elem()
+	trades := make([]backtest.Trade, len(s.Trades))
+	for i := range s.Trades {
+		from, to := reflect.ValueOf(s.Trades[i]), reflect.ValueOf(&trades[i]).Elem()
 		for f := range from.NumField() {
 			if to.Field(f).CanSet() {
 				to.Field(f).Set(from.Field(f))
 			}
 		}
 	}
-	s.Trips = trips
+	s.Trades = trades
 	return s
 }
 
@@ -322,9 +322,9 @@ func TestTheAccountsMeetTheLedgersOwn(t *testing.T) {
 		if p.Net != p.Gross-p.Fees-p.Slippage-p.Gas || s.EquityEnd != s.EquityStart+p.Net-s.Burned {
 			r.Fatalf("%+v, equity %s to %s, burned %s", p, s.EquityStart, s.EquityEnd, s.Burned)
 		}
-		for _, trip := range s.Trips {
-			if trip.Net != trip.Gross-trip.Fees-trip.Slippage-trip.Gas || trip.ExitTick <= trip.EntryTick {
-				r.Fatalf("%+v", trip)
+		for _, trade := range s.Trades {
+			if trade.Net != trade.Gross-trade.Fees-trade.Slippage-trade.Gas || trade.ExitTick <= trade.EntryTick {
+				r.Fatalf("%+v", trade)
 			}
 		}
 	})

@@ -67,7 +67,7 @@ func BenchmarkBacktestDay(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			config := dayConfig(b, "target_bps = 100", "target_bps = 10", "band_bps = 0", "band_bps = "+c.band)
 			defer debug.SetGCPercent(debug.SetGCPercent(200)) // as the command does
-			spent, ticks, trips := processor(b), uint64(0), 0
+			spent, ticks, trades := processor(b), uint64(0), 0
 			for b.Loop() {
 				o := backtest.Options{Config: config, Data: data, Specs: bundled(b), ReleaseAfter: time.Minute}
 				if c.recorded {
@@ -77,12 +77,12 @@ func BenchmarkBacktestDay(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				ticks, trips = ticks+s.Ticks, trips+len(s.Trips)
+				ticks, trades = ticks+s.Ticks, trades+len(s.Trades)
 			}
 			used := processor(b) - spent
 			b.ReportMetric(float64(ticks)/used.Seconds(), "ticks/cpu-s")
 			b.ReportMetric(float64(ticks)/b.Elapsed().Seconds(), "ticks/s")
-			b.ReportMetric(float64(trips)/float64(b.N), "trips")
+			b.ReportMetric(float64(trades)/float64(b.N), "trips")
 		})
 	}
 }

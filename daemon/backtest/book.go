@@ -17,15 +17,15 @@ import (
 // book keeps the accounts of a run beside the loop. It decides nothing. It sees each tick, and
 // each answer of the venue.
 type book struct {
-	start   fixed.Value // the cash at the beginning
-	done    []done      // at the venue since the last tick
-	costs   Costs
-	trips   []Trip
-	open    *Trip
-	buys    int
-	sells   int
-	refused int
-	answers Answers // of the strategy
+	start    fixed.Value // the cash at the beginning
+	done     []done      // at the venue since the last tick
+	costs    Costs
+	trades   []Trade
+	open     *Trade
+	buys     int
+	sells    int
+	rejected int
+	answers  Answers // of the strategy
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -50,7 +50,7 @@ type done struct {
 
 func newBook(c *config.Config, p *picture.Picture) *book {
 	cash := c.Venue.Paper.QuoteBalance
-	return &book{start: cash, peak: cash, trips: []Trip{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
+	return &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
 		picture: p}
 }
 
@@ -156,20 +156,20 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	if did.Side == core.Burn {
 		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
 		if did.Result == core.Filled {
-			if n := len(b.trips); n > 0 {
-				b.trips[n-1].Burned = m.add(b.trips[n-1].Burned, did.Qty)
+			if n := len(b.trades); n > 0 {
+				b.trades[n-1].Burned = m.add(b.trades[n-1].Burned, did.Qty)
 			}
 			b.remember(did, b.lastPrice)
 		}
 		return
 	}
 	if len(did.Fills) == 0 && !did.more {
-		b.refused++
+		b.rejected++
 		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
 		return
 	}
 	if b.open == nil {
-		b.open = &Trip{EntryTick: tick, EntryMS: ms}
+		b.open = &Trade{EntryTick: tick, EntryMS: ms}
 	}
 	t := b.open
 	t.Costs.Gas = m.add(t.Costs.Gas, did.Gas)
@@ -200,7 +200,7 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	t.Entry, t.Exit = m.keep(fixed.MulDiv(t.paid, fixed.One, t.Qty, fixed.Ceil)), m.keep(fixed.MulDiv(t.got, fixed.One, t.sold, fixed.Floor))
 	t.Net = m.sub(t.Gross, t.Costs.total(&m))
 	b.costs.plus(&t.Costs, &m)
-	b.trips, b.open = append(b.trips, *t), nil
+	b.trades, b.open = append(b.trades, *t), nil
 }
 
 // remember marks an order in the picture.
@@ -217,15 +217,15 @@ func (b *book) summary(d *Data) (*Summary, error) {
 		Data: DataSummary{Kind: d.Kind, Rows: len(d.Rows), Digest: d.Digest, SpacingMS: d.SpacingMS, FirstMS: d.Rows[0].MS,
 			LastMS: d.Rows[len(d.Rows)-1].MS},
 		Ticks: b.ticks, FreshTicks: b.fresh, QuarantinedTicks: b.quarantined,
-		Buys: b.buys, Sells: b.sells, RefusedOrders: b.refused, Trips: b.trips,
+		Buys: b.buys, Sells: b.sells, RejectedOrders: b.rejected, Trades: b.trades,
 		Burned: b.last.Burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
-		OpenQty: b.last.Position.Qty, EquityStart: b.start, Exits: exits(b.trips), Quarantines: []Quarantines{},
+		OpenQty: b.last.Position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
 	}
 	if b.answers.Asked > 0 {
 		s.Strategy = &b.answers
 	}
 	s.PnL.Costs = b.costs
-	for _, t := range b.trips {
+	for _, t := range b.trades {
 		s.PnL.Gross = m.add(s.PnL.Gross, t.Gross)
 		if t.Net > 0 {
 			s.Won++
@@ -267,22 +267,22 @@ func (b *book) notes(s *Summary, m *checked) (notes []string) {
 }
 
 // exits groups trips by the reason of their exit, the most frequent first.
-func exits(trips []Trip) []Exits {
+func exits(trades []Trade) []Exits {
 	all := []Exits{}
-	for i := range trips {
-		t := &trips[i]
+	for i := range trades {
+		t := &trades[i]
 		at := slices.IndexFunc(all, func(e Exits) bool { return e.Reason == t.Reason })
 		if at < 0 {
 			at, all = len(all), append(all, Exits{Reason: t.Reason})
 		}
 		e := &all[at]
-		e.Trips++
+		e.Trades++
 		e.Net += t.Net // a part of the sum that summary checks
 		if t.Net > 0 {
 			e.Won++
 		}
 	}
-	slices.SortFunc(all, func(x, y Exits) int { return cmp.Or(cmp.Compare(y.Trips, x.Trips), cmp.Compare(x.Reason, y.Reason)) })
+	slices.SortFunc(all, func(x, y Exits) int { return cmp.Or(cmp.Compare(y.Trades, x.Trades), cmp.Compare(x.Reason, y.Reason)) })
 	return all
 }
 

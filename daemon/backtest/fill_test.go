@@ -54,8 +54,8 @@ func TestAnOrderMeetsTheNextPrice(t *testing.T) {
 			}
 			late := buyer(t, "slippage_bps = 0", fmt.Sprintf("slippage_bps = 0\nlatency_ms = %d", c.latency))
 			s := run(t, late, read(t, csv.String()), t.TempDir())
-			if len(s.Trips) == 0 || s.Trips[0].Entry != val(c.want) {
-				t.Fatalf("expected a buy at %s, found %+v", c.want, s.Trips)
+			if len(s.Trades) == 0 || s.Trades[0].Entry != val(c.want) {
+				t.Fatalf("expected a buy at %s, found %+v", c.want, s.Trades)
 			}
 		})
 	}

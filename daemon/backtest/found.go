@@ -25,7 +25,7 @@ func (f *Found) Print(w io.Writer) error {
 		if h.Ended > 0 {
 			drawdown += "*"
 		}
-		cells(slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{signed(h.Net), signed(h.Hold), strconv.Itoa(h.Trips),
+		cells(slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{signed(h.Net), signed(h.Hold), strconv.Itoa(h.Trades),
 			strconv.Itoa(h.Won), drawdown, signed(c.Searched.Net)})...)
 	}
 	if err := t.Flush(); err != nil {
@@ -60,7 +60,7 @@ func (f *Found) WriteCSV(w io.Writer) error {
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
 		for _, r := range []*Result{&t.HeldOut, &t.Searched} {
-			row = append(row, r.Net.String(), r.Hold.String(), strconv.Itoa(r.Trips), strconv.Itoa(r.Won),
+			row = append(row, r.Net.String(), r.Hold.String(), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended))
 		}
 		_ = c.Write(row)

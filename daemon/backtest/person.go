@@ -9,10 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
-// person stands in for whoever looks at a quarantine that does not end by itself, such as that of a
+// simulatedUser stands in for the user who handles a manual quarantine, such as that of a
 // drawdown limit. The person releases the quarantine after a pause. Without a pause, the run
 // ends as soon as nothing is held.
-type person struct {
+type simulatedUser struct {
 	*lease.Unfenced
 	pause time.Duration
 
@@ -24,10 +24,12 @@ type person struct {
 }
 
 // Commands returns the release, as an operator would give it.
-func (p *person) Commands() v1alpha1.Commands { return v1alpha1.Commands{Acknowledge: p.released} }
+func (p *simulatedUser) Commands() v1alpha1.Commands {
+	return v1alpha1.Commands{Acknowledge: p.released}
+}
 
 // look is called after each tick.
-func (p *person) look(s *core.State, ms int64) {
+func (p *simulatedUser) look(s *core.State, ms int64) {
 	q := &s.Quarantine
 	if !q.Active || !q.Manual {
 		return

@@ -35,8 +35,8 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 	if s.Data.SpacingMS != day.Milliseconds() {
 		t.Fatalf("%+v", s.Data)
 	}
-	if len(s.Trips) < 100 || s.Ticks < uint64(len(recorded.Rows)) || s.FreshTicks == s.Ticks {
-		t.Errorf("%d trips in %d ticks, %d of them fresh: expected a market that trades, and stale weekends", len(s.Trips), s.Ticks, s.FreshTicks)
+	if len(s.Trades) < 100 || s.Ticks < uint64(len(recorded.Rows)) || s.FreshTicks == s.Ticks {
+		t.Errorf("%d trips in %d ticks, %d of them fresh: expected a market that trades, and stale weekends", len(s.Trades), s.Ticks, s.FreshTicks)
 	}
 	replayAll(t, dir)
 }
@@ -63,7 +63,7 @@ func TestRecordedMarkets(t *testing.T) {
 			}
 			dir := t.TempDir()
 			s := run(t, byHand(t, m.changes...), readFile(t, file), dir)
-			if len(s.Trips) == 0 || s.EquityEnd != s.EquityStart+s.PnL.Net-s.Burned {
+			if len(s.Trades) == 0 || s.EquityEnd != s.EquityStart+s.PnL.Net-s.Burned {
 				t.Errorf("%+v", s.PnL)
 			}
 			replayAll(t, dir)

@@ -34,7 +34,7 @@ func Report(w io.Writer, name string, s *Summary, p *picture.Picture) error {
 	if err != nil {
 		return err
 	}
-	trips, err := s.tripTable()
+	trades, err := s.tradeTable()
 	if err != nil {
 		return err
 	}
@@ -45,8 +45,8 @@ func Report(w io.Writer, name string, s *Summary, p *picture.Picture) error {
 		"{{ended}}", s.endedEarly(),
 		"{{cards}}", cards,
 		"{{facts}}", s.facts(),
-		"{{count}}", strconv.Itoa(len(s.Trips)),
-		"{{trips}}", trips,
+		"{{count}}", strconv.Itoa(len(s.Trades)),
+		"{{trips}}", trades,
 		"{{notes}}", s.noteList(),
 		"{{exits}}", s.exitTable(),
 		"{{origin}}", s.origin(),
@@ -61,12 +61,12 @@ func Report(w io.Writer, name string, s *Summary, p *picture.Picture) error {
 // cards returns the figures at the top of the page.
 func (s *Summary) cards() (string, error) {
 	var m checked
-	trips := fmt.Sprintf("%d won", s.Won)
+	trades := fmt.Sprintf("%d won", s.Won)
 	if s.OpenQty > 0 {
-		trips += fmt.Sprintf(", %s still open", s.OpenQty)
+		trades += fmt.Sprintf(", %s still open", s.OpenQty)
 	}
-	if s.RefusedOrders > 0 {
-		trips += fmt.Sprintf(", %d orders refused", s.RefusedOrders)
+	if s.RejectedOrders > 0 {
+		trades += fmt.Sprintf(", %d orders refused", s.RejectedOrders)
 	}
 	var b strings.Builder
 	card := func(name, class, figure, small string) {
@@ -76,7 +76,7 @@ func (s *Summary) cards() (string, error) {
 	card("Buy and hold", direction(s.Hold.Net), signed(s.Hold.Net), fmt.Sprintf("%s, from %s to %s", s.Hold.Qty, s.Hold.Entry, s.Hold.Exit))
 	card("Gross", "", signed(s.PnL.Gross), "at the prices of the decisions, before all costs")
 	card("Costs", "", s.PnL.total(&m).String(), fmt.Sprintf("fees %s<br>slippage %s<br>gas %s", s.PnL.Fees, s.PnL.Slippage, s.PnL.Gas))
-	card("Round trips", "", strconv.Itoa(len(s.Trips)), trips)
+	card("Round trips", "", strconv.Itoa(len(s.Trades)), trades)
 	card("Max drawdown", "", percent(s.MaxDrawdownBps), s.MaxDrawdown.String()+" at most")
 	return b.String(), m.err
 }
@@ -139,15 +139,15 @@ func (s *Summary) exitTable() string {
 	var b strings.Builder
 	b.WriteString("<table class=\"exits\">\n<thead><tr><th class=\"l\">sold by</th><th>trips</th><th>won</th><th>net</th></tr></thead>\n<tbody>\n")
 	for _, e := range s.Exits {
-		fmt.Fprintf(&b, "<tr><td class=\"l\">%s</td><td>%d</td><td>%d</td><td class=\"%s\">%s</td></tr>\n", html.EscapeString(e.Reason), e.Trips,
+		fmt.Fprintf(&b, "<tr><td class=\"l\">%s</td><td>%d</td><td>%d</td><td class=\"%s\">%s</td></tr>\n", html.EscapeString(e.Reason), e.Trades,
 			e.Won, direction(e.Net), signed(e.Net))
 	}
 	b.WriteString("</tbody></table>")
 	return b.String()
 }
 
-// tripColumns are the columns of the table of trips. Columns with text are aligned to the left.
-var tripColumns = []struct {
+// tradeColumns are the columns of the table of trips. Columns with text are aligned to the left.
+var tradeColumns = []struct {
 	name string
 	left bool
 }{
@@ -155,8 +155,8 @@ var tripColumns = []struct {
 	{"sold at", false}, {"gross", false}, {"costs", false}, {"burned", false},
 }
 
-func (s *Summary) tripTable() (string, error) {
-	if len(s.Trips) == 0 {
+func (s *Summary) tradeTable() (string, error) {
+	if len(s.Trades) == 0 {
 		return "<p>No position was opened and closed.</p>", nil
 	}
 	var m checked
@@ -168,12 +168,12 @@ func (s *Summary) tripTable() (string, error) {
 		b.WriteString("<" + tag + class + ">" + text + "</" + tag + ">")
 	}
 	left := func(i int) string {
-		if tripColumns[i].left {
+		if tradeColumns[i].left {
 			return "l"
 		}
 		return ""
 	}
-	columns := tripColumns
+	columns := tradeColumns
 	if s.Burned == 0 {
 		columns = columns[:len(columns)-1] // the last one is for burns
 	}
@@ -182,7 +182,7 @@ func (s *Summary) tripTable() (string, error) {
 		cell("th", left(i), c.name)
 	}
 	b.WriteString("</tr></thead>\n<tbody>\n")
-	for n, t := range s.Trips {
+	for n, t := range s.Trades {
 		reason, burned := html.EscapeString(t.Reason), "" // nothing rather than 0
 		if t.Forced {
 			reason += `<span class="tag">forced</span>`
@@ -197,7 +197,7 @@ func (s *Summary) tripTable() (string, error) {
 			t.Exit.String(), signed(t.Gross), t.total(&m).String(), burned,
 		}[:len(columns)] {
 			class := left(i)
-			if tripColumns[i].name == "net" {
+			if tradeColumns[i].name == "net" {
 				class = direction(t.Net)
 			}
 			cell("td", class, text)

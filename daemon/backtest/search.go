@@ -86,9 +86,9 @@ type Tried struct {
 type Result struct {
 	Net fixed.Value `json:"net"`
 	// Hold is what buying once and holding would have made.
-	Hold  fixed.Value `json:"hold"`
-	Trips int         `json:"trips"`
-	Won   int         `json:"won"`
+	Hold   fixed.Value `json:"hold"`
+	Trades int         `json:"trips"`
+	Won    int         `json:"won"`
 	// MaxDrawdownBps is the largest of all runs.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
 	// Ended counts the runs that a quarantine ended early, such as that of the drawdown limit.
@@ -193,7 +193,7 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 	if err != nil {
 		return r, err
 	}
-	r = Result{Net: sum.PnL.Net, Hold: sum.Hold.Net, Trips: len(sum.Trips), Won: sum.Won, MaxDrawdownBps: sum.MaxDrawdownBps}
+	r = Result{Net: sum.PnL.Net, Hold: sum.Hold.Net, Trades: len(sum.Trades), Won: sum.Won, MaxDrawdownBps: sum.MaxDrawdownBps}
 	if sum.Ended != "" {
 		r.Ended = 1
 	}
@@ -239,6 +239,6 @@ func periodOf(d *Data) Period { return Period{FromMS: d.Rows[0].MS, ToMS: d.Rows
 
 func (r *Result) plus(o *Result, m *checked) {
 	r.Net, r.Hold = m.add(r.Net, o.Net), m.add(r.Hold, o.Hold)
-	r.Trips, r.Won, r.Ended = r.Trips+o.Trips, r.Won+o.Won, r.Ended+o.Ended
+	r.Trades, r.Won, r.Ended = r.Trades+o.Trades, r.Won+o.Won, r.Ended+o.Ended
 	r.MaxDrawdownBps = max(r.MaxDrawdownBps, o.MaxDrawdownBps)
 }

@@ -64,7 +64,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 			got  backtest.Result
 		}{{&first, found.Tried[at].Searched}, {&last, found.Tried[at].HeldOut}} {
 			alone := run(t, c.Config, part.data, t.TempDir())
-			want := backtest.Result{Net: alone.PnL.Net, Hold: alone.Hold.Net, Trips: len(alone.Trips), Won: alone.Won,
+			want := backtest.Result{Net: alone.PnL.Net, Hold: alone.Hold.Net, Trades: len(alone.Trades), Won: alone.Won,
 				MaxDrawdownBps: alone.MaxDrawdownBps}
 			if alone.Ended != "" {
 				want.Ended = 1
@@ -72,7 +72,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 			if part.got != want {
 				t.Errorf("%v: expected %+v, found %+v", c.Values, want, part.got)
 			}
-			traded += want.Trips
+			traded += want.Trades
 		}
 	}
 	if traded < 100 {

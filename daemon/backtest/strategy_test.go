@@ -103,14 +103,14 @@ func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
 
 func TestTheSampleStrategyTrades(t *testing.T) {
 	s, dir := traded(t, "ema.py", 3_000, time.Minute)
-	if seen := invariants.Check(t, dir); seen.Buys == 0 || len(s.Trips) == 0 {
-		t.Errorf("expected trades, found %d buys, %d trips", seen.Buys, len(s.Trips))
+	if seen := invariants.Check(t, dir); seen.Buys == 0 || len(s.Trades) == 0 {
+		t.Errorf("expected trades, found %d buys, %d trips", seen.Buys, len(s.Trades))
 	}
-	for _, trip := range s.Trips {
-		switch trip.Reason {
+	for _, trade := range s.Trades {
+		switch trade.Reason {
 		case "strategy", "stale", "risk: stop-loss", "risk: trailing stop", "failure echo":
 		default:
-			t.Errorf("a trip that ended by %q", trip.Reason)
+			t.Errorf("a trip that ended by %q", trade.Reason)
 		}
 	}
 }

@@ -24,13 +24,13 @@ type Summary struct {
 	// quarantines that waited for a person, and were released after the configured pause.
 	Ended    string `json:"ended,omitempty"`
 	Releases int    `json:"releases"`
-	// Buys and Sells count filled orders. RefusedOrders counts refused ones.
-	Buys          int `json:"buys"`
-	Sells         int `json:"sells"`
-	RefusedOrders int `json:"refused_orders"`
-	// Trips are the closed positions. Won counts those with a profit.
-	Trips []Trip `json:"trips"`
-	Won   int    `json:"won"`
+	// Buys and Sells count filled orders. RejectedOrders counts refused ones.
+	Buys           int `json:"buys"`
+	Sells          int `json:"sells"`
+	RejectedOrders int `json:"refused_orders"`
+	// Trades are the closed positions. Won counts those with a profit.
+	Trades []Trade `json:"trips"`
+	Won    int     `json:"won"`
 	// Exits are the trips by the reason of their exit.
 	Exits []Exits `json:"exits"`
 	PnL   PnL     `json:"pnl"`
@@ -75,7 +75,7 @@ type Hold struct {
 // Exits are the trips that ended for one reason.
 type Exits struct {
 	Reason string      `json:"reason"`
-	Trips  int         `json:"trips"`
+	Trades int         `json:"trips"`
 	Won    int         `json:"won"`
 	Net    fixed.Value `json:"net"`
 }
@@ -141,8 +141,8 @@ func (c *Costs) plus(d *Costs, m *checked) {
 	c.Fees, c.Slippage, c.Gas = m.add(c.Fees, d.Fees), m.add(c.Slippage, d.Slippage), m.add(c.Gas, d.Gas)
 }
 
-// Trip is a position from the first buy to the last sell.
-type Trip struct {
+// Trade is a position from the first buy to the last sell.
+type Trade struct {
 	EntryTick uint64 `json:"entry_tick"`
 	EntryMS   int64  `json:"entry_ms"`
 	ExitTick  uint64 `json:"exit_tick"`
@@ -182,9 +182,9 @@ func (s *Summary) Print(w io.Writer) error {
 		row("ended early", "%s; --release-after goes on", s.Ended)
 	}
 	row("ticks", "%d, %s with fresh prices, %s in quarantine", s.Ticks, share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
-	row("round trips", "%d, %d won; %d buys, %d sells, %d orders refused", len(s.Trips), s.Won, s.Buys, s.Sells, s.RefusedOrders)
+	row("round trips", "%d, %d won; %d buys, %d sells, %d orders refused", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
 	for i, e := range s.Exits {
-		row(first(i, "  sold by"), "%s: %d, %d won, net %s", e.Reason, e.Trips, e.Won, e.Net)
+		row(first(i, "  sold by"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, e.Net)
 	}
 	row("gross", "%s", s.PnL.Gross)
 	row("  fees", "%s", s.PnL.Fees)

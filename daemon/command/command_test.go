@@ -67,7 +67,7 @@ func TestAnOrderIsTakenUpAndItsAnswerReachesWhoGaveIt(t *testing.T) {
 	if again := pending(t, i); len(again) != 1 || again[0] != requests[0] {
 		t.Fatalf("a request that is not answered yet waits, as after a crash: found %+v", again)
 	}
-	want := Answer{Done: true, Text: "halted after tick 4"}
+	want := Response{Done: true, Text: "halted after tick 4"}
 	if err := i.Done(requests[0], want); err != nil {
 		t.Fatal(err)
 	}
@@ -102,11 +102,11 @@ func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 		t.Fatalf("expected the release, found %+v", requests)
 	}
 	// The daemon answers and starts again before the answer is read.
-	if err := i.Done(requests[0], Answer{Text: "no"}); err != nil {
+	if err := i.Done(requests[0], Response{Text: "no"}); err != nil {
 		t.Fatal(err)
 	}
 	open(t, dir)
-	if got, err := g.Wait(t.Context()); err != nil || got != (Answer{Text: "no"}) {
+	if got, err := g.Wait(t.Context()); err != nil || got != (Response{Text: "no"}) {
 		t.Fatalf("expected the answer, found %+v, %v", got, err)
 	}
 }
@@ -115,7 +115,7 @@ func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
 	dir := t.TempDir()
 	i := open(t, dir)
 	give(t, dir, Request{Halt: "answered, and nobody read it"})
-	if err := i.Done(pending(t, i)[0], Answer{Done: true}); err != nil {
+	if err := i.Done(pending(t, i)[0], Response{Done: true}); err != nil {
 		t.Fatal(err)
 	}
 	old := time.Now().Add(-2 * forgotten)
@@ -280,7 +280,7 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 				}
 				for _, o := range requests {
 					taken = append(taken, o.Halt)
-					if err := i.Done(o, Answer{Done: true, Text: o.Halt}); err != nil {
+					if err := i.Done(o, Response{Done: true, Text: o.Halt}); err != nil {
 						return err
 					}
 				}

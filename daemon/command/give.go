@@ -78,24 +78,24 @@ func (g *Given) Path() string { return g.path + requestEnd }
 
 // Wait returns the daemon's answer. If ctx ends first, Wait returns its error, and the request
 // still waits.
-func (g *Given) Wait(ctx context.Context) (Answer, error) {
+func (g *Given) Wait(ctx context.Context) (Response, error) {
 	look := time.NewTicker(poll)
 	defer look.Stop()
 	for {
-		b, err := os.ReadFile(g.path + answerEnd)
+		b, err := os.ReadFile(g.path + responseSuffix)
 		if err == nil {
-			var a Answer
+			var a Response
 			if err := json.Unmarshal(b, &a); err != nil {
-				return Answer{}, fmt.Errorf("the answer in %s: %w", g.path+answerEnd, err)
+				return Response{}, fmt.Errorf("the answer in %s: %w", g.path+responseSuffix, err)
 			}
-			return a, os.Remove(g.path + answerEnd)
+			return a, os.Remove(g.path + responseSuffix)
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
-			return Answer{}, err
+			return Response{}, err
 		}
 		select {
 		case <-ctx.Done():
-			return Answer{}, ctx.Err()
+			return Response{}, ctx.Err()
 		case <-look.C:
 		}
 	}

@@ -95,7 +95,7 @@ func (i *Inbox) Pending() ([]Request, error) {
 			continue
 		}
 		if err != nil {
-			if err := i.Done(o, Answer{Text: "refused: " + err.Error()}); err != nil {
+			if err := i.Done(o, Response{Text: "refused: " + err.Error()}); err != nil {
 				return nil, err
 			}
 			continue
@@ -126,13 +126,13 @@ func (i *Inbox) Released() bool {
 }
 
 // Done replaces the request by its answer. Call it once the request's record is durable.
-func (i *Inbox) Done(o Request, a Answer) error {
+func (i *Inbox) Done(o Request, a Response) error {
 	b, err := json.Marshal(a)
 	if err != nil {
 		return err
 	}
 	path := filepath.Join(i.dir, o.name)
-	if err := write(path+answerEnd, b); err != nil {
+	if err := write(path+responseSuffix, b); err != nil {
 		return err
 	}
 	if err := os.Remove(path + requestEnd); err != nil && !errors.Is(err, fs.ErrNotExist) {

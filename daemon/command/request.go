@@ -14,7 +14,7 @@ import (
 const (
 	folder = "commands"
 	// The endings of a request, of its answer, and of a file on its way to become one of them.
-	requestEnd, answerEnd, tempEnd = ".json", ".done", ".tmp"
+	requestEnd, responseSuffix, tempEnd = ".json", ".done", ".tmp"
 	// maxRequest bounds a file and maxText each text in it, in bytes.
 	maxRequest, maxText = 16 << 10, 500
 )
@@ -33,8 +33,8 @@ type Request struct {
 	name string
 }
 
-// Answer is the daemon's answer to a request.
-type Answer struct {
+// Response is the daemon's answer to a request.
+type Response struct {
 	// Done: the request was carried out. If not, nothing changed, and Text says what was expected and
 	// found.
 	Done bool   `json:"done"`

@@ -124,13 +124,13 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	}
 	f.Risk, err = guard.Risk(p.Risk, guard.RiskFacts{
 		Quantity: s.Position.Qty, TicksHeld: f.TicksHeld, Equity: equity, Peak: f.peak, DayStart: f.dayStart.Equity,
-		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trips: s.Trips.at(o).Count,
+		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trades: s.Trades.at(o).Count,
 	})
 	f.failed("risk", err)
 	if o.Closed != "" {
 		f.Risk.NoEntry = o.Closed
 	}
-	if o.Rest {
+	if o.ReduceOnly {
 		f.Risk.NoEntry = "the operator ordered to buy nothing for now"
 	}
 	if p.Strategy.Kind != "" {
@@ -172,7 +172,7 @@ func (f *Facts) moved(p *Params, s *State) bool {
 // anomaly.
 func (f *Facts) beliefs(s *State, o *Observation) {
 	open := unresolved(s, o)
-	waited := o.Answered && s.Exit != ""
+	waited := o.Reconciled && s.Exit != ""
 	if held := s.Position.Qty > 0; !open && !waited && s.Kernel.Holding != held {
 		f.note(BeliefDiffers, fmt.Sprintf("the kernel believes holding=%t, the ledger's fills say %s", s.Kernel.Holding, s.Position.Qty))
 	}

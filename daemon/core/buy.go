@@ -16,7 +16,7 @@ import (
 //     and enough volume. After a stop was hit, a strategy must first stop wanting a position. If it
 //     sends proposals without being asked, a proposal with a new ID is enough.
 //  3. The kernel, the spec that decides, buys. All that keeps it from buying is listed below.
-//  4. The shield finds nothing against the buy in the daemon's own facts: see refuseBuy.
+//  4. The shield finds nothing against the buy in the daemon's own facts: see preTradeCheck.
 //  5. The tick's record is durable.
 //  6. The tick took no longer than its deadline, and the Lease is still held.
 //  7. The venue takes the order. It may refuse one that is too small, that the account can't pay
@@ -39,12 +39,12 @@ import (
 // Anomalies reach the kernel through spec 08, and all else through spec 07: see entryInputs.
 // Nothing else keeps a buy from leaving.
 
-// refuseBuy is the shield, the last check before a buy leaves. It returns why the buy must not
+// preTradeCheck is the shield, the last check before a buy leaves. It returns why the buy must not
 // leave, or "" if it may. Records hold these words, so they can't be changed.
-func refuseBuy(c buyCheck) string {
+func preTradeCheck(c buyCheck) string {
 	for _, rule := range [...]struct {
-		refuse bool
-		why    string
+		deny bool
+		why  string
 	}{
 		{!c.LeaseSafe, "the Lease's margin is thin or gone"},
 		{c.SellToo, "buy and sell in one tick"},
@@ -61,7 +61,7 @@ func refuseBuy(c buyCheck) string {
 		{c.Position > 0, "a position is held"},
 		{c.Quantity > c.MaxPosition, "above the position limit"},
 	} {
-		if rule.refuse {
+		if rule.deny {
 			return rule.why
 		}
 	}
@@ -102,7 +102,7 @@ type buyCheck struct {
 // buy lets the kernel's buy out if the shield agrees.
 func (t *step) buy() {
 	f := &t.Facts
-	why := refuseBuy(buyCheck{
+	why := preTradeCheck(buyCheck{
 		SellToo: t.v.Out.Sell || t.Action != nil, Fresh: f.Fresh.OK, CooldownOK: f.Cooldown, RiskOK: f.riskAllowsEntry(),
 		Affordable:  f.Affordable,
 		Quarantined: f.quarantine.Active, Anomalies: len(t.Anomalies),
@@ -115,7 +115,7 @@ func (t *step) buy() {
 		why = "limit: " + err.Error()
 	}
 	if why != "" {
-		t.Refused = "buy: " + why
+		t.Denied = "buy: " + why
 		t.note(ShieldRefused, why)
 		return
 	}
@@ -160,7 +160,7 @@ func (f *Facts) entryBlocked(o *Observation, q Quarantine) string {
 		{o.Closed != "", o.Closed},
 		{o.Flatten, "it is ordered to buy nothing"},
 		{o.Lease != LeaseHeld, "the Lease is not safe: " + string(o.Lease)},
-		{o.Asking != "", "the venue has not said yet what became of " + o.Asking},
+		{o.Reconciling != "", "the venue has not said yet what became of " + o.Reconciling},
 		{!f.Cooldown, "cooldown has " + Ticks(f.CooldownLeft) + " left"},
 		{!f.Risk.OK, "risk limit: " + f.Risk.Reason},
 		{f.Risk.NoEntry != "", f.Risk.NoEntry},

@@ -15,7 +15,7 @@ func allowed() buyCheck {
 }
 
 func TestABuyThatNothingSpeaksAgainstMayLeave(t *testing.T) {
-	if why := refuseBuy(allowed()); why != "" {
+	if why := preTradeCheck(allowed()); why != "" {
 		t.Fatal(why)
 	}
 }
@@ -43,7 +43,7 @@ func TestEachThingAloneRefusesABuy(t *testing.T) {
 		t.Run(c.why, func(t *testing.T) {
 			e := allowed()
 			c.but(&e)
-			if got := refuseBuy(e); got != c.why {
+			if got := preTradeCheck(e); got != c.why {
 				t.Fatalf("expected %q, found %q", c.why, got)
 			}
 		})
@@ -51,7 +51,7 @@ func TestEachThingAloneRefusesABuy(t *testing.T) {
 }
 
 func TestNothingMeansNoBuy(t *testing.T) {
-	if why := refuseBuy(buyCheck{}); why == "" {
+	if why := preTradeCheck(buyCheck{}); why == "" {
 		t.Fatal("an entry of which nothing is known may leave")
 	}
 }

@@ -77,7 +77,7 @@ func Consult(p *Params, s *State, o *Observation, f *Facts, specs Specs) Verdict
 		Fresh: f.Fresh.OK, ProfitGuard: c.v.In.ProfitGuard, FailureEcho: c.v.In.FailureEcho, LongHold: specs.LongHold(), HoldExpired: expired,
 	}.Append(c.in[:0]))
 	c.ask(contract.LivenessMonitor, contract.LivenessInputs{
-		Held: held, Progress: out.Progress || p.HoldIsProgress && specs.LongHold() && out.Holding && !expired, ExitOwed: s.Exit != "",
+		Held: held, Progress: out.Progress || p.HoldIsProgress && specs.LongHold() && out.Holding && !expired, ExitPending: s.Exit != "",
 		LimitTicks: stallLimit(p, specs.LongHold()),
 	}.Append(c.in[:0]))
 	if c.v.Err == "" {

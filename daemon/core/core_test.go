@@ -149,7 +149,7 @@ func (w *world) enter() {
 func wantAction(t *testing.T, d core.Decision, side core.Side, forced bool, why string) {
 	t.Helper()
 	if d.Action == nil || d.Action.Side != side || d.Action.Forced != forced || d.Action.Reason != why {
-		t.Fatalf("expected a %s (forced %t, %s), found %+v refused %q anomalies %v", side, forced, why, d.Action, d.Refused, d.Anomalies)
+		t.Fatalf("expected a %s (forced %t, %s), found %+v refused %q anomalies %v", side, forced, why, d.Action, d.Denied, d.Anomalies)
 	}
 }
 
@@ -183,7 +183,7 @@ func TestAProfitableRoundTripSellsAtTheTargetAndBurnsItsShare(t *testing.T) {
 		t.Fatalf("expected to burn 1, found %s", d.Action.Qty)
 	}
 	w.answer(core.Filled, 0)
-	if w.state.Burned != one || w.state.Realised != 10*one || w.state.BurnArmed {
+	if w.state.Burned != one || w.state.RealizedPnL != 10*one || w.state.BurnArmed {
 		t.Fatalf("%+v", w.state)
 	}
 }
@@ -195,8 +195,8 @@ func TestABurnIsCancelledWhenTheSellRealisedNoProfit(t *testing.T) {
 	w.state.Open.Reference = fixed.MustParse("99") // the venue fills far below what the guard saw
 	w.answer(core.Filled, one)
 	d := w.tick(w.observe("110"))
-	if d.Action != nil || d.Refused != "burn: cancelled, the sell realised -1" {
-		t.Fatalf("%+v %q", d.Action, d.Refused)
+	if d.Action != nil || d.Denied != "burn: cancelled, the sell realised -1" {
+		t.Fatalf("%+v %q", d.Action, d.Denied)
 	}
 	if codes(d.Anomalies) != "SlippageExceeded " {
 		t.Fatal(d.Anomalies)
@@ -377,10 +377,10 @@ func TestAnExitThatIsRefusedStaysOwedAndIsTriedAtEveryTick(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, "target")
-	w.answer(core.Refused, 0)
+	w.answer(core.Rejected, 0)
 	for range 5 {
 		wantAction(t, w.tick(w.observe("")), core.Sell, true, "target")
-		w.answer(core.Refused, 0)
+		w.answer(core.Rejected, 0)
 	}
 	wantAction(t, w.tick(w.observe("110")), core.Sell, true, "target")
 	w.answer(core.Partial, one/4)
@@ -400,7 +400,7 @@ func TestARefusedBuyLeavesNoBeliefBehind(t *testing.T) {
 		w.tick(w.observe("100"))
 	}
 	w.tick(w.observe("100"))
-	w.answer(core.Refused, 0)
+	w.answer(core.Rejected, 0)
 	if d := w.tick(w.observe("100")); codes(d.Anomalies) != "OrderRefused BeliefDiffers " || d.Action != nil || w.state.Kernel.Holding {
 		t.Fatalf("%v %+v", d.Anomalies, d.Action)
 	}
@@ -456,8 +456,8 @@ func TestNothingLeavesWithoutALease(t *testing.T) {
 	w.enter()
 	o := w.observe("110")
 	o.Lease = core.LeaseLost
-	if d := w.tick(o); d.Action != nil || d.Refused != "sell: the Lease is lost" {
-		t.Fatalf("%+v %q", d.Action, d.Refused)
+	if d := w.tick(o); d.Action != nil || d.Denied != "sell: the Lease is lost" {
+		t.Fatalf("%+v %q", d.Action, d.Denied)
 	}
 	wantAction(t, w.tick(w.observe("110")), core.Sell, true, "target")
 }
@@ -501,14 +501,14 @@ func TestRestBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
 	w.enter()
 	held, resting := w.state, newWorld(t, testParams())
 	o := w.observe("100")
-	o.Rest = true
+	o.ReduceOnly = true
 	if d := w.tick(o); d.Action != nil || !d.Healthy || w.state.Position != held.Position {
 		t.Fatalf("with a position: expected nothing sold and a healthy tick, found %+v", d)
 	}
 	bought := func(rest bool) bool {
 		for range 20 {
 			o := resting.observe("100")
-			o.Rest = rest
+			o.ReduceOnly = rest
 			if d := resting.tick(o); d.Action != nil {
 				return true
 			}
@@ -581,7 +581,7 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 				t.Fatal("a position is held at a tick that is not fresh, and no exit is owed")
 			}
 			if w.state.Exit != "" && before.Open == nil && o.Lease != core.LeaseLost && before.Position.Qty > 0 && d.Action == nil {
-				t.Fatalf("a position is trapped: %q", d.Refused)
+				t.Fatalf("a position is trapped: %q", d.Denied)
 			}
 			if len(d.Anomalies) > 0 {
 				sinceAnomaly = 0
@@ -595,7 +595,7 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 			if w.state.Open != nil {
 				switch rapid.IntRange(0, 5).Draw(t, "venue") {
 				case 0:
-					w.answer(core.Refused, 0)
+					w.answer(core.Rejected, 0)
 				case 1:
 					w.answer(core.Ambiguous, 0)
 				case 2:

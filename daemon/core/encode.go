@@ -126,7 +126,7 @@ func (t *Tick) Append(dst []byte) []byte {
 		o.action(t.Act)
 	}
 	o.textIf("cancel", t.Cancel)
-	o.textIf("refused", t.Refused)
+	o.textIf("refused", t.Denied)
 	o.end()
 	return o
 }
@@ -156,12 +156,12 @@ func (o *object) observation(v *Observation) {
 	o.end()
 	o.text("lease", string(v.Lease))
 	o.intIf("expires", v.Expires)
-	o.textIf("asking", v.Asking)
-	o.flagIf("answered", v.Answered)
+	o.textIf("asking", v.Reconciling)
+	o.flagIf("answered", v.Reconciled)
 	o.textIf("ack", v.Release)
 	o.flagIf("flatten", v.Flatten)
 	o.textIf("closed", v.Closed)
-	o.flagIf("rest", v.Rest)
+	o.flagIf("rest", v.ReduceOnly)
 	if v.Proposal != nil {
 		o.key("proposal")
 		o.proposal(v.Proposal)

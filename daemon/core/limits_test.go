@@ -13,7 +13,7 @@ import (
 func (w *world) long(price string) core.Tick {
 	w.t.Helper()
 	o := w.observe(price)
-	o.Proposal = wish(core.Long)
+	o.Proposal = wants(core.Long)
 	d := w.tick(o)
 	return core.NewTick(&o, &w.said, &w.state, &d)
 }

@@ -55,12 +55,12 @@ type Observation struct {
 	// Expires is the Unix time in milliseconds after which the venue must not execute an order of
 	// this tick. It is no later than the Lease's end, as it was known after the specs were asked.
 	Expires int64 `json:"expires,omitempty"`
-	// Asking says which orders of an earlier process are not resolved yet; empty if all are. Until
+	// Reconciling says which orders of an earlier process are not resolved yet; empty if all are. Until
 	// then one of them may be live, so no other order leaves.
-	Asking string `json:"asking,omitempty"`
-	// Answered: the tick before had to ask, and since then the venue has answered everything. An
+	Reconciling string `json:"asking,omitempty"`
+	// Reconciled: the tick before had to ask, and since then the venue has answered everything. An
 	// exit that the tick before ordered could not leave until now.
-	Answered bool `json:"answered,omitempty"`
+	Reconciled bool `json:"answered,omitempty"`
 	// Release names the incident that a person releases at this tick; empty for none.
 	Release string `json:"ack,omitempty"`
 	// Flatten: the position is to be sold, and nothing to be taken on.
@@ -68,8 +68,8 @@ type Observation struct {
 	// Closed says that it is outside the hours in which the agent may buy, and when they begin; empty
 	// within them. It may always sell.
 	Closed string `json:"closed,omitempty"`
-	// Rest: nothing is to be bought. The strategy may still sell the position.
-	Rest bool `json:"rest,omitempty"`
+	// ReduceOnly: nothing is to be bought. The strategy may still sell the position.
+	ReduceOnly bool `json:"rest,omitempty"`
 	// Proposal is what the strategy said. It is nil if the strategy was not asked at this tick, and
 	// for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

@@ -74,7 +74,7 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	if !d.Facts.Fresh.OK || d.Facts.Move.Bps != 4000 || len(w.state.Signal.Prices) != windows {
 		t.Fatalf("expected the quorum to stand and the signal not to see it, found %+v, %d prices", d.Facts, len(w.state.Signal.Prices))
 	}
-	w.answer(core.Refused, 0)     // the market is below that limit
+	w.answer(core.Rejected, 0)    // the market is below that limit
 	d = w.tick(w.observe("60.1")) // it stays there: now it is the market, and the exit follows it
 	wantAction(t, d, core.Sell, true, "failure echo")
 	if want := fixed.MustParse("58.898"); d.Action.Limit != want {

@@ -16,13 +16,13 @@ const (
 	Filled Result = "filled"
 	// Partial: a part was filled. The venue or the daemon cancelled the rest.
 	Partial Result = "partial"
-	// Refused: the venue refused the order, and nothing was filled.
-	Refused Result = "refused"
+	// Rejected: the venue refused the order, and nothing was filled.
+	Rejected Result = "refused"
 	// Cancelled: the order ended before anything was filled.
 	Cancelled Result = "cancelled"
-	// Left: the order was to sell the whole position, and the venue takes no order that small. So the
+	// Dust: the order was to sell the whole position, and the venue takes no order that small. So the
 	// coins stay there. They are booked as sold for nothing.
-	Left Result = "left"
+	Dust Result = "left"
 	// NotFound: the venue says that it never got the order. Only the answer to a query may say so.
 	NotFound Result = "not-found"
 	// Pending: the order is live at the venue.
@@ -33,7 +33,7 @@ const (
 
 // Results returns all results.
 func Results() []Result {
-	return []Result{Filled, Partial, Refused, Cancelled, Left, NotFound, Pending, Ambiguous}
+	return []Result{Filled, Partial, Rejected, Cancelled, Dust, NotFound, Pending, Ambiguous}
 }
 
 // Final reports whether the result closes the intent.
@@ -152,11 +152,11 @@ func (s *State) book(a *Action, out *Outcome) error {
 		}
 		return s.gas(Burn, out.Gas)
 	}
-	if out.Result == Left {
+	if out.Result == Dust {
 		return s.sold(Fill{Qty: a.Qty})
 	}
 	for _, f := range out.Fills {
-		if a.unbelievable(f) {
+		if a.outsidePriceBand(f) {
 			f.Price = a.Best
 		}
 		if err := s.fill(side, f); err != nil {
@@ -178,7 +178,7 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 		note(ReplayAlert, "%s of %s: %s", intent.Side, intent.Qty, out.Reason)
 	}
 	switch out.Result {
-	case Refused, NotFound:
+	case Rejected, NotFound:
 		note(OrderRefused, "%s of %s: %s", intent.Side, intent.Qty, out.Reason)
 	case Ambiguous:
 		if !intent.Ambiguous {
@@ -194,7 +194,7 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 		if intent.Side == Buy && f.Price > intent.Limit || intent.Side == Sell && f.Price < intent.Limit {
 			note(SlippageExceeded, "%s at %s, limit %s", intent.Side, f.Price, intent.Limit)
 		}
-		if intent.unbelievable(f) {
+		if intent.outsidePriceBand(f) {
 			note(SettlementMismatch, "%s at %s, decided at %s: booked at %s, the best price that is believed", intent.Side, f.Price,
 				intent.Reference, intent.Best)
 		}
@@ -222,8 +222,8 @@ func (p *Params) bestPrice(side Side, reference fixed.Value) fixed.Value {
 	return best
 }
 
-// unbelievable reports whether the fill's price is better than Best.
-func (a *Action) unbelievable(f Fill) bool {
+// outsidePriceBand reports whether the fill's price is better than Best.
+func (a *Action) outsidePriceBand(f Fill) bool {
 	return a.Best > 0 && (a.Side == Buy && f.Price < a.Best || a.Side == Sell && f.Price > a.Best)
 }
 
@@ -251,10 +251,10 @@ func (s *State) bought(f Fill) error {
 	var m math
 	cost := m.add(m.mul(f.Qty, f.Price, fixed.Ceil), f.Fee)
 	if s.Position.Qty == 0 {
-		s.TripProfit = 0
+		s.TradePnL = 0
 		s.Position.EntryTick = s.Tick
-		if s.Trips.Day != 0 {
-			s.Trips.Count++
+		if s.Trades.Day != 0 {
+			s.Trades.Count++
 		}
 	}
 	// The entry price of several fills is their average, weighted by quantity.
@@ -280,8 +280,8 @@ func (s *State) sold(f Fill) error {
 	profit := m.sub(proceeds, basis)
 	s.Position.Qty = m.sub(s.Position.Qty, f.Qty)
 	s.Position.Cost = m.sub(s.Position.Cost, basis)
-	s.TripProfit = m.add(s.TripProfit, profit)
-	s.Realised = m.add(s.Realised, profit)
+	s.TradePnL = m.add(s.TradePnL, profit)
+	s.RealizedPnL = m.add(s.RealizedPnL, profit)
 	s.Cash = m.add(s.Cash, proceeds)
 	return m.err
 }
@@ -294,8 +294,8 @@ func (s *State) gas(side Side, gas fixed.Value) error {
 	if side == Buy && s.Position.Qty > 0 {
 		s.Position.Cost = m.add(s.Position.Cost, gas)
 	} else {
-		s.Realised = m.sub(s.Realised, gas)
-		s.TripProfit = m.sub(s.TripProfit, gas)
+		s.RealizedPnL = m.sub(s.RealizedPnL, gas)
+		s.TradePnL = m.sub(s.TradePnL, gas)
 	}
 	return m.err
 }

@@ -50,7 +50,7 @@ type money struct {
 func moneyOf(s core.State) money {
 	return money{
 		s.Position.Qty.String(), s.Position.Cost.String(), s.Position.Entry.String(), s.Position.EntryTick,
-		s.Cash.String(), s.Realised.String(), s.TripProfit.String(),
+		s.Cash.String(), s.RealizedPnL.String(), s.TradePnL.String(),
 	}
 }
 
@@ -75,7 +75,7 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 		{"the notional of a buy is rounded up", open(core.Buy, "1", "2"),
 			answer(core.Buy, core.Filled, "0", fill("0.000000001", "1.000000001", "0")),
 			money{"0.000000001", "0.000000002", "1.000000001", 7, "999.999999998", "0", "0"}},
-		{"a refused buy costs its gas only", open(core.Buy, "2", "101"), answer(core.Buy, core.Refused, "0.5"),
+		{"a refused buy costs its gas only", open(core.Buy, "2", "101"), answer(core.Buy, core.Rejected, "0.5"),
 			money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
 		{"a sell of all realises proceeds less fee, gas and cost", holding(core.Sell, "4", "100"),
 			answer(core.Sell, core.Filled, "0.5", fill("4", "110", "1")),
@@ -88,13 +88,13 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 			money{"0", "0", "0", 0, "1379", "-23", "-23"}}, // 109.75 + 269.25 - 402
 		{"a sell at nothing loses the cost", holding(core.Sell, "4", "0"), answer(core.Sell, core.Filled, "0", fill("4", "0", "0")),
 			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
-		{"a position that is left at the venue loses its cost", holding(core.Sell, "4", "100"), answer(core.Sell, core.Left, "0"),
+		{"a position that is left at the venue loses its cost", holding(core.Sell, "4", "100"), answer(core.Sell, core.Dust, "0"),
 			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
 		{"a sell that is not executed keeps everything", holding(core.Sell, "4", "100"), answer(core.Sell, core.NotFound, "0"),
 			money{"4", "402", "100", 2, "1000", "0", "0"}},
-		{"the gas of a sell is a loss of the trip", holding(core.Sell, "4", "100"), answer(core.Sell, core.Refused, "0.5"),
+		{"the gas of a sell is a loss of the trip", holding(core.Sell, "4", "100"), answer(core.Sell, core.Rejected, "0.5"),
 			money{"4", "402", "100", 2, "999.5", "-0.5", "-0.5"}},
-		{"the gas of a burn that was refused is lost too", open(core.Burn, "1", "0"), answer(core.Burn, core.Refused, "0.5"),
+		{"the gas of a burn that was refused is lost too", open(core.Burn, "1", "0"), answer(core.Burn, core.Rejected, "0.5"),
 			money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -114,9 +114,9 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 
 func TestANewPositionBeginsANewTrip(t *testing.T) {
 	s := open(core.Buy, "1", "100")
-	s.TripProfit, s.Realised = val("9"), val("9")
+	s.TradePnL, s.RealizedPnL = val("9"), val("9")
 	got, err := core.ApplyOutcome(s, answer(core.Buy, core.Filled, "0", fill("1", "100", "0")))
-	if err != nil || got.TripProfit != 0 || got.Realised != val("9") {
+	if err != nil || got.TradePnL != 0 || got.RealizedPnL != val("9") {
 		t.Fatalf("%+v %v", got, err)
 	}
 }
@@ -131,7 +131,7 @@ func TestABurnIsNoLoss(t *testing.T) {
 	if got.DayStart != (core.DayStart{Equity: val("996.5"), Last: val("1006.5")}) {
 		t.Errorf("expected the day's loss to count from 996.5, and the next day's from 1006.5, found %+v", got.DayStart)
 	}
-	if got.Cash != val("996.5") || got.Peak != val("996.5") || got.Burned != val("3") || got.Realised != 0 || got.Open != nil {
+	if got.Cash != val("996.5") || got.Peak != val("996.5") || got.Burned != val("3") || got.RealizedPnL != 0 || got.Open != nil {
 		t.Fatalf("%+v", got)
 	}
 }
@@ -165,7 +165,7 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 		outcome *core.Outcome
 		want    string
 	}{
-		{"a refusal", open(core.Buy, "1", "100"), answer(core.Buy, core.Refused, "0"), "OrderRefused "},
+		{"a refusal", open(core.Buy, "1", "100"), answer(core.Buy, core.Rejected, "0"), "OrderRefused "},
 		{"an order that the venue never got", open(core.Buy, "1", "100"), answer(core.Buy, core.NotFound, "0"), "OrderRefused "},
 		{"an ambiguity", open(core.Buy, "1", "100"), answer(core.Buy, core.Ambiguous, "0"), "OrderAmbiguous "},
 		{"the same ambiguity again is no news", again, answer(core.Buy, core.Ambiguous, "0"), ""},
@@ -176,7 +176,7 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 			"SlippageExceeded "},
 		{"more than was ordered", open(core.Buy, "1", "100"),
 			answer(core.Buy, core.Filled, "0", fill("0.6", "100", "0"), fill("0.6", "100", "0")), "SettlementMismatch "},
-		{"a position that is left at the venue", holding(core.Sell, "4", "100"), answer(core.Sell, core.Left, "0"), ""},
+		{"a position that is left at the venue", holding(core.Sell, "4", "100"), answer(core.Sell, core.Dust, "0"), ""},
 		{"a cancelled order", open(core.Buy, "1", "100"), answer(core.Buy, core.Cancelled, "0"), ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -227,7 +227,7 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 		t.Run(c.name, func(t *testing.T) {
 			if c.outcome == nil {
 				c.state = holding(core.Sell, "4", "1")
-				c.state.Realised = fixed.Min + val("100")
+				c.state.RealizedPnL = fixed.Min + val("100")
 				c.outcome = &core.Outcome{Intent: 5, ID: "id", Side: core.Sell, Result: core.Filled, Fills: []core.Fill{fill("4", "100.5", "0")},
 					Gas: val("101")}
 			}
@@ -293,8 +293,8 @@ func TestBooksBalance(t *testing.T) {
 			if got := int64(next.Cash - s.Cash); big.NewInt(got).Cmp(flow) != 0 {
 				t.Fatalf("expected a flow of %s, found %d", flow, got)
 			}
-			if books := next.Cash + next.Position.Cost; books != val("1000")+next.Realised {
-				t.Fatalf("cash %s and cost %s, but realised %s", next.Cash, next.Position.Cost, next.Realised)
+			if books := next.Cash + next.Position.Cost; books != val("1000")+next.RealizedPnL {
+				t.Fatalf("cash %s and cost %s, but realised %s", next.Cash, next.Position.Cost, next.RealizedPnL)
 			}
 			if next.Position.Cost < 0 || next.Position.Qty < 0 {
 				t.Fatalf("%+v", next.Position)

@@ -116,16 +116,16 @@ type Tick struct {
 	Position fixed.Value `json:"position"`
 	Exit     string      `json:"exit,omitempty"`
 	// Act is the intent. It leaves the process once this record is durable.
-	Act     *Action `json:"act,omitempty"`
-	Cancel  string  `json:"cancel,omitempty"`
-	Refused string  `json:"refused,omitempty"`
+	Act    *Action `json:"act,omitempty"`
+	Cancel string  `json:"cancel,omitempty"`
+	Denied string  `json:"refused,omitempty"`
 }
 
 // NewTick returns the record of a tick. next is the state after the tick.
 func NewTick(o *Observation, v *Verdicts, next *State, d *Decision) Tick {
 	t := Tick{
 		Tick: next.Tick, Obs: o, Facts: &d.Facts, NoVerdict: v.Err, Disagreement: v.Disagreement, Healthy: d.Healthy, Anomalies: d.Anomalies,
-		Quarantine: next.Quarantine, Position: next.Position.Qty, Exit: next.Exit, Act: d.Action, Cancel: d.Cancel, Refused: d.Refused,
+		Quarantine: next.Quarantine, Position: next.Position.Qty, Exit: next.Exit, Act: d.Action, Cancel: d.Cancel, Denied: d.Denied,
 	}
 	if v.Err == "" {
 		t.In, t.Out = v.In.Bits(), v.Out.Bits()
@@ -193,8 +193,8 @@ type Shutdown struct {
 	Reason string `json:"reason"`
 	// Position is kept.
 	Position fixed.Value `json:"position"`
-	// Asking says what the venue had not answered yet, as in an Observation.
-	Asking string `json:"asking,omitempty"`
+	// Reconciling says what the venue had not answered yet, as in an Observation.
+	Reconciling string `json:"asking,omitempty"`
 }
 
 // Encode returns the body's bytes. What is decoded from them encodes to the same bytes again.

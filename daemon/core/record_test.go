@@ -50,7 +50,7 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 			Release: flag.Draw(t, "release"), Sell: flag.Draw(t, "sell"), Local: flag.Draw(t, "local")})
 	}))
 	t.Run("shutdown", rapid.MakeCheck(func(t *rapid.T) {
-		sameBytes(t, core.Shutdown{Reason: text.Draw(t, "reason"), Position: amount.Draw(t, "position"), Asking: text.Draw(t, "asking")})
+		sameBytes(t, core.Shutdown{Reason: text.Draw(t, "reason"), Position: amount.Draw(t, "position"), Reconciling: text.Draw(t, "asking")})
 	}))
 }
 
@@ -273,7 +273,7 @@ var (
 				MaxDrawdownBps: whole.Draw(t, "dd"),
 				Stops: guard.StopLimits{LossBps: whole.Draw(t, "loss"), TrailingBps: whole.Draw(t, "trailing"),
 					ProfitBps: whole.Draw(t, "take")},
-				MaxTripsPerDay: counts.Draw(t, "trips"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
+				MaxTradesPerDay: counts.Draw(t, "trips"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
 			Signal: signal.Params{BandWindow: rapid.Int().Draw(t, "bw"), BandBps: whole.Draw(t, "band"), TargetBps: whole.Draw(t, "target"),
 				TrendWindow: rapid.Int().Draw(t, "tw"), VolumeWindow: rapid.Int().Draw(t, "vw"), MinVolume: amount.Draw(t, "mv")},
 			ExitOnLeaseRisk: flag.Draw(t, "exit"), HoldIsProgress: flag.Draw(t, "progress"),
@@ -305,13 +305,13 @@ var (
 			Quarantine: anyQuarantine.Draw(t, "quarantine"),
 			Position: core.Position{Qty: amount.Draw(t, "qty"), Cost: amount.Draw(t, "cost"), Entry: amount.Draw(t, "entry"),
 				EntryTick: counts.Draw(t, "entry tick"), High: amount.Draw(t, "high")},
-			Trips:    core.Trips{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trips")},
+			Trades:   core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trips")},
 			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last")},
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
 				Stopped: flag.Draw(t, "stopped"), Leaving: flag.Draw(t, "leaving")},
-			Exit: text.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TripProfit: amount.Draw(t, "trip"),
-			Realised: amount.Draw(t, "realised"),
-			Burned:   amount.Draw(t, "burned"), Cash: amount.Draw(t, "cash"), Peak: amount.Draw(t, "peak"),
+			Exit: text.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TradePnL: amount.Draw(t, "trip"),
+			RealizedPnL: amount.Draw(t, "realised"),
+			Burned:      amount.Draw(t, "burned"), Cash: amount.Draw(t, "cash"), Peak: amount.Draw(t, "peak"),
 			Signal: signal.State{Prices: rapid.SliceOfN(amount, 0, 3).Draw(t, "prices"),
 				Volumes: rapid.SliceOfN(amount, 0, 3).Draw(t, "volumes")},
 			OutcomeAnomalies: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "pending"), Released: text.Draw(t, "ack"), Halted: text.Draw(t, "halted"),
@@ -354,14 +354,14 @@ var (
 			Monitors: rapid.SliceOfN(text, 0, 8).Draw(t, "monitors"), Disagreement: flag.Draw(t, "disagreement"),
 			Out: anyOutputs.Draw(t, "out").Bits(),
 			Obs: &core.Observation{Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes"), Account: anyAccount.Draw(t, "account"),
-				Lease: core.LeaseState(text.Draw(t, "lease")), Answered: flag.Draw(t, "answered"), Expires: whole.Draw(t, "expires"),
-				Asking: text.Draw(t, "asking"), Release: text.Draw(t, "ack"), Flatten: flag.Draw(t, "flatten"),
-				Closed: text.Draw(t, "closed"), Rest: flag.Draw(t, "rest"),
+				Lease: core.LeaseState(text.Draw(t, "lease")), Reconciled: flag.Draw(t, "answered"), Expires: whole.Draw(t, "expires"),
+				Reconciling: text.Draw(t, "asking"), Release: text.Draw(t, "ack"), Flatten: flag.Draw(t, "flatten"),
+				Closed: text.Draw(t, "closed"), ReduceOnly: flag.Draw(t, "rest"),
 				Events: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "events")},
 			NoVerdict: text.Draw(t, "no verdict"), Healthy: flag.Draw(t, "healthy"),
 			Anomalies:  rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "anomalies"),
 			Quarantine: anyQuarantine.Draw(t, "quarantine"), Position: amount.Draw(t, "position"), Exit: text.Draw(t, "exit"),
-			Cancel: text.Draw(t, "cancel"), Refused: text.Draw(t, "refused"),
+			Cancel: text.Draw(t, "cancel"), Denied: text.Draw(t, "refused"),
 		}
 		if flag.Draw(t, "proposed") {
 			tick.Obs.Proposal = &core.Proposal{

@@ -92,7 +92,7 @@ func (t *step) sell() {
 		Unresolved: unresolved(s, t.o), LeaseNotLost: t.o.Lease != LeaseLost,
 	})
 	if why != "" {
-		t.Refused = "sell: " + why
+		t.Denied = "sell: " + why
 		return
 	}
 	a := Action{Side: Sell, Qty: qty, Reference: t.exitPrice(), Reason: s.Exit}
@@ -128,10 +128,10 @@ func (t *step) exitPrice() fixed.Value {
 	return min(fallen, price)
 }
 
-// owe notes a sell that is owed until the position is flat. The kernel's sell lasts one tick only.
+// requireExit notes a sell that is owed until the position is flat. The kernel's sell lasts one tick only.
 // A sell is also owed where the kernel orders none: without a verdict, or under a kernel that
 // breaks an invariant. Holding through a required exit breaks one.
-func (t *step) owe() {
+func (t *step) requireExit() {
 	s := t.next
 	if s.Position.Qty <= 0 || s.Exit != "" {
 		return

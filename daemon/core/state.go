@@ -43,21 +43,21 @@ type State struct {
 	// BurnArmed: the kernel ordered a burn with its last sell. The burn waits until the sell is
 	// final.
 	BurnArmed bool `json:"burn_armed,omitempty"`
-	// TripProfit is what the sells of this round trip realised, after all costs, in quote units.
-	TripProfit fixed.Value `json:"trip_profit"`
-	// Realised and Burned are sums since the ledger's start. Cash is the starting balance (see
+	// TradePnL is what the sells of this round trip realised, after all costs, in quote units.
+	TradePnL fixed.Value `json:"trip_profit"`
+	// RealizedPnL and Burned are sums since the ledger's start. Cash is the starting balance (see
 	// ApplyBoot) plus all flows. All are in quote units.
-	Realised fixed.Value `json:"realised"`
-	Burned   fixed.Value `json:"burned"`
-	Cash     fixed.Value `json:"cash"`
+	RealizedPnL fixed.Value `json:"realised"`
+	Burned      fixed.Value `json:"burned"`
+	Cash        fixed.Value `json:"cash"`
 	// Peak is the highest equity since the ledger's start or since the last release of a risk halt.
 	Peak fixed.Value `json:"peak"`
 	// Signal holds the price windows of the built-in signal.
 	Signal signal.State `json:"signal"`
 	// Strategy is what is remembered of a strategy of the user's own.
 	Strategy StrategyState `json:"strategy,omitzero"`
-	// Trips counts the positions that were opened today. It is kept while there is a limit of them.
-	Trips Trips `json:"trips,omitzero"`
+	// Trades counts the positions that were opened today. It is kept while there is a limit of them.
+	Trades Trades `json:"trips,omitzero"`
 	// DayStart tracks the equity from which the daily loss is measured.
 	DayStart DayStart `json:"day_start,omitzero"`
 	// OutcomeAnomalies are those that outcomes showed since the last tick. The next tick takes them
@@ -88,8 +88,8 @@ type Position struct {
 	High fixed.Value `json:"high,omitzero"`
 }
 
-// Trips counts the positions that were opened on one day.
-type Trips struct {
+// Trades counts the positions that were opened on one day.
+type Trades struct {
 	// Day is the number of days of UTC since 1970.
 	Day   int64  `json:"day"`
 	Count uint64 `json:"count"`
@@ -98,7 +98,7 @@ type Trips struct {
 const dayMS = 24 * 60 * 60 * 1000
 
 // at returns the trips of the observation's day so far.
-func (t Trips) at(o *Observation) Trips {
+func (t Trades) at(o *Observation) Trades {
 	if !dayGoesOn(t.Day, o) {
 		t.Count = 0
 	}

@@ -20,9 +20,9 @@ type Decision struct {
 	Action *Action
 	// Cancel is the ID of a live order of ours that blocks an owed exit; empty for none.
 	Cancel string
-	// Refused says why the kernel's buy, an owed sell or an armed burn is not carried out; empty if
+	// Denied says why the kernel's buy, an owed sell or an armed burn is not carried out; empty if
 	// nothing was refused.
-	Refused string
+	Denied string
 }
 
 // Decide takes up the specs' verdicts, and returns the state after the tick and what is to be done.
@@ -35,8 +35,8 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 	if next.Position.Qty > 0 && p.Risk.Stops.TrailingBps > 0 {
 		next.Position.High = max(s.Position.High, s.Position.Entry, f.Price)
 	}
-	if p.Risk.MaxTripsPerDay > 0 {
-		next.Trips = s.Trips.at(o)
+	if p.Risk.MaxTradesPerDay > 0 {
+		next.Trades = s.Trades.at(o)
 	}
 	if f.Fresh.OK {
 		next.EverFresh, next.LastPrice = true, f.Price
@@ -55,7 +55,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 	t := step{p: p, before: &s, next: &next, o: o, v: v, Decision: &d}
 	t.judge()
 	t.moveFallbackLimit()
-	t.owe()
+	t.requireExit()
 	t.act()
 
 	d.Healthy = len(d.Anomalies) == 0
@@ -157,23 +157,23 @@ func (t *step) act() {
 }
 
 // unresolved reports whether there is an unresolved order, as doc.go defines it.
-func unresolved(s *State, o *Observation) bool { return s.Open != nil || o.Asking != "" }
+func unresolved(s *State, o *Observation) bool { return s.Open != nil || o.Reconciling != "" }
 
 // burn turns an armed burn into an action: the configured share of what the round trip realised. If
 // the round trip realised nothing, the burn is cancelled, and the record says so.
 func (t *step) burn() {
 	if t.o.Lease == LeaseLost {
-		t.Refused = "burn: the Lease is lost"
+		t.Denied = "burn: the Lease is lost"
 		return
 	}
 	t.next.BurnArmed = false
-	amount, err := t.next.TripProfit.MulBps(t.p.BurnShareBps, fixed.Floor)
+	amount, err := t.next.TradePnL.MulBps(t.p.BurnShareBps, fixed.Floor)
 	switch {
 	case err != nil:
 		t.note(GuardError, "burn: "+err.Error())
-		t.Refused = "burn: cancelled, not computable"
+		t.Denied = "burn: cancelled, not computable"
 	case amount <= 0:
-		t.Refused = fmt.Sprintf("burn: cancelled, the sell realised %s", t.next.TripProfit)
+		t.Denied = fmt.Sprintf("burn: cancelled, the sell realised %s", t.next.TradePnL)
 	default:
 		t.Action = &Action{Side: Burn, Qty: amount, Reason: "realised profit"}
 	}

@@ -71,7 +71,7 @@ func (f *Facts) propose(p *Params, s *State, o *Observation) {
 	if len(o.Pushed) > 0 {
 		f.Want, f.WantWhy, f.Counted = f.strategy.choose(o.Pushed)
 	} else {
-		f.Want, f.WantWhy = f.strategy.answer(p, o.Proposal)
+		f.Want, f.WantWhy = f.strategy.applyResponse(p, o.Proposal)
 	}
 	// A pushed flat comes once. So it counts until nothing is held, and no order could still buy.
 	f.strategy.Leaving = f.strategy.Leaving && (s.Position.Qty > 0 || unresolved(s, o))
@@ -88,9 +88,9 @@ func (f *Facts) propose(p *Params, s *State, o *Observation) {
 	f.Market = signal.Bits{Warm: true, BelowBand: enter, VolumeHigh: enter, TrendUp: enter, AboveTarget: f.Want == Flat && s.Position.Qty > 0}
 }
 
-// answer takes up the answer to a question. It returns what the answer counts as, and why that is
+// applyResponse takes up the answer to a question. It returns what the answer counts as, and why that is
 // not what it says.
-func (s *StrategyState) answer(p *Params, got *Proposal) (want Want, why string) {
+func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why string) {
 	if got != nil && got.Missing == "" {
 		s.Silent = 0
 		// After a stop, an eager strategy would buy back at the next tick. It must first want something

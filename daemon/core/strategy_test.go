@@ -17,8 +17,8 @@ func ownStrategy() core.Params {
 	return p
 }
 
-// wish returns an answer to a question.
-func wish(w core.Want) *core.Proposal { return &core.Proposal{Want: w} }
+// wants returns an answer to a question.
+func wants(w core.Want) *core.Proposal { return &core.Proposal{Want: w} }
 
 // pushed returns a proposal that was pushed under an ID.
 func pushed(w core.Want, id string) *core.Proposal { return &core.Proposal{Want: w, ID: id} }
@@ -35,21 +35,21 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 		held   bool
 		steps  []step
 	}{
-		"an answer counts at its own tick only": {steps: []step{{wish(core.Long), "100", core.Long}, {nil, "100", core.Keep}}},
+		"an answer counts at its own tick only": {steps: []step{{wants(core.Long), "100", core.Long}, {nil, "100", core.Keep}}},
 		"silence is no wish":                    {held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Keep}}},
 		"long silence sells":                    {silent: 2, held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Flat}}},
 		"an answer ends silence": {silent: 2, held: true, steps: []step{
-			{silence, "100", core.Keep}, {wish(core.Keep), "100", core.Keep}, {silence, "100", core.Keep}, {silence, "100", core.Flat},
+			{silence, "100", core.Keep}, {wants(core.Keep), "100", core.Keep}, {silence, "100", core.Keep}, {silence, "100", core.Flat},
 		}},
 		"the same ID is the same proposal": {steps: []step{{pushed(core.Long, "a"), "100", core.Long},
 			{pushed(core.Long, "a"), "100", core.Keep}}},
 		"after a stop, long must be let go first": {held: true, steps: []step{
-			{wish(core.Long), "89", core.Keep}, {wish(core.Long), "100", core.Keep}, {silence, "100", core.Keep},
-			{wish(core.Long), "100", core.Keep},
-			{wish(core.Keep), "100", core.Keep}, {wish(core.Long), "100", core.Long},
+			{wants(core.Long), "89", core.Keep}, {wants(core.Long), "100", core.Keep}, {silence, "100", core.Keep},
+			{wants(core.Long), "100", core.Keep},
+			{wants(core.Keep), "100", core.Keep}, {wants(core.Long), "100", core.Long},
 		}},
 		"after a stop, a new ID is a new wish": {held: true,
-			steps: []step{{wish(core.Long), "89", core.Keep}, {pushed(core.Long, "b"), "100", core.Long}}},
+			steps: []step{{wants(core.Long), "89", core.Keep}, {pushed(core.Long, "b"), "100", core.Long}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := ownStrategy()
@@ -81,15 +81,15 @@ func TestALongBuysAndAFlatSells(t *testing.T) {
 		o.Proposal = p
 		return w.tick(o)
 	}
-	if d := propose(wish(core.Keep)); d.Action != nil {
+	if d := propose(wants(core.Keep)); d.Action != nil {
 		t.Fatalf("nobody wanted anything, and %+v left", d.Action)
 	}
-	if d := propose(wish(core.Long)); d.Action == nil || d.Action.Side != core.Buy {
-		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Refused)
+	if d := propose(wants(core.Long)); d.Action == nil || d.Action.Side != core.Buy {
+		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Denied)
 	}
 	w.answer(core.Filled, one)
-	if d := propose(wish(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != "strategy" {
-		t.Fatalf("expected a sell by the strategy, found %+v, refused %q", d.Action, d.Refused)
+	if d := propose(wants(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != "strategy" {
+		t.Fatalf("expected a sell by the strategy, found %+v, refused %q", d.Action, d.Denied)
 	}
 }
 
@@ -105,7 +105,7 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 		"no funds":         func(_ *core.Params, o *core.Observation) { o.Account.Quote = one },
 		"a lost Lease":     func(_ *core.Params, o *core.Observation) { o.Lease = core.LeaseLost },
 		"flatten":          func(_ *core.Params, o *core.Observation) { o.Flatten = true },
-		"an unknown order": func(_ *core.Params, o *core.Observation) { o.Asking = "exit a" },
+		"an unknown order": func(_ *core.Params, o *core.Observation) { o.Reconciling = "exit a" },
 		"an anomaly":       func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} },
 		"a limit of 0 trips": func(p *core.Params, _ *core.Observation) {
 			p.Risk = guard.RiskLimits{MaxPositionTicks: 1, MaxDrawdownBps: 1}
@@ -115,7 +115,7 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 			w := newWorld(t, ownStrategy())
 			for range 5 {
 				o := w.observe("100")
-				o.Proposal = wish(core.Long)
+				o.Proposal = wants(core.Long)
 				block(&w.params, &o)
 				if d := w.tick(o); d.Action != nil {
 					t.Fatalf("expected no action, found %+v", d.Action)
@@ -127,14 +127,14 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 
 func TestTripsOfADayAreLimited(t *testing.T) {
 	p := ownStrategy()
-	p.Risk.MaxTripsPerDay = 2
+	p.Risk.MaxTradesPerDay = 2
 	w := newWorld(t, p)
 	w.ms = 1_700_000_000_000
 	buys := func() (n int) {
 		for i := range 30 {
 			o := w.observe("100")
-			if o.Proposal = wish(core.Long); i%2 == 1 {
-				o.Proposal = wish(core.Flat)
+			if o.Proposal = wants(core.Long); i%2 == 1 {
+				o.Proposal = wants(core.Flat)
 			}
 			if d := w.tick(o); d.Action != nil {
 				if d.Action.Side == core.Buy {
@@ -173,7 +173,7 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 		var did []string
 		for range ticks {
 			o := w.observe(price)
-			o.Proposal = wish(core.Long)
+			o.Proposal = wants(core.Long)
 			o.Events, events = events, nil
 			if d := w.tick(o); d.Action != nil {
 				did = append(did, string(d.Action.Side)+": "+d.Action.Reason)
@@ -202,7 +202,7 @@ func TestWhySaysWhatHappened(t *testing.T) {
 	w := newWorld(t, p)
 	var told []string
 	for _, c := range []*core.Proposal{
-		wish(core.Keep), {Want: core.Long, Why: "ema crossed"}, wish(core.Keep), wish(core.Flat), wish(core.Long),
+		wants(core.Keep), {Want: core.Long, Why: "ema crossed"}, wants(core.Keep), wants(core.Flat), wants(core.Long),
 		{Missing: "no answer within 1s"},
 	} {
 		o := w.observe("100")
@@ -266,13 +266,13 @@ func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 		return w.tick(o)
 	}
 	if d := push(*pushed(core.Long, "a")); d.Action == nil || d.Action.Side != core.Buy {
-		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Refused)
+		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Denied)
 	}
 	push(*pushed(core.Flat, "b"))
 	push()
 	w.answer(core.Filled, one)
 	if d := push(*pushed(core.Keep, "c")); d.Facts.Want != core.Flat || d.Action == nil || d.Action.Side != core.Sell {
-		t.Fatalf("expected the sell that the flat asked for, found the wish %s, %+v, refused %q", d.Facts.Want, d.Action, d.Refused)
+		t.Fatalf("expected the sell that the flat asked for, found the wish %s, %+v, refused %q", d.Facts.Want, d.Action, d.Denied)
 	}
 	w.answer(core.Filled, one)
 	if push(); w.state.Strategy.Leaving {

@@ -9,18 +9,18 @@ import (
 // Why says in one sentence what was wanted at a tick, and what left the daemon or why nothing did.
 // It needs the tick's record alone.
 func (t *Tick) Why() string {
-	return fmt.Sprintf("tick %d: %s; %s", t.Tick, t.wish(), t.result())
+	return fmt.Sprintf("tick %d: %s; %s", t.Tick, t.describeTarget(), t.result())
 }
 
-// wish says what the strategy or the built-in signal wanted.
-func (t *Tick) wish() string {
+// describeTarget says what the strategy or the built-in signal wanted.
+func (t *Tick) describeTarget() string {
 	got, pushed := t.Obs.Proposal, t.Obs.Pushed
 	if i := slices.IndexFunc(pushed, func(p Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
 		got = &pushed[i]
 	}
 	switch {
 	case t.Facts.Want == "":
-		return t.signalsWish()
+		return t.describeSignal()
 	case got == nil && len(pushed) > 0:
 		return "the strategy pushed nothing new"
 	case got == nil:
@@ -41,7 +41,7 @@ func (t *Tick) wish() string {
 	return said
 }
 
-func (t *Tick) signalsWish() string {
+func (t *Tick) describeSignal() string {
 	m := &t.Facts.Market
 	switch {
 	case !t.Facts.Fresh.OK:
@@ -79,7 +79,7 @@ func (t *Tick) result() string {
 	case t.Cancel != "":
 		return "it cancelled a live order first: " + t.Exit
 	case t.Exit != "":
-		return fmt.Sprintf("the position of %s is to be sold (%s), but %s", t.Position, t.Exit, strings.TrimPrefix(t.Refused, "sell: "))
+		return fmt.Sprintf("the position of %s is to be sold (%s), but %s", t.Position, t.Exit, strings.TrimPrefix(t.Denied, "sell: "))
 	case t.Position > 0:
 		return fmt.Sprintf("the position of %s is held", t.Position)
 	}
@@ -122,8 +122,8 @@ func (t *Tick) blocked() string {
 	if why := f.entryBlocked(t.Obs, t.Quarantine); why != "" {
 		return why
 	}
-	if t.Refused != "" {
-		return strings.TrimPrefix(t.Refused, "buy: ")
+	if t.Denied != "" {
+		return strings.TrimPrefix(t.Denied, "buy: ")
 	}
 	return "the kernel did not buy"
 }

@@ -152,9 +152,9 @@ func (a *acquisition) say(why string) {
 
 // try looks at the Lease once, and takes it if it may. Otherwise try returns when to look again.
 func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
-	asking, cancel := context.WithTimeout(ctx, requestTimeout(a.Duration))
+	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout(a.Duration))
 	defer cancel()
-	l, err := a.API.Get(asking)
+	l, err := a.API.Get(requestCtx)
 	received := a.Clock()
 	switch {
 	case apierrors.IsNotFound(err):
@@ -191,7 +191,7 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	me.claim(next, now)
 	next.Spec.AcquireTime = new(metav1.NewMicroTime(now))
 	sent := a.Clock()
-	stored, err := a.API.Update(asking, next)
+	stored, err := a.API.Update(requestCtx, next)
 	if apierrors.IsConflict(err) {
 		return nil, pollInterval / 10
 	}

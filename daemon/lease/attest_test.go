@@ -273,7 +273,7 @@ func TestTheLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
 	if err := json.Unmarshal([]byte(s), &got); err != nil {
 		t.Fatal(err)
 	}
-	if got.Proof == nil || len(got.Message) < besideProof || len(s) > v1alpha1.MaxReportBytes {
+	if got.Proof == nil || len(got.Message) < reportWithoutProof || len(s) > v1alpha1.MaxReportBytes {
 		t.Errorf("%d bytes, message of %d, proof %v", len(s), len(got.Message), got.Proof != nil)
 	}
 }
@@ -298,7 +298,7 @@ func TestWhereAProofDoesNotFitItIsLeftOutWhole(t *testing.T) {
 		bare := in
 		bare.Message = ""
 		without, _ := marshal(bare)
-		if out.Proof == nil && len(without)+3*(besideProof+len("…")) <= v1alpha1.MaxReportBytes {
+		if out.Proof == nil && len(without)+3*(reportWithoutProof+len("…")) <= v1alpha1.MaxReportBytes {
 			t.Fatalf("left out though it fits: %d bytes without the message", len(without))
 		}
 		if out.Quarantine != in.Quarantine || *out.Ledger != *in.Ledger {

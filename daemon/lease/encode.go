@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// besideProof is how many bytes of the message are worth more than the proof.
-const besideProof = 512
+// reportWithoutProof is how many bytes of the message are worth more than the proof.
+const reportWithoutProof = 512
 
 // encode returns the report as JSON of at most v1alpha1.MaxReportBytes. If it is longer, encode
 // leaves out the end of the message, then the other texts, then the proof, then the rest of the
@@ -18,11 +18,11 @@ const besideProof = 512
 // too long.
 func encode(r v1alpha1.Report) (string, error) {
 	if r.Proof != nil {
-		if s, _, err := fit(r, besideProof); s != "" || err != nil {
+		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.Anomaly = "", "", nil
-		if s, _, err := fit(r, besideProof); s != "" || err != nil {
+		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
 		r.Proof = nil

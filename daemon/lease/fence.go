@@ -33,8 +33,8 @@ type Fence interface {
 	Err() error
 }
 
-// Tenure is a Fence with the duties that keep it: what the loop and main hold.
-type Tenure interface {
+// Leadership is a Fence with the duties that keep it: what the loop and main hold.
+type Leadership interface {
 	Fence
 	// Progress says that the tick loop is alive. Without progress the Lease is not renewed.
 	// Progress is cheap. Call it at every tick, and in a wait longer than a sixth of the lease's
@@ -54,10 +54,10 @@ type Tenure interface {
 	Release(ctx context.Context, last v1alpha1.Report) error
 }
 
-// Unfenced is the Tenure of a process outside Kubernetes, where the ledger's lock keeps others out.
+// Unfenced is the Leadership of a process outside Kubernetes, where the ledger's lock keeps others out.
 type Unfenced struct{ epoch int64 }
 
-// NewUnfenced returns the Tenure of a process whose epoch is the ledger's highest plus one.
+// NewUnfenced returns the Leadership of a process whose epoch is the ledger's highest plus one.
 func NewUnfenced(epoch int64) *Unfenced { return &Unfenced{epoch: epoch} }
 
 // Epoch that was given.

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Held is the Tenure of a Lease. One goroutine writes to the Lease and one watches it, until
+// Held is the Leadership of a Lease. One goroutine writes to the Lease and one watches it, until
 // Release or the loss.
 type Held struct {
 	o  Options
@@ -94,7 +94,7 @@ func (h *Held) Err() error {
 	return *h.ended.Load()
 }
 
-// Deleted implements Tenure. It asks the API itself, so that it needs neither watch nor renewal.
+// Deleted implements Leadership. It asks the API itself, so that it needs neither watch nor renewal.
 //
 // A namespace that is deleted ends its pods first, and deletes the Lease only when they are gone.
 // The garbage collector may delete the daemon's Role before the Lease. So it means a deletion too
@@ -102,11 +102,11 @@ func (h *Held) Err() error {
 func (h *Held) Deleted(ctx context.Context) bool {
 	refused := false
 	for {
-		asking, cancel := context.WithTimeout(ctx, 2*time.Second)
-		l, err := h.o.API.Get(asking)
+		requestCtx, cancel := context.WithTimeout(ctx, 2*time.Second)
+		l, err := h.o.API.Get(requestCtx)
 		cancel()
-		asking, cancel = context.WithTimeout(ctx, 2*time.Second)
-		leaves, _ := h.o.API.NamespaceDeleted(asking)
+		requestCtx, cancel = context.WithTimeout(ctx, 2*time.Second)
+		leaves, _ := h.o.API.NamespaceDeleted(requestCtx)
 		cancel()
 		if leaves || apierrors.IsNotFound(err) || err == nil && (l.DeletionTimestamp != nil || len(l.OwnerReferences) == 0) {
 			return true
@@ -124,7 +124,7 @@ func (h *Held) Deleted(ctx context.Context) bool {
 	}
 }
 
-// Progress implements Tenure.
+// Progress implements Leadership.
 func (h *Held) Progress() {
 	h.mu.Lock()
 	first := !h.progress
@@ -135,7 +135,7 @@ func (h *Held) Progress() {
 	}
 }
 
-// Publish implements Tenure.
+// Publish implements Leadership.
 func (h *Held) Publish(r v1alpha1.Report) {
 	r = h.stamp(r)
 	h.mu.Lock()

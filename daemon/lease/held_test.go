@@ -860,7 +860,7 @@ func TestRelease(t *testing.T) {
 }
 
 func TestUnfenced(t *testing.T) {
-	var u Tenure = NewUnfenced(4)
+	var u Leadership = NewUnfenced(4)
 	u.Progress()
 	u.Publish(v1alpha1.Report{})
 	if u.Epoch() != 4 || u.Margin() < 1000*time.Hour || u.Err() != nil || u.Commands() != (v1alpha1.Commands{}) ||

@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Release implements Tenure. It tries until ctx ends, or until the deadline has passed.
+// Release implements Leadership. It tries until ctx ends, or until the deadline has passed.
 func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	h.end(ErrReleased)
 	h.done.Wait()

@@ -22,7 +22,7 @@ func TestReadersBesideTheWriterNeverRaiseAFalseAlarm(t *testing.T) {
 		name    string
 		sealing sealMode
 		prune   bool
-	}{{"a writer", sealNever, false}, {"a writer that seals", sealBeside, false}, {"a writer that seals and prunes", sealBeside, true}} {
+	}{{"a writer", sealNever, false}, {"a writer that seals", sealAsync, false}, {"a writer that seals and prunes", sealAsync, true}} {
 		t.Run(c.name, func(t *testing.T) {
 			dir, scratch := fastDir(t), fastDir(t)
 			l, _ := open(t, dir, Options{SegmentBytes: 2000, sealing: c.sealing})
@@ -65,7 +65,7 @@ func TestReadersBesideTheWriterNeverRaiseAFalseAlarm(t *testing.T) {
 					kind = KindSnapshot
 				}
 				commit(t, l, kind, 1, fmt.Sprintf(`{"tick":%d,"price":"4242.000"}`, n))
-				if n%50 == 0 && c.sealing == sealBeside { // a busy machine may keep the sealer waiting
+				if n%50 == 0 && c.sealing == sealAsync { // a busy machine may keep the sealer waiting
 					for l.waitingCount() > 5 {
 						time.Sleep(time.Millisecond)
 					}

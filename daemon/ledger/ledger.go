@@ -56,7 +56,7 @@ type Options struct {
 type sealMode int
 
 const (
-	sealBeside sealMode = iota // in a goroutine of its own, beside Commit
+	sealAsync sealMode = iota // in a goroutine of its own, beside Commit
 	// sealInLine seals in the Commit that begins the next segment, so that fault tests see one order
 	// of steps.
 	sealInLine

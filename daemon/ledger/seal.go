@@ -33,7 +33,7 @@ type sealer struct {
 func (s *sealer) start(l *Ledger, mode sealMode) {
 	s.mode = mode
 	s.cond = sync.NewCond(&s.mu)
-	if mode != sealBeside {
+	if mode != sealAsync {
 		s.wake(l)
 		return
 	}
@@ -47,7 +47,7 @@ func (s *sealer) wake(l *Ledger) {
 	case sealNever:
 	case sealInLine:
 		s.failed(l.sealWaiting())
-	case sealBeside:
+	case sealAsync:
 		s.mu.Lock()
 		s.cond.Broadcast()
 		for l.durability == AtSeal && s.err == nil && l.waitingCount() > maxWaiting && !s.done {

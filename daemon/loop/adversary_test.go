@@ -94,7 +94,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 		r := newRig(&fataler{t, rt})
 		price := "100"
 		r.price = func(uint64) string { return price }
-		tenure := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
+		leadership := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
 		m := r.withMarket(paper.Config{
 			FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: rapid.Int64Range(0, 10).Draw(rt, "slippage"),
 			Gas:        fixed.Value(rapid.Int64Range(0, 1000).Draw(rt, "gas")),
@@ -104,15 +104,15 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 		})
 		epoch := int64(1)
 		begin := func() {
-			tenure.Unfenced = lease.NewUnfenced(epoch)
+			leadership.Unfenced = lease.NewUnfenced(epoch)
 			epoch++
-			r.tenure = tenure
+			r.leadership = leadership
 			r.must(r.begin())
 		}
 		begin()
 		for range rapid.IntRange(20, 80).Draw(rt, "steps") {
 			price = rapid.SampledFrom([]string{"100", "100", "100", "100", "100.5", "103", "100", "98", ""}).Draw(rt, "price")
-			tenure.margin, tenure.commands.Flatten = time.Hour, false
+			leadership.margin, leadership.commands.Flatten = time.Hour, false
 			switch rapid.IntRange(0, 19).Draw(rt, "event") {
 			case 0:
 				r.crash()
@@ -125,11 +125,11 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 				r.crash()
 				begin()
 			case 2:
-				tenure.margin = time.Duration(rapid.SampledFrom([]int{-1, 5}).Draw(rt, "margin s")) * time.Second
+				leadership.margin = time.Duration(rapid.SampledFrom([]int{-1, 5}).Draw(rt, "margin s")) * time.Second
 			case 3:
-				tenure.commands.Flatten = true
+				leadership.commands.Flatten = true
 			case 4, 5, 6, 7, 8, 9:
-				tenure.commands.Acknowledge = r.loop.state.Quarantine.Incident
+				leadership.commands.Acknowledge = r.loop.state.Quarantine.Incident
 			case 10:
 				r.now += 20 * time.Second
 			}
@@ -162,15 +162,15 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 			}
 		}
 		// All is well again. The operator orders to sell the position, and the daemon does.
-		price, tenure.margin = "100", time.Hour
-		tenure.commands = v1alpha1.Commands{Flatten: true}
-		for n := 0; r.loop.state.Open != nil || r.loop.state.Position.Qty != 0 || r.loop.earlier.String() != ""; n++ {
+		price, leadership.margin = "100", time.Hour
+		leadership.commands = v1alpha1.Commands{Flatten: true}
+		for n := 0; r.loop.state.Open != nil || r.loop.state.Position.Qty != 0 || r.loop.startup.String() != ""; n++ {
 			if n == 400 {
 				for _, o := range m.sent {
 					rt.Logf("%s %s %s: %+v", o.ID, o.Side, o.Qty, m.Query(context.Background(), venue.Order{ID: o.ID}))
 				}
 				rt.Fatalf("not settled: open %+v, position %+v, asking for %q, refused %q", r.loop.state.Open, r.loop.state.Position,
-					r.loop.earlier.String(), r.loop.last.record.Refused)
+					r.loop.startup.String(), r.loop.last.record.Denied)
 			}
 			r.must(r.ticks(1))
 		}

@@ -54,8 +54,8 @@ func (l *lab) story() (lines []string) {
 			if t.Act != nil {
 				say(n, string(t.Act.Side), t.Act.Reason)
 			}
-			if t.Refused != "" {
-				say(n, "refused", t.Refused)
+			if t.Denied != "" {
+				say(n, "refused", t.Denied)
 			}
 		case ledger.KindOutcome:
 			var o core.Outcome
@@ -106,7 +106,7 @@ func (l *lab) checkReplay(lied bool) {
 func (l *lab) staysOut() {
 	l.t.Helper()
 	for range 12 {
-		l.tenure.commands.Acknowledge = l.loop.state.Quarantine.Incident
+		l.leadership.commands.Acknowledge = l.loop.state.Quarantine.Incident
 		if t := l.step(); bought(t) || !t.Quarantine.Active {
 			l.t.Fatalf("expected it to stay out, found %+v %+v", t.Act, t.Quarantine)
 		}
@@ -203,7 +203,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "3 failure echo of a refused order: no entry while it is held", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
-					l.answers(venue.Answer{Result: core.Refused, Reason: "no"})
+					l.answers(venue.Answer{Result: core.Rejected, Reason: "no"})
 				}
 			},
 			story:  "03 buy kernel; outcome buy refused; 04 OrderRefused; 04 BeliefDiffers",
@@ -238,7 +238,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "4 a buy that is replayed: the venue knows the id", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
-					l.answers(venue.Answer{Result: core.Refused, Reason: "duplicate", Replay: true})
+					l.answers(venue.Answer{Result: core.Rejected, Reason: "duplicate", Replay: true})
 				}
 			},
 			story:  "03 buy kernel; outcome buy refused; 04 ReplayAlert; 04 OrderRefused; 04 BeliefDiffers",

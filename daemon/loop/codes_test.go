@@ -25,8 +25,8 @@ import (
 // lab is a rig in which everything can fail for a tick. Its venue holds nothing of anybody else.
 type lab struct {
 	*rig
-	tenure *thin
-	disk   *fullDisk
+	leadership *thin
+	disk       *fullDisk
 	// do answers an order instead of the market. account changes the balances. renew fails the dead
 	// man's switch. quotes changes what the sources say. All are nil for no fault. silent: the
 	// venue does not answer questions.
@@ -98,9 +98,9 @@ type fullDisk struct {
 func (d *fullDisk) Space() (ledger.Space, error) { return ledger.Space{Stop: d.full}, nil }
 
 func newLab(t *testing.T, edit ...string) *lab {
-	l := &lab{rig: newRig(t), tenure: &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}}
+	l := &lab{rig: newRig(t), leadership: &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}}
 	l.config = strings.NewReplacer(edit...).Replace(testConfig)
-	l.rig.tenure = l.tenure
+	l.rig.leadership = l.leadership
 	m := l.withMarket(paper.Config{})
 	m.foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.clock().Wall() }}, 0, fixed.MustParse("1000"))
 	l.begin()
@@ -138,7 +138,7 @@ func (l *lab) begin() {
 // heal ends all faults. A wall clock that was set stays set.
 func (l *lab) heal() {
 	l.do, l.account, l.renew, l.quotes, l.silent, l.slow = nil, nil, nil, nil, false, 0
-	l.tenure.margin, l.disk.full = time.Hour, false
+	l.leadership.margin, l.disk.full = time.Hour, false
 	l.price = at("100")
 	for _, e := range l.engines {
 		e.fails, e.change = nil, nil
@@ -208,7 +208,7 @@ var faults = []fault{
 	{name: "the dead man's switch", code: core.VenueUnreachable, held: true, inject: func(l *lab) { l.renew = errors.New("no route") }},
 	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
 	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
-	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.tenure.margin = 3 * time.Second }},
+	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.leadership.margin = 3 * time.Second }},
 	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.disk.full = true }},
 	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.loop.damage <- errors.New("a bit is another") }},
 	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.price = at("90") },
@@ -217,8 +217,8 @@ var faults = []fault{
 
 // orderFaults happen to the buy at the third tick.
 var orderFaults = []fault{
-	{name: "refused", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Refused, Reason: "no"}) }},
-	{name: "too small for the venue", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Left}) }},
+	{name: "refused", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Rejected, Reason: "no"}) }},
+	{name: "too small for the venue", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Dust}) }},
 	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, inject: func(l *lab) {
 		l.do = func(m *market, o venue.Order) venue.Answer {
 			m.Do(context.Background(), o)
@@ -255,7 +255,7 @@ var orderFaults = []fault{
 		}
 	}},
 	{name: "an id that was used", code: core.ReplayAlert,
-		inject: func(l *lab) { l.answers(venue.Answer{Result: core.Refused, Reason: "duplicate", Replay: true}) }},
+		inject: func(l *lab) { l.answers(venue.Answer{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
 	{name: "cancelled", code: core.BeliefDiffers, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Cancelled}) }},
 }
 
@@ -365,8 +365,8 @@ func TestAnOrderThatFails(t *testing.T) {
 func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l := newLab(t)
 	l.must(l.ticks(3))
-	held, realised := l.loop.state.Position, l.loop.state.Realised
-	l.answers(venue.Answer{Result: core.Left, Reason: "too small"})
+	held, realized := l.loop.state.Position, l.loop.state.RealizedPnL
+	l.answers(venue.Answer{Result: core.Dust, Reason: "too small"})
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
 	}
@@ -375,7 +375,7 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	}
 	l.account = nil
 	l.step()
-	if s := l.loop.state; s.Position.Qty != 0 || s.Realised != realised-held.Cost || has(l.step(), core.OrderRefused) {
+	if s := l.loop.state; s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRefused) {
 		t.Fatalf("all of it was left: expected a loss of %s and no anomaly, found %+v", held.Cost, s)
 	}
 	l.heal()
@@ -393,8 +393,8 @@ func TestWhatTheShieldRefuses(t *testing.T) {
 	n1 := l.step()
 	n2 := l.step()
 	l.check(core.ShieldRefused, n, n, n1, n2)
-	if len(l.market.sent) != 0 || n.Refused != "buy: above the position limit" {
-		t.Fatalf("%q %+v", n.Refused, l.market.sent)
+	if len(l.market.sent) != 0 || n.Denied != "buy: above the position limit" {
+		t.Fatalf("%q %+v", n.Denied, l.market.sent)
 	}
 	// Only another configuration helps.
 	l.crash()
@@ -435,7 +435,7 @@ func (l *lab) recovers(c core.Code) {
 	if q := l.loop.state.Quarantine; q.Active != c.AlwaysManual() {
 		l.t.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.loop.last.record.Anomalies)
 	}
-	l.tenure.commands.Acknowledge = l.loop.state.Quarantine.Incident
+	l.leadership.commands.Acknowledge = l.loop.state.Quarantine.Incident
 	for n := 0; ; n++ {
 		t := l.step()
 		if l.loop.state.Quarantine.Active {

@@ -23,14 +23,14 @@ type requests struct {
 	incident string
 	// halt says why the ticking is to end.
 	halt string
-	// answers are given when the next tick's record is durable.
-	answers []answer
+	// responses are given when the next tick's record is durable.
+	responses []response
 }
 
-// answer answers a request. releases says that it promises the release of an incident, which the
+// response answers a request. releases says that it promises the release of an incident, which the
 // next tick carries out.
-type answer struct {
-	command.Answer
+type response struct {
+	command.Response
 	request  command.Request
 	releases bool
 }
@@ -42,9 +42,9 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	if err := l.takeRequests(obs.MS); err != nil {
 		return err
 	}
-	c := l.Tenure.Commands()
+	c := l.Leadership.Commands()
 	c.Flatten = c.Flatten || l.deleted
-	obs.Flatten, obs.Rest, obs.Release = c.Flatten || l.state.Selling, c.Rest, l.requests.incident
+	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.Rest, l.requests.incident
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)
@@ -72,7 +72,7 @@ func (l *Loop) takeRequests(ms int64) error {
 		return nil
 	}
 	for _, request := range pending {
-		if slices.ContainsFunc(l.requests.answers, func(a answer) bool { return a.request == request }) {
+		if slices.ContainsFunc(l.requests.responses, func(a response) bool { return a.request == request }) {
 			continue // it has its record, and is answered when the tick has its own
 		}
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
@@ -90,9 +90,9 @@ func (l *Loop) takeRequests(ms int64) error {
 		if err := l.command(ms, &c); err != nil {
 			return err
 		}
-		a := l.answer(&c, &before)
+		a := l.response(&c, &before)
 		a.request = request
-		l.requests.answers = append(l.requests.answers, a)
+		l.requests.responses = append(l.requests.responses, a)
 		l.requests.halt = l.state.Halted
 		if c.Incident != "" {
 			l.requests.incident = c.Incident
@@ -101,8 +101,8 @@ func (l *Loop) takeRequests(ms int64) error {
 	return nil
 }
 
-// answer says what a request does. before is the state before the request.
-func (l *Loop) answer(c *core.Command, before *core.State) (a answer) {
+// response says what a request does. before is the state before the request.
+func (l *Loop) response(c *core.Command, before *core.State) (a response) {
 	if c.Halt != "" {
 		a.Done = true
 		a.Text = fmt.Sprintf("halted after tick %d with a position of %s; taud release ends it", l.state.Tick, l.state.Position.Qty)
@@ -172,10 +172,10 @@ func (l *Loop) command(ms int64, c *core.Command) error {
 	return nil
 }
 
-// answerRequests answers the requests whose effect is durable.
-func (l *Loop) answerRequests() {
-	for _, a := range l.requests.answers {
-		if err := l.Local.Done(a.request, a.Answer); err != nil {
+// respondToRequests answers the requests whose effect is durable.
+func (l *Loop) respondToRequests() {
+	for _, a := range l.requests.responses {
+		if err := l.Local.Done(a.request, a.Response); err != nil {
 			l.Log.Error(err, "a person's request was not answered")
 		}
 	}
@@ -185,7 +185,7 @@ func (l *Loop) answerRequests() {
 // operatorHalt ends the ticking if the operator orders it. The operator does so when it does not
 // believe the ledger. So nothing is asked or settled, and the command's record is the last.
 func (l *Loop) operatorHalt() error {
-	why := l.Tenure.Commands().Halt
+	why := l.Leadership.Commands().Halt
 	if why == "" {
 		return nil
 	}
@@ -196,21 +196,21 @@ func (l *Loop) operatorHalt() error {
 	return halted
 }
 
-// endByPerson ends the ticking in order, by a person's halt. The position is kept.
-func (l *Loop) endByPerson(ctx context.Context, why string) error {
+// haltManually ends the ticking in order, by a person's halt. The position is kept.
+func (l *Loop) haltManually(ctx context.Context, why string) error {
 	if err := l.shutdown(ctx, "halted: "+why); err != nil {
 		return err
 	}
-	for i := range l.requests.answers { // no tick follows that could release an incident
-		if a := &l.requests.answers[i]; a.releases {
-			a.Answer = command.Answer{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
+	for i := range l.requests.responses { // no tick follows that could release an incident
+		if a := &l.requests.responses[i]; a.releases {
+			a.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
 		}
 	}
-	l.answerRequests()
-	return haltedByPerson(why)
+	l.respondToRequests()
+	return manualHaltError(why)
 }
 
-func haltedByPerson(why string) error {
+func manualHaltError(why string) error {
 	return &HaltError{HaltOrdered, fmt.Errorf("%s (a person's halt, which taud release ends)", why)}
 }
 
@@ -226,6 +226,6 @@ func (l *Loop) requestsWait() bool {
 // commandsWait reports whether a command waits that was not taken up yet. Then the next tick begins
 // at once.
 func (l *Loop) commandsWait() bool {
-	c := l.Tenure.Commands()
+	c := l.Leadership.Commands()
 	return l.requestsWait() || c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && c.Acknowledge != l.state.Released
 }

@@ -98,7 +98,7 @@ func (r *rig) showsEveryFault() {
 			twoFills++
 		}
 	}
-	for _, want := range []core.Result{core.Filled, core.Partial, core.Refused, core.Pending, core.Ambiguous} {
+	for _, want := range []core.Result{core.Filled, core.Partial, core.Rejected, core.Pending, core.Ambiguous} {
 		if seen[want] == 0 {
 			r.t.Errorf("the run has no outcome %s: it shows nothing: %v", want, seen)
 		}

@@ -67,23 +67,23 @@ func (l *Loop) exitWithoutLedger() string {
 	if !l.holds() {
 		return ""
 	}
-	if l.requests.halt != "" || l.Tenure.Commands().Halt != "" {
+	if l.requests.halt != "" || l.Leadership.Commands().Halt != "" {
 		return l.kept("a halt was ordered")
 	}
-	if l.Tenure.Margin() <= 0 {
+	if l.Leadership.Margin() <= 0 {
 		return l.kept("the Lease is lost")
 	}
 	// Questions that hang must leave the exit half of what remains of the Lease.
-	asking, cancel := l.Clock.within(context.Background(), min(l.orderTime(), l.Tenure.Margin()/2))
+	queryCtx, cancel := l.Clock.within(context.Background(), min(l.orderTime(), l.Leadership.Margin()/2))
 	defer cancel()
-	if open := l.state.Open; open != nil && l.earlier.String() == "" {
+	if open := l.state.Open; open != nil && l.startup.String() == "" {
 		id := open.ID
-		if why := l.cancelWithoutLedger(asking, open); why != "" {
+		if why := l.cancelWithoutLedger(queryCtx, open); why != "" {
 			return l.kept("order " + id + " may be live: " + why)
 		}
-		l.earlier.answered(id, l.state.Fallback)
+		l.startup.answered(id, l.state.Fallback)
 	}
-	if orders := l.earlier.String(); orders != "" {
+	if orders := l.startup.String(); orders != "" {
 		return l.kept("the venue has not said yet what became of " + orders)
 	}
 	exit := l.state.Fallback
@@ -94,7 +94,7 @@ func (l *Loop) exitWithoutLedger() string {
 		return l.kept("no exit was authorised")
 	}
 	qty := min(exit.Qty, l.state.Position.Qty)
-	if a := l.Venue.Account(asking); a.Err == "" {
+	if a := l.Venue.Account(queryCtx); a.Err == "" {
 		qty = min(qty, a.Base)
 	}
 	if qty <= 0 {
@@ -112,7 +112,7 @@ func (l *Loop) fallbackLife() time.Duration {
 
 // sendFallback sends the exit with a deadline of its own, and returns what became of it.
 func (l *Loop) sendFallback(exit *core.FallbackExit, qty fixed.Value) string {
-	if l.Tenure.Margin() <= 0 {
+	if l.Leadership.Margin() <= 0 {
 		return l.kept("the Lease ran out before it left")
 	}
 	ctx, cancel := l.Clock.within(context.Background(), l.orderTime())

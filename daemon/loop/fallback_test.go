@@ -54,9 +54,9 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 				r.breaks = nil
 				r.must(r.begin())
 				r.must(r.ticks(1))
-				for n := 0; r.loop.earlier.String() != "" || r.loop.state.Open != nil; n++ {
+				for n := 0; r.loop.startup.String() != "" || r.loop.state.Open != nil; n++ {
 					if n > 5 {
-						t.Fatalf("%s: still asking for %s, open %+v", when, r.loop.earlier.String(), r.loop.state.Open)
+						t.Fatalf("%s: still asking for %s, open %+v", when, r.loop.startup.String(), r.loop.state.Open)
 					}
 					if len(m.sent) != sent {
 						t.Fatalf("%s: %+v left before it was known what had left", when, m.sent[sent:])
@@ -153,7 +153,7 @@ func TestWhatAnExitsOutcomeAuthorisesLeavesOnce(t *testing.T) {
 	}
 	for range 40 {
 		r.must(r.ticks(1))
-		if r.loop.state.Open == nil && r.loop.earlier.String() == "" {
+		if r.loop.state.Open == nil && r.loop.startup.String() == "" {
 			r.settled()
 		}
 	}
@@ -176,13 +176,13 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 		prepare func(*rig)
 		says    string
 	}{
-		"the Lease is lost": {func(r *rig) { r.loop.Tenure = &thin{Unfenced: lease.NewUnfenced(1), margin: -1} }, "the Lease is lost"},
+		"the Lease is lost": {func(r *rig) { r.loop.Leadership = &thin{Unfenced: lease.NewUnfenced(1), margin: -1} }, "the Lease is lost"},
 		"the venue holds nothing": {func(r *rig) {
 			r.market.foreign = 0
 			r.market.Venue = paper.New(paper.Config{}, 0, 0)
 		}, "the venue holds nothing to sell"},
 		"an order of an earlier process may be live": {func(r *rig) {
-			r.loop.earlier.fallback, r.loop.earlier.until = r.loop.state.Fallback.ID, 1<<60
+			r.loop.startup.fallback, r.loop.startup.until = r.loop.state.Fallback.ID, 1<<60
 		}, "has not said yet"},
 		"an order is open, and the venue does not say": {func(r *rig) {
 			r.loop.Venue = &silent{Venue: r.market}
@@ -193,7 +193,7 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 			buy := core.Action{Side: core.Buy, Qty: r.loop.state.Position.Qty, Limit: 1 << 50, Expires: 1 << 60}
 			open := core.Intent{Action: buy, Seq: 1, ID: "open"}
 			r.loop.state.Open, r.loop.state.Fallback, r.loop.state.Position = &open, nil, core.Position{}
-			r.loop.earlier.intent, r.loop.Venue = open.ID, filledWhenCancelled{r.market}
+			r.loop.startup.intent, r.loop.Venue = open.ID, filledWhenCancelled{r.market}
 		}, "has not said yet"},
 		"none was authorised": {func(r *rig) { r.loop.state.Fallback = nil }, "no exit was authorised"},
 	} {
@@ -232,7 +232,7 @@ func (slowBalance) Account(ctx context.Context) core.Account {
 
 func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.Answer {
 	if err := ctx.Err(); err != nil {
-		return venue.Answer{Result: core.Refused, Reason: err.Error()}
+		return venue.Answer{Result: core.Rejected, Reason: err.Error()}
 	}
 	return v.Venue.Do(ctx, o)
 }
@@ -271,8 +271,8 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 		}
 		r.crash()
 		r.must(r.begin())
-		if asked := r.loop.earlier.fallback != ""; asked == orderly {
-			t.Fatalf("orderly %t: asking for %q", orderly, r.loop.earlier.fallback)
+		if asked := r.loop.startup.fallback != ""; asked == orderly {
+			t.Fatalf("orderly %t: asking for %q", orderly, r.loop.startup.fallback)
 		}
 		r.price = func(uint64) string { return "" } // it must be sold
 		r.must(r.ticks(1))
@@ -312,9 +312,9 @@ func TestAnOrderlyStopForgetsNoExit(t *testing.T) {
 	r.crash()
 	r.market = m
 	r.must(r.begin())
-	for n := 0; r.loop.state.Open != nil || r.loop.earlier.String() != ""; n++ {
+	for n := 0; r.loop.state.Open != nil || r.loop.startup.String() != ""; n++ {
 		if n > 5 {
-			t.Fatalf("still asking for %q, open %+v", r.loop.earlier.String(), r.loop.state.Open)
+			t.Fatalf("still asking for %q, open %+v", r.loop.startup.String(), r.loop.state.Open)
 		}
 		r.must(r.ticks(1))
 	}
@@ -375,8 +375,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 			if c.venue.err != nil {
 				sent := len(m.sent)
 				r.must(r.ticks(5))
-				if !strings.Contains(r.loop.last.record.Obs.Asking, "busy") || len(m.sent) != sent {
-					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.loop.last.record.Obs.Asking, m.sent[sent:])
+				if !strings.Contains(r.loop.last.record.Obs.Reconciling, "busy") || len(m.sent) != sent {
+					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.loop.last.record.Obs.Reconciling, m.sent[sent:])
 				}
 				// A stop does not resolve the question. An answer does.
 				r.must(r.loop.shutdown(context.Background(), "asked to stop"))
@@ -384,8 +384,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 				c.venue.err, c.venue.since = nil, 0
 				r.must(r.begin())
 				r.must(r.ticks(1))
-				if c.venue.since == 0 || r.loop.earlier.since != 0 {
-					t.Fatalf("%+v", r.loop.earlier)
+				if c.venue.since == 0 || r.loop.startup.since != 0 {
+					t.Fatalf("%+v", r.loop.startup)
 				}
 			}
 			found := core.Code("")

@@ -26,7 +26,7 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
 			r.config += "\n[trading_hours]\nfrom = '21:00'\nto = '22:14'\n" + c.atEnd
-			r.tenure = &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: c.commands}
+			r.leadership = &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: c.commands}
 			r.must(r.begin())
 			r.must(r.ticks(60))
 			const closed = "outside trading hours, which begin at 21:00"

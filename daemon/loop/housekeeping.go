@@ -157,7 +157,7 @@ func (l *Loop) prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
 // operator witnessed: see controllers/head.go. Otherwise retention returns the
 // configuration's, whose anchor is a file. Only records before the anchor may be deleted.
 func (l *Loop) retention() (r retention, err error) {
-	if c := l.Tenure.Commands().Retention; c.KeepMillis != 0 {
+	if c := l.Leadership.Commands().Retention; c.KeepMillis != 0 {
 		if c.KeepMillis < leastRetention.Milliseconds() {
 			return r, fmt.Errorf("retention: expected a command for at least %d ms, found one for %d", leastRetention.Milliseconds(), c.KeepMillis)
 		}

@@ -53,9 +53,9 @@ func (l *lab) lifeLeft() time.Duration {
 func TestSlowSpecsDoNotShortenAnExitsLifeAndTheLeaseBoundsIt(t *testing.T) {
 	for margin, want := range map[time.Duration]time.Duration{time.Hour: time.Second, 1300 * time.Millisecond: 300 * time.Millisecond} {
 		l := holdingLab(t)
-		l.tenure.margin = margin
+		l.leadership.margin = margin
 		kernel := l.engines[contract.Kernel]
-		kernel.Engine = slowEngine{kernel.Engine, func() { l.now += time.Second; l.tenure.margin -= time.Second }}
+		kernel.Engine = slowEngine{kernel.Engine, func() { l.now += time.Second; l.leadership.margin -= time.Second }}
 		l.must(l.ticks(1))
 		if got := l.lifeLeft(); got != want || l.loop.state.Position.Qty != 0 {
 			t.Errorf("margin %v: want a sell with %v to live, got %v and %+v", margin, want, got, l.loop.state.Position)

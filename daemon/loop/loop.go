@@ -76,7 +76,7 @@ type Parts struct {
 	// Unrecorded: Ledger only counts records, so their bodies are not made. It is for a search over
 	// many backtests, whose records nobody would read.
 	Unrecorded bool
-	Tenure     lease.Tenure
+	Leadership lease.Leadership
 	// WatchDisk reports a disk that fills as an anomaly. A backtest does not need that: its ledger
 	// can be made again.
 	WatchDisk bool
@@ -104,24 +104,24 @@ type Loop struct {
 	boot    core.Boot
 	bootSeq uint64
 
-	earlier  earlierOrders
+	startup  startupReconciliation
 	requests requests
 	ended    error  // why the ticking ended
 	body     []byte // room for the tick's record
 
-	events    []core.Anomaly  // found by the loop since the last tick
-	damage    chan error      // found by the scrubber
-	snapshots chan int64      // Unix times in milliseconds of written snapshots, for the pruner
-	diskLow   bool            // the disk was below the warning mark at the last tick, which was reported
-	poor      bool            // the account can't pay for a buy, which was reported
-	sealError error           // reported last
-	outcomes  map[string]bool // IDs of open intents that have an outcome record
-	flatten   bool            // as in the last command record
-	deleted   bool            // the resource is deleted, and its position must be sold first
-	asking    bool            // the last tick had to ask about orders of an earlier process
-	lastWall  time.Time
-	lastBoot  time.Duration
-	last      lastTick
+	events      []core.Anomaly  // found by the loop since the last tick
+	damage      chan error      // found by the scrubber
+	snapshots   chan int64      // Unix times in milliseconds of written snapshots, for the pruner
+	diskLow     bool            // the disk was below the warning mark at the last tick, which was reported
+	poor        bool            // the account can't pay for a buy, which was reported
+	sealError   error           // reported last
+	outcomes    map[string]bool // IDs of open intents that have an outcome record
+	flatten     bool            // as in the last command record
+	deleted     bool            // the resource is deleted, and its position must be sold first
+	reconciling bool            // the last tick had to ask about orders of an earlier process
+	lastWall    time.Time
+	lastBoot    time.Duration
+	last        lastTick
 	// commitTook is how long the last commit took.
 	commitTook time.Duration
 	// missingSince is the Unix time in milliseconds since which the account lacks coins, or 0.
@@ -150,7 +150,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	}
 	if why := l.state.Halted; why != "" && !l.requestsWait() {
 		l.boot = *recovered.Boot
-		return l, haltedByPerson(why)
+		return l, manualHaltError(why)
 	}
 	var err error
 	if l.Venue, err = p.NewVenue(&l.state, first); err != nil {
@@ -162,7 +162,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 		return nil, err
 	}
 	l.last.record.Quarantine = l.state.Quarantine // it survives a restart, so it is no news
-	l.earlier = newEarlierOrders(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), l.fallbackLife())
+	l.startup = newStartupReconciliation(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), l.fallbackLife())
 	if err := p.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{HaltEngineState, err}
 	}
@@ -175,7 +175,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 		return nil, err
 	}
 	if l.state.Halted != "" {
-		return l, l.endByPerson(ctx, l.state.Halted)
+		return l, l.haltManually(ctx, l.state.Halted)
 	}
 	if l.Inbox != nil {
 		l.Inbox.Restore(l.state.Tick + 1)

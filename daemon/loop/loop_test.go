@@ -189,7 +189,7 @@ func (f *thin) Commands() v1alpha1.Commands { return f.commands }
 func TestNothingLeavesPastTheDeadline(t *testing.T) {
 	r := newRig(t)
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.tenure = f
+	r.leadership = f
 	r.must(r.begin())
 	r.must(r.ticks(3))
 	if r.loop.state.Position.Qty == 0 {
@@ -210,7 +210,7 @@ func TestNothingLeavesPastTheDeadline(t *testing.T) {
 func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
 	r := newRig(t)
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.tenure = f
+	r.leadership = f
 	r.must(r.begin())
 	r.must(r.ticks(3))
 	f.commands = v1alpha1.Commands{Acknowledge: "q9", Flatten: true}
@@ -248,7 +248,7 @@ func TestAReportSaysWhyASourceDoesNotCountWhileTheOthersSuffice(t *testing.T) {
 func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	r := newRig(t)
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: v1alpha1.Commands{Rest: true}}
-	r.tenure = f
+	r.leadership = f
 	r.must(r.begin())
 	if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.Resting || rep.Decision != "" {
 		t.Errorf("before the first tick: expected a daemon that rests and has decided nothing, found %+v", rep)
@@ -293,7 +293,7 @@ func (v deaf) Query(context.Context, venue.Order) venue.Answer {
 func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {
 	r := newRig(t)
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.tenure = f
+	r.leadership = f
 	r.must(r.begin())
 	r.must(r.ticks(3))
 	if r.loop.state.Position.Qty == 0 {
@@ -329,7 +329,7 @@ func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {
 func TestAnOrderedHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	r := newRig(t)
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.tenure, r.breaks = f, &breaks{at: 1 << 30}
+	r.leadership, r.breaks = f, &breaks{at: 1 << 30}
 	m := r.withMarket(paper.Config{})
 	r.must(r.begin())
 	r.must(r.ticks(3))

@@ -34,7 +34,7 @@ func Params(c *config.Config) core.Params {
 	p.Signal.BandWindow, p.Signal.BandBps, p.Signal.TargetBps = int(c.Signal.BandWindow), c.Signal.BandBps, c.Signal.TargetBps
 	p.Signal.TrendWindow, p.Signal.VolumeWindow, p.Signal.MinVolume = int(c.Signal.TrendWindow), int(c.Signal.VolumeWindow), c.Signal.MinVolume
 	p.Risk.Stops = guard.StopLimits{LossBps: c.Risk.StopLossBps, TrailingBps: c.Risk.TrailingStopBps, ProfitBps: c.Risk.TakeProfitBps}
-	p.Risk.MaxTripsPerDay, p.Risk.MaxDailyLossBps = uint64(c.Risk.MaxTripsPerDay), c.Risk.MaxDailyLossBps
+	p.Risk.MaxTradesPerDay, p.Risk.MaxDailyLossBps = uint64(c.Risk.MaxTripsPerDay), c.Risk.MaxDailyLossBps
 	if kind := c.Strategy.Kind(); kind != "" {
 		p.Strategy = core.StrategyParams{Kind: kind, SilentTicks: uint64(c.Strategy.SilentTicks)}
 		p.HoldIsProgress = true

@@ -63,7 +63,7 @@ func (l *Loop) reportTick(obs *core.Observation, d *core.Decision, v *core.Verdi
 	l.Log.V(1).Info("tick", "tick", l.state.Tick, "in", l.last.record.In, "out", l.last.record.Out, "price", d.Facts.Price.String(),
 		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", l.last.breakEven,
 		"echo", d.Facts.Echo,
-		"healthy", d.Healthy, "refused", d.Refused, "took", took.String())
+		"healthy", d.Healthy, "refused", d.Denied, "took", took.String())
 	for _, a := range d.Anomalies {
 		l.Server.Metrics().Anomaly(string(a.Code))
 	}
@@ -107,7 +107,7 @@ func (l *Loop) publish() {
 		s.Why = l.last.record.Why()
 	}
 	l.Server.Set(s)
-	l.Tenure.Publish(r)
+	l.Leadership.Publish(r)
 }
 
 // reportedText bounds each text of a report for people, in bytes. The proof needs the room.
@@ -118,12 +118,12 @@ const reportedText = 256
 func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 	s := &l.state
 	r := v1alpha1.Report{
-		UnixMilli: l.Clock.Wall().UnixMilli(), Phase: phase, Epoch: l.Tenure.Epoch(),
+		UnixMilli: l.Clock.Wall().UnixMilli(), Phase: phase, Epoch: l.Leadership.Epoch(),
 		ConfigDigest: l.boot.Config, SpecDigest: l.boot.Specs[contract.Kernel].Digest, Engine: l.boot.Engine,
 		Tick: int64(s.Tick), Healthy: l.last.healthy, OracleFresh: l.last.fresh,
 		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
 		Ledger:     LedgerHead(l.Ledger),
-		OpenIntent: s.Open != nil, Draining: l.flatten, Acknowledged: s.Released, Resting: l.Tenure.Commands().Rest,
+		OpenIntent: s.Open != nil, Draining: l.flatten, Acknowledged: s.Released, Resting: l.Leadership.Commands().Rest,
 	}
 	if l.last.record.Obs == nil { // no tick yet in this process
 		return r
@@ -168,7 +168,7 @@ func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
 
 func positionReport(s *core.State) v1alpha1.PositionReport {
 	p := v1alpha1.PositionReport{
-		Quantity: s.Position.Qty.String(), Realised: s.Realised.String(), Burned: s.Burned.String(), ExitOwed: s.Exit != "",
+		Quantity: s.Position.Qty.String(), Realised: s.RealizedPnL.String(), Burned: s.Burned.String(), ExitOwed: s.Exit != "",
 	}
 	if s.Position.Qty > 0 {
 		p.Cost, p.EntryTick = s.Position.Cost.String(), int64(s.Position.EntryTick)

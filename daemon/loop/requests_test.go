@@ -37,7 +37,7 @@ func (r *rig) order(data string, o command.Request) *command.Given {
 }
 
 // answered returns what the daemon has answered so far.
-func (r *rig) answered(g *command.Given) command.Answer {
+func (r *rig) answered(g *command.Given) command.Response {
 	r.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // it looks once

@@ -74,7 +74,8 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 			}
 			held[before.State.Position.Qty > 0] = true
 			restored := r.on(dir)
-			if s := restored.loop.state; s.Tick != before.State.Tick || s.Position != before.State.Position || s.Realised != before.State.Realised {
+			if s := restored.loop.state; s.Tick != before.State.Tick || s.Position != before.State.Position ||
+				s.RealizedPnL != before.State.RealizedPnL {
 				t.Fatalf("expected the state of tick %d, %+v, found that of tick %d, %+v", before.State.Tick, before.State.Position, s.Tick, s.Position)
 			}
 			if restored.ledger.Origin() == r.ledger.Origin() {

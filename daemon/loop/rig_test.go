@@ -65,11 +65,11 @@ type rig struct {
 	// sources are asked instead of the script, if they are set.
 	sources func(ctx context.Context, tick uint64, ms int64) []guard.Quote
 	// live: the clock is that of the test's synctest bubble, which passes by itself.
-	live   bool
-	now    time.Duration
-	price  func(tick uint64) string // "" is no price at all
-	tenure lease.Tenure
-	space  ledger.SpaceOptions
+	live       bool
+	now        time.Duration
+	price      func(tick uint64) string // "" is no price at all
+	leadership lease.Leadership
+	space      ledger.SpaceOptions
 	// segmentBytes is the size of a segment, if the default is too large for the test.
 	segmentBytes int64
 	plain        bool                            // segments are left unsealed
@@ -141,9 +141,9 @@ func (r *rig) begin() error {
 	if !r.live {
 		go server.Serve(ctx) // only its port is wanted
 	}
-	tenure := r.tenure
-	if tenure == nil {
-		tenure = lease.NewUnfenced(int64(found.HighestEpoch) + 1)
+	leadership := r.leadership
+	if leadership == nil {
+		leadership = lease.NewUnfenced(int64(found.HighestEpoch) + 1)
 	}
 	var broken Ledger = led
 	if r.breaks != nil {
@@ -159,7 +159,7 @@ func (r *rig) begin() error {
 	}
 	r.loop, err = New(context.Background(), Parts{
 		Config: cfg, Specs: nine, Gather: r.gather, Ledger: broken, Local: r.inbox, Redact: r.redact, Strategy: r.strategy, Bars: past,
-		Inbox: r.pushes, Tenure: tenure, Server: server,
+		Inbox: r.pushes, Leadership: leadership, Server: server,
 		WatchDisk: true, Log: logr.Discard(), Clock: r.clock(),
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
 			cash := s.Cash

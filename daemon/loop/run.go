@@ -33,7 +33,7 @@ func (l *Loop) Run(ctx context.Context) error {
 	alive := time.NewTicker(max(l.Config.Report.LeaseDuration/6, time.Second))
 	defer alive.Stop()
 	for {
-		if err := l.Tenure.Err(); err != nil {
+		if err := l.Leadership.Err(); err != nil {
 			return l.leaseLost(err)
 		}
 		if err := l.once(ctx); err != nil {
@@ -50,9 +50,9 @@ func (l *Loop) Run(ctx context.Context) error {
 			case <-alive.C:
 				l.publish()
 				waiting = !l.commandsWait()
-			case <-l.Tenure.Changed():
+			case <-l.Leadership.Changed():
 				l.publish() // the operator may wait to hear that the daemon rests
-				waiting = l.Tenure.Err() == nil && !l.commandsWait()
+				waiting = l.Leadership.Err() == nil && !l.commandsWait()
 			case <-atRisk:
 				waiting = !l.holds() || l.leaseState() == core.LeaseHeld
 				atRisk = l.leaseAtRisk()
@@ -72,7 +72,7 @@ func (l *Loop) Run(ctx context.Context) error {
 // waitsForEngine reports whether to skip a tick that would only fail because a process of the
 // engine is restarting. A tick is never skipped while a position is held or an order is unresolved.
 func (l *Loop) waitsForEngine() bool {
-	return !l.holds() && l.earlier.String() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
+	return !l.holds() && l.startup.String() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
 }
 
 // leaseAtRisk returns a channel that fires when the Lease's margin gets thin, unless the Lease is
@@ -82,7 +82,7 @@ func (l *Loop) leaseAtRisk() <-chan time.Time {
 	if !l.boot.Params.ExitOnLeaseRisk || !l.holds() {
 		return nil
 	}
-	return time.After(max(l.Tenure.Margin()-l.thinMargin(), sellPause))
+	return time.After(max(l.Leadership.Margin()-l.thinMargin(), sellPause))
 }
 
 // holds reports whether a position is held, or an order is open.
@@ -93,7 +93,7 @@ func (l *Loop) holds() bool { return l.state.Position.Qty > 0 || l.state.Open !=
 // run a question.
 func (l *Loop) leaseLost(lost error) error {
 	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
-		Reason: "the Lease was lost", Position: l.state.Position.Qty, Asking: l.earlier.String(),
+		Reason: "the Lease was lost", Position: l.state.Position.Qty, Reconciling: l.startup.String(),
 	})
 	if err != nil {
 		return err
@@ -112,16 +112,16 @@ func (l *Loop) stop(ctx context.Context) error {
 // sellIfDeleted sells the position if the resource is deleted too and says onStop: Flatten. It
 // tries until the Lease runs out: a deleted Lease can't be renewed.
 func (l *Loop) sellIfDeleted(ctx context.Context) error {
-	if !l.Tenure.Commands().FlattenIfDeleted || !l.holds() {
+	if !l.Leadership.Commands().FlattenIfDeleted || !l.holds() {
 		return nil
 	}
 	watching, cancel := context.WithTimeout(ctx, deletionTime)
 	defer cancel()
-	if l.deleted = l.Tenure.Deleted(watching); !l.deleted {
+	if l.deleted = l.Leadership.Deleted(watching); !l.deleted {
 		return nil
 	}
 	l.Log.Info("the resource is deleted: the position is sold before the daemon ends", "position", l.state.Position.Qty.String())
-	for l.Tenure.Margin() > 0 {
+	for l.Leadership.Margin() > 0 {
 		if err := l.once(ctx); err != nil {
 			return err
 		}
@@ -170,7 +170,7 @@ func (l *Loop) shutdown(ctx context.Context, reason string) error {
 		return err
 	}
 	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
-		Reason: reason, Position: l.state.Position.Qty, Asking: l.earlier.String(),
+		Reason: reason, Position: l.state.Position.Qty, Reconciling: l.startup.String(),
 	})
 	l.Log.Info("shut down in order", "tick", l.state.Tick, "position", l.state.Position.Qty.String())
 	return err

@@ -18,11 +18,11 @@ import (
 )
 
 // hourly runs f in virtual time, with a loop that ticks once an hour and holds a position.
-func hourly(t *testing.T, tenure lease.Tenure, f func(r *rig)) {
+func hourly(t *testing.T, leadership lease.Leadership, f func(r *rig)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
-		r.live, r.tenure = true, tenure
+		r.live, r.leadership = true, leadership
 		r.config = strings.Replace(testConfig, "[oracle]", "[tick]\ninterval_ms = 3_600_000\n[oracle]", 1)
 		r.withMarket(paper.Config{})
 		r.must(r.begin())
@@ -73,7 +73,7 @@ func TestAnExitThatIsDueAfterACrashDoesNotWaitForTheNextTick(t *testing.T) {
 		left := r.market.ours()
 		r.must(stop())
 		if left != 0 {
-			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.loop.last.record.Refused)
+			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.loop.last.record.Denied)
 		}
 		for _, code := range r.anomalies(from) {
 			if code != core.OracleStale {
@@ -127,7 +127,7 @@ type away struct {
 
 func (a *away) Do(ctx context.Context, o venue.Order) venue.Answer {
 	if time.Now().Before(a.until) {
-		return venue.Answer{Result: core.Refused, Reason: "connection refused"}
+		return venue.Answer{Result: core.Rejected, Reason: "connection refused"}
 	}
 	return a.Venue.Do(ctx, o)
 }
@@ -181,9 +181,9 @@ func TestALostLeaseEndsTheTickingWithAShutdownRecord(t *testing.T) {
 			t.Errorf("expected a shutdown record and no order, found %s and %+v", last.Kind, r.market.sent[sent:])
 		}
 		r.crash()
-		r.tenure = nil
+		r.leadership = nil
 		r.must(r.begin())
-		if open := r.loop.earlier.String(); open != "" {
+		if open := r.loop.startup.String(); open != "" {
 			t.Errorf("expected nothing to ask, found %s", open)
 		}
 	})

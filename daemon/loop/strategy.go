@@ -17,7 +17,7 @@ import (
 type Strategy interface {
 	// Ask returns what the strategy wants, or why there is no answer. It returns in time, whatever
 	// the strategy does.
-	Ask(ctx context.Context, q *strategy.Question) core.Proposal
+	Ask(ctx context.Context, q *strategy.Request) core.Proposal
 	// WantsHistory reports whether the next question is the first one after a start of the
 	// strategy.
 	WantsHistory() bool
@@ -94,7 +94,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, begun tim
 	if l.state.Exit != "" || !l.Bars.Due(tick) {
 		return
 	}
-	q := strategy.Question{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
+	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
 	q.Bar, q.History = l.Bars.Next(l.Strategy.WantsHistory())
 	q.May.Why = facts.EntryBlocked(&l.state, obs)
 	q.May.Enter = q.May.Why == ""

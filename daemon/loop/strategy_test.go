@@ -25,11 +25,11 @@ import (
 )
 
 // keeper is a strategy without a wish that keeps its questions.
-type keeper struct{ asked []strategy.Question }
+type keeper struct{ asked []strategy.Request }
 
 func (k *keeper) WantsHistory() bool { return len(k.asked) == 0 }
 
-func (k *keeper) Ask(_ context.Context, q *strategy.Question) core.Proposal {
+func (k *keeper) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	k.asked = append(k.asked, *q)
 	return core.Proposal{Want: core.Keep}
 }
@@ -103,7 +103,7 @@ func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 	r.must(r.ticks(1))
 	push(`{"want":"flat","id":"enough"}`)
 	r.must(r.ticks(10)) // recovery begins at the snapshot of tick 10
-	if r.loop.state.Position.Qty != 0 || r.loop.state.Realised == 0 {
+	if r.loop.state.Position.Qty != 0 || r.loop.state.RealizedPnL == 0 {
 		t.Fatalf("expected a position that was bought and sold, found %+v", r.loop.state.Position)
 	}
 	r.crash()

@@ -30,7 +30,7 @@ func (l *Loop) tick(ctx context.Context) error {
 		return err
 	}
 	if l.requests.halt != "" {
-		return l.endByPerson(ctx, l.requests.halt)
+		return l.haltManually(ctx, l.requests.halt)
 	}
 	l.askStrategy(ctx, &obs, begun)
 	if l.Specs.Adopt() {
@@ -59,7 +59,7 @@ func (l *Loop) tick(ctx context.Context) error {
 	if l.state = next; decision.Action != nil {
 		l.state = next.Named(record.Seq, core.OrderID(record.Leaf))
 	}
-	l.answerRequests()
+	l.respondToRequests()
 	// 9. Send the order, and record its outcome.
 	if err := l.act(&decision, begun); err != nil { //nolint:contextcheck // an order has a deadline of its own
 		return err
@@ -80,17 +80,17 @@ func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Con
 func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation, error) {
 	wall := l.Clock.Wall()
 	obs := core.Observation{MS: wall.UnixMilli()}
-	asking, cancel := l.Clock.within(ctx, l.inputTime()*6/7)
+	queryCtx, cancel := l.Clock.within(ctx, l.inputTime()*6/7)
 	defer cancel()
-	venueReply := l.beside(func() venueReply { return l.observeVenue(asking) })
-	obs.Quotes = l.quotes(asking, obs.MS)
+	venueReply := l.async(func() venueReply { return l.observeVenue(queryCtx) })
+	obs.Quotes = l.quotes(queryCtx, obs.MS)
 	reply := venueReply()
 	if err := l.applyReply(&reply); err != nil {
 		return obs, err
 	}
-	obs.Account, obs.Asking = reply.account, l.earlier.String()
-	obs.Answered = l.asking && obs.Asking == ""
-	l.asking = obs.Asking != ""
+	obs.Account, obs.Reconciling = reply.account, l.startup.String()
+	obs.Reconciled = l.reconciling && obs.Reconciling == ""
+	l.reconciling = obs.Reconciling != ""
 	obs.Lease = l.leaseState()
 	if err := l.takeCommands(&obs); err != nil {
 		return obs, err
@@ -108,9 +108,9 @@ func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation,
 	return obs, nil
 }
 
-// beside runs f while the caller does something else. The returned function waits for the result.
+// async runs f while the caller does something else. The returned function waits for the result.
 // On a clock that the caller moves nothing is gained, so f runs when its result is asked for.
-func (l *Loop) beside(f func() venueReply) (result func() venueReply) {
+func (l *Loop) async(f func() venueReply) (result func() venueReply) {
 	if l.Clock.Within != nil {
 		return f
 	}
@@ -156,7 +156,7 @@ func (l *Loop) orderLife() time.Duration {
 // expires returns the Unix time in milliseconds after which the venue must not execute an order
 // with this life. It is no later than the end of the Lease.
 func (l *Loop) expires(life time.Duration) int64 {
-	return l.Clock.Wall().Add(min(life, max(l.Tenure.Margin(), 0))).UnixMilli()
+	return l.Clock.Wall().Add(min(life, max(l.Leadership.Margin(), 0))).UnixMilli()
 }
 
 // thinMargin returns below which margin the Lease is at risk. Such a margin leaves no time for two
@@ -168,7 +168,7 @@ func (l *Loop) thinMargin() time.Duration {
 
 // leaseState returns how sure the daemon is of its right to act.
 func (l *Loop) leaseState() core.LeaseState {
-	switch m := l.Tenure.Margin(); {
+	switch m := l.Leadership.Margin(); {
 	case m <= 0:
 		return core.LeaseLost
 	case m < l.thinMargin():
@@ -187,7 +187,7 @@ func (l *Loop) act(d *core.Decision, begun time.Duration) error {
 	defer cancel()
 	open := l.state.Open
 	if d.Action == nil {
-		if l.Tenure.Margin() <= 0 {
+		if l.Leadership.Margin() <= 0 {
 			return nil
 		}
 		return l.recordAnswer(open, l.Venue.Cancel(ctx, venue.OrderOf(open)), asked)
@@ -196,20 +196,20 @@ func (l *Loop) act(d *core.Decision, begun time.Duration) error {
 	l.Log.Info("action", "tick", l.state.Tick, "side", string(a.Side), "qty", a.Qty.String(), "limit", a.Limit.String(), "forced", a.Forced,
 		"why", a.Reason, "id", open.ID)
 	if why := l.tooLate(a, begun); why != "" {
-		return l.recordAnswer(open, venue.Answer{Result: core.Refused, Reason: "not sent: " + why}, ordered)
+		return l.recordAnswer(open, venue.Answer{Result: core.Rejected, Reason: "not sent: " + why}, ordered)
 	}
 	return l.recordAnswer(open, l.Venue.Do(ctx, venue.OrderOf(open)), ordered)
 }
 
 // orderTime returns how long an order may take from now on.
 func (l *Loop) orderTime() time.Duration {
-	return min(l.Config.Tick.Deadline, max(l.Tenure.Margin(), 0))
+	return min(l.Config.Tick.Deadline, max(l.Leadership.Margin(), 0))
 }
 
 // tooLate returns why an order that is in the ledger must not leave any more, or "" if it may. A
 // slow source may cost a buy, never a sell.
 func (l *Loop) tooLate(a *core.Action, begun time.Duration) string {
-	if l.Tenure.Margin() <= 0 {
+	if l.Leadership.Margin() <= 0 {
 		return "the Lease ran out before it left"
 	}
 	if took := l.Clock.Boot() - begun; a.Side == core.Buy && took > l.Config.Tick.Deadline {
@@ -229,7 +229,7 @@ func (l *Loop) snapshot() error {
 // commitSnapshot writes nothing while orders of an earlier process are unresolved. The next process
 // must read the records before the snapshot to learn what to ask.
 func (l *Loop) commitSnapshot() error {
-	if l.earlier.String() != "" {
+	if l.startup.String() != "" {
 		return nil
 	}
 	ms := l.Clock.Wall().UnixMilli()
@@ -256,7 +256,7 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 // commitBody commits a record with an encoded body, which it does not keep.
 func (l *Loop) commitBody(kind ledger.Kind, ms int64, body []byte) (ledger.Receipt, error) {
 	begun := l.Clock.Boot()
-	r, err := l.Ledger.Commit(kind, ms, uint64(l.Tenure.Epoch()), body)
+	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), body)
 	if err != nil {
 		reason := HaltCommitFailed
 		if errors.Is(err, ledger.ErrPoisoned) {

@@ -28,7 +28,7 @@ import (
 //     expiry. A venue's package may wait longer before it says so: see its doc.go.
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger, and goes on with
-// step 2. It also asks about what the ledger may not have: see newEarlierOrders. If the
+// step 2. It also asks about what the ledger may not have: see newStartupReconciliation. If the
 // process died before step 1, and the venue answers now, no manual quarantine begins.
 //
 // Nothing else settles the order, not even a person's release. If the venue never answers, the
@@ -45,9 +45,9 @@ const (
 	maxAskPause = 30 * time.Second
 )
 
-// earlierOrders is what is not known of orders that an earlier process may have sent, besides the
+// startupReconciliation is what is not known of orders that an earlier process may have sent, besides the
 // open intent. Only the venue's answer resolves it.
-type earlierOrders struct {
+type startupReconciliation struct {
 	// fallback is the ID of a fallback exit that may have left; empty if there is none.
 	fallback string
 	// until is the Unix time in milliseconds before which an order of an earlier process may still
@@ -64,11 +64,13 @@ type earlierOrders struct {
 	why string
 }
 
-// newEarlierOrders returns what is not known at a start. After a shutdown in order everything is
+// newStartupReconciliation returns what is not known at a start. After a shutdown in order everything is
 // known, unless a buy is open: a process before the last one may have sold what it filled. If a
 // torn tail was cut off the ledger, the disk may have lost records that it had called durable. Then
 // the venue is asked for all orders since the last outcome, if it can list them.
-func newEarlierOrders(r *replay.Replayer, torn bool, v venue.Venue, boot time.Time, fallbackLife time.Duration) (e earlierOrders) {
+func newStartupReconciliation(
+	r *replay.Replayer, torn bool, v venue.Venue, boot time.Time, fallbackLife time.Duration,
+) (e startupReconciliation) {
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if r.Stopped && !buying {
 		return e
@@ -87,7 +89,7 @@ func newEarlierOrders(r *replay.Replayer, torn bool, v venue.Venue, boot time.Ti
 
 // answered notes that the outcome of an order is known, and which fallback exit it authorises. If
 // an earlier process had left the order open, that exit may have left as well.
-func (e *earlierOrders) answered(id string, exit *core.FallbackExit) {
+func (e *startupReconciliation) answered(id string, exit *core.FallbackExit) {
 	if id == e.intent && exit != nil {
 		e.fallback, e.intent = exit.ID, ""
 	}
@@ -95,7 +97,7 @@ func (e *earlierOrders) answered(id string, exit *core.FallbackExit) {
 
 // String says which of these orders the venue is still asked for. It is empty if there are none. It
 // does not name the open intent.
-func (e *earlierOrders) String() string {
+func (e *startupReconciliation) String() string {
 	var open []string
 	if e.fallback != "" {
 		open = append(open, "exit "+e.fallback)
@@ -118,18 +120,18 @@ type venueReply struct {
 // askVenue asks about every order whose outcome is not known. First comes the fallback exit that
 // may have left, then the open intent, and after a torn tail all orders. It writes no record.
 func (l *Loop) askVenue(ctx context.Context) (r venueReply) {
-	if l.earlier.fallback != "" && l.state.Fallback != nil {
+	if l.startup.fallback != "" && l.state.Fallback != nil {
 		a := l.Venue.Query(ctx, fallbackOrder(l.state.Fallback, l.state.Fallback.Qty, 0))
 		r.fallback = &a
 	}
 	if open := l.state.Open; open != nil {
 		order := venue.OrderOf(open)
-		order.Resend = l.Tenure.Margin() > 0
+		order.Resend = l.Leadership.Margin() > 0
 		a := l.Venue.Query(ctx, order)
 		r.open = &a
 	}
-	if v, lists := l.Venue.(venue.OrderLister); lists && l.earlier.since != 0 {
-		r.orders, r.ordersErr = v.OrdersSince(ctx, l.earlier.since)
+	if v, lists := l.Venue.(venue.OrderLister); lists && l.startup.since != 0 {
+		r.orders, r.ordersErr = v.OrdersSince(ctx, l.startup.since)
 	}
 	return r
 }
@@ -155,20 +157,20 @@ func (l *Loop) pollVenue(ctx context.Context) error {
 // askBetweenTicks asks the venue about orders whose outcome is not known. It reports whether
 // everything is known now and an exit waited for that. Then the next tick must begin at once.
 func (l *Loop) askBetweenTicks(ctx context.Context) (exitWaits bool, err error) {
-	known := func() bool { return l.state.Open == nil && l.earlier.String() == "" }
-	if known() || l.Tenure.Err() != nil {
+	known := func() bool { return l.state.Open == nil && l.startup.String() == "" }
+	if known() || l.Leadership.Err() != nil {
 		return false, nil
 	}
 	ctx, cancel := l.Clock.within(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
 	defer cancel()
 	l.ended = l.exitIfLedgerFailed(l.pollVenue(ctx)) //nolint:contextcheck // an order has a deadline of its own
-	exitWaits = known() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.last.record.Refused != "")
+	exitWaits = known() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.last.record.Denied != "")
 	return exitWaits, l.ended
 }
 
 // applyReply records what the venue said, and notes what is resolved by it.
 func (l *Loop) applyReply(r *venueReply) error {
-	e := &l.earlier
+	e := &l.startup
 	if r.switchErr != nil {
 		l.event(core.VenueUnreachable, "the dead man's switch was not renewed: "+l.redacted(r.switchErr.Error()))
 	}
@@ -206,8 +208,8 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 		sold += int64(f.Qty)
 	}
 	switch {
-	case a.Result == core.NotFound && l.Clock.Wall().UnixMilli() > l.earlier.until:
-		l.earlier.fallback = "" // it never left
+	case a.Result == core.NotFound && l.Clock.Wall().UnixMilli() > l.startup.until:
+		l.startup.fallback = "" // it never left
 	case !a.Result.Final() || a.Result == core.NotFound:
 	case sold > int64(l.state.Position.Qty):
 		l.event(core.SettlementMismatch,
@@ -218,9 +220,9 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 		// An earlier process may have heard this answer too, failed to record it, and sent the exit
 		// that the answer authorises. So the venue is asked about that exit next. If the ledger
 		// fails now, this process does not send it either.
-		l.earlier.fallback = ""
+		l.startup.fallback = ""
 		if next := l.state.Fallback; next != nil {
-			l.earlier.fallback = next.ID
+			l.startup.fallback = next.ID
 		}
 		return err
 	}
@@ -230,7 +232,7 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 // compareOrders compares the orders that the venue lists with those in the ledger. A person must
 // look at one that the ledger lacks.
 func (l *Loop) compareOrders(r *venueReply) {
-	e := &l.earlier
+	e := &l.startup
 	if r.ordersErr != nil {
 		e.why = l.redacted(r.ordersErr.Error())
 		return
@@ -258,7 +260,7 @@ const (
 func (l *Loop) interpret(open *core.Intent, a venue.Answer, c call) (venue.Answer, bool) {
 	a.Reason = l.redacted(a.Reason)
 	switch a.Result {
-	case core.Filled, core.Partial, core.Refused, core.Cancelled, core.Left, core.Pending, core.Ambiguous:
+	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
 	case core.NotFound:
 		if c == ordered {
 			a.Result, a.Reason = core.Ambiguous, "the venue does not find the order that it was just given: "+a.Reason
@@ -282,8 +284,8 @@ func (l *Loop) mayStillArrive(open *core.Intent) bool {
 
 // recordAnswer records what the venue said about the open intent, if it is news.
 func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
-	a, news := l.interpret(open, a, c)
-	if !news {
+	a, changed := l.interpret(open, a, c)
+	if !changed {
 		return nil
 	}
 	if err := l.record(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), a); err != nil {
@@ -298,8 +300,8 @@ func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
 // complete fills an outcome in from an answer, and returns the state after the outcome. While a
 // position is left, the outcome authorises a fallback exit.
 func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.Answer) (core.State, error) {
-	if a.Result == core.Left && (o.Side != core.Sell || o.Qty < l.state.Position.Qty) {
-		a.Result = core.Refused // a part can still be sold with the rest
+	if a.Result == core.Dust && (o.Side != core.Sell || o.Qty < l.state.Position.Qty) {
+		a.Result = core.Rejected // a part can still be sold with the rest
 	}
 	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = a.Result, a.Fills, a.Gas, l.redacted(a.Reason), a.Replay
 	next, err := core.ApplyOutcome(l.state, out)

@@ -34,8 +34,8 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 				t.Fatalf("expected %s to wait for a person, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
 			}
 			l.recovers(core.PositionGone)
-			if now := l.loop.state; now.Realised > s.Realised || now.Burned != 0 {
-				t.Errorf("expected no profit from a guess and no burn, found %s more realised and %s burned", now.Realised-s.Realised, now.Burned)
+			if now := l.loop.state; now.RealizedPnL > s.RealizedPnL || now.Burned != 0 {
+				t.Errorf("expected no profit from a guess and no burn, found %s more realised and %s burned", now.RealizedPnL-s.RealizedPnL, now.Burned)
 			}
 			if held := l.loop.state.Position.Qty; held != l.market.ours() {
 				t.Errorf("after the next buy: expected the account's %s in the ledger, found %s", l.market.ours(), held)
@@ -60,7 +60,7 @@ func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) 
 			l.must(l.ticks(3))
 			l.account = func(a *core.Account) { a.Base = 0 }
 			l.must(l.ticks(c.ticks))
-			l.tenure.commands.Acknowledge, l.account = l.loop.state.Quarantine.Incident, c.account
+			l.leadership.commands.Acknowledge, l.account = l.loop.state.Quarantine.Incident, c.account
 			l.must(l.ticks(3))
 			if held := l.loop.state.Position.Qty; held != l.market.ours() {
 				t.Errorf("expected the account's %s in the ledger, found %s", l.market.ours(), held)

@@ -2,16 +2,16 @@ package prove
 
 // conditions are what may happen to a tick, apart from the market.
 type conditions struct {
-	event    uint8 // noAnomaly, autoAnomaly or manualAnomaly: what the shell found
-	risk     uint8 // riskFine, drawdown, excess or stop
-	balance  uint8 // balanceWhole, balanceHalf, balanceEmpty or balanceUnknown
-	lease    uint8 // leaseHeld, leaseThin or leaseLost
-	verdict  uint8 // verdictGiven, verdictMissing or enginesDisagree
-	flatten  bool
-	released bool // the current quarantine is released
-	noFunds  bool // the account cannot pay for a buy
-	asking   bool // it is not known yet what an earlier process sent
-	lapsed   bool // the open sell has expired
+	event       uint8 // noAnomaly, autoAnomaly or manualAnomaly: what the shell found
+	risk        uint8 // riskFine, drawdown, excess or stop
+	balance     uint8 // balanceWhole, balanceHalf, balanceEmpty or balanceUnknown
+	lease       uint8 // leaseHeld, leaseThin or leaseLost
+	verdict     uint8 // verdictGiven, verdictMissing or enginesDisagree
+	flatten     bool
+	released    bool // the current quarantine is released
+	noFunds     bool // the account cannot pay for a buy
+	reconciling bool // it is not known yet what an earlier process sent
+	lapsed      bool // the open sell has expired
 }
 
 // The classes of anomalies.
@@ -76,9 +76,9 @@ const (
 	sayings
 )
 
-// wish returns the market with the bits that the specs get: the signal's, or what core makes of a
+// asSignal returns the market with the bits that the specs get: the signal's, or what core makes of a
 // strategy's wish.
-func (m market) wish() market {
+func (m market) asSignal() market {
 	switch m.says {
 	case saysLong, pushesLong:
 		m.below, m.up, m.vol = true, true, true
@@ -119,7 +119,7 @@ func tickMove(o conditions, m market) move {
 	flag(o.flatten)
 	flag(o.released)
 	flag(o.noFunds)
-	flag(o.asking)
+	flag(o.reconciling)
 	flag(o.lapsed)
 	put(m.fresh, 2)
 	flag(m.below)
@@ -143,7 +143,7 @@ func (m move) tick() (o conditions, k market) {
 	}
 	flag := func() bool { return get(1) == 1 }
 	o = conditions{event: get(2), risk: get(2), balance: get(2), lease: get(2), verdict: get(2)}
-	o.flatten, o.released, o.noFunds, o.asking, o.lapsed = flag(), flag(), flag(), flag(), flag()
+	o.flatten, o.released, o.noFunds, o.reconciling, o.lapsed = flag(), flag(), flag(), flag(), flag()
 	k.fresh = get(2)
 	k.below, k.above, k.up, k.vol, k.profit, k.says = flag(), flag(), flag(), flag(), flag(), get(4)
 	return o, k
@@ -152,13 +152,13 @@ func (m move) tick() (o conditions, k market) {
 // canExit reports whether a position must be able to leave. The Lease must hold, the venue must
 // have the position, and the fate of every order must be known.
 func (o conditions) canExit() bool {
-	return o.lease != leaseLost && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.asking
+	return o.lease != leaseLost && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.reconciling
 }
 
 // calm reports whether nothing happens that is an anomaly by itself.
 func (o conditions) calm(m market) bool {
 	return o.event == noAnomaly && o.risk == riskFine && o.balance == balanceWhole && o.lease == leaseHeld && o.verdict == verdictGiven &&
-		m.fresh == fresh && !o.asking
+		m.fresh == fresh && !o.reconciling
 }
 
 // allConditions returns all conditions, the simplest ones first. So a trace uses the simplest ones.
@@ -171,7 +171,7 @@ func allConditions() (list []conditions) {
 						for flags := range 32 {
 							list = append(list, conditions{
 								event: event, risk: risk, balance: balance, lease: lease, verdict: verdict,
-								flatten: flags&1 > 0, released: flags&2 > 0, noFunds: flags&4 > 0, asking: flags&8 > 0,
+								flatten: flags&1 > 0, released: flags&2 > 0, noFunds: flags&4 > 0, reconciling: flags&8 > 0,
 								lapsed: flags&16 > 0,
 							})
 						}

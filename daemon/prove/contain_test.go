@@ -114,7 +114,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 	}
 	o.event, o.risk, o.balance, o.lease, o.verdict = pick(3), pick(4), pick(4), pick(3), pick(3)
 	o.flatten, o.released, o.noFunds = rng.IntN(30) == 0, rng.IntN(6) == 0, rng.IntN(30) == 0
-	o.asking, o.lapsed = rng.IntN(30) == 0, rng.IntN(3) == 0
+	o.reconciling, o.lapsed = rng.IntN(30) == 0, rng.IntN(3) == 0
 	if k.qty == 0 && (o.risk == excess || o.risk == stop) {
 		o.risk = riskFine
 	}

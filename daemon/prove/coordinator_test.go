@@ -142,7 +142,7 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 		{"an armed burn leaves without a profit",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {
-				s.TripProfit = max(s.TripProfit, unit)
+				s.TradePnL = max(s.TradePnL, unit)
 				return core.Decide(p, s, o, f, v)
 			}}, Profit, small},
 		{"a burn leaves at its sell's tick",

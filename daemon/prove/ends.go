@@ -24,7 +24,7 @@ var exits = region{
 // ordered is the region in which an exit is ordered, while the venue fills orders and the Lease
 // holds.
 var ordered = region{
-	within: func(n *node) bool { return n.qty > 0 && n.owed },
+	within: func(n *node) bool { return n.qty > 0 && n.exitPending },
 	along:  func(e *edge) bool { return e.canExit },
 }
 

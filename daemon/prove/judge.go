@@ -20,7 +20,7 @@ type trade struct {
 	bought bool  // the kernel has bought and not sold
 	held   uint8 // ticks since the buy, counted from 1 up to kernelHold
 	// A stop was hit, and the strategy has not let go of its wish since then.
-	wishes bool
+	stillLong bool
 }
 
 // kernelHold is the number of ticks that V35 holds a position at most.
@@ -42,7 +42,7 @@ func (mem history) next(e *evidence) history {
 	if mem.echoDue = max(mem.echoDue, 1) - 1; len(e.decision.Anomalies) > 0 {
 		mem.echoDue = 2
 	}
-	mem.wishes = e.stopHit() && e.params.Strategy.Kind != "" || mem.wishes && !e.letsGo()
+	mem.stillLong = e.stopHit() && e.params.Strategy.Kind != "" || mem.stillLong && !e.letsGo()
 	if e.verdicts.Err != "" {
 		return mem
 	}
@@ -136,17 +136,17 @@ func (j *judgement) tick(mem trade, e *evidence) {
 	if d.Action != nil {
 		leaves = d.Action.Side
 	}
-	held, owed, quarantined := s.Position.Qty > 0, e.after.Exit != "", e.quarantined()
+	held, exitPending, quarantined := s.Position.Qty > 0, e.after.Exit != "", e.quarantined()
 	if spoke {
 		j.kernel(mem, e)
 	}
 	buy := leaves == core.Buy
 
 	j.expect(Freshness, !buy || f.Fresh.OK, "a buy leaves on stale prices")
-	j.expect(Freshness, !held || f.Fresh.OK || owed, "a position is held on stale prices, and its exit is not ordered")
+	j.expect(Freshness, !held || f.Fresh.OK || exitPending, "a position is held on stale prices, and its exit is not ordered")
 
 	if leaves == core.Burn {
-		j.expect(Profit, s.TripProfit > 0 && d.Action.Qty <= s.TripProfit, "a burn leaves without a realised profit, or is larger "+
+		j.expect(Profit, s.TradePnL > 0 && d.Action.Qty <= s.TradePnL, "a burn leaves without a realised profit, or is larger "+
 			"than the profit")
 		j.expect(Profit, !held && s.Open == nil, "a burn leaves before its sell is final")
 	}
@@ -155,16 +155,16 @@ func (j *judgement) tick(mem trade, e *evidence) {
 
 	j.expect(Nonce, !buy || !held && !s.Kernel.Nonce, "a buy leaves while a position is held, or with the nonce set")
 	j.expect(Nonce, leaves == "" || s.Open == nil, "an action leaves while an intent is open")
-	j.expect(Nonce, leaves == "" || e.obs.Asking == "", "an action leaves while it is not known what an earlier process sent")
+	j.expect(Nonce, leaves == "" || e.obs.Reconciling == "", "an action leaves while it is not known what an earlier process sent")
 
-	j.expect(Timeout, !held || f.TicksHeld < e.params.Risk.MaxPositionTicks || owed,
+	j.expect(Timeout, !held || f.TicksHeld < e.params.Risk.MaxPositionTicks || exitPending,
 		"a position is held for longer than its limit, and its exit is not ordered")
 
-	j.expect(Exclusivity, !buy || spoke && !e.verdicts.Out.Sell && !owed,
+	j.expect(Exclusivity, !buy || spoke && !e.verdicts.Out.Sell && !exitPending,
 		"a buy leaves although a sell is ordered, or without a verdict")
 
-	j.expect(Stops, !e.stopHit() || owed, "a stop is hit, and the exit is not ordered in the same tick")
-	j.expect(Stops, !buy || !mem.wishes || e.letsGo(), "a buy leaves after a stop, and the strategy has wanted the same since then")
+	j.expect(Stops, !e.stopHit() || exitPending, "a stop is hit, and the exit is not ordered in the same tick")
+	j.expect(Stops, !buy || !mem.stillLong || e.letsGo(), "a buy leaves after a stop, and the strategy has wanted the same since then")
 
 	for i := range d.Anomalies {
 		switch a := &d.Anomalies[i]; a.Code {

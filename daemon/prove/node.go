@@ -31,15 +31,15 @@ type book struct {
 
 	everFresh, priced bool
 
-	qty        uint8 // the position in units
-	owed       bool
-	openSide   uint8 // a place in sides
-	openQty    uint8
-	ambiguous  bool
-	armed      bool
-	profitable bool // whether the last trade made a profit, if a burn waits for it
-	pending    uint8
-	stopped    bool // core remembers that a stop was hit; only if explorer.whole is set
+	qty         uint8 // the position in units
+	exitPending bool
+	openSide    uint8 // a place in sides
+	openQty     uint8
+	ambiguous   bool
+	armed       bool
+	profitable  bool // whether the last trade made a profit, if a burn waits for it
+	pending     uint8
+	stopped     bool // core remembers that a stop was hit; only if explorer.whole is set
 
 	// What the next tick reads of the kernel's last outputs.
 	holding, sold, nonce, burned bool
@@ -85,20 +85,20 @@ func (x *explorer) template(b *book) core.State {
 	s := core.State{
 		Tick: nowTick, EverFresh: b.everFresh,
 		Kernel: contract.KernelOutputs{Holding: b.holding, Sell: b.sold, Nonce: b.nonce, HasBurned: b.burned},
-		Cash:   cash, Peak: 1, BurnArmed: b.armed, TripProfit: -unit, Config: bootDigest, Specs: x.digests,
+		Cash:   cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
 		Strategy: core.StrategyState{Stopped: b.stopped},
 	}
 	if b.priced {
 		s.LastPrice = price
 	}
 	if b.profitable {
-		s.TripProfit = 1000 * unit
+		s.TradePnL = 1000 * unit
 	}
 	if b.qty > 0 {
 		s.Position.Qty = fixed.Value(b.qty) * unit
 		s.Fallback = &core.FallbackExit{Seq: 1, ID: fallbackID, Qty: s.Position.Qty, Limit: price - 2*unit, Reference: price}
 	}
-	if b.owed {
+	if b.exitPending {
 		s.Exit = "owed"
 	}
 	if side := sides[b.openSide]; side != "" {
@@ -150,7 +150,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	}
 	*n = node{
 		book{
-			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), owed: s.Exit != "",
+			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), exitPending: s.Exit != "",
 			armed:   s.BurnArmed,
 			pending: class(s.OutcomeAnomalies), holding: s.Kernel.Holding, sold: s.Kernel.Sell, nonce: s.Kernel.Nonce, burned: s.Kernel.HasBurned,
 			stopped: s.Strategy.Stopped, trade: mem.trade,
@@ -161,7 +161,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 		},
 	}
 	if !x.whole {
-		n.stopped, n.wishes = false, false
+		n.stopped, n.stillLong = false, false
 	}
 	n.specs[contract.EchoCrossCheck], n.specs[contract.CooldownCrossCheck], n.specs[contract.LivenessMonitor] = 0, 0, 0
 	if q := &s.Quarantine; q.Active {
@@ -173,7 +173,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	if n.qty > 0 {
 		n.age = uint32(min(s.Tick-s.Position.EntryTick, in.limits.MaxPositionTicks-1)) // the next tick adds one
 	} else if n.armed {
-		n.profitable = s.TripProfit > 0
+		n.profitable = s.TradePnL > 0
 	}
 	if s.Fallback == nil && n.qty > 0 || s.Fallback != nil && s.Fallback.Qty != s.Position.Qty {
 		return fmt.Errorf("%w: expected a fallback exit of %s, found %+v", errAbstraction, s.Position.Qty, s.Fallback)

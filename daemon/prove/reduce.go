@@ -55,12 +55,12 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		o.noFunds, o.lease = true, leaseHeld
 	}
 	// If an intent is open, a second unknown order changes nothing. Only an open sell can expire.
-	o.asking = o.asking && !s.open
+	o.reconciling = o.reconciling && !s.open
 	o.lapsed = o.lapsed && s.openSell
 	// The balance matters only for a position, and only if no order can be open. One unit has no
 	// half.
 	switch {
-	case s.qty == 0 || s.open || o.asking:
+	case s.qty == 0 || s.open || o.reconciling:
 		o.balance = balanceWhole
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
@@ -70,7 +70,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		o.event, o.balance = max(o.event, autoAnomaly), balanceWhole
 	}
 	// An unknown order blocks everything that a lost Lease blocks.
-	if o.asking && o.lease == leaseLost {
+	if o.reconciling && o.lease == leaseLost {
 		o.noFunds, o.lease = true, leaseHeld
 	}
 	// Without a position and a waiting burn, a lost Lease blocks only a buy.
@@ -106,14 +106,14 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		if o.risk == excess {
 			o.risk = riskFine
 		}
-		o.asking = o.asking && (s.qty > 0 || s.armed || s.differs)
+		o.reconciling = o.reconciling && (s.qty > 0 || s.armed || s.differs)
 	}
 	// Of several anomalies only the worst one matters.
 	switch {
 	case o.verdict == enginesDisagree, o.risk == drawdown && !halted:
 		o.event = noAnomaly
 	case o.event == autoAnomaly &&
-		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.asking || m.fresh != fresh && s.everFresh):
+		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.reconciling || m.fresh != fresh && s.everFresh):
 		o.event = noAnomaly
 	}
 	return o, m
@@ -128,14 +128,14 @@ func (s situation) triesAll(o conditions, f uint8) bool {
 // asSignal returns what stands for a strategy's wish. On fresh prices the built-in signal can wish
 // the same. On stale prices only a strategy wishes anything.
 func (s situation) asSignal(m market) market {
-	wish := m.wish()
+	asSignal := m.asSignal()
 	switch {
 	case m.fresh == fresh:
-		m = wish
+		m = asSignal
 		m.says = noStrategy
-	case wish.below:
+	case asSignal.below:
 		m.says = saysLong
-	case wish.above && s.qty > 0:
+	case asSignal.above && s.qty > 0:
 		m.says = saysFlat
 	default:
 		m.says = noStrategy
@@ -163,7 +163,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 	seen := map[key]bool{}
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
-			if o.canExit() != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell || o.asking && s.open ||
+			if o.canExit() != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell || o.reconciling && s.open ||
 				o.risk == excess && s.qty < 2 || o.risk == stop && s.qty == 0 {
 				continue // it belongs to another rank, or another choice stands for it
 			}
@@ -191,7 +191,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 // known reports whether a tick finds an anomaly before the kernel runs.
 func known(s situation, o conditions, f uint8) bool {
 	return o.event > noAnomaly || o.balance != balanceWhole || o.risk == drawdown && (o.released || !s.riskHalted) ||
-		s.differs && !o.asking || f != fresh && s.everFresh
+		s.differs && !o.reconciling || f != fresh && s.everFresh
 }
 
 func marketsIn(s situation, o conditions, fresh uint8) (list []market) {

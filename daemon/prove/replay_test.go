@@ -197,7 +197,7 @@ func encoded(t testing.TB, tick *core.Tick) string {
 func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	last := &ticks[len(ticks)-1]
 	spoke, r := last.record.NoVerdict == "", last.record
-	fresh, held, owed := r.Facts.Fresh.OK, last.before.Position.Qty > 0, r.Exit != ""
+	fresh, held, exitPending := r.Facts.Fresh.OK, last.before.Position.Qty > 0, r.Exit != ""
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	out := &last.out
 	// How many verdicts ago the kernel bought. It is 0 if the kernel has sold since.
@@ -230,18 +230,18 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	}
 	switch d {
 	case Freshness:
-		return !fresh && (buys || held && !owed || spoke && (out.State || out.Buy || age > 0 && !out.Sell))
+		return !fresh && (buys || held && !exitPending || spoke && (out.State || out.Buy || age > 0 && !out.Sell))
 	case Profit:
 		burns := r.Act != nil && r.Act.Side == core.Burn
-		return burns && (last.before.TripProfit <= 0 || held || last.before.Open != nil) ||
+		return burns && (last.before.TradePnL <= 0 || held || last.before.Open != nil) ||
 			spoke && out.Burn && !(out.Sell && out.Profit && r.Facts.Profit.OK && fresh && !r.Facts.Echo && !last.quarantined && held)
 	case Echo:
 		f := spoke && strings.HasPrefix(r.In[4:], "1")
-		return buys && (anomalous(0) || last.quarantined) || held && anomalous(1) && !owed || spoke && !f &&
+		return buys && (anomalous(0) || last.quarantined) || held && anomalous(1) && !exitPending || spoke && !f &&
 			(anomalous(1) || anomalous(2)) ||
 			f && (out.Buy || age > 0 && !out.Sell)
 	case Nonce:
-		return buys && (held || last.before.Kernel.Nonce) || r.Act != nil && (last.before.Open != nil || r.Obs.Asking != "") ||
+		return buys && (held || last.before.Kernel.Nonce) || r.Act != nil && (last.before.Open != nil || r.Obs.Reconciling != "") ||
 			spoke && out.Buy && (age > 0 || !out.Nonce || last.before.Kernel.Nonce)
 	case Timeout:
 		expired := age >= kernelHold
@@ -249,24 +249,24 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 			expired = spoke && strings.HasSuffix(r.In, "1")
 		}
 		return spoke && expired && (out.State || out.TimerB0 || out.TimerB1 || age > 0 && !out.Sell) ||
-			held && !owed && last.after.Tick-last.before.Position.EntryTick >= l.MaxPositionTicks
+			held && !exitPending && last.after.Tick-last.before.Position.EntryTick >= l.MaxPositionTicks
 	case Exclusivity:
-		return spoke && (out.Buy && out.Sell || out.Sell && age == 0) || buys && owed
+		return spoke && (out.Buy && out.Sell || out.Sell && age == 0) || buys && exitPending
 	case Burned:
 		return spoke && !out.HasBurned && (out.Burn || last.before.Kernel.HasBurned)
 	case Stops:
 		// A stop is hit at a high of four times the price. Afterwards the strategy must have wanted
 		// something else, or there was none.
 		hit := func(k *replayedTick) bool { return k.before.Position.Qty > 0 && k.before.Position.High > 2*price }
-		wishes := false
+		stillLong := false
 		for i := range ticks {
 			says, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
 			own := ticks[i].record.Facts.Want != ""
 			other := !own || says != nil && says.Missing == "" && says.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
-				return hit(last) && (!owed || spoke && out.Holding && !out.Sell) || buys && wishes && !other
+				return hit(last) && (!exitPending || spoke && out.Holding && !out.Sell) || buys && stillLong && !other
 			}
-			wishes = own && hit(&ticks[i]) || wishes && !other
+			stillLong = own && hit(&ticks[i]) || stillLong && !other
 		}
 	case Agreement:
 		return has(core.WitnessDisagreement, core.InvariantBroken, core.ShieldRefused)

@@ -42,7 +42,7 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	t.evidence = evidence{p, &t.before, &t.after, obs, &t.verdicts, &t.decision, x.automata.LongHold(), x.automata.keepsBurned}
 	mem := n.history()
 	if !x.whole {
-		mem.wishes = t.before.Strategy.Stopped
+		mem.stillLong = t.before.Strategy.Stopped
 	}
 	after := mem.next(&t.evidence)
 	if err := x.toNode(in, &t.next, &t.after, phase, after); err != nil {
@@ -50,7 +50,7 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	}
 	var j judgement
 	j.tick(mem.trade, &t.evidence)
-	j.expect(Stops, x.whole || !after.wishes || t.after.Strategy.Stopped, "a stop is not remembered")
+	j.expect(Stops, x.whole || !after.stillLong || t.after.Strategy.Stopped, "a stop is not remembered")
 	for due := range t.broken {
 		k := j
 		k.echo(uint8(due), &t.evidence)
@@ -197,7 +197,7 @@ type adapted struct {
 // of the bits are those of contract.EntryInputs and contract.ExitInputs.
 func (x *explorer) adapted(b uint32, first *tickResult, m market) (a adapted, err error) {
 	states := &x.books.all[b].specs
-	m = m.wish()
+	m = m.asSignal()
 	row := first.entry
 	row = with(row, 1, m.vol)
 	row = with(row, 3, m.up)

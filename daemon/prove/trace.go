@@ -40,12 +40,12 @@ type Step struct {
 
 // Given holds the numbers of a state that come from prices. They are set before the step.
 type Given struct {
-	Prices     []fixed.Value `json:"prices,omitempty"`
-	Peak       fixed.Value   `json:"peak"`
-	Entry      fixed.Value   `json:"entry"`
-	Cost       fixed.Value   `json:"cost"`
-	TripProfit fixed.Value   `json:"trip_profit"`
-	High       fixed.Value   `json:"high,omitzero"`
+	Prices   []fixed.Value `json:"prices,omitempty"`
+	Peak     fixed.Value   `json:"peak"`
+	Entry    fixed.Value   `json:"entry"`
+	Cost     fixed.Value   `json:"cost"`
+	TradePnL fixed.Value   `json:"trip_profit"`
+	High     fixed.Value   `json:"high,omitzero"`
 	// Silent counts the missing answers so far.
 	Silent uint64 `json:"silent,omitzero"`
 	// Tight means that the position limit is half a trade at this tick.
@@ -53,14 +53,14 @@ type Given struct {
 }
 
 func numbersOf(s *core.State) *Given {
-	return &Given{Prices: s.Signal.Prices, Peak: s.Peak, Entry: s.Position.Entry, Cost: s.Position.Cost, TripProfit: s.TripProfit,
+	return &Given{Prices: s.Signal.Prices, Peak: s.Peak, Entry: s.Position.Entry, Cost: s.Position.Cost, TradePnL: s.TradePnL,
 		High: s.Position.High, Silent: s.Strategy.Silent}
 }
 
 // Apply sets the numbers in s.
 func (g *Given) Apply(s *core.State) {
 	s.Signal.Prices, s.Signal.Volumes = g.Prices, nil
-	s.Peak, s.Position.Entry, s.Position.Cost, s.TripProfit = g.Peak, g.Entry, g.Cost, g.TripProfit
+	s.Peak, s.Position.Entry, s.Position.Cost, s.TradePnL = g.Peak, g.Entry, g.Cost, g.TradePnL
 	s.Position.High = g.High
 	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore, Silent: g.Silent}
 }
@@ -150,7 +150,7 @@ func (r *runner) tick(m move) (Step, error) {
 	r.mem = r.mem.next(&e)
 	record := core.NewTick(&seen, &v, &r.state, &d)
 	step.Tick, step.Broken = &record, j.why
-	step.Text = fmt.Sprintf("tick %d: %s: %s", r.state.Tick, describe(o, k), became(&before, &e))
+	step.Text = fmt.Sprintf("tick %d: %s: %s", r.state.Tick, describe(o, k), describeResult(&before, &e))
 	return step, nil
 }
 
@@ -253,13 +253,13 @@ func describe(o conditions, m market) string {
 	add(o.flatten, "flatten ordered")
 	add(o.released, "quarantine released")
 	add(o.noFunds, "no funds")
-	add(o.asking, "not known yet what was sent before")
+	add(o.reconciling, "not known yet what was sent before")
 	add(o.lapsed, "the open sell has lapsed")
 	return strings.Join(words, ", ")
 }
 
-// became returns the decision of a tick in words.
-func became(before *core.State, e *evidence) string {
+// describeResult returns the decision of a tick in words.
+func describeResult(before *core.State, e *evidence) string {
 	var words []string
 	add := func(format string, args ...any) { words = append(words, fmt.Sprintf(format, args...)) }
 	if v := e.verdicts; v.Err == "" {
@@ -300,8 +300,8 @@ func became(before *core.State, e *evidence) string {
 	if e.decision.Cancel != "" {
 		add("the open order is cancelled")
 	}
-	if e.decision.Refused != "" {
-		add("refused: %s", e.decision.Refused)
+	if e.decision.Denied != "" {
+		add("refused: %s", e.decision.Denied)
 	}
 	return strings.Join(words, ", ")
 }

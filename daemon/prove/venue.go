@@ -39,7 +39,7 @@ var answers = func() (list []answer) {
 			list = append(list, a)
 		}
 	}
-	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Refused, core.NotFound, core.Ambiguous} {
+	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Rejected, core.NotFound, core.Ambiguous} {
 		list = append(list, answer{result: r})
 	}
 	return list
@@ -119,7 +119,7 @@ func (a *answer) outcome(s *core.State, fallback bool) *core.Outcome {
 		}
 	}
 	if order.Side == core.Sell {
-		s.TripProfit, s.Position.Cost = 0, 1000*s.Position.Qty
+		s.TradePnL, s.Position.Cost = 0, 1000*s.Position.Qty
 		if a.gain {
 			s.Position.Cost = fixed.Value(1)
 		}

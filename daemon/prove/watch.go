@@ -39,8 +39,8 @@ func (x *explorer) watch(v *Verdict) error {
 		rows = append(rows, row|x.meant.asks[contract.LivenessMonitor])
 	}
 	return x.feed(v, contract.LivenessMonitor, rows, func(w watched, row uint32, said contract.Bits) (watched, string) {
-		held, progress, owed := row&1 > 0, row&2 > 0, row&4 > 0
-		if w.counted = min(w.counted+1, limit); !held || progress && !owed {
+		held, progress, exitPending := row&1 > 0, row&2 > 0, row&4 > 0
+		if w.counted = min(w.counted+1, limit); !held || progress && !exitPending {
 			w.counted = 0
 		}
 		if stalled := w.counted == limit && limit > 0; said.Has(0) != stalled {

@@ -123,8 +123,8 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 	if o.lapsed {
 		obs.MS++ // one millisecond later, every earlier order has expired
 	}
-	if o.asking {
-		obs.Asking = "exit " + fallbackID
+	if o.reconciling {
+		obs.Reconciling = "exit " + fallbackID
 	}
 	for i := range w.quotes {
 		q := guard.Quote{Source: "s", Received: nowMS}

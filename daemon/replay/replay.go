@@ -105,7 +105,7 @@ func (r *Replayer) Apply(rec *ledger.Record) error {
 		if err := decode(rec, &end); err != nil {
 			return err
 		}
-		r.Stopped = end.Asking == ""
+		r.Stopped = end.Reconciling == ""
 		r.TornSince = r.TornSince && !r.Stopped
 	case ledger.KindCommand:
 		var c core.Command

@@ -26,11 +26,11 @@ type Halted struct {
 	Released func() bool
 	// Server goes on answering. Required.
 	Server *Server
-	// Tenure that is held already; nil if there is none.
-	Tenure lease.Tenure
+	// Leadership that is held already; nil if there is none.
+	Leadership lease.Leadership
 	// Acquire gets a tenure if there is none, or if it was lost, so that the operator hears of the
 	// halt. Acquire is nil outside Kubernetes.
-	Acquire func(context.Context) (lease.Tenure, error)
+	Acquire func(context.Context) (lease.Leadership, error)
 	// Log. The zero Logger discards.
 	Log logr.Logger
 }
@@ -62,15 +62,15 @@ func Halt(ctx context.Context, h Halted) (again bool) {
 	defer stop()
 	beat := time.NewTicker(haltBeat)
 	defer beat.Stop()
-	var acquired chan lease.Tenure // not nil while acquire runs
+	var acquired chan lease.Leadership // not nil while acquire runs
 	for ctx.Err() == nil && !again {
-		if acquired == nil && h.Acquire != nil && (h.Tenure == nil || h.Tenure.Err() != nil) {
-			acquired = make(chan lease.Tenure, 1)
+		if acquired == nil && h.Acquire != nil && (h.Leadership == nil || h.Leadership.Err() != nil) {
+			acquired = make(chan lease.Leadership, 1)
 			go func() { acquired <- h.acquire(waiting) }()
 		}
 		r := h.show()
-		if h.Tenure != nil {
-			h.Tenure.Publish(r)
+		if h.Leadership != nil {
+			h.Leadership.Publish(r)
 		}
 		if again = h.over(); again {
 			break
@@ -81,7 +81,7 @@ func Halt(ctx context.Context, h Halted) (again bool) {
 				h.Acquire = nil
 				break
 			}
-			h.Tenure, h.Report.Epoch = t, t.Epoch()
+			h.Leadership, h.Report.Epoch = t, t.Epoch()
 			h.Server.SetFence(t)
 		case <-beat.C:
 		case <-ctx.Done():
@@ -91,15 +91,15 @@ func Halt(ctx context.Context, h Halted) (again bool) {
 	stop()
 	if acquired != nil {
 		if t := <-acquired; t != nil {
-			h.Tenure = t
+			h.Leadership = t
 		}
 	}
-	if h.Tenure == nil {
+	if h.Leadership == nil {
 		return again
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTime)
 	defer cancel()
-	if err := h.Tenure.Release(ctx, h.show()); err != nil {
+	if err := h.Leadership.Release(ctx, h.show()); err != nil {
 		h.Log.Error(err, "the Lease was not released")
 	}
 	return again
@@ -113,7 +113,7 @@ func (h *Halted) show() v1alpha1.Report {
 }
 
 // acquire returns a tenure, or nil if there is none to be had.
-func (h *Halted) acquire(ctx context.Context) lease.Tenure {
+func (h *Halted) acquire(ctx context.Context) lease.Leadership {
 	t, err := h.Acquire(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -127,7 +127,7 @@ func (h *Halted) acquire(ctx context.Context) lease.Tenure {
 // over reports whether the halt has ended.
 func (h *Halted) over() bool {
 	switch {
-	case h.Ordered && h.Tenure != nil && h.Tenure.Err() == nil && h.Tenure.Commands().Halt == "":
+	case h.Ordered && h.Leadership != nil && h.Leadership.Err() == nil && h.Leadership.Commands().Halt == "":
 		h.Log.Info("the order to halt was taken back: the daemon begins anew")
 		return true
 	case h.Released != nil && h.Released():

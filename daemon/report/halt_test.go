@@ -39,9 +39,9 @@ func TestHaltReportsAndAnswersUntilItsEnd(t *testing.T) {
 		name string
 		give func(*Halted, *fence)
 	}{
-		{"with the tenure of the loop that failed", func(h *Halted, f *fence) { h.Tenure = f }},
+		{"with the tenure of the loop that failed", func(h *Halted, f *fence) { h.Leadership = f }},
 		{"with one that it gets itself", func(h *Halted, f *fence) {
-			h.Acquire = func(context.Context) (lease.Tenure, error) { return f, nil }
+			h.Acquire = func(context.Context) (lease.Leadership, error) { return f, nil }
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -73,10 +73,10 @@ func TestHaltReportsAndAnswersUntilItsEnd(t *testing.T) {
 }
 
 func TestHaltAnswersWithoutALease(t *testing.T) {
-	for name, acquire := range map[string]func(context.Context) (lease.Tenure, error){
+	for name, acquire := range map[string]func(context.Context) (lease.Leadership, error){
 		"outside Kubernetes":     nil,
-		"when there is none":     func(context.Context) (lease.Tenure, error) { return nil, errors.New("no Lease to be had") },
-		"while it waits for one": func(ctx context.Context) (lease.Tenure, error) { <-ctx.Done(); return nil, ctx.Err() },
+		"when there is none":     func(context.Context) (lease.Leadership, error) { return nil, errors.New("no Lease to be had") },
+		"while it waits for one": func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
@@ -85,7 +85,7 @@ func TestHaltAnswersWithoutALease(t *testing.T) {
 			if acquire == nil {
 				close(waiting)
 			} else {
-				h.Acquire = func(ctx context.Context) (lease.Tenure, error) {
+				h.Acquire = func(ctx context.Context) (lease.Leadership, error) {
 					close(waiting)
 					return acquire(ctx)
 				}
@@ -120,7 +120,7 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 			again := make(chan bool)
 			ctx, cancel := context.WithCancel(context.Background())
 			defer cancel()
-			go func() { again <- Halt(ctx, Halted{Report: damaged(), Server: s, Tenure: f, Ordered: test.ordered}) }()
+			go func() { again <- Halt(ctx, Halted{Report: damaged(), Server: s, Leadership: f, Ordered: test.ordered}) }()
 			<-f.published
 			<-f.published // it stays as long as the order does
 			f.commands.Store(&v1alpha1.Commands{})
@@ -143,7 +143,8 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 func TestAHaltGetsItsLeaseBack(t *testing.T) {
 	s, lost, next := start(t), newFence(), newFence()
 	lost.err = lease.ErrLost
-	stop := halt(Halted{Report: damaged(), Server: s, Tenure: lost, Acquire: func(context.Context) (lease.Tenure, error) { return next, nil }})
+	stop := halt(Halted{Report: damaged(), Server: s, Leadership: lost,
+		Acquire: func(context.Context) (lease.Leadership, error) { return next, nil }})
 	if r := <-next.published; r.Reason != "LedgerDamaged" || r.Epoch != 7 {
 		t.Errorf("expected the reason under the new epoch, found %+v", r)
 	}
@@ -155,7 +156,7 @@ func TestAHaltGetsItsLeaseBack(t *testing.T) {
 func TestAPersonMayReleaseAHaltThatWaitsForItsLease(t *testing.T) {
 	again := Halt(t.Context(), Halted{
 		Report: damaged(), Server: start(t), Released: func() bool { return true },
-		Acquire: func(ctx context.Context) (lease.Tenure, error) { <-ctx.Done(); return nil, ctx.Err() },
+		Acquire: func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
 	})
 	if !again {
 		t.Error("expected the daemon to begin anew")
@@ -167,7 +168,7 @@ func TestAPersonsHaltEndsWhenItIsReleased(t *testing.T) {
 	var released atomic.Bool
 	again := make(chan bool)
 	go func() {
-		again <- Halt(t.Context(), Halted{Report: damaged(), Server: s, Tenure: f, Released: released.Load})
+		again <- Halt(t.Context(), Halted{Report: damaged(), Server: s, Leadership: f, Released: released.Load})
 	}()
 	<-f.published
 	<-f.published // it stays until then

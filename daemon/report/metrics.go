@@ -117,29 +117,29 @@ func newMetrics(s *Server, o *Options) *Metrics {
 type gauges Server
 
 var (
-	tickedDesc     = desc("taud_last_tick_timestamp_seconds", "When the last tick of this process ended, as a Unix time.")
-	haltedDesc     = desc("taud_halted", "1 while the daemon refuses to tick; the reason says why.", "reason")
-	exitOwedDesc   = desc("taud_exit_owed", "1 while a position must be sold and is not sold yet.")
-	tickDesc       = desc("taud_tick", "Number of the last tick in this ledger.")
-	healthDesc     = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly.")
-	quarantineDesc = desc("taud_quarantine", "1 while no risk is taken on.")
-	manualDesc     = desc("taud_quarantine_manual", "1 while a quarantine waits for a person's release.")
-	anomalyDesc    = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
-	diskDesc       = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark, or can't be read.")
-	freshDesc      = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
-	sourceDesc     = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
-	priceDesc      = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
-	confidenceDesc = desc("taud_oracle_source_confidence", "How far the source itself says that its price may be off, in quote units.",
+	tickedDesc      = desc("taud_last_tick_timestamp_seconds", "When the last tick of this process ended, as a Unix time.")
+	haltedDesc      = desc("taud_halted", "1 while the daemon refuses to tick; the reason says why.", "reason")
+	exitPendingDesc = desc("taud_exit_owed", "1 while a position must be sold and is not sold yet.")
+	tickDesc        = desc("taud_tick", "Number of the last tick in this ledger.")
+	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly.")
+	quarantineDesc  = desc("taud_quarantine", "1 while no risk is taken on.")
+	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine waits for a person's release.")
+	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
+	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark, or can't be read.")
+	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
+	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
+	priceDesc       = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
+	confidenceDesc  = desc("taud_oracle_source_confidence", "How far the source itself says that its price may be off, in quote units.",
 		"source")
 	ageDesc  = desc("taud_oracle_source_age_seconds", "Age of the source's price at the last tick, by its publish time.", "source")
 	skewDesc = desc("taud_oracle_source_clock_ahead_seconds",
 		"How far the clock of the source's server is ahead of ours, as far as that is certain.", "source")
-	positionDesc = desc("taud_position_base", "Position in base units.")
-	realisedDesc = desc("taud_realised_quote", "Profit realised since the ledger's start, net of all costs, in quote units.")
-	equityDesc   = desc("taud_equity_quote", "Cash and position at the median, in quote units.")
-	recordsDesc  = desc("taud_ledger_records", "Records in the ledger.")
-	marginDesc   = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
-	epochDesc    = desc("taud_epoch", "Epoch that this process took.")
+	positionDesc    = desc("taud_position_base", "Position in base units.")
+	realizedPnLDesc = desc("taud_realised_quote", "Profit realised since the ledger's start, net of all costs, in quote units.")
+	equityDesc      = desc("taud_equity_quote", "Cash and position at the median, in quote units.")
+	recordsDesc     = desc("taud_ledger_records", "Records in the ledger.")
+	marginDesc      = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
+	epochDesc       = desc("taud_epoch", "Epoch that this process took.")
 )
 
 func desc(name, help string, labels ...string) *prometheus.Desc {
@@ -149,8 +149,8 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		tickedDesc, haltedDesc, exitOwedDesc, manualDesc, anomalyDesc, diskDesc,
-		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realisedDesc,
+		tickedDesc, haltedDesc, exitPendingDesc, manualDesc, anomalyDesc, diskDesc,
+		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
 		equityDesc, recordsDesc, marginDesc, epochDesc,
 	} {
 		ch <- d
@@ -196,7 +196,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		set(haltedDesc, 0, "")
 		set(tickedDesc, float64(st.ticked.UnixMilli())/1000)
 	}
-	set(exitOwedDesc, bit(r.Position.ExitOwed))
+	set(exitPendingDesc, bit(r.Position.ExitOwed))
 	set(tickDesc, float64(r.Tick))
 	set(healthDesc, bit(r.Healthy))
 	set(quarantineDesc, bit(r.Quarantine.Active))
@@ -214,7 +214,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		seconds(skewDesc, src.ClockAheadMillis, src.Name)
 	}
 	decimal(positionDesc, r.Position.Quantity)
-	decimal(realisedDesc, r.Position.Realised)
+	decimal(realizedPnLDesc, r.Position.Realised)
 	decimal(equityDesc, st.Equity)
 	if r.Ledger != nil {
 		set(recordsDesc, float64(r.Ledger.Size))

@@ -21,9 +21,9 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
-// fence is a lease.Tenure that says what it is told to, and keeps what it is given.
+// fence is a lease.Leadership that says what it is told to, and keeps what it is given.
 type fence struct {
-	lease.Tenure
+	lease.Leadership
 	margin    time.Duration
 	err       error
 	published chan v1alpha1.Report

@@ -54,16 +54,16 @@ func NewExec(p Program) *Exec { return &Exec{Program: p} }
 
 // run is one run of the program.
 type run struct {
-	cmd    *exec.Cmd
-	stderr *logged
-	stdin  *os.File
-	stdout int    // a pipe that does not block
-	unread []byte // what was read of it, and is not handed over yet
-	room   []byte // for what is read
-	asked  bool   // at least once
-	owes   uint64 // the tick of a question after which the program wrote nothing; 0 if there is none
-	since  time.Time
-	exited chan error
+	cmd         *exec.Cmd
+	stderr      *logged
+	stdin       *os.File
+	stdout      int    // a pipe that does not block
+	unread      []byte // what was read of it, and is not handed over yet
+	room        []byte // for what is read
+	asked       bool   // at least once
+	pendingTick uint64 // the tick of a question after which the program wrote nothing; 0 if there is none
+	since       time.Time
+	exited      chan error
 }
 
 // WantsHistory reports whether the next question is the program's first one.
@@ -78,7 +78,7 @@ func (s *Exec) Ended() string {
 }
 
 // Ask returns the program's proposal.
-func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
+func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 	until := time.Now().Add(s.Timeout)
 	if end, ok := ctx.Deadline(); ok && end.Before(until) {
 		until = end
@@ -86,7 +86,7 @@ func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
 	if err := s.start(); err != nil {
 		return missing("%v", err)
 	}
-	if late := s.run.owes; late != 0 {
+	if late := s.run.pendingTick; late != 0 {
 		// Until the program has answered an earlier question, nothing else is asked.
 		if _, why := s.read(ctx, until); why != "" {
 			return missing("it is still busy with tick %d: %s", late, why)
@@ -97,17 +97,17 @@ func (s *Exec) Ask(ctx context.Context, q *Question) core.Proposal {
 	if err := s.write(q, until); err != nil {
 		return missing("%v", err)
 	}
-	answer, why := s.read(ctx, until)
+	response, why := s.read(ctx, until)
 	if why != "" {
 		return missing("%s", why)
 	}
-	p, err := parseLine(answer, q.Tick)
+	p, err := parseLine(response, q.Tick)
 	// After an answer to another question, the right one may still be on its way.
 	for until = time.Now().Add(onItsWay); errors.Is(err, errOtherTick); {
-		if answer, why = s.read(ctx, until); why != "" {
+		if response, why = s.read(ctx, until); why != "" {
 			break
 		}
-		p, err = parseLine(answer, q.Tick)
+		p, err = parseLine(response, q.Tick)
 	}
 	if err != nil {
 		return missing("%v", err)
@@ -125,11 +125,11 @@ func parseLine(line []byte, tick uint64) (core.Proposal, error) {
 }
 
 // write sends a question.
-func (s *Exec) write(q *Question, until time.Time) error {
+func (s *Exec) write(q *Request, until time.Time) error {
 	if err := s.run.stdin.SetWriteDeadline(until); err != nil {
 		return fmt.Errorf("the question could not be written: %w", err)
 	}
-	s.run.owes, s.run.since, s.run.asked = q.Tick, time.Now(), true
+	s.run.pendingTick, s.run.since, s.run.asked = q.Tick, time.Now(), true
 	if _, err := s.run.stdin.Write(append(q.Append(nil), '\n')); err != nil {
 		if errors.Is(err, syscall.EPIPE) {
 			s.stop("") // it has ended, and its last words say why
@@ -147,11 +147,11 @@ func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why stri
 	line, err := s.run.line(ctx, until)
 	switch {
 	case err == nil:
-		s.run.owes = 0
+		s.run.pendingTick = 0
 		return line, ""
 	case errors.Is(err, errLate):
 		why = fmt.Sprintf("no answer within %v", s.Timeout)
-		if s.run.owes != 0 && time.Since(s.run.since) >= patience {
+		if s.run.pendingTick != 0 && time.Since(s.run.since) >= patience {
 			s.stop(fmt.Sprintf("it has said nothing for %v", patience))
 		}
 		return nil, why
@@ -177,8 +177,8 @@ func (r *run) line(ctx context.Context, until time.Time) ([]byte, error) {
 			r.unread = rest
 			return line, nil
 		}
-		if len(r.unread) > MaxAnswerBytes {
-			return nil, fmt.Errorf("it wrote a line of more than %d bytes", MaxAnswerBytes)
+		if len(r.unread) > MaxResponseBytes {
+			return nil, fmt.Errorf("it wrote a line of more than %d bytes", MaxResponseBytes)
 		}
 		left := time.Until(until)
 		if left <= 0 || ctx.Err() != nil {

@@ -36,7 +36,7 @@ func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
 func (s *HTTP) WantsHistory() bool { return !s.asked }
 
 // Ask returns the service's proposal.
-func (s *HTTP) Ask(ctx context.Context, q *Question) core.Proposal {
+func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(q.Append(nil)))
@@ -63,7 +63,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Question) core.Proposal {
 	if response.StatusCode != http.StatusOK {
 		return missing("expected status 200, found %d", response.StatusCode)
 	}
-	answer, err := io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
+	answer, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
 	if err != nil {
 		return missing("no complete answer within %v", s.timeout)
 	}

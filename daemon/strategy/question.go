@@ -17,8 +17,8 @@ import (
 // Number is an exact amount that a question has as a number.
 type Number fixed.Value
 
-// Question is what a strategy is asked at a tick.
-type Question struct {
+// Request is what a strategy is asked at a tick.
+type Request struct {
 	// Tick is the number that the answer must repeat.
 	Tick uint64
 	// Time of the tick.
@@ -38,7 +38,7 @@ type Question struct {
 
 // Append appends the question as JSON. It does so by hand, because a question is written at every
 // tick.
-func (q *Question) Append(b []byte) []byte {
+func (q *Request) Append(b []byte) []byte {
 	b = strconv.AppendUint(append(b, `{"tick":`...), q.Tick, 10)
 	b = append(q.Time.UTC().AppendFormat(append(b, `,"time":"`...), "2006-01-02T15:04:05.000Z"), '"')
 	b = q.Price.append(b, `,"price":`)
@@ -155,8 +155,8 @@ type May struct {
 	Why   string
 }
 
-// MaxAnswerBytes is the longest answer that is read.
-const MaxAnswerBytes = 64 << 10
+// MaxResponseBytes is the longest answer that is read.
+const MaxResponseBytes = 64 << 10
 
 // maxWhy is the longest reason that is kept, in characters.
 const maxWhy = 280
@@ -166,16 +166,16 @@ var errOtherTick = errors.New("the answer is to another tick")
 
 // ParseProposal reads an answer to the question of a tick. The errors do not repeat the answer,
 // because it may come from a service that not everybody may read.
-func ParseProposal(answer []byte, tick uint64) (core.Proposal, error) {
+func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
 	var a struct {
 		Tick *uint64   `json:"tick"`
 		Want core.Want `json:"want"`
 		Why  string    `json:"why"`
 	}
-	if len(answer) > MaxAnswerBytes {
-		return core.Proposal{}, fmt.Errorf("expected an answer of at most %d bytes", MaxAnswerBytes)
+	if len(response) > MaxResponseBytes {
+		return core.Proposal{}, fmt.Errorf("expected an answer of at most %d bytes", MaxResponseBytes)
 	}
-	if err := json.Unmarshal(bytes.TrimSpace(answer), &a); err != nil {
+	if err := json.Unmarshal(bytes.TrimSpace(response), &a); err != nil {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) && wrong.Field != "" {
 			expected := "a text in quotes"
 			if wrong.Field == "tick" {
@@ -184,7 +184,7 @@ func ParseProposal(answer []byte, tick uint64) (core.Proposal, error) {
 			return core.Proposal{}, fmt.Errorf("%s: expected %s, found a value of another type", wrong.Field, expected)
 		}
 		return core.Proposal{}, fmt.Errorf(`expected an answer such as {"tick": %d, "want": "long"}, found %d bytes that are none`, tick,
-			len(answer))
+			len(response))
 	}
 	if a.Tick == nil {
 		return core.Proposal{}, fmt.Errorf("tick: expected %d, the question's, found none", tick)

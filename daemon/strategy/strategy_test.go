@@ -23,8 +23,8 @@ import (
 // long is a time within which any machine answers.
 const long = time.Minute
 
-func question(tick uint64) *strategy.Question {
-	q := &strategy.Question{Tick: tick, Time: time.UnixMilli(1_700_000_000_000),
+func question(tick uint64) *strategy.Request {
+	q := &strategy.Request{Tick: tick, Time: time.UnixMilli(1_700_000_000_000),
 		Price: strategy.Number(fixed.MustParse("1667.25"))}
 	q.Bar.Add(fixed.MustParse("1667.25"), fixed.MustParse("12.5"))
 	return q
@@ -62,7 +62,7 @@ func TestOnlyAnAnswerToTheQuestionIsAProposal(t *testing.T) {
 		`{"tick": 7, "want": 1}`:                        "want: expected a text",
 		`long`:                                          "that are none",
 		``:                                              "that are none",
-		`{"tick": 7, "want": "long"` + strings.Repeat(" ", strategy.MaxAnswerBytes) + `}`: "at most",
+		`{"tick": 7, "want": "long"` + strings.Repeat(" ", strategy.MaxResponseBytes) + `}`: "at most",
 	} {
 		p, err := strategy.ParseProposal([]byte(answer), 7)
 		if want == "" && (err != nil || p.Want == "") || want != "" && (err == nil || !strings.Contains(err.Error(), want) || p.Want != "") {

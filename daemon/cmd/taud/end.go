@@ -23,9 +23,9 @@ var errAgain = errors.New("the daemon begins anew")
 // venuePause is the time until a first boot asks a venue again that could not be reached.
 const venuePause = time.Minute
 
-// haltedByPerson reports whether a run outside a pod ended because a person ordered it. That is a
+// haltedManually reports whether a run outside a pod ended because a person ordered it. That is a
 // good end, as after a signal. In a pod the process stays: it would only be started again.
-func (d *daemon) haltedByPerson(err error) bool {
+func (d *daemon) haltedManually(err error) bool {
 	var halt *loop.HaltError
 	return errors.As(err, &halt) && halt.Reason == loop.HaltOrdered && d.podUID == ""
 }
@@ -45,8 +45,8 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 // end ends a run: on request, after the loss of the Lease, or halted. It closes sources, engines
 // and ledger. It returns errAgain if the daemon must begin anew.
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
-	d.news.ended(err, d.clean)
-	defer d.news.leave()
+	d.notifier.ended(err, d.clean)
+	defer d.notifier.leave()
 	if d.setup != nil { // before a halt, which may last
 		if err := oracle.Close(d.sources); err != nil {
 			d.log.Error(err, "the sources were not closed in order")
@@ -98,7 +98,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	case err != nil:
 		return err
 	}
-	if d.tenure == nil {
+	if d.leadership == nil {
 		return err
 	}
 	last := d.known.report // what an earlier process reported is still what is known of the ledger
@@ -108,7 +108,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	return d.tenure.Release(ctx, last)
+	return d.leadership.Release(ctx, last)
 }
 
 // halted returns the halt with all that is known. The report keeps the ledger's head that was
@@ -116,7 +116,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 // halt, the report shows the present head: the operator must see it to take the order back.
 func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
 	r := d.known.report
-	ordered := halt.Reason == loop.HaltOrdered && d.tenure != nil && d.tenure.Commands().Halt != "" // else by a person on this machine
+	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && d.leadership.Commands().Halt != "" // else by a person on this machine
 	switch {
 	case l != nil:
 		r = l.Report(v1alpha1.PhaseHalted)
@@ -124,7 +124,7 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
 		r.Ledger = loop.LedgerHead(d.ledger)
 	}
 	r.Reason, r.Message = string(halt.Reason), d.clean(halt.Err.Error())
-	h := report.Halted{Report: r, Server: d.server, Log: d.log, Tenure: d.tenure, Ordered: ordered}
+	h := report.Halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
 	if l != nil && halt.Reason == loop.HaltOrdered && !ordered {
 		h.Released = d.inbox.Released
 	}
@@ -139,8 +139,8 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
 		h.Released = func() bool { return time.Since(begun) >= venuePause }
 	}
 	if d.api != nil {
-		h.Acquire = func(ctx context.Context) (lease.Tenure, error) {
-			if d.tenure == nil { // the wait for the Lease may take eleven minutes
+		h.Acquire = func(ctx context.Context) (lease.Leadership, error) {
+			if d.leadership == nil { // the wait for the Lease may take eleven minutes
 				d.reportOnce(ctx, r)
 			}
 			o := d.leaseOptions()

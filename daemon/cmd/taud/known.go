@@ -36,8 +36,8 @@ func (d *daemon) remember(ctx context.Context) error {
 		return nil
 	}
 	for {
-		asking, cancel := context.WithTimeout(ctx, 5*time.Second)
-		l, err := d.api.Get(asking)
+		requestCtx, cancel := context.WithTimeout(ctx, 5*time.Second)
+		l, err := d.api.Get(requestCtx)
 		cancel()
 		if err == nil && len(l.OwnerReferences) > 0 {
 			d.known, err = readLease(l)

@@ -11,13 +11,13 @@ import (
 // logLevel is the log's level: the one that the operator orders on the Lease, or else the daemon's
 // own. So a person can see more without a restart.
 type logLevel struct {
-	own    *slog.LevelVar
-	tenure atomic.Pointer[lease.Held]
+	own        *slog.LevelVar
+	leadership atomic.Pointer[lease.Held]
 }
 
 // Level returns the level now.
 func (l *logLevel) Level() slog.Level {
-	if t := l.tenure.Load(); t != nil {
+	if t := l.leadership.Load(); t != nil {
 		if text := t.Commands().LogLevel; text != "" {
 			if ordered, err := logging.Choose(text, "", ""); err == nil {
 				return ordered

@@ -18,34 +18,34 @@ import (
 // lateExit is after how many ticks an exit that could not be made is news.
 const lateExit = 10
 
-// newsroom tells a trader what happens to the agent. A nil newsroom tells nobody.
-type newsroom struct {
-	send  func(notify.News)
-	close func(time.Duration) (arrived bool)
-	agent string
-	last  core.State      // at the end of the last tick, or before the first one
-	owed  int             // ticks in a row at whose end a sell was owed
-	halt  loop.HaltReason // that this run has told
+// notifier tells a trader what happens to the agent. A nil newsroom tells nobody.
+type notifier struct {
+	send         func(notify.Notification)
+	close        func(time.Duration) (arrived bool)
+	agent        string
+	last         core.State      // at the end of the last tick, or before the first one
+	pendingTicks int             // ticks in a row at whose end a sell was owed
+	halt         loop.HaltReason // that this run has told
 	// haltFile has the reason of the halt that an earlier run has told. The first tick removes it.
 	haltFile string
 	ticked   bool
 }
 
-// newNewsroom returns nil if the configuration names no service.
-func newNewsroom(c *config.Config, log logr.Logger) *newsroom {
+// newNotifier returns nil if the configuration names no service.
+func newNotifier(c *config.Config, log logr.Logger) *notifier {
 	if c.Notify == nil {
 		return nil
 	}
 	n := notify.New(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
-	return &newsroom{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
+	return &notifier{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
 }
 
-func (n *newsroom) post(event, format string, args ...any) {
-	n.send(notify.News{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
+func (n *notifier) post(event, format string, args ...any) {
+	n.send(notify.Notification{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
 }
 
 // tick tells what changed since the last tick. It serves as loop.Parts.OnTick.
-func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) {
+func (n *notifier) tick(_ *core.Observation, _ *core.Decision, now *core.State) {
 	if !n.ticked {
 		n.ticked = true
 		_ = os.Remove(n.haltFile) // it is mostly not there
@@ -56,7 +56,7 @@ func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) 
 	case had == 0 && held > 0:
 		n.post("opened", "bought %s at %s", held, now.Position.Entry)
 	case had > 0 && held == 0:
-		n.post("closed", "sold its position of %s; the round trip made %s", had, now.TripProfit)
+		n.post("closed", "sold its position of %s; the round trip made %s", had, now.TradePnL)
 	}
 	switch q := &now.Quarantine; {
 	case q.Active && q.Incident != before.Quarantine.Incident && q.Manual:
@@ -66,17 +66,17 @@ func (n *newsroom) tick(_ *core.Observation, _ *core.Decision, now *core.State) 
 	case !q.Active && before.Quarantine.Active:
 		n.post("released", "released from quarantine")
 	}
-	if n.owed++; now.Exit == "" {
-		n.owed = 0
+	if n.pendingTicks++; now.Exit == "" {
+		n.pendingTicks = 0
 	}
-	if n.owed == lateExit {
+	if n.pendingTicks == lateExit {
 		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, now.Exit)
 	}
 }
 
 // ended tells of a halt, if err is one. The text must have no credentials. A daemon that systemd
 // starts again and again tells the same halt once.
-func (n *newsroom) ended(err error, clean func(string) string) {
+func (n *notifier) ended(err error, clean func(string) string) {
 	var halt *loop.HaltError
 	if n == nil || !errors.As(err, &halt) {
 		return
@@ -89,7 +89,7 @@ func (n *newsroom) ended(err error, clean func(string) string) {
 }
 
 // leave ends the newsroom when all news are out, or after a few seconds.
-func (n *newsroom) leave() {
+func (n *notifier) leave() {
 	if n != nil && n.close(5*time.Second) && n.halt != "" {
 		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the halt is told again
 	}

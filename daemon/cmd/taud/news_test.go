@@ -21,7 +21,7 @@ import (
 
 func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	var told []string
-	n := &newsroom{agent: "eth", send: func(news notify.News) { told = append(told, news.Event+": "+news.Text) }}
+	n := &notifier{agent: "eth", send: func(m notify.Notification) { told = append(told, m.Event+": "+m.Text) }}
 	var s core.State
 	expect := func(what string, want ...string) {
 		t.Helper()
@@ -45,7 +45,7 @@ func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	}
 	expect("an exit that waits for long", "unsold: eth: its position of 0.5 should have been sold 10 ticks ago (risk)")
 	expect("it is said once")
-	s.Position, s.Exit, s.TripProfit, s.Quarantine = core.Position{}, "", fixed.MustParse("-3.5"), core.Quarantine{}
+	s.Position, s.Exit, s.TradePnL, s.Quarantine = core.Position{}, "", fixed.MustParse("-3.5"), core.Quarantine{}
 	expect("sold and released", "closed: eth: sold its position of 0.5; the round trip made -3.5", "released: eth: released from quarantine")
 
 	n.ended(errors.New("asked to stop"), strings.ToUpper)
@@ -53,8 +53,8 @@ func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	if want := []string{"halted: eth: halted, and does nothing until a person looks: LEDGERDAMAGED: KEY"}; !slices.Equal(told, want) {
 		t.Errorf("expected %q, found %q", want, told)
 	}
-	(*newsroom)(nil).ended(&loop.HaltError{}, nil)
-	(*newsroom)(nil).leave()
+	(*notifier)(nil).ended(&loop.HaltError{}, nil)
+	(*notifier)(nil).leave()
 }
 
 // TestAHaltIsToldOnceHoweverOftenTheDaemonIsStarted runs taud as systemd would.
@@ -62,8 +62,8 @@ func TestAHaltIsToldOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 	t.Parallel()
 	var halts atomic.Int32
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var news notify.News
-		if json.NewDecoder(r.Body).Decode(&news) == nil && news.Event == "halted" && halts.Add(1) == 1 {
+		var notification notify.Notification
+		if json.NewDecoder(r.Body).Decode(&notification) == nil && notification.Event == "halted" && halts.Add(1) == 1 {
 			w.WriteHeader(http.StatusForbidden)
 		}
 	}))

@@ -116,7 +116,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))
-	var a requests.Answer
+	var a requests.Response
 	if err := json.Unmarshal([]byte(out), &a); code != 0 || err != nil || !a.Done || !strings.HasPrefix(a.Text, "halted after tick ") {
 		t.Fatalf("exit %d: %s %s %v", code, out, stderr, err)
 	}

@@ -126,25 +126,25 @@ func readSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 
 // daemon is one run. What it has got so far decides how it can report an error.
 type daemon struct {
-	*setup        // nil until the configuration was read
-	file   string // the configuration
-	log    logr.Logger
-	level  *slog.LevelVar
-	obeys  logLevel // level, or what the operator orders
-	server *report.Server
-	page   *page.Page
-	hangUp func() // stops the server, and frees its address
-	bootID string
-	podUID string
-	tenure lease.Tenure
+	*setup            // nil until the configuration was read
+	file       string // the configuration
+	log        logr.Logger
+	level      *slog.LevelVar
+	obeys      logLevel // level, or what the operator orders
+	server     *report.Server
+	page       *page.Page
+	hangUp     func() // stops the server, and frees its address
+	bootID     string
+	podUID     string
+	leadership lease.Leadership
 	// strategy is the user's own, and pushes is the one that pushes; nil for the built-in signal.
 	strategy ownStrategy
 	pushes   *strategy.Inbox
 	// api is the pod's Lease; nil outside Kubernetes.
 	api   lease.API
 	inbox *requests.Inbox
-	// news tells the trader what happens; nil if nobody is to be told.
-	news *newsroom
+	// notifier tells the trader what happens; nil if nobody is to be told.
+	notifier *notifier
 	// hides removes the configuration's credentials from texts; nil until the configuration was
 	// read.
 	hides  atomic.Pointer[redactor]
@@ -212,10 +212,11 @@ func run(ctx context.Context, file, levelFlag, listenFlag string) error {
 	}
 	l, err := d.start(ctx)
 	if err == nil {
-		d.log.Info("ticking", "version", fullVersion(), "every", s.config.Tick.Interval, "epoch", d.tenure.Epoch(), "ledger", d.ledger.Origin(),
+		d.log.Info("ticking", "version", fullVersion(), "every", s.config.Tick.Interval, "epoch", d.leadership.Epoch(),
+			"ledger", d.ledger.Origin(),
 			"records", d.ledger.Head().Size, "kernel", s.specs.Info().SpecDigest, "venue", l.Venue.Name())
-		if err = l.Run(ctx); d.haltedByPerson(err) {
-			d.news.ended(err, d.clean)
+		if err = l.Run(ctx); d.haltedManually(err) {
+			d.notifier.ended(err, d.clean)
 			d.log.Info("halted by a person: taud release ends it, and the next start goes on", "why", err.Error())
 			err = nil
 		}
@@ -270,7 +271,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 // starts the engine, takes the Lease, writes the boot record, and asks the venue about open orders.
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.config
-	d.news = newNewsroom(c, d.log) //nolint:contextcheck // the last news leave after the signal to stop
+	d.notifier = newNotifier(c, d.log) //nolint:contextcheck // the last news leave after the signal to stop
 	recovery, err := d.waitForLedger(ctx)
 	if err != nil {
 		return nil, err
@@ -307,7 +308,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		return nil, err
 	}
 	// While the operator orders a halt, nothing is written.
-	if why := d.tenure.Commands().Halt; why != "" {
+	if why := d.leadership.Commands().Halt; why != "" {
 		return nil, &loop.HaltError{Reason: loop.HaltOrdered, Err: errors.New(why)}
 	}
 	boot := core.Boot{Version: fullVersion(), Name: c.Name, PodUID: d.podUID, BootID: d.bootID, Mode: string(c.Mode), Market: c.Venue.Market(),
@@ -325,7 +326,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.strategy = newStrategy(c, c.Strategy.Timeout, d.log)
 	parts := loop.Parts{
-		Config: c, Specs: d.specs, Ledger: d.page.Beside(d.ledger), Tenure: d.tenure, Server: d.server, WatchDisk: true,
+		Config: c, Specs: d.specs, Ledger: d.page.Beside(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Redact: d.clean,
 		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
@@ -335,8 +336,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			return paperVenue(c, s, first)
 		},
 	}
-	if d.news != nil {
-		d.news.last, parts.OnTick = recovered.State, d.news.tick
+	if d.notifier != nil {
+		d.notifier.last, parts.OnTick = recovered.State, d.notifier.tick
 	}
 	return loop.New(ctx, parts, recovered)
 }
@@ -399,16 +400,16 @@ func ledgerReason(err error) loop.HaltReason {
 // ledger's lock is the right to act there.
 func (d *daemon) acquire(ctx context.Context) error {
 	if d.api == nil {
-		d.tenure = lease.NewUnfenced(d.epoch + 1)
-		d.server.SetFence(d.tenure)
+		d.leadership = lease.NewUnfenced(d.epoch + 1)
+		d.server.SetFence(d.leadership)
 		return nil
 	}
 	held, err := lease.Acquire(ctx, d.leaseOptions())
 	if err != nil {
 		return err
 	}
-	d.tenure = held
-	d.obeys.tenure.Store(held)
+	d.leadership = held
+	d.obeys.leadership.Store(held)
 	d.server.SetFence(held)
 	return nil
 }

@@ -54,15 +54,15 @@ type LivenessInputs struct {
 	Held bool
 	// Progress is the kernel's progress flag.
 	Progress bool
-	// ExitOwed: a sell is tried at every tick until the position is flat.
-	ExitOwed bool
+	// ExitPending: a sell is tried at every tick until the position is flat.
+	ExitPending bool
 	// LimitTicks without progress are a stall, 1 to 1023.
 	LimitTicks uint64
 }
 
 // Append appends the values to dst.
 func (i LivenessInputs) Append(dst []uint64) []uint64 {
-	return appendNumber(appendBits(dst, i.Held, i.Progress, i.ExitOwed), i.LimitTicks, limitBits)
+	return appendNumber(appendBits(dst, i.Held, i.Progress, i.ExitPending), i.LimitTicks, limitBits)
 }
 
 // CooldownInputs are what 06 reads.

@@ -61,8 +61,8 @@ func TestTheContractIsWhatTheBundledSpecsMean(t *testing.T) {
 	echo := func(now, late bool) []uint64 {
 		return contract.EchoInputs{AnomalyNow: now, AnomalyLate: late, HoldTicks: 2}.Append(nil)
 	}
-	live := func(held, progress, owed bool) []uint64 {
-		return contract.LivenessInputs{Held: held, Progress: progress, ExitOwed: owed, LimitTicks: 2}.Append(nil)
+	live := func(held, progress, pending bool) []uint64 {
+		return contract.LivenessInputs{Held: held, Progress: progress, ExitPending: pending, LimitTicks: 2}.Append(nil)
 	}
 	sold := func(sold bool) []uint64 { return contract.CooldownInputs{Sold: sold, Ticks: 2}.Append(nil) }
 	for id, steps := range map[contract.ID][]step{

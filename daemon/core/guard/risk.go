@@ -12,9 +12,9 @@ type RiskLimits struct {
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
 	// Stops sell a position at a price.
 	Stops StopLimits `json:"stops,omitzero"`
-	// MaxTripsPerDay is how many positions may be opened in a day of UTC; 0: no limit. It blocks
+	// MaxTradesPerDay is how many positions may be opened in a day of UTC; 0: no limit. It blocks
 	// entries, and never an exit.
-	MaxTripsPerDay uint64 `json:"max_trips_per_day,omitzero"`
+	MaxTradesPerDay uint64 `json:"max_trips_per_day,omitzero"`
 	// MaxDailyLossBps is how far equity may fall from what it was when the day of UTC began, in basis
 	// points; 0: no limit.
 	MaxDailyLossBps int64 `json:"max_daily_loss_bps,omitzero"`
@@ -33,8 +33,8 @@ type RiskFacts struct {
 	// Price is the median. Entry is what a unit of the position cost without fees, and High is the
 	// highest price since then.
 	Price, Entry, High fixed.Value
-	// Trips is the number of positions that were opened today.
-	Trips uint64
+	// Trades is the number of positions that were opened today.
+	Trades uint64
 }
 
 // RiskResult is what Risk found.
@@ -99,7 +99,7 @@ func Risk(l RiskLimits, f RiskFacts) (RiskResult, error) {
 			r.OK, r.Reason = false, r.Stop
 		}
 	}
-	if l.MaxTripsPerDay > 0 && f.Trips >= l.MaxTripsPerDay {
+	if l.MaxTradesPerDay > 0 && f.Trades >= l.MaxTradesPerDay {
 		r.NoEntry = "risk.max_trips_per_day is reached"
 	}
 	return r, nil

@@ -25,8 +25,8 @@ const (
 	postTimeout = 15 * time.Second
 )
 
-// News is what is posted, as JSON.
-type News struct {
+// Notification is what is posted, as JSON.
+type Notification struct {
 	// Text says in one sentence what happened. Slack and Telegram show this member.
 	Text string `json:"text"`
 	// Event in one word, such as quarantined.
@@ -45,7 +45,7 @@ type Notifier struct {
 	log     logr.Logger
 	client  *http.Client
 	pause   time.Duration // before the second try
-	queue   chan News
+	queue   chan Notification
 	ended   chan struct{}
 	stop    context.CancelFunc
 	failed  error // of the last news; read it only after ended is closed
@@ -60,12 +60,12 @@ func New(secret credential.Dir, url string, headers map[string]string, log logr.
 func start(n *Notifier) *Notifier {
 	var ctx context.Context
 	ctx, n.stop = context.WithCancel(context.Background())
-	n.client, n.queue, n.ended = remote.NewClient(), make(chan News, waiting), make(chan struct{})
+	n.client, n.queue, n.ended = remote.NewClient(), make(chan Notification, waiting), make(chan struct{})
 	go func() {
 		defer close(n.ended)
-		for news := range n.queue {
-			if n.failed = n.deliver(ctx, &news); n.failed != nil {
-				n.log.Info("news were not delivered", "event", news.Event, "why", n.failed.Error())
+		for notification := range n.queue {
+			if n.failed = n.deliver(ctx, &notification); n.failed != nil {
+				n.log.Info("news were not delivered", "event", notification.Event, "why", n.failed.Error())
 			}
 		}
 	}()
@@ -73,11 +73,11 @@ func start(n *Notifier) *Notifier {
 }
 
 // Send posts the news as soon as possible. It never waits.
-func (n *Notifier) Send(news News) {
+func (n *Notifier) Send(notification Notification) {
 	select {
-	case n.queue <- news:
+	case n.queue <- notification:
 	default:
-		n.log.Info("news were dropped, because too many wait", "event", news.Event, "waiting", waiting)
+		n.log.Info("news were dropped, because too many wait", "event", notification.Event, "waiting", waiting)
 	}
 }
 
@@ -95,8 +95,8 @@ func (n *Notifier) Close(d time.Duration) (arrived bool) {
 }
 
 // deliver posts the news until the service has taken them, or refuses them for good.
-func (n *Notifier) deliver(ctx context.Context, news *News) error {
-	body, err := json.Marshal(news)
+func (n *Notifier) deliver(ctx context.Context, notification *Notification) error {
+	body, err := json.Marshal(notification)
 	if err != nil {
 		return err
 	}

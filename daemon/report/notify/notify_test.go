@@ -24,7 +24,7 @@ type service struct {
 	*httptest.Server
 	mu       sync.Mutex
 	statuses []int
-	taken    []News
+	taken    []Notification
 	asked    int
 	hold     chan struct{} // holds every answer until it is closed; nil for none
 }
@@ -37,8 +37,8 @@ func serve(t *testing.T, statuses ...int) *service {
 		}
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		var news News
-		if err := json.NewDecoder(r.Body).Decode(&news); err != nil || r.URL.Path != "/services/"+hidden || r.Method != http.MethodPost {
+		var notification Notification
+		if err := json.NewDecoder(r.Body).Decode(&notification); err != nil || r.URL.Path != "/services/"+hidden || r.Method != http.MethodPost {
 			t.Errorf("expected news at the hook, found %s %s, %v", r.Method, r.URL, err)
 		}
 		s.asked++
@@ -47,7 +47,7 @@ func serve(t *testing.T, statuses ...int) *service {
 			s.statuses = s.statuses[1:]
 			return
 		}
-		s.taken = append(s.taken, news)
+		s.taken = append(s.taken, notification)
 	}))
 	t.Cleanup(s.Close)
 	return s
@@ -87,7 +87,7 @@ func TestNewsArriveInOrderAlsoAfterFailures(t *testing.T) {
 	s := serve(t, 500, 429, 503)
 	n, l := notifier(t, s.URL, "127.0.0.1")
 	for i := range 3 {
-		n.Send(News{Text: fmt.Sprint("news ", i), Event: "opened", Agent: "eth"})
+		n.Send(Notification{Text: fmt.Sprint("news ", i), Event: "opened", Agent: "eth"})
 	}
 	n.Close(time.Minute)
 	if len(s.taken) != 3 || s.taken[0].Text != "news 0" || s.taken[2].Text != "news 2" || s.taken[1].Agent != "eth" || s.asked != 6 {
@@ -98,8 +98,8 @@ func TestNewsArriveInOrderAlsoAfterFailures(t *testing.T) {
 func TestWhatIsRefusedForGoodIsNotTriedAgainAndNoURLIsLogged(t *testing.T) {
 	s := serve(t, 404)
 	n, l := notifier(t, s.URL, "127.0.0.1")
-	n.Send(News{Event: "opened"})
-	n.Send(News{Event: "closed"})
+	n.Send(Notification{Event: "opened"})
+	n.Send(Notification{Event: "closed"})
 	n.Close(time.Minute)
 	if len(s.taken) != 1 || s.taken[0].Event != "closed" || s.asked != 2 || !strings.Contains(l.String(), "expected status 200, found 404") {
 		t.Errorf("expected one refusal and the next news, found %+v after %d requests, %s", s.taken, s.asked, l)
@@ -109,7 +109,7 @@ func TestWhatIsRefusedForGoodIsNotTriedAgainAndNoURLIsLogged(t *testing.T) {
 		"nobody there":                          {"http://127.0.0.1:1", "127.0.0.1", "connection refused"},
 	} {
 		n, l := notifier(t, c.url, c.hosts)
-		n.Send(News{Event: "opened"})
+		n.Send(Notification{Event: "opened"})
 		n.Close(2 * time.Second)
 		if text := l.String(); !strings.Contains(text, c.want) || strings.Contains(text, "s3cr3t") || strings.Contains(text, "T000") {
 			t.Errorf("%s: expected %q and no part of the URL, found %s", name, c.want, text)
@@ -127,7 +127,7 @@ func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
 	sent := make(chan struct{})
 	go func() {
 		for range waiting + 10 {
-			n.Send(News{Event: "opened"})
+			n.Send(Notification{Event: "opened"})
 		}
 		close(sent)
 	}()

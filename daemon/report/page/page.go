@@ -185,7 +185,7 @@ func (p *Page) tick(t *core.Tick) {
 	switch {
 	case t.Act != nil:
 		kind = string(t.Act.Side)
-	case t.Refused != "" || t.Exit != "":
+	case t.Denied != "" || t.Exit != "":
 		kind = "refused"
 	}
 	p.say(saying{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})

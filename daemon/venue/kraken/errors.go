@@ -13,8 +13,8 @@ import (
 type failure struct {
 	// sent reports whether the request may have reached the exchange.
 	sent bool
-	// refused reports whether the exchange itself said that it did not do what was asked.
-	refused bool
+	// rejected reports whether the exchange itself said that it did not do what was asked.
+	rejected bool
 	// replay reports that the exchange has seen the nonce or the client order ID before.
 	replay bool
 	// limited reports that the exchange was asked too often.
@@ -36,9 +36,9 @@ func (f *failure) Error() string { return f.text }
 func (f *failure) answer() venue.Answer {
 	switch {
 	case !f.sent:
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + f.text}
-	case f.refused:
-		return venue.Answer{Result: core.Refused, Reason: f.text, Replay: f.replay}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + f.text}
+	case f.rejected:
+		return venue.Answer{Result: core.Rejected, Reason: f.text, Replay: f.replay}
 	}
 	return venue.Answer{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
 }
@@ -46,8 +46,8 @@ func (f *failure) answer() venue.Answer {
 // The lists below have the beginnings of the exchange's documented errors, by what they mean for a
 // request. An error in no list is uncertain: the order may have been carried out in spite of it.
 var (
-	// refusals mean that nothing was done.
-	refusals = []string{
+	// rejections mean that nothing was done.
+	rejections = []string{
 		"EAPI:Bad request", "EAPI:Feature disabled", "EAPI:Invalid key", invalidNonce, "EAPI:Invalid signature", "EAPI:Permission denied",
 		"EAccount:Invalid permissions", "EAuth:Account temporary disabled", "EAuth:Account unconfirmed", "EAuth:", "EBM:limit exceeded",
 		"EGeneral:Invalid arguments:deadline", "EGeneral:Invalid arguments:volume", "EGeneral:Invalid arguments:price",
@@ -81,7 +81,7 @@ const invalidNonce = "EAPI:Invalid nonce"
 // classify returns what the errors of an answer mean together, and nil if there are none. Errors
 // that begin with W are warnings. One uncertain error makes the whole answer uncertain.
 func classify(list []string) *failure {
-	f := &failure{sent: true, refused: true}
+	f := &failure{sent: true, rejected: true}
 	var texts []string
 	for _, each := range list {
 		if strings.HasPrefix(each, "W") {
@@ -90,17 +90,17 @@ func classify(list []string) *failure {
 		text := begins(each, limits)
 		switch {
 		case strings.Contains(each, "uplicate"): // the order is there
-			text, f.refused, f.replay = "a duplicate client order ID", false, true
+			text, f.rejected, f.replay = "a duplicate client order ID", false, true
 		case text != "":
 			f.limited = true
 		case begins(each, gone) != "":
-			text, f.gone, f.refused = begins(each, gone), true, false
-		case begins(each, refusals) != "":
-			text = begins(each, refusals)
+			text, f.gone, f.rejected = begins(each, gone), true, false
+		case begins(each, rejections) != "":
+			text = begins(each, rejections)
 			f.replay = f.replay || text == invalidNonce
 			f.tooSmall = f.tooSmall || slices.Contains(minimums, text)
 		default:
-			f.refused = false
+			f.rejected = false
 			if text = begins(each, uncertain); text == "" {
 				text = fmt.Sprintf("an error of %d bytes that is not in the exchange's documentation", len(each))
 			}

@@ -26,7 +26,7 @@ func FuzzAnswer(f *testing.F) {
 		var list closedOrders
 		if failed := decode(body, &list); failed != nil {
 			a := failed.answer()
-			if a.Result.Final() != failed.refused || a.Reason == "" || a.Fills != nil {
+			if a.Result.Final() != failed.rejected || a.Reason == "" || a.Fills != nil {
 				t.Fatalf("%q: found %+v", body, a)
 			}
 			plain(t, body, a.Reason)

@@ -130,7 +130,7 @@ func TestAnOrderIsFilledAsFarAsTheBookGoes(t *testing.T) {
 			"1", "1000"},
 		"a sell at any price": {core.Sell, "0.1", "0", venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.1"),
 			Price: val("1999"), Fee: val("0.51974")}}}, "0.9", "1199.38026"},
-		"a buy of more than is paid": {core.Buy, "0.6", "2005", venue.Answer{Result: core.Refused, Reason: "EOrder:Insufficient funds"}, "1",
+		"a buy of more than is paid": {core.Buy, "0.6", "2005", venue.Answer{Result: core.Rejected, Reason: "EOrder:Insufficient funds"}, "1",
 			"1000"},
 		"a quantity finer than the pair's is rounded down": {core.Buy, "0.100000009", "2005", venue.Answer{Result: core.Filled,
 			Fills: []core.Fill{{Qty: val("0.1"), Price: val("2001"), Fee: val("0.52026")}}}, "1.1", "799.37974"},
@@ -166,11 +166,11 @@ func TestASellThatIsTooSmallIsLeft(t *testing.T) {
 		qty, limit string
 		want       venue.Answer
 	}{
-		"too small a quantity": {"0.0019", "1990", venue.Answer{Result: core.Left,
+		"too small a quantity": {"0.0019", "1990", venue.Answer{Result: core.Dust,
 			Reason: "0.0019 stays there: the exchange takes no order below 0.002"}},
-		"worth too little": {"0.0024", "1990", venue.Answer{Result: core.Left,
+		"worth too little": {"0.0024", "1990", venue.Answer{Result: core.Dust,
 			Reason: "0.0024 stays there: the exchange takes no order worth less than 5"}},
-		"worth enough, but not at its limit": {"0.1", "0.01", venue.Answer{Result: core.Refused, Reason: "EOrder:Cost minimum not met"}},
+		"worth enough, but not at its limit": {"0.1", "0.01", venue.Answer{Result: core.Rejected, Reason: "EOrder:Cost minimum not met"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMarket(t, func(o *krakentest.Options) { o.CostMinimum = val("5") })
@@ -225,7 +225,7 @@ func TestWhatCannotBeSentIsNotSent(t *testing.T) {
 			o := m.order(core.Buy, "0.1", "2005")
 			test.change(&o)
 			got := m.do(o)
-			if got.Result != core.Refused || !strings.HasPrefix(got.Reason, "not sent: ") || !strings.Contains(got.Reason, test.want) {
+			if got.Result != core.Rejected || !strings.HasPrefix(got.Reason, "not sent: ") || !strings.Contains(got.Reason, test.want) {
 				t.Errorf("expected it not sent for %q, found %+v", test.want, got)
 			}
 			if m.calls() != "" {
@@ -253,9 +253,9 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 		"an error of the gateway's own": {krakentest.Fault{Status: 520}, core.Ambiguous, "expected status 200, found 520", false},
 		"away for maintenance": {krakentest.Fault{Status: http.StatusServiceUnavailable}, core.Ambiguous,
 			"expected status 200, found 503", false},
-		"locked out for a while": {krakentest.Fault{Errors: []string{"EGeneral:Temporary lockout"}}, core.Refused,
+		"locked out for a while": {krakentest.Fault{Errors: []string{"EGeneral:Temporary lockout"}}, core.Rejected,
 			"EGeneral:Temporary lockout", false},
-		"a signature that is wrong": {krakentest.Fault{Errors: []string{"EAPI:Invalid signature"}}, core.Refused,
+		"a signature that is wrong": {krakentest.Fault{Errors: []string{"EAPI:Invalid signature"}}, core.Rejected,
 			"EAPI:Invalid signature", false},
 		"forbidden, says the gateway": {krakentest.Fault{Status: http.StatusForbidden}, core.Ambiguous, "expected status 200, found 403",
 			false},
@@ -291,33 +291,33 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 			core.Ambiguous, "EOrder:Insufficient funds", false},
 		"an id that is there already": {krakentest.Fault{Errors: []string{"EOrder:Duplicate client order id"}}, core.Ambiguous,
 			"a duplicate client order ID", true},
-		"no funds": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds"}}, core.Refused,
+		"no funds": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds"}}, core.Rejected,
 			"EOrder:Insufficient funds", false},
-		"too small": {krakentest.Fault{Errors: []string{"EOrder:Order minimum not met"}}, core.Refused,
+		"too small": {krakentest.Fault{Errors: []string{"EOrder:Order minimum not met"}}, core.Rejected,
 			"EOrder:Order minimum not met", false},
-		"asked too often": {krakentest.Fault{Errors: []string{"EAPI:Rate limit exceeded"}}, core.Refused,
+		"asked too often": {krakentest.Fault{Errors: []string{"EAPI:Rate limit exceeded"}}, core.Rejected,
 			"EAPI:Rate limit exceeded", false},
-		"too many orders": {krakentest.Fault{Errors: []string{"EOrder:Rate limit exceeded"}}, core.Refused,
+		"too many orders": {krakentest.Fault{Errors: []string{"EOrder:Rate limit exceeded"}}, core.Rejected,
 			"EOrder:Rate limit exceeded", false},
-		"throttled": {krakentest.Fault{Errors: []string{"EService:Throttled:1700000000"}}, core.Refused,
+		"throttled": {krakentest.Fault{Errors: []string{"EService:Throttled:1700000000"}}, core.Rejected,
 			"EService:Throttled", false},
-		"a market that only cancels": {krakentest.Fault{Errors: []string{"EService:Market in cancel_only mode"}}, core.Refused,
+		"a market that only cancels": {krakentest.Fault{Errors: []string{"EService:Market in cancel_only mode"}}, core.Rejected,
 			"EService:Market in cancel_only mode", false},
-		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}}, core.Refused, "EAPI:Invalid nonce",
+		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}}, core.Rejected, "EAPI:Invalid nonce",
 			true},
-		"no right to trade": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}}, core.Refused,
+		"no right to trade": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}}, core.Rejected,
 			"EGeneral:Permission denied", false},
-		"a bad argument": {krakentest.Fault{Errors: []string{"EGeneral:Invalid arguments:deadline"}}, core.Refused,
+		"a bad argument": {krakentest.Fault{Errors: []string{"EGeneral:Invalid arguments:deadline"}}, core.Rejected,
 			"EGeneral:Invalid arguments:deadline", false},
-		"a key that it repeats": {krakentest.Fault{Errors: []string{"EAPI:Invalid key:" + testKey}}, core.Refused,
+		"a key that it repeats": {krakentest.Fault{Errors: []string{"EAPI:Invalid key:" + testKey}}, core.Rejected,
 			"EAPI:Invalid key", false},
 		"an error of unprintable characters": {krakentest.Fault{Errors: []string{"EAPI:Invalid key\n\x1b[31m\u202e" + strings.Repeat("x", 500)}},
-			core.Refused, "EAPI:Invalid key", false},
+			core.Rejected, "EAPI:Invalid key", false},
 		"a warning beside nothing": {krakentest.Fault{Body: `{"error":["WGeneral:Slow"],"result":{}}`}, core.Ambiguous,
 			"expected a result of the documented form", false},
 	} {
 		for _, executed := range []bool{false, true} {
-			if executed && test.result == core.Refused {
+			if executed && test.result == core.Rejected {
 				continue // it says that it was not
 			}
 			t.Run(name+map[bool]string{false: ", not executed", true: ", executed"}[executed], func(t *testing.T) {
@@ -331,7 +331,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 					test.reason) || got.Reason == "" || got.Replay != test.replay || got.Fills != nil {
 					t.Fatalf("expected %s for %q, found %+v", test.result, test.reason, got)
 				}
-				if test.result == core.Refused {
+				if test.result == core.Rejected {
 					return
 				}
 				m.clock.add(limitedPause)
@@ -365,12 +365,12 @@ func TestAServerThatIsNotThereRefusesAndOneThatIsSlowDoesNot(t *testing.T) {
 	m.restart() // without an open connection
 	m.venue.pair = known
 	m.http.Close()
-	if got := m.do(m.order(core.Buy, "0.1", "2005")); got.Result != core.Refused || got.Reason != "not sent: connection refused" {
+	if got := m.do(m.order(core.Buy, "0.1", "2005")); got.Result != core.Rejected || got.Reason != "not sent: connection refused" {
 		t.Errorf("nobody listens: found %+v", got)
 	}
 	m = newMarket(t, nil)
 	m.venue.client.url = "http://no-such-host.invalid"
-	if got := m.do(m.order(core.Buy, "0.1", "2005")); got.Result != core.Refused || !strings.Contains(got.Reason, "not sent: ") {
+	if got := m.do(m.order(core.Buy, "0.1", "2005")); got.Result != core.Rejected || !strings.Contains(got.Reason, "not sent: ") {
 		t.Errorf("no such host: found %+v", got)
 	}
 	m = newMarket(t, nil)
@@ -699,7 +699,7 @@ func TestRotatedCredentialsAreTakenUpAtOnceAndLostOnesAreMissedByNobody(t *testi
 	}
 	put(t, m.config.KeyFile, "ANOTHER")
 	put(t, m.config.SecretFile, testSecret)
-	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Refused || got.Reason != "EAPI:Invalid key" {
+	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Rejected || got.Reason != "EAPI:Invalid key" {
 		t.Fatalf("another key: found %+v", got)
 	}
 	put(t, m.config.KeyFile, testKey)
@@ -734,7 +734,7 @@ func TestANonceThatIsBehindTheExchangesIsAReplayUntilTheClockIsPastIt(t *testing
 	m.venue.Account(m.ctx())
 	m.clock.add(-time.Minute) // and the process restarts
 	m.restart()
-	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Refused || !got.Replay {
+	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Rejected || !got.Replay {
 		t.Errorf("found %+v", got)
 	}
 	if got := m.venue.Account(m.ctx()); got.Err != "balances: EAPI:Invalid nonce" {

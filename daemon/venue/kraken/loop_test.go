@@ -109,7 +109,7 @@ func (d *desk) begin() {
 	d.acks.Unfenced = lease.NewUnfenced(int64(found.HighestEpoch) + 1)
 	d.clock.add(time.Second)
 	d.loop, err = loop.New(context.Background(), loop.Parts{
-		Config: c, Specs: nine, Gather: d.gather, Ledger: d.ledger, Tenure: &d.acks, OnTick: d.told,
+		Config: c, Specs: nine, Gather: d.gather, Ledger: d.ledger, Leadership: &d.acks, OnTick: d.told,
 		Clock: loop.Clock{Wall: d.clock.Now, Boot: func() time.Duration { return d.clock.Now().Sub(d.began) }},
 		Log:   funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9}),
 		NewVenue: func(*core.State, bool) (venue.Venue, error) {

@@ -21,7 +21,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 		form, err = v.form(o)
 	}
 	if err != nil {
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error()}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	if v.remember(o.ID) {
 		return v.Query(ctx, o)
@@ -29,7 +29,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	v.accountAt = time.Time{}
 	var p placed
 	if f := v.paused(v.client.private(ctx, "AddOrder", form, &p)); f != nil {
-		if o.Side == core.Sell && f.refused && f.tooSmall {
+		if o.Side == core.Sell && f.rejected && f.tooSmall {
 			return v.leave(ctx, o, f)
 		}
 		return f.answer()
@@ -49,7 +49,7 @@ func (v *Venue) leave(ctx context.Context, o venue.Order, f *failure) venue.Answ
 		return f.answer()
 	}
 	if why := v.pair.tooSmall(o.Qty, o.Reference); why != "" {
-		return venue.Answer{Result: core.Left, Reason: fmt.Sprintf("%s stays there: %s", o.Qty, why)}
+		return venue.Answer{Result: core.Dust, Reason: fmt.Sprintf("%s stays there: %s", o.Qty, why)}
 	}
 	return f.answer()
 }

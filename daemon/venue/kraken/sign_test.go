@@ -106,7 +106,7 @@ func TestAKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
 	limits := filepath.Join(filepath.Dir(string(m.config.KeyFile)), credential.AllowedHosts)
 	put(t, limits, "api.kraken.com") // while the daemon runs
 	before := len(m.server.Log())
-	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Refused || !strings.Contains(got.Reason,
+	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Rejected || !strings.Contains(got.Reason,
 		"not sent: ") || !strings.Contains(got.Reason, "allowed-hosts") {
 		t.Errorf("expected an order that is not sent, found %+v", got)
 	}

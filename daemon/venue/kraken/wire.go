@@ -146,7 +146,7 @@ func decode(body []byte, into any) *failure {
 	f := classify(*envelope.Errors)
 	hasResult := len(envelope.Result) > 0 && !bytes.Equal(envelope.Result, []byte("null")) && !bytes.Equal(envelope.Result, []byte("{}"))
 	if f != nil {
-		f.refused = f.refused && !hasResult // an error beside a result is no certain refusal
+		f.rejected = f.rejected && !hasResult // an error beside a result is no certain refusal
 		return f
 	}
 	if err := json.Unmarshal(envelope.Result, into); err != nil || !hasResult {

@@ -129,7 +129,7 @@ func TestARejectedOrderIsRefusedWhenItComes(t *testing.T) {
 	}
 	b.now += 100
 	for range 2 {
-		if a := b.query(o); a.Result != core.Refused || a.Reason != "rejected" || a.Fills != nil || a.Gas != 0 {
+		if a := b.query(o); a.Result != core.Rejected || a.Reason != "rejected" || a.Fills != nil || a.Gas != 0 {
 			t.Fatalf("%+v", a)
 		}
 	}

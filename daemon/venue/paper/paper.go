@@ -49,7 +49,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	now := v.advance()
 	if known := v.orders[o.ID]; known != nil {
 		if known.Side != o.Side || known.Qty != o.Qty || known.Limit != o.Limit {
-			return venue.Answer{Result: core.Refused, Reason: "duplicate client order id", Replay: true}
+			return venue.Answer{Result: core.Rejected, Reason: "duplicate client order id", Replay: true}
 		}
 		return v.Query(ctx, o)
 	}
@@ -139,7 +139,7 @@ func (v *Venue) execute(o *order) {
 		v.end(o, "expired")
 		return
 	case o.fate.rejected:
-		o.result, o.reason = core.Refused, "rejected"
+		o.result, o.reason = core.Rejected, "rejected"
 		v.drop(o)
 		return
 	}
@@ -153,7 +153,7 @@ func (v *Venue) execute(o *order) {
 			v.end(o, err.Error())
 			return
 		}
-		o.result, o.reason = core.Refused, err.Error()
+		o.result, o.reason = core.Rejected, err.Error()
 		v.drop(o)
 		return
 	}

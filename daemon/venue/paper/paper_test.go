@@ -99,13 +99,13 @@ func TestARefusalSaysWhyAndChangesNothing(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			v := paper.New(costs, val("5"), val("1000"))
 			got := v.Do(context.Background(), venue.Order{ID: "id", Action: c.action})
-			if got.Result != core.Refused || !strings.Contains(got.Reason, c.reason) || got.Fills != nil || got.Gas != 0 {
+			if got.Result != core.Rejected || !strings.Contains(got.Reason, c.reason) || got.Fills != nil || got.Gas != 0 {
 				t.Fatalf("expected a refusal for %q, found %+v", c.reason, got)
 			}
 			if left, want := v.Account(context.Background()), (core.Account{Base: val("5"), Quote: val("1000")}); left != want {
 				t.Fatalf("expected %+v, found %+v", want, left)
 			}
-			if again := v.Query(context.Background(), venue.Order{ID: "id"}); again.Result != core.Refused || again.Reason != got.Reason {
+			if again := v.Query(context.Background(), venue.Order{ID: "id"}); again.Result != core.Rejected || again.Reason != got.Reason {
 				t.Fatalf("expected the query to say the same, found %+v", again)
 			}
 		})
@@ -134,7 +134,7 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 		t.Errorf("expected nothing beyond what was told, found %+v", got)
 	}
 	for _, a := range []core.Action{sell("1", "100", "100"), buy("2", "100", "100"), burn("1")} {
-		if got := v.Do(ctx, venue.Order{ID: "id", Action: a}); got.Result != core.Refused || !got.Replay {
+		if got := v.Do(ctx, venue.Order{ID: "id", Action: a}); got.Result != core.Rejected || !got.Replay {
 			t.Errorf("%s of %s under an id of another order: expected a refusal and a replay alert, found %+v", a.Side, a.Qty, got)
 		}
 	}
@@ -157,7 +157,7 @@ func TestAfterARefusalTheSameIDStaysRefused(t *testing.T) {
 	v := paper.New(paper.Config{}, 0, val("1000"))
 	ctx := context.Background()
 	v.Do(ctx, venue.Order{ID: "id", Action: buy("1", "100", "99")})
-	if got := v.Do(ctx, venue.Order{ID: "id", Action: buy("1", "100", "100")}); got.Result != core.Refused {
+	if got := v.Do(ctx, venue.Order{ID: "id", Action: buy("1", "100", "100")}); got.Result != core.Rejected {
 		t.Fatalf("%+v", got)
 	}
 	if left := v.Account(ctx); left.Base != 0 {

@@ -30,7 +30,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	case errors.Is(err, errKnown):
 		return v.ask(ctx, &o, false)
 	case err != nil:
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
 	}
 	return v.send(ctx, &o, m)
 }
@@ -219,7 +219,7 @@ func (v *Venue) transaction() credential.Transaction {
 // transaction and did not say so.
 func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer {
 	if err := v.allowed(o.Side, m); err != nil {
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error()}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	var hash common.Hash
 	err := v.client.One(ctx, &hash, "eth_sendRawTransaction", m.tx.Raw)
@@ -230,7 +230,7 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 	result, reason := core.Ambiguous, err.Error()
 	switch evm.FateOf(err) {
 	case evm.NotSent, evm.TurnedAway:
-		result = core.Refused
+		result = core.Rejected
 	case evm.Answered:
 		var words string
 		if result, words = verdict(err); words != "" {
@@ -238,7 +238,7 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 		}
 	case evm.Lost:
 	}
-	if result != core.Refused || evm.Says(err, "underpriced") != "" { // then the node has another one of this nonce
+	if result != core.Rejected || evm.Says(err, "underpriced") != "" { // then the node has another one of this nonce
 		v.remember(m)
 	}
 	return venue.Answer{Result: result, Reason: reason}
@@ -248,8 +248,8 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 // transaction already.
 var known = []string{"already known", "known transaction", "alreadyknown", "already imported", "already exists"}
 
-// refusals are the words with which they refuse one. It goes nowhere then.
-var refusals = []string{
+// rejections are the words with which they refuse one. It goes nowhere then.
+var rejections = []string{
 	"insufficient funds", "underpriced", "intrinsic gas", "block gas limit", "invalid sender", "chain id", "chainid", "max fee per gas",
 	"max priority fee",
 	"feetoolow", "fee too low", "exceeds the configured cap", "gas limit too", "txpool is full", "pool is full", "account limit",
@@ -266,8 +266,8 @@ func verdict(err error) (core.Result, string) {
 	if words := evm.Says(err, known...); words != "" {
 		return core.Pending, words
 	}
-	if words := evm.Says(err, refusals...); words != "" {
-		return core.Refused, words
+	if words := evm.Says(err, rejections...); words != "" {
+		return core.Rejected, words
 	}
 	return core.Ambiguous, ""
 }

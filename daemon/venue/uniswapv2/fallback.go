@@ -106,7 +106,7 @@ func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head
 		}
 		exit := *o
 		if m, ok := v.exitIn(&exit, t, hash, tx.Input); ok {
-			return v.became(ctx, &exit, m, false)
+			return v.orderStatus(ctx, &exit, m, false)
 		}
 	}
 	return venue.Answer{Result: core.NotFound, Reason: "another transaction used its nonce"}

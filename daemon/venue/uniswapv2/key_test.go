@@ -143,7 +143,7 @@ func TestAnOrderLeavesOnlyAsTheKeysOwnerAllows(t *testing.T) {
 			if c.want == "" && asked == before {
 				t.Errorf("expected the node to be given it, found %+v", a)
 			}
-			if c.want != "" && (asked != before || a.Result != core.Refused || !strings.HasPrefix(a.Reason,
+			if c.want != "" && (asked != before || a.Result != core.Rejected || !strings.HasPrefix(a.Reason,
 				"not sent: ") || !strings.Contains(a.Reason, c.want)) {
 				t.Errorf("expected nothing to be sent for %q, found %+v after %d requests", c.want, a, asked-before)
 			}

@@ -47,11 +47,11 @@ func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.Answ
 	case err != nil:
 		return pending("%v", err)
 	}
-	return v.became(ctx, o, m, resend)
+	return v.orderStatus(ctx, o, m, resend)
 }
 
-// became says what became of the order's transaction.
-func (v *Venue) became(ctx context.Context, o *venue.Order, m *made, resend bool) venue.Answer {
+// orderStatus says what became of the order's transaction.
+func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *made, resend bool) venue.Answer {
 	var (
 		chain, nonce hexutil.Uint64
 		found        *receipt
@@ -101,7 +101,7 @@ func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, 
 	}
 	v.next = max(v.next, m.nonce+1)
 	if r.Status != 1 {
-		return venue.Answer{Result: core.Refused, Gas: gas, Reason: v.whyReverted(m, r, block)}
+		return venue.Answer{Result: core.Rejected, Gas: gas, Reason: v.whyReverted(m, r, block)}
 	}
 	if o.Side == core.Burn {
 		if err := v.market.burned(m, r); err != nil {

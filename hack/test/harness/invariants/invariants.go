@@ -60,7 +60,7 @@ func Check(t testing.TB, dir string) (found Found) {
 		switch {
 		case !must:
 			owed = 0
-		case k.Obs.Asking != "": // after a crash, no sell may leave until the venue has told of the fallback exit
+		case k.Obs.Reconciling != "": // after a crash, no sell may leave until the venue has told of the fallback exit
 			asked++
 		default:
 			owed++

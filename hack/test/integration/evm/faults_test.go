@@ -60,7 +60,7 @@ func TestASellWhoseGasWasEstimatedTooLowIsTriedAgainWithMore(t *testing.T) {
 	a.ticks(1, 0)
 	a.wantQuarantine(core.OrderRefused, false)
 	ranOut := func(o core.Outcome) bool {
-		return o.Side == core.Sell && o.Result == core.Refused && o.Gas > 0 && strings.Contains(o.Reason, "it ran out of gas")
+		return o.Side == core.Sell && o.Result == core.Rejected && o.Gas > 0 && strings.Contains(o.Reason, "it ran out of gas")
 	}
 	if !slices.ContainsFunc(a.outcomes(), ranOut) || !a.holding() {
 		t.Fatalf("expected a sell that ran out of gas, and its gas booked, found %+v", a.outcomes())

@@ -103,7 +103,7 @@ func (a *agent) boot() {
 	recovered, err := replay.Recover(a.dir, found)
 	a.must(err)
 	l, err := loop.New(context.Background(), loop.Parts{
-		Config: cfg, Specs: nine, Ledger: a.ledger, Tenure: lease.NewUnfenced(int64(found.HighestEpoch) + 1), Log: logr.Discard(),
+		Config: cfg, Specs: nine, Ledger: a.ledger, Leadership: lease.NewUnfenced(int64(found.HighestEpoch) + 1), Log: logr.Discard(),
 		Clock:  loop.Clock{Wall: a.wall, Boot: func() time.Duration { return time.Duration(a.wall().UnixNano()) }},
 		Gather: a.gather,
 		NewVenue: func(*core.State, bool) (venue.Venue, error) {
@@ -175,7 +175,7 @@ func (a *agent) until(what string, blocks int, holds func() bool) {
 		}
 	}
 	a.t.Fatalf("%s: not in 20 ticks: %+v, outcomes %+v, quarantine %+v, refused %q, anomalies %v", what, a.state.Position, a.outcomes(),
-		a.state.Quarantine, a.tick.Refused, a.tick.Anomalies)
+		a.state.Quarantine, a.tick.Denied, a.tick.Anomalies)
 }
 
 func (a *agent) holding() bool { return a.state.Position.Qty > 0 }
@@ -437,7 +437,7 @@ func TestASellThatRevertsIsTriedAgainUntilThePositionIsFlat(t *testing.T) {
 	a.price = "69" // the pool's price now
 	a.ticks(1, 0)
 	a.wantQuarantine(core.OrderRefused, false)
-	if out := a.outcomes(); !slices.ContainsFunc(out, func(o core.Outcome) bool { return o.Result == core.Refused && o.Gas > 0 }) ||
+	if out := a.outcomes(); !slices.ContainsFunc(out, func(o core.Outcome) bool { return o.Result == core.Rejected && o.Gas > 0 }) ||
 		!a.holding() {
 		t.Fatalf("found %+v", out)
 	}

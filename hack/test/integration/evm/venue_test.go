@@ -330,7 +330,7 @@ func TestAnOrderThatCannotBeExecutedAnyMoreIsNotFound(t *testing.T) {
 	// If the order was not sent yet, it is refused.
 	late := c.order(core.Sell, "2", "98")
 	c.mines(c.trader, &to, big.NewInt(1), nil)
-	if a := c.want(c.v.Do(c.ctx, late), core.Refused, "not sent: expected the account's next nonce to be the ticket's 4, found 5"); !a.Replay {
+	if a := c.want(c.v.Do(c.ctx, late), core.Rejected, "not sent: expected the account's next nonce to be the ticket's 4, found 5"); !a.Replay {
 		t.Fatalf("found %+v", a)
 	}
 
@@ -361,7 +361,7 @@ func TestARevertIsARefusalWithItsGas(t *testing.T) {
 
 	// The node finds that the transaction would revert, so nothing is sent.
 	tight := c.order(core.Sell, "2", "100.5")
-	c.want(c.v.Do(c.ctx, tight), core.Refused, "not sent: it would revert: UniswapV2Router: INSUFFICIENT_OUTPUT_AMOUNT")
+	c.want(c.v.Do(c.ctx, tight), core.Rejected, "not sent: it would revert: UniswapV2Router: INSUFFICIENT_OUTPUT_AMOUNT")
 
 	// The node does not know of a larger sell that comes first in the same block.
 	c.sends(c.owner, c.base, approve.Pack(c.router, times(100, ether)))
@@ -373,7 +373,7 @@ func TestARevertIsARefusalWithItsGas(t *testing.T) {
 		swapIn.Pack(times(50, ether), big.NewInt(1), path, addressOf(c.owner), forever))
 	c.must(c.Client().SendTransaction(c.ctx, front))
 	c.blocks(2)
-	a := c.want(c.v.Query(c.ctx, sell), core.Refused, "reverted: the price had moved beyond the limit")
+	a := c.want(c.v.Query(c.ctx, sell), core.Rejected, "reverted: the price had moved beyond the limit")
 	if spent := new(big.Int).Sub(native, c.native()); a.Gas != inQuote(spent) || len(a.Fills) != 0 {
 		t.Fatalf("expected gas of %s, found %+v", inQuote(spent), a)
 	}
@@ -390,7 +390,7 @@ func TestGasThatWasEstimatedTooLowIsARefusalAndTheNextHasMore(t *testing.T) {
 	// The node estimates gas at the newest block. After that block the token needs 1,200,000 more.
 	c.does(sell)
 	c.blocks(2)
-	if a := c.want(c.v.Query(c.ctx, sell), core.Refused, "reverted: it ran out of gas, 118"); a.Gas <= 0 {
+	if a := c.want(c.v.Query(c.ctx, sell), core.Rejected, "reverted: it ran out of gas, 118"); a.Gas <= 0 {
 		t.Fatalf("found %+v", a)
 	}
 	c.fills(c.order(core.Sell, "2", "98"))
@@ -398,7 +398,7 @@ func TestGasThatWasEstimatedTooLowIsARefusalAndTheNextHasMore(t *testing.T) {
 	// A new process does not know this yet. It sees the estimate before it sends anything.
 	c.fills(c.order(core.Buy, "2", "101"))
 	fresh := c.trading(nil)
-	fresh.want(fresh.v.Do(fresh.ctx, fresh.order(core.Sell, "2", "98")), core.Refused, "not sent: expected a gas limit of at least")
+	fresh.want(fresh.v.Do(fresh.ctx, fresh.order(core.Sell, "2", "98")), core.Rejected, "not sent: expected a gas limit of at least")
 	fresh.fills(fresh.order(core.Sell, "2", "98"))
 }
 
@@ -428,7 +428,7 @@ func TestWhatCannotSucceedIsNotSent(t *testing.T) {
 			nonce := c.nonce(c.trader)
 			o := v.order(core.Buy, "2", "101")
 			test.change(&o)
-			v.want(v.v.Do(v.ctx, o), core.Refused, "not sent: "+test.want)
+			v.want(v.v.Do(v.ctx, o), core.Rejected, "not sent: "+test.want)
 			c.Commit()
 			if n := c.nonce(c.trader); n != nonce {
 				t.Fatalf("expected nothing sent, found nonce %d after %d", n, nonce)
@@ -443,7 +443,7 @@ func TestABuyNeedsTheGasOfItsExitAtTheHighestPrice(t *testing.T) {
 	c := startUniswap(t).trading(func(s *uniswapv2.Config) { s.MaxGasPriceGwei = 10_000 }) // 12 coins for 1,200,000 gas
 	owner := addressOf(c.owner)
 	c.mines(c.trader, &owner, times(990, ether), nil)
-	c.want(c.v.Do(c.ctx, c.order(core.Buy, "2", "101")), core.Refused, "units of the native coin for gas, its exit's included, found 9")
+	c.want(c.v.Do(c.ctx, c.order(core.Buy, "2", "101")), core.Rejected, "units of the native coin for gas, its exit's included, found 9")
 	trader := addressOf(c.trader)
 	c.mines(c.owner, &trader, times(3, ether), nil)
 	c.does(c.order(core.Buy, "2", "101"))
@@ -475,7 +475,7 @@ func TestSettingsThatDoNotFitTheChainAreSaid(t *testing.T) {
 				t.Fatalf("expected %q, found %+v", test.want, a)
 			}
 			o := venue.Order{Action: core.Action{Side: core.Buy, Qty: val("2"), Limit: val("101"), Expires: 1, ResendToken: "x"}}
-			if a := v.v.Do(v.ctx, o); a.Result != core.Refused || !strings.Contains(a.Reason, "not sent") {
+			if a := v.v.Do(v.ctx, o); a.Result != core.Rejected || !strings.Contains(a.Reason, "not sent") {
 				t.Fatalf("found %+v", a)
 			}
 			if a := v.v.Query(v.ctx, o); a.Result != core.Pending && a.Result != core.Ambiguous {

@@ -256,7 +256,7 @@ func (d *desk) boot() {
 	d.must(err)
 	d.acks = acknowledging{Unfenced: lease.NewUnfenced(int64(found.HighestEpoch) + 1)}
 	l, err := loop.New(context.Background(), loop.Parts{
-		Config: d.config, Specs: nine, Ledger: d.ledger, Tenure: &d.acks, Clock: loop.SystemClock(), Log: logr.Discard(),
+		Config: d.config, Specs: nine, Ledger: d.ledger, Leadership: &d.acks, Clock: loop.SystemClock(), Log: logr.Discard(),
 		Gather: func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 			return oracle.Gather(ctx, feeds, tick, ms)
 		},
