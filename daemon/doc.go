@@ -1,37 +1,38 @@
-// Package daemon is the map of taud, the tick daemon. It holds no code, but the test that keeps the
-// imports of the folders below it in order. CONTRIBUTING.md says which file decides what.
+// Package daemon is an overview of taud, the tick daemon. It contains no code except the test that
+// enforces the import rules between the packages below it. CONTRIBUTING.md lists which file
+// implements which rule.
 //
-// What decides. These packages are pure: no clock, file, network, randomness, goroutine, map order
-// or float. The same input gives the same output.
+// Decision logic. These packages are pure: they use no clock, file, network, randomness, goroutine,
+// map iteration or floating point, so the same input always gives the same output.
 //
-//	fixed       money: 64 bits of 1e-9 units, explicit rounding, overflow is an error
+//	fixed       fixed-point money: 64 bits of 1e-9 units, explicit rounding, overflow is an error
 //	tau/lang    the Tau language: parser, checker, evaluator
-//	tau         the interface of engines that run a spec, and the embedded engine
+//	tau         the interface of spec engines, and the embedded engine
 //	core        the tick: from observation and verdicts to state and decision
 //	  guard     freshness, profit, failure echo, cooldown, risk
-//	  signal    the built-in market bits: price band, target, volume, trend
-//	  solver    break-even price and trade size under all costs
+//	  signal    the built-in signal: price band, target, volume, trend
+//	  solver    break-even price and trade size after all costs
 //	  contract  the streams between the daemon and the nine specs
 //
-// What touches the world. These packages decide nothing about risk.
+// I/O. These packages make no risk decisions.
 //
-//	config      taud.toml, read and checked
-//	tau/process the user's Tau binary; tau/shadow runs two engines side by side
-//	engine      which engine runs which spec
-//	oracle      prices: http, pyth, chainlink, uniswapV2, recorded, simulated
-//	venue       where orders go: paper, kraken, uniswapv2
-//	ledger      records, hash chain, tree, proofs, backup
-//	replay      runs a ledger again: for recovery and for audits
-//	command     a person's requests on the daemon's machine
-//	strategy    a strategy of the user's own: a program, a service, or those who push
-//	connections bounds the connections of the daemon's servers
+//	config      loads and validates taud.toml
+//	tau/process runs the user's Tau binary; tau/shadow compares two engines
+//	engine      assigns each spec to an engine
+//	oracle      price sources: http, pyth, chainlink, uniswapV2, recorded, simulated
+//	venue       order execution: paper, kraken, uniswapv2
+//	ledger      records, hash chain, Merkle tree, proofs, backup
+//	replay      replays a ledger, for crash recovery and for audits
+//	command     manual requests on the daemon's machine: halt, flatten, release
+//	strategy    user strategies: a subprocess, an HTTP service, or pushed proposals
+//	connections connection limits for the daemon's servers
 //	lease       leader election and fencing
 //	report      HTTP status, metrics, the web page and notifications
-//	loop        the nine steps of a tick around core
+//	loop        the nine steps of a tick, around core
 //
-// What uses the loop or the core for something else.
+// Built on the loop and the core:
 //
-//	backtest    a recording through the loop
-//	prove       every reachable state of core and specs
-//	cmd/taud    the program
+//	backtest    runs the loop on recorded market data
+//	prove       model-checks every reachable state of core and the specs
+//	cmd/taud    the command
 package daemon

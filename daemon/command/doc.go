@@ -1,19 +1,18 @@
-// Package command carries a person's requests to the daemon on the same machine, or in the same pod
-// by way of kubectl exec. There are two: halt and release.
+// Package command delivers manual requests to a daemon on the same machine, or in the same pod via
+// kubectl exec. There are three kinds: halt, flatten and release.
 //
-// A request is a file in the folder "commands" of the daemon's data folder, which only the daemon's
-// own user may enter. The file appears whole, by a rename. If no daemon runs, the request waits for
-// one.
+// A request is a file in the "commands" subfolder of the daemon's data folder, which only the
+// daemon's user can access. The file is created atomically, by a rename. If no daemon is running,
+// the request stays queued.
 //
-// # What it promises
+// # Guarantees
 //
-// The daemon takes requests in the request in which they were given. It writes a ledger record of
-// each request before it acts, and then replaces the request's file by the answer. After a crash in
-// between, the daemon finds the same request again, so none is lost.
+// The daemon processes requests in the order in which they were made. It commits a ledger record
+// for each request before acting on it, and then replaces the request file with the response.
+// Delivery is at least once: after a crash in between, the daemon processes the request again.
 //
-// # Where that ends
+// # Limitations
 //
-// Who may write to the data folder may give requests. A request that nobody takes waits for ever.
-// The daemon ignores pipes and folders, and files with another ending, so that none can hold up a
-// tick.
+// Anyone with write access to the data folder can make requests. Requests never expire. The daemon
+// ignores pipes, folders and files with other extensions, so that they cannot block a tick.
 package command

@@ -15,14 +15,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// poll is how often Wait looks for the answer.
+// poll is how often Wait checks for the response.
 const poll = 50 * time.Millisecond
 
-// Given is a request that was left for the daemon.
+// Given is a request that has been queued for the daemon.
 type Given struct{ path string }
 
-// Give leaves a request for the daemon that uses this data folder, whether it runs or not. Give
-// fails if the folder does not exist: its name may be wrong, and no daemon would ever look there.
+// Give queues a request for the daemon that uses dataDir, whether or not it is running. It fails if
+// the folder does not exist, because no daemon would ever read a mistyped path.
 func Give(dataDir string, o Request) (*Given, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -60,8 +60,8 @@ func Give(dataDir string, o Request) (*Given, error) {
 	return g, nil
 }
 
-// handOver makes the owner of the data folder the owner of path, if root runs this. Otherwise the
-// daemon could not enter the folder and read the request.
+// handOver chowns path to the owner of the data folder when running as root, so that the daemon can
+// read the request.
 func handOver(path, dataDir string) error {
 	if os.Geteuid() != 0 {
 		return nil
@@ -73,11 +73,11 @@ func handOver(path, dataDir string) error {
 	return os.Lchown(path, int(owner.Uid), int(owner.Gid))
 }
 
-// Path returns the file in which the request waits.
+// Path returns the path of the request file.
 func (g *Given) Path() string { return g.path + requestEnd }
 
-// Wait returns the daemon's answer. If ctx ends first, Wait returns its error, and the request
-// still waits.
+// Wait blocks until the daemon responds. If ctx is done first, it returns ctx's error and the
+// request stays queued.
 func (g *Given) Wait(ctx context.Context) (Response, error) {
 	look := time.NewTicker(poll)
 	defer look.Stop()

@@ -15,19 +15,20 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// forgotten is the age at which nobody waits any more for an answer or an unfinished file.
+// forgotten is the age at which a response or a temporary file is considered abandoned.
 const forgotten = time.Hour
 
 // Inbox is the folder in which the daemon finds its requests.
 type Inbox struct {
 	dir string
-	// open is the folder with a shared lock, by which DaemonRuns finds the daemon. It is closed
-	// when the process ends.
+	// open holds a shared lock on the folder, which DaemonRuns probes. It is closed when the
+	// process exits.
 	open *os.File
 }
 
-// Open makes the folder if it is missing, closes it to other users, and removes forgotten answers.
-// A recent answer stays, because the person may not have read it before the daemon began anew.
+// Open creates the folder if needed, restricts it to the current user, and removes abandoned
+// responses. Recent ones are kept, because the user may not have read them before the daemon
+// restarted.
 func Open(dataDir string) (*Inbox, error) {
 	i := &Inbox{dir: filepath.Join(dataDir, folder)}
 	if err := makeFolder(dataDir); err != nil {
@@ -37,7 +38,7 @@ func Open(dataDir string) (*Inbox, error) {
 	if i.open, err = os.Open(i.dir); err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
 	}
-	_ = unix.Flock(int(i.open.Fd()), unix.LOCK_SH) // where a file system has no locks, DaemonRuns finds out too
+	_ = unix.Flock(int(i.open.Fd()), unix.LOCK_SH) // without lock support, DaemonRuns's probe fails too
 	entries, err := os.ReadDir(i.dir)
 	if err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
@@ -54,8 +55,8 @@ func Open(dataDir string) (*Inbox, error) {
 	return i, nil
 }
 
-// DaemonRuns reports whether a daemon takes requests from this data folder now. It returns true if
-// it can't tell.
+// DaemonRuns reports whether a daemon is serving requests from dataDir. It returns true if that
+// cannot be determined.
 func DaemonRuns(dataDir string) bool {
 	f, err := os.Open(filepath.Join(dataDir, folder))
 	if err != nil {
@@ -65,7 +66,7 @@ func DaemonRuns(dataDir string) bool {
 	return unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil
 }
 
-// makeFolder makes the folder of commands in the data folder.
+// makeFolder creates the commands folder in the data folder.
 func makeFolder(dataDir string) error {
 	dir := filepath.Join(dataDir, folder)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -77,8 +78,8 @@ func makeFolder(dataDir string) error {
 	return nil
 }
 
-// Pending returns the requests that wait, oldest first. A request that can't be understood is left
-// out, and its answer says what was expected.
+// Pending returns the queued requests, oldest first. An invalid request is skipped and gets an
+// error response.
 func (i *Inbox) Pending() ([]Request, error) {
 	entries, err := os.ReadDir(i.dir) // sorted by name
 	if err != nil {
@@ -91,7 +92,7 @@ func (i *Inbox) Pending() ([]Request, error) {
 		}
 		o, err := read(filepath.Join(i.dir, e.Name()))
 		o.name = strings.TrimSuffix(e.Name(), requestEnd)
-		if errors.Is(err, fs.ErrNotExist) { // somebody removed it
+		if errors.Is(err, fs.ErrNotExist) { // removed concurrently
 			continue
 		}
 		if err != nil {
@@ -118,14 +119,13 @@ func read(path string) (Request, error) {
 	return parse(b)
 }
 
-// Released reports whether a release waits. It ends a halt, and the daemon takes it when it begins
-// anew.
+// Released reports whether a release is queued. A halted daemon then starts over and applies it.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
 	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Release })
 }
 
-// Done replaces the request by its answer. Call it once the request's record is durable.
+// Done replaces the request with its response. Call it once the request's record is durable.
 func (i *Inbox) Done(o Request, a Response) error {
 	b, err := json.Marshal(a)
 	if err != nil {
@@ -141,7 +141,7 @@ func (i *Inbox) Done(o Request, a Response) error {
 	return nil
 }
 
-// write makes a file that appears whole, by a rename.
+// write creates a file atomically, by a rename.
 func write(path string, content []byte) error {
 	temp := path + tempEnd
 	if err := os.WriteFile(temp, content, 0o600); err != nil {

@@ -13,35 +13,34 @@ import (
 
 const (
 	folder = "commands"
-	// The endings of a request, of its answer, and of a file on its way to become one of them.
+	// File extensions of a request, its response, and a temporary file.
 	requestEnd, responseSuffix, tempEnd = ".json", ".done", ".tmp"
 	// maxRequest bounds a file and maxText each text in it, in bytes.
 	maxRequest, maxText = 16 << 10, 500
 )
 
-// Request is a person's request: exactly one of Halt, Flatten and Release.
+// Request is a manual request. Exactly one of Halt, Flatten and Release is set.
 type Request struct {
-	// Halt asks the daemon to stop ticking, and says why.
+	// Halt asks the daemon to stop ticking. Its value is the reason.
 	Halt string `json:"halt,omitempty"`
 	// Flatten asks the daemon to sell its position, and to buy nothing until a release.
 	Flatten bool `json:"flatten,omitempty"`
-	// Release ends a halt and a Flatten, and releases an incident of the quarantine: Incident, or the
-	// present one if Incident is empty.
+	// Release ends a Halt or a Flatten, and releases a quarantine: the one named by Incident, or
+	// the current one if Incident is empty.
 	Release  bool   `json:"release,omitempty"`
 	Incident string `json:"incident,omitempty"`
 
 	name string
 }
 
-// Response is the daemon's answer to a request.
+// Response is the daemon's response to a request.
 type Response struct {
-	// Done: the request was carried out. If not, nothing changed, and Text says what was expected and
-	// found.
+	// Done is true if the request took effect. Otherwise nothing changed, and Text explains why.
 	Done bool   `json:"done"`
 	Text string `json:"text"`
 }
 
-// check returns what is wrong with a request.
+// check validates the request.
 func (o *Request) check() error {
 	kinds := 0
 	for _, asked := range []bool{o.Halt != "", o.Flatten, o.Release} {

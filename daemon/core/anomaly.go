@@ -1,63 +1,65 @@
 package core
 
-// Code says what kind of anomaly it is.
+// Code identifies a kind of anomaly.
 type Code string
 
-// The codes of anomalies.
+// Anomaly codes. Each constant is named after its value, which records and metrics contain.
 const (
-	// OracleStale: no quorum of fresh sources, after first freshness.
+	// OracleStale: there is no quorum of fresh sources. It is raised only once State.EverFresh is
+	// set.
 	OracleStale Code = "OracleStale"
 	// PriceMove: the median moved further in a tick than the limit allows.
 	PriceMove Code = "PriceMove"
-	// ClockSkew: our clock differs from the venue's, or from those of most sources.
+	// ClockSkew: our clock differs from the venue's, or from those of most price sources.
 	ClockSkew Code = "ClockSkew"
 	// GuardError: a guard or the signal could not be computed.
 	GuardError Code = "GuardError"
-	// NoVerdict: the engine gave no complete answer.
+	// NoVerdict: the engine did not return outputs for all specs.
 	NoVerdict Code = "NoVerdict"
-	// EngineDisagreement: two engines gave different answers. Always Manual.
+	// EngineDisagreement: two engines returned different outputs. Always Manual.
 	EngineDisagreement Code = "EngineDisagreement"
-	// WitnessDisagreement: a cross-check spec derived another bit than its guard. Always Manual.
+	// WitnessDisagreement: a cross-check spec contradicts its guard. Always Manual.
 	WitnessDisagreement Code = "WitnessDisagreement"
 	// InvariantBroken: the kernel broke an invariant, or held through a required exit. Always Manual.
 	InvariantBroken Code = "InvariantBroken"
-	// Stalled: a position was held too long without progress, or with an exit owed.
+	// Stalled: a position was held for too long without progress, or with an exit pending.
 	Stalled Code = "Stalled"
-	// ShieldRefused: the kernel bought, and the shield's own check said no.
+	// ShieldRefused: the pre-trade check denied the kernel's buy.
 	ShieldRefused Code = "ShieldRefused"
-	// OrderRefused: the venue refused an order.
+	// OrderRefused: the venue rejected an order.
 	OrderRefused Code = "OrderRefused"
-	// OrderAmbiguous: the venue did not say what became of an order. Always Manual.
+	// OrderAmbiguous: an order's status is unknown. Always Manual.
 	OrderAmbiguous Code = "OrderAmbiguous"
-	// SlippageExceeded: a fill was beyond its limit.
+	// SlippageExceeded: an order was filled at a price worse than its limit.
 	SlippageExceeded Code = "SlippageExceeded"
-	// SettlementMismatch: a fill that does not belong to what was ordered.
+	// SettlementMismatch: a fill does not match its order.
 	SettlementMismatch Code = "SettlementMismatch"
-	// ReplayAlert: an order id or nonce of ours was used before, or fills were told twice.
+	// ReplayAlert: one of our order IDs or nonces was reused, or fills were reported twice.
 	ReplayAlert Code = "ReplayAlert"
-	// BeliefDiffers: the kernel's holding and the position differ while no intent is open.
+	// BeliefDiffers: the kernel's holding bit contradicts the position, and no order is unresolved.
 	BeliefDiffers Code = "BeliefDiffers"
-	// BalanceLow: the venue holds less than the position.
+	// BalanceLow: the account holds less than the position.
 	BalanceLow Code = "BalanceLow"
-	// PositionGone: a position must be sold, and the venue still lacks it, or a part. Always Manual.
+	// PositionGone: an exit is pending, and all or part of the position is still missing from the
+	// account. Always Manual.
 	PositionGone Code = "PositionGone"
 	// VenueUnreachable: the venue's balances could not be read.
 	VenueUnreachable Code = "VenueUnreachable"
-	// ClockStep: the wall clock moved otherwise than the clock that counts.
+	// ClockStep: the wall clock jumped relative to the monotonic clock.
 	ClockStep Code = "ClockStep"
 	// TickOverrun: a tick took longer than its deadline.
 	TickOverrun Code = "TickOverrun"
-	// LeaseThin: the Lease's margin is thin.
+	// LeaseThin: the Lease is about to expire.
 	LeaseThin Code = "LeaseThin"
-	// DiskLow: the ledger's disk is at its warning or stop mark.
+	// DiskLow: free space on the ledger's disk is below the warning or stop threshold.
 	DiskLow Code = "DiskLow"
-	// LedgerDamaged: the scrubber found damage in a sealed segment. Always Manual.
+	// LedgerDamaged: the scrubber found corruption in a sealed segment. Always Manual.
 	LedgerDamaged Code = "LedgerDamaged"
 	// RiskHalted: the drawdown limit is breached. Always Manual.
 	RiskHalted Code = "RiskHalted"
 )
 
-// Codes are all of them.
+// Codes returns all anomaly codes.
 func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement, InvariantBroken, Stalled,
@@ -66,7 +68,7 @@ func Codes() []Code {
 	}
 }
 
-// Meaning says in words what a code stands for. A code that is unknown here is returned as it is.
+// Meaning returns a short description of the code, or the code itself if it is unknown.
 func (c Code) Meaning() string {
 	meaning := map[Code]string{
 		OracleStale:         "too few price sources agree",
@@ -101,9 +103,9 @@ func (c Code) Meaning() string {
 	return meaning
 }
 
-// Anomaly is something that must not be, found at a tick or by an outcome.
+// Anomaly is a fault that was detected during a tick or in an order's outcome.
 type Anomaly struct {
 	Code Code `json:"code"`
-	// Detail for people: what was expected and found.
+	// Detail is a human-readable account of what was expected and what was found.
 	Detail string `json:"detail,omitempty"`
 }

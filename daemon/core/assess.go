@@ -8,7 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Facts are what is known before the specs run: guards, market bits, and the anomalies so far.
+// Facts holds everything computed before the specs run: guard results, market bits, and the
+// anomalies found so far.
 type Facts struct {
 	Fresh  guard.FreshnessResult `json:"fresh"`
 	Move   guard.MoveResult      `json:"move,omitzero"`
@@ -16,16 +17,17 @@ type Facts struct {
 	Profit guard.ProfitResult    `json:"profit"`
 	Risk   guard.RiskResult      `json:"risk"`
 	Market signal.Bits           `json:"market"`
-	// Cooldown: the cooldown guard allows an entry. Otherwise CooldownLeft and CooldownWhy say for
-	// how many ticks it does not, and why.
+	// Cooldown is true if the cooldown guard allows an entry. Otherwise CooldownLeft is the number
+	// of ticks remaining and CooldownWhy the reason.
 	Cooldown     bool   `json:"cooldown_ok"`
 	CooldownLeft uint64 `json:"cooldown_left,omitempty"`
 	CooldownWhy  string `json:"cooldown_why,omitempty"`
-	// Echo: the failure echo is on. EchoLeft and EchoWhy then say for how many more ticks, and why.
+	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining and
+	// EchoWhy the reason.
 	Echo     bool   `json:"echo"`
 	EchoLeft uint64 `json:"echo_left,omitempty"`
 	EchoWhy  string `json:"echo_why,omitempty"`
-	// Affordable: the account can pay for a buy at its limit.
+	// Affordable is true if the account can pay for a buy at its limit price.
 	Affordable bool `json:"affordable"`
 	// Price is this tick's median, if prices are fresh and did not move too far. Otherwise it is
 	// the last good price; 0 before any.
@@ -34,14 +36,14 @@ type Facts struct {
 	Equity fixed.Value `json:"equity"`
 	// TicksHeld counts the ticks since the position's first fill; 0 while nothing is held.
 	TicksHeld uint64 `json:"ticks_held,omitempty"`
-	// Foreign is what the venue holds above the position while no order of ours is open, in base
-	// units. It is never sold.
+	// Foreign is the account's balance in excess of the position, in base units. It is computed
+	// only while no order is unresolved, and is never sold.
 	Foreign fixed.Value `json:"foreign,omitzero"`
-	// Want is what the strategy's proposal counts as; empty for the built-in signal. WantWhy says
-	// why that is not what the proposal says.
+	// Want is the strategy's effective target position; empty for the built-in signal. WantWhy
+	// explains why it differs from the proposal.
 	Want    Want   `json:"want,omitempty"`
 	WantWhy string `json:"want_why,omitempty"`
-	// Counted is the ID of the pushed proposal that counts; empty if none was new.
+	// Counted is the ID of the pushed proposal that took effect; empty if none was new.
 	Counted string `json:"counted,omitempty"`
 
 	anomalies  []Anomaly
@@ -74,7 +76,7 @@ func Assess(p *Params, s *State, o *Observation) Facts {
 
 func (f *Facts) note(c Code, detail string) { f.anomalies = append(f.anomalies, Anomaly{c, detail}) }
 
-// failed notes a guard that could not be computed.
+// failed raises GuardError if err is not nil.
 func (f *Facts) failed(what string, err error) {
 	if err != nil {
 		f.note(GuardError, what+": "+err.Error())
@@ -115,7 +117,7 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	}
 	equity := f.Equity
 	if err != nil {
-		equity = f.peak // not known: that is the anomaly, and no drawdown
+		equity = f.peak // unknown equity is a GuardError, not a drawdown
 	} else {
 		f.dayStart = s.DayStart.at(o, equity)
 	}
@@ -142,8 +144,8 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	f.Affordable = err == nil && o.Account.Err == "" && o.Account.Quote >= cost
 }
 
-// clock notes a clock of ours that differs from the others. It comes before the anomalies that such
-// a clock may cause.
+// clock raises ClockSkew if our clock differs from the others. It runs early, so that the root
+// cause is listed before the anomalies that a wrong clock triggers.
 func (f *Facts) clock(p *Params, o *Observation) {
 	limit := p.Freshness.MaxSkewMS
 	if limit == 0 {
@@ -155,10 +157,10 @@ func (f *Facts) clock(p *Params, o *Observation) {
 	}
 }
 
-// moved reports whether the median moved too far in one tick. The sources agree then, but they may
-// share a fault. So the tick works with the last good price. Nothing is entered, an exit keeps its
-// old limit, and the signal does not see the price. The next move is measured from this median, so
-// a market that really jumped is believed at the next tick.
+// moved reports whether the median moved too far in one tick. The sources agree in that case, but
+// they may share a fault, so the tick uses the last good price: no position is opened, an exit
+// keeps its old limit, and the signal skips the price. The next move is measured from this median,
+// so a real jump is accepted at the next tick.
 func (f *Facts) moved(p *Params, s *State) bool {
 	if p.MaxMoveBps == 0 {
 		return false
@@ -167,9 +169,9 @@ func (f *Facts) moved(p *Params, s *State) bool {
 	return !f.Move.OK
 }
 
-// beliefs compares what the kernel, the ledger and the venue each say that we hold. A kernel that
-// sold believes that it holds nothing. If its exit had to wait for the venue's answer, that is no
-// anomaly.
+// beliefs reconciles the position according to the kernel, the ledger and the venue. The kernel
+// considers itself flat as soon as it sells. That mismatch is not an anomaly if the exit was only
+// waiting for startup reconciliation.
 func (f *Facts) beliefs(s *State, o *Observation) {
 	open := unresolved(s, o)
 	waited := o.Reconciled && s.Exit != ""

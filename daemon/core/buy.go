@@ -8,39 +8,40 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the whole rule of a buy. A buy leaves only if all of this is true:
+// This file holds the complete rule for buying. A buy is placed only if all of the following hold:
 //
-//  1. The daemon runs, and is not halted. A person or the operator may halt it. It also halts if it
-//     can't use its configuration, ledger, engine or venue.
-//  2. The user's strategy wants a position. Or the built-in signal sees a low price, a rising trend
-//     and enough volume. After a stop was hit, a strategy must first stop wanting a position. If it
-//     sends proposals without being asked, a proposal with a new ID is enough.
-//  3. The kernel, the spec that decides, buys. All that keeps it from buying is listed below.
-//  4. The shield finds nothing against the buy in the daemon's own facts: see preTradeCheck.
+//  1. The daemon is running and not halted. The user or the operator can halt it. It also halts if
+//     its configuration, ledger, engine or venue is unusable.
+//  2. The user's strategy targets a long position, or the built-in signal sees a low price, a
+//     rising trend and enough volume. After a stop is hit, a strategy must first target something
+//     other than long. For a strategy that pushes, a proposal with a new ID is enough.
+//  3. The kernel, the spec that makes the trading decision, buys. What blocks it is listed below.
+//  4. The pre-trade check passes on the daemon's own facts: see preTradeCheck.
 //  5. The tick's record is durable.
-//  6. The tick took no longer than its deadline, and the Lease is still held.
-//  7. The venue takes the order. It may refuse one that is too small, that the account can't pay
-//     for, or that the venue's Secret does not allow. Uniswap also needs gas and an allowance for
+//  6. The tick met its deadline, and the Lease is still held.
+//  7. The venue accepts the order. It may reject one that is too small, that the account cannot pay
+//     for, or that the venue's Secret does not allow. Uniswap also needs gas, and an allowance for
 //     the later sell.
 //
-// The kernel buys nothing while one of these is true:
+// The kernel does not buy while any of these is true:
 //
-//	prices     they are not fresh
-//	health     a quarantine, or an anomaly now or in the last FailHoldTicks ticks
-//	position   one is held, or was sold at the tick before
-//	orders     the venue has not said what became of one
-//	burn       a share of the last profit waits to be destroyed on the chain: see BurnShareBps
-//	time       the cooldown after a sell, or outside the trading hours
-//	risk       a limit is breached, equity is 0 or less, or the day's number of positions is reached
-//	commands   flatten is ordered, or the operator forbids buys before it replaces the pod
-//	money      the account can't pay for the buy, or the venue did not say what it has
-//	the Lease  it is lost, or it expires soon: see Loop.thinMargin
+//	prices     are stale
+//	health     quarantine, or an anomaly now or in the last FailHoldTicks ticks
+//	position   one is open, or was sold in the previous tick
+//	orders     one is unresolved
+//	burn       a share of the last profit is waiting to be burned on chain: see BurnShareBps
+//	time       the cooldown after a sell is running, or it is outside trading hours
+//	risk       a limit is breached, equity is 0 or less, or MaxTradesPerDay is reached
+//	commands   flatten, or reduce-only, which the operator sets before it replaces the pod
+//	funds      are insufficient, or the balances are unknown
+//	the Lease  is lost or about to expire: see Loop.thinMargin
 //
-// Anomalies reach the kernel through spec 08, and all else through spec 07: see entryInputs.
-// Nothing else keeps a buy from leaving.
+// Anomalies reach the kernel through spec 08, and everything else through spec 07: see entryInputs.
+// Nothing else blocks a buy.
 
-// preTradeCheck is the shield, the last check before a buy leaves. It returns why the buy must not
-// leave, or "" if it may. Records hold these words, so they can't be changed.
+// preTradeCheck is the last risk check before a buy is submitted. It returns the reason for denying
+// the buy, or "" to allow it. The reasons are written to the ledger, so rewording one breaks
+// replay.
 func preTradeCheck(c buyCheck) string {
 	for _, rule := range [...]struct {
 		deny bool
@@ -68,38 +69,40 @@ func preTradeCheck(c buyCheck) string {
 	return ""
 }
 
-// buyCheck is what the shield judges a buy by. It has the facts themselves, not what the adapters
-// 07 and 08 made of them. So a wrong adapter or kernel lets no buy out that these facts forbid.
-// The shield does not look for an anomaly in the last FailHoldTicks ticks. If a person releases a
-// quarantine within that time, only the specs block a buy.
+// buyCheck is the input of the pre-trade check. It holds the raw facts, not the outputs of adapters
+// 07 and 08, so a faulty adapter or kernel cannot cause a buy that these facts forbid.
+//
+// The check does not cover anomalies in the last FailHoldTicks ticks. If the user releases a
+// quarantine within that window, only the specs block a buy.
 type buyCheck struct {
-	// SellToo: the same tick also wants to sell.
+	// SellToo is true if the same tick also sells.
 	SellToo bool
 	// Fresh, CooldownOK and Affordable are the guards' bits.
 	Fresh, CooldownOK, Affordable bool
-	// RiskOK: no risk limit is breached, and guard.RiskResult.NoEntry names nothing. That may be the
-	// day's number of positions, the trading hours, or the operator's order to buy nothing.
+	// RiskOK is true if no risk limit is breached and guard.RiskResult.NoEntry is empty. NoEntry
+	// covers the daily trade limit, trading hours and reduce-only mode.
 	RiskOK bool
 	// Quarantined and Anomalies are the tick's health so far.
 	Quarantined bool
 	Anomalies   int
-	// NonceSet is the kernel's nonce bit of the tick before. The bit is set from a buy until the first
-	// tick after the kernel sold. So the kernel can't buy a second time in between.
+	// NonceSet is the kernel's nonce bit from the previous tick. It stays set from a buy until the
+	// first tick after the kernel sells, which prevents a second buy in between.
 	NonceSet bool
-	// Unresolved: there is an unresolved order, as doc.go defines it.
+	// Unresolved is true if an order is unresolved, as defined in doc.go.
 	Unresolved bool
-	// Flatten: a person or the operator ordered to sell all and to buy nothing.
+	// Flatten is true if the user or the operator has ordered the position closed and buying
+	// stopped.
 	Flatten bool
-	// BurnArmed: the burn of the last round trip has not left yet.
+	// BurnArmed is true if the previous trade's burn has not been submitted yet.
 	BurnArmed bool
-	// Position is held and Quantity is to be bought, in base units. Quantity may be at most
-	// MaxPosition.
+	// Position is the current position and Quantity the size of the buy, in base units. Quantity
+	// must not exceed MaxPosition.
 	Position, Quantity, MaxPosition fixed.Value
-	// LeaseSafe: the Lease is held, and its margin is not thin.
+	// LeaseSafe is true if the Lease is held and not about to expire.
 	LeaseSafe bool
 }
 
-// buy lets the kernel's buy out if the shield agrees.
+// buy turns the kernel's buy into an action if it passes the pre-trade check.
 func (t *step) buy() {
 	f := &t.Facts
 	why := preTradeCheck(buyCheck{
@@ -122,11 +125,11 @@ func (t *step) buy() {
 	t.Action = &Action{Side: Buy, Qty: t.p.TradeQty, Limit: limit, Reference: f.Price, Reason: "kernel"}
 }
 
-// riskAllowsEntry reports whether no risk limit is breached, and nothing else blocks an entry. That
-// may be the day's number of positions, the trading hours, or the operator's order to buy nothing.
+// riskAllowsEntry reports whether all risk limits hold, and neither the daily trade limit, trading
+// hours nor reduce-only mode blocks an entry.
 func (f *Facts) riskAllowsEntry() bool { return f.Risk.OK && f.Risk.NoEntry == "" }
 
-// entryInputs returns what spec 07 reads. RiskOK also covers all that blocks an entry and has no
+// entryInputs returns the inputs of spec 07. RiskOK also carries every entry condition that has no
 // input of its own.
 func (f *Facts) entryInputs(s *State, o *Observation) contract.EntryInputs {
 	return contract.EntryInputs{
@@ -136,8 +139,8 @@ func (f *Facts) entryInputs(s *State, o *Observation) contract.EntryInputs {
 	}
 }
 
-// EntryBlocked returns a reason why the tick after s will not buy, or "". It is a hint for people
-// and strategies, and does not know every reason.
+// EntryBlocked returns a reason why the tick after s will not buy, or "". It is a hint for users
+// and strategies, and does not cover every reason.
 func (f *Facts) EntryBlocked(s *State, o *Observation) string {
 	if s.Position.Qty > 0 {
 		return "a position is held"
@@ -148,7 +151,7 @@ func (f *Facts) EntryBlocked(s *State, o *Observation) string {
 	return f.entryBlocked(o, f.quarantine)
 }
 
-// entryBlocked returns the first guard that blocks an entry.
+// entryBlocked returns the first condition that blocks an entry, or "".
 func (f *Facts) entryBlocked(o *Observation, q Quarantine) string {
 	for _, r := range []struct {
 		blocks bool

@@ -8,34 +8,33 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// Specs runs the specs, one step each. A step that fails is an error, and no answer at all.
+// Specs steps the specs. A failed step returns an error and no outputs.
 type Specs interface {
-	// Monitor runs a supporting spec. in holds its inputs in the order of the contract, and is not
-	// kept.
+	// Monitor steps a supporting spec. in holds its inputs in contract order and is not retained.
 	Monitor(id contract.ID, in []uint64) (contract.Bits, error)
-	// Kernel runs the kernel.
+	// Kernel steps the kernel.
 	Kernel(in contract.KernelInputs) (contract.KernelOutputs, error)
-	// LongHold reports whether the kernel is told when a position's time is up.
+	// LongHold reports whether the kernel takes the expiry of the holding time as an input.
 	LongHold() bool
 	// Words returns the engines' snapshots after the steps so far.
 	Words() Words
 }
 
-// Words are the engines' snapshots, in the order of package contract. A spec without state has
-// none.
+// Words holds the engines' snapshots in contract order. A stateless spec has none.
 type Words [contract.Count][]uint64
 
-// Verdicts are the answers of all nine specs to one tick. If one is missing, all count as missing.
-// So the specs stay in step with each other and with the guards.
+// Verdicts holds the outputs of all nine specs for one tick. If one is missing, all are discarded,
+// which keeps the specs in step with each other and with the guards.
 type Verdicts struct {
-	// Err says which verdict is missing, and why; empty if none is. No verdict is never "yes".
+	// Err describes which verdict is missing and why; empty if none is. A missing verdict never
+	// counts as approval.
 	Err string
-	// Disagreement: two engines gave different answers.
+	// Disagreement is true if two engines returned different outputs.
 	Disagreement bool
 	// Monitors are the outputs of the supporting specs. They and the fields below are valid if Err
 	// is empty.
 	Monitors [contract.Supporting]contract.Bits
-	// In is what 07 and 08 made for the kernel. Out is the kernel's answer.
+	// In is the kernel's input, built by 07 and 08. Out is its output.
 	In  contract.KernelInputs
 	Out contract.KernelOutputs
 	// Words are the engines' snapshots after the tick.
@@ -45,10 +44,9 @@ type Verdicts struct {
 // ErrDisagreement is wrapped by a step's error if two engines disagree.
 var ErrDisagreement = errors.New("engines disagree")
 
-// Consult asks the specs about a tick, in the order in which they need each other. First come the
-// cross-checks 01, 02, 03 and 06, then the adapters 07 and 08. The kernel follows, and then the
-// monitors 04 and 05. Consult ends at the first missing verdict. The caller then sets the engines
-// back.
+// Consult runs the specs for one tick in dependency order: the cross-checks 01, 02, 03 and 06, the
+// adapters 07 and 08, the kernel, and the monitors 04 and 05. It stops at the first missing
+// verdict, after which the caller must roll the engines back.
 func Consult(p *Params, s *State, o *Observation, f *Facts, specs Specs) Verdicts {
 	c := consultation{specs: specs, in: make([]uint64, 0, mostInputs)}
 	age, maxAge := guard.NearestToLimit(p.FreshnessAt(s), o.Quotes, f.Fresh, o.MS)
@@ -86,9 +84,8 @@ func Consult(p *Params, s *State, o *Observation, f *Facts, specs Specs) Verdict
 	return c.v
 }
 
-// stallLimit returns the number of ticks in a row without progress that 05 calls a stall. V35 shows
-// progress at the latest at the third tick of a position. The long-hold kernel shows it only when
-// it leaves the position.
+// stallLimit returns how many consecutive ticks without progress 05 treats as a stall. V35 signals
+// progress by the third tick of a position. The long-hold kernel signals it only on exit.
 func stallLimit(p *Params, longHold bool) uint64 {
 	if longHold && !p.HoldIsProgress {
 		return p.Risk.MaxPositionTicks + StallLimit
@@ -99,8 +96,8 @@ func stallLimit(p *Params, longHold bool) uint64 {
 // maxStallLimit is the highest number that 05 counts to.
 const maxStallLimit = 1<<10 - 1
 
-// CheckStallLimit returns an error if the kernel may hold a position for longer than 05 can count.
-// 05 would call that a stall, and the position would be sold before its time.
+// CheckStallLimit returns an error if the maximum holding time exceeds what 05 can count. 05 would
+// then report a stall, and the position would be sold early.
 func (p *Params) CheckStallLimit(longHold bool) error {
 	if stallLimit(p, longHold) <= maxStallLimit {
 		return nil
@@ -110,13 +107,13 @@ func (p *Params) CheckStallLimit(longHold bool) error {
 		maxStallLimit-StallLimit, maxStallLimit, p.Risk.MaxPositionTicks)
 }
 
-// mostInputs is the highest number of inputs of a spec.
+// mostInputs is the maximum number of inputs of any spec.
 const mostInputs = 16
 
 type consultation struct {
 	specs Specs
 	v     Verdicts
-	in    []uint64 // room for a spec's inputs: who runs it keeps none
+	in    []uint64 // reusable input buffer; Specs does not retain it
 }
 
 func (c *consultation) ask(id contract.ID, in []uint64) contract.Bits {

@@ -1,47 +1,49 @@
-// Package core is the pure part of a tick: from state, observation and the specs' verdicts it makes
-// the next state and a decision.
+// Package core is the pure decision logic of a tick. From the current state, an observation and the
+// specs' verdicts, it computes the next state and a decision.
 //
-//	facts := core.Assess(params, state, obs)                  // step 2: guards and market bits
-//	verdicts := core.Consult(params, state, obs, facts, specs) // steps 3 to 6: the nine specs
+//	facts := core.Assess(params, state, obs)                    // step 2: guards and market bits
+//	verdicts := core.Consult(params, state, obs, facts, specs)  // steps 3 to 6: the nine specs
 //	next, d := core.Decide(params, state, obs, facts, verdicts) // steps 7 and 8: health and action
-//	state, err := core.ApplyOutcome(next, outcome)            // step 9
-//	state = core.ApplyBoot(state, boot)                       // a process begins
-//	state = core.ApplyCommand(state, command)                 // somebody gives a command
+//	state, err := core.ApplyOutcome(next, outcome)              // step 9: book the fills
+//	state = core.ApplyBoot(state, boot)                         // on process start
+//	state = core.ApplyCommand(state, command)                   // on a user or operator command
 //
-// Everything random, timed or remote comes in as an observation, a verdict or an outcome. Core has
-// no clock, file, network, randomness, goroutine, map iteration or float. So the same ledger,
-// replayed, gives the same bytes. A test reads the source for that. Values are never changed in
-// place: a State may be kept, copied and used again.
+// Everything nondeterministic enters as an observation, a verdict or an outcome. Core uses no
+// clock, file, network, randomness, goroutine, map iteration or floating point, and a test checks
+// the source for them. Replaying a ledger therefore reproduces it byte for byte. Values are never
+// mutated in place, so a State can be kept, copied and reused.
 //
 // # One rule, one file
 //
-//	buy.go         what may block a buy
-//	sell.go        when a sell is owed, and what may block it
+//	buy.go         what can block a buy
+//	sell.go        when an exit becomes pending, and what can block it
 //	quarantine.go  when a quarantine begins and ends
-//	fallback.go    the exit that is authorised in case the ledger fails
-//	strategy.go    what a strategy's proposal may do
-//	outcome.go     how a venue's answer is booked
+//	fallback.go    the exit that is pre-authorized in case the ledger fails
+//	strategy.go    what a strategy's proposal can do
+//	outcome.go     how fills and other order outcomes are booked
 //
 // # Unresolved orders
 //
-// An order of ours is unresolved until the venue has said what finally became of it. It is the open
-// intent (State.Open), or one that an earlier process may have sent (Observation.Asking). While an
-// order is unresolved, no other order leaves, and the balances need not agree.
+// An order is unresolved until the venue reports its final status. It is either the open intent
+// (State.Open), or an order that a previous process may have submitted (Observation.Reconciling).
+// While an order is unresolved, no other order is submitted, and the account's balance is allowed
+// to differ from the position.
 //
 // # Anomalies and the failure echo
 //
-// The failure echo is a bit that tells the kernel of a recent anomaly. An anomaly that is known
-// before the kernel runs sets the echo at its own tick. One that is found later refuses the tick's
-// buy, and sets the echo from the next tick on. Either way the echo is on for the FailHoldTicks
-// ticks after the anomaly's own.
+// The failure echo is the kernel input that signals a recent anomaly. An anomaly detected before
+// the kernel runs sets the echo in the same tick. One detected later denies that tick's buy and
+// sets the echo from the next tick. In both cases the echo stays on for FailHoldTicks ticks after
+// the tick of the anomaly.
 //
 // # Burns
 //
-// The kernel's sell may arm a burn. It is carried out when the sell is final, for a share of what
-// the round trip realised. If that is nothing, the burn is cancelled, and a record says so.
+// When the kernel sells, it may arm a burn. Once the sell is final, a share of the trade's realized
+// PnL is burned. If the trade made no profit, the burn is cancelled and the tick's record notes
+// that.
 //
-// # Where it ends
+// # Limitations
 //
-// The position is the net of the ledger's own fills. What became of an order that was under way
-// when a process died is for package loop to ask.
+// The position is the net of the fills in the ledger, not the account's balance. Core does not
+// reconcile orders that were in flight when a process died; package loop does.
 package core

@@ -9,10 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// The records of ticks and outcomes are nearly all of a ledger, so they are encoded by
-// hand. That is four times as fast as encoding/json, and gives the same bytes. The struct tags
-// remain the one description of the format, for readers and for every other record. A test draws
-// both with every field set and unset, and compares this file with the tags.
+// Tick and outcome records make up nearly all of a ledger, so they are encoded by hand. That is
+// four times as fast as encoding/json and produces the same bytes. The struct tags remain the only
+// definition of the format, for decoding and for all other records. A property test generates both
+// records with every field set and unset, and compares this encoder with the tags.
 
 // object appends JSON members as encoding/json writes them.
 type object []byte
@@ -21,7 +21,7 @@ func (o *object) begin() { *o = append(*o, '{') }
 func (o *object) end()   { *o = append(*o, '}') }
 
 func (o *object) key(name string) {
-	if b := *o; b[len(b)-1] != '{' { // no value ends in one
+	if b := *o; b[len(b)-1] != '{' { // no value ends in an opening brace
 		*o = append(b, ',')
 	}
 	*o = append(append(append(*o, '"'), name...), `":`...)
@@ -52,7 +52,7 @@ func (o *object) quoted(s string) {
 	*o = append(append(append(*o, '"'), s...), '"')
 }
 
-// The functions that end in If leave a zero value out, as omitempty and omitzero do.
+// The methods whose names end in If omit a zero value, like omitempty and omitzero.
 
 func (o *object) flagIf(name string, v bool) {
 	if v {
@@ -84,7 +84,7 @@ func (o *object) textIf(name, s string) {
 	}
 }
 
-// list appends n elements, each by one.
+// list appends an array of n elements, calling one for each.
 func (o *object) list(n int, one func(i int)) {
 	*o = append(*o, '[')
 	for i := range n {

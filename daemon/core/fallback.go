@@ -9,32 +9,31 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the whole rule of the fallback exit. It says when the exit is authorised, under
-// which order ID and at which limit, and how its outcome is booked. loop/fallback.go says when it
-// is sent.
+// This file holds the terms of the fallback exit: when it is authorized, its order ID and limit
+// price, and how its outcome is booked. loop/fallback.go decides when it is submitted.
 
-// FallbackExit is an exit that an outcome authorises in advance. It is the one order that may leave
-// when the ledger can't be written while a position is held. It sells at most the position that the
-// outcome left.
+// FallbackExit is a sell that an outcome record authorizes in advance. It is the only order that
+// may be submitted when the ledger becomes unwritable while a position is open. It sells at most
+// the position remaining after that outcome.
 //
-// The outcome's record is durable before the exit leaves, unless the ledger fails at that very
-// record. The next process can still ask the venue about the exit, because FallbackID needs only
-// the order before it.
+// The outcome record is durable before the exit is submitted, unless that record is the write that
+// fails. Even then the next process can query the exit, because FallbackID depends only on the ID
+// of the preceding order.
 type FallbackExit struct {
-	// Seq is the sequence number of the outcome record that authorises the exit. That record itself
-	// can't contain it.
+	// Seq is the sequence number of the outcome record that authorizes the exit. It is not set in
+	// that record itself.
 	Seq uint64 `json:"seq,omitempty"`
-	// ID is the client order ID of the exit.
+	// ID is the exit's client order ID.
 	ID string `json:"id"`
-	// Qty is the largest quantity to sell, in base units.
+	// Qty is the maximum quantity to sell, in base units.
 	Qty fixed.Value `json:"qty"`
-	// Limit is the worst price allowed: the emergency slippage below Reference. Both follow the
-	// price at each fresh tick while the position is held.
+	// Limit is the limit price: Reference less the emergency slippage. Both track the price on
+	// every fresh tick while the position is open.
 	Limit     fixed.Value `json:"limit"`
 	Reference fixed.Value `json:"ref"`
-	// Best is the best price that its fills are booked at; 0 for no bound. It follows the price too.
+	// Best caps the price at which fills are booked; 0 for no cap. It also tracks the price.
 	Best fixed.Value `json:"best,omitzero"`
-	// ResendToken is what the venue needs to make the order; empty for most venues.
+	// ResendToken is venue-specific data needed to build the order; empty for most venues.
 	ResendToken string `json:"ticket,omitempty"`
 }
 
@@ -42,18 +41,18 @@ type FallbackExit struct {
 // leaf hash, in hex. The hash covers epoch and sequence number, so no ID is used twice.
 func OrderID(leaf [32]byte) string { return hex.EncodeToString(leaf[:16]) }
 
-// FallbackID returns the ID of the fallback exit that an outcome of order id authorises. It is
-// derived from id, so it is known after a crash even if the outcome's record was lost.
+// FallbackID returns the ID of the fallback exit that an outcome of order id authorizes. It is
+// derived from id, so it can be recomputed after a crash even if the outcome record was lost.
 func FallbackID(id string) string {
 	h := sha256.Sum256([]byte("exit " + id))
 	return hex.EncodeToString(h[:16])
 }
 
-// AuthorizeExit returns the fallback exit that out authorises, or nil if out leaves no position.
-// before and after are the states around out.
+// AuthorizeExit returns the fallback exit that out authorizes, or nil if the position is flat after
+// out. before and after are the states around out.
 //
-// A fallback exit that was never sent keeps its ID. So does one that the venue says it never got.
-// If that order is still on its way, the venue carries out only one of two with the same ID.
+// A fallback exit keeps its ID if it was never submitted, or if the venue reports it as not found.
+// Should that order still be in flight, the venue executes only one of the two with the same ID.
 // Otherwise a new ID is derived from out.ID.
 func AuthorizeExit(p *Params, before, after *State, out *Outcome, resendToken string) (*FallbackExit, error) {
 	if after.Position.Qty <= 0 {
@@ -83,14 +82,14 @@ func (e *FallbackExit) Action() Action {
 	}
 }
 
-// moveLimit sets the limit and the best price for a price.
+// moveLimit recomputes Limit and Best from a new reference price.
 func (e *FallbackExit) moveLimit(p *Params, price fixed.Value) (err error) {
 	e.Reference, e.Best = price, p.bestPrice(Sell, price)
 	e.Limit, err = guard.LimitBelow(price, max(p.Costs.SlippageBps, p.EmergencySlippageBps))
 	return err
 }
 
-// moveFallbackLimit keeps the limit of the fallback exit at the price of a fresh tick.
+// moveFallbackLimit reprices the fallback exit on a fresh tick.
 func (t *step) moveFallbackLimit() {
 	before := t.next.Fallback
 	if before == nil || !t.Facts.Fresh.OK || t.Facts.Price == before.Reference {
@@ -104,8 +103,8 @@ func (t *step) moveFallbackLimit() {
 	t.next.Fallback = &moved
 }
 
-// applyFallback books an outcome of the fallback exit, which a process sent whose ledger had
-// failed. Such an outcome is final.
+// applyFallback books the outcome of a fallback exit that a previous process submitted after its
+// ledger failed. The outcome must be final.
 func (s *State) applyFallback(out *Outcome) error {
 	if !out.Result.Final() {
 		return fmt.Errorf("expected a final outcome of the fallback exit, found %s", out.Result)

@@ -7,27 +7,28 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Result says what became of an action.
+// Result is the status of an order or a burn.
 type Result string
 
-// The results. Pending and Ambiguous leave the intent open. All others close it.
+// Order statuses. Pending and Ambiguous leave the intent open; all others close it.
 const (
-	// Filled: the whole order was executed, or the burn was carried out.
+	// Filled: the order was filled completely, or the burn was executed.
 	Filled Result = "filled"
-	// Partial: a part was filled. The venue or the daemon cancelled the rest.
+	// Partial: the order was partially filled, and the venue or the daemon cancelled the remainder.
 	Partial Result = "partial"
-	// Rejected: the venue refused the order, and nothing was filled.
+	// Rejected: the venue rejected the order, or it was dropped before submission. Nothing was
+	// filled.
 	Rejected Result = "refused"
-	// Cancelled: the order ended before anything was filled.
+	// Cancelled: the order ended without a fill.
 	Cancelled Result = "cancelled"
-	// Dust: the order was to sell the whole position, and the venue takes no order that small. So the
-	// coins stay there. They are booked as sold for nothing.
+	// Dust: the order was for the whole position, which is below the venue's minimum order size.
+	// The coins stay in the account and are booked as sold at a price of zero.
 	Dust Result = "left"
-	// NotFound: the venue says that it never got the order. Only the answer to a query may say so.
+	// NotFound: the venue has no record of the order. It is valid only in response to a query.
 	NotFound Result = "not-found"
 	// Pending: the order is live at the venue.
 	Pending Result = "pending"
-	// Ambiguous: the venue did not say what became of the order. That is no refusal.
+	// Ambiguous: the order's status is unknown. It must not be treated as a rejection.
 	Ambiguous Result = "ambiguous"
 )
 
@@ -39,7 +40,7 @@ func Results() []Result {
 // Final reports whether the result closes the intent.
 func (r Result) Final() bool { return r != Pending && r != Ambiguous }
 
-// Fill is a part of an order that was executed.
+// Fill is one execution of an order.
 type Fill struct {
 	// Qty is in base units, Price is for one unit, and Fee is in quote units.
 	Qty   fixed.Value `json:"qty"`
@@ -47,16 +48,17 @@ type Fill struct {
 	Fee   fixed.Value `json:"fee"`
 }
 
-// Booked is the sum of what the ledger has of an order. A venue that answers in sums subtracts it.
+// Booked holds the totals of an order's fills in the ledger. A venue that reports cumulative totals
+// subtracts it to get the new fills.
 type Booked struct {
-	// Qty was filled, in base units. Notional is its worth at the fills' prices, rounded up for a
-	// buy and down for a sell. Notional and Fee are in quote units.
+	// Qty is the filled quantity, in base units. Notional is its value at the fill prices, rounded
+	// up for a buy and down for a sell. Notional and Fee are in quote units.
 	Qty      fixed.Value `json:"qty"`
 	Notional fixed.Value `json:"notional"`
 	Fee      fixed.Value `json:"fee"`
 }
 
-// with returns the sum with more fills.
+// with returns the totals with fills added.
 func (t Booked) with(side Side, fills []Fill) (Booked, error) {
 	rounding := fixed.Floor
 	if side == Buy {
@@ -69,31 +71,31 @@ func (t Booked) with(side Side, fills []Fill) (Booked, error) {
 	return t, m.err
 }
 
-// Outcome is the body of an outcome record: what the venue said about an intent.
+// Outcome is the body of an outcome record: the venue's execution report for an intent.
 type Outcome struct {
-	// Intent is the sequence number of the record that states the intent, or that authorises the
+	// Intent is the sequence number of the record that contains the intent, or that authorizes the
 	// fallback exit. ID is the client order ID.
 	Intent uint64 `json:"intent"`
 	ID     string `json:"id"`
 	Side   Side   `json:"side"`
 	Result Result `json:"result"`
-	// Fills are those that no earlier outcome contained. Gas is what the order cost besides, in
+	// Fills holds the fills that no earlier outcome contained. Gas is the order's gas cost, in
 	// quote units.
 	Fills []Fill      `json:"fills,omitempty"`
 	Gas   fixed.Value `json:"gas,omitzero"`
-	// Reason of a refusal or an ambiguity.
+	// Reason explains a rejection or an unknown status.
 	Reason string `json:"why,omitempty"`
-	// Replay: the venue says that the ID or the nonce was used before.
+	// Replay is true if the venue reports that the ID or the nonce was used before.
 	Replay bool `json:"replay,omitempty"`
-	// Fallback is the exit that this outcome authorises in advance, while a position is left.
+	// Fallback is the exit that this outcome pre-authorizes, if a position remains.
 	Fallback *FallbackExit `json:"spare,omitempty"`
 }
 
 // ApplyOutcome returns the state after an outcome of the open intent or of the fallback exit. An
-// outcome that shows an anomaly is taken up too: the next tick handles the anomaly.
+// anomalous outcome is booked too, and the next tick handles the anomaly.
 //
-// An outcome of any other order is an error, and so is an overflow. The ledger can't be understood
-// then, and the state comes back as it was.
+// An outcome of any other order is an error, and so is an overflow. The ledger is inconsistent in
+// that case, and the state is returned unchanged.
 func ApplyOutcome(s State, out *Outcome) (State, error) {
 	before := s
 	s.OutcomeAnomalies = s.OutcomeAnomalies[:len(s.OutcomeAnomalies):len(s.OutcomeAnomalies)]
@@ -117,7 +119,8 @@ func ApplyOutcome(s State, out *Outcome) (State, error) {
 	return s, nil
 }
 
-// closeIfFlat forgets a position of which nothing is left, and its exit.
+// closeIfFlat clears the position, its pending exit and its fallback exit once the quantity is
+// zero.
 func (s *State) closeIfFlat() {
 	if s.Position.Qty == 0 {
 		s.Exit, s.Position, s.Fallback = "", Position{}, nil
@@ -137,13 +140,13 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 	}
 	if s.Open = nil; !out.Result.Final() {
 		intent.Ambiguous = out.Result == Ambiguous
-		intent.Qty -= filled(out.Fills) // what may still be filled
+		intent.Qty -= filled(out.Fills) // the unfilled remainder
 		s.Open = &intent
 	}
 	return nil
 }
 
-// book moves cash and position by what an outcome of the action says.
+// book applies an outcome of the action to cash and position.
 func (s *State) book(a *Action, out *Outcome) error {
 	side := a.Side
 	if side == Burn {
@@ -169,7 +172,7 @@ func (s *State) book(a *Action, out *Outcome) error {
 	return s.gas(side, out.Gas)
 }
 
-// flag notes the anomalies that an outcome shows.
+// flag queues the anomalies in an outcome for the next tick.
 func (s *State) flag(intent *Intent, out *Outcome) {
 	note := func(c Code, format string, args ...any) {
 		s.OutcomeAnomalies = append(s.OutcomeAnomalies, Anomaly{c, fmt.Sprintf(format, args...)})
@@ -201,12 +204,12 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 	}
 }
 
-// bestPrice returns the best price that a fill is booked at if reference is the last good price. It
-// returns 0 for a burn, which has no price.
+// bestPrice returns the edge of the price band around reference, the last good price. Fills are
+// never booked at a better price. It returns 0 for a burn, which has no price.
 //
-// The venue alone says what an order brought, and a share of the profit is burned, which cannot be
-// undone. Without a bound, a node that names a huge sum for a small sale would have the whole
-// balance burned.
+// The venue is the only source for an order's proceeds, and burning a share of the profit is
+// irreversible. Without the band, a node that reports huge proceeds for a small sale could get the
+// whole balance burned.
 func (p *Params) bestPrice(side Side, reference fixed.Value) fixed.Value {
 	limit := guard.LimitAbove
 	switch side {
@@ -216,7 +219,7 @@ func (p *Params) bestPrice(side Side, reference fixed.Value) fixed.Value {
 		limit = guard.LimitBelow
 	}
 	best, err := limit(reference, p.MostGainBps)
-	if err != nil { // a price near the largest that can be counted
+	if err != nil { // overflow: the price is close to fixed.Max
 		return reference
 	}
 	return best
@@ -235,7 +238,7 @@ func filled(fills []Fill) fixed.Value {
 	return sum
 }
 
-// fill books one fill. What we pay is rounded up, and what we get is rounded down.
+// fill books one fill. Costs are rounded up and proceeds are rounded down.
 func (s *State) fill(side Side, f Fill) error {
 	if f.Qty <= 0 || f.Price < 0 || f.Fee < 0 {
 		return fmt.Errorf("expected a fill with a quantity above 0 and a price and fee not below it, found %s at %s, fee %s", f.Qty, f.Price,
@@ -286,8 +289,8 @@ func (s *State) sold(f Fill) error {
 	return m.err
 }
 
-// gas books what an order cost besides its fills. It belongs to the cost of a position that the
-// order opened. Otherwise it lowers the realised profit.
+// gas books an order's gas cost. It is added to the cost basis if the order opened a position, and
+// deducted from realized PnL otherwise.
 func (s *State) gas(side Side, gas fixed.Value) error {
 	var m math
 	s.Cash = m.sub(s.Cash, gas)
@@ -300,8 +303,8 @@ func (s *State) gas(side Side, gas fixed.Value) error {
 	return m.err
 }
 
-// burned books a burn. A burn is no loss of the strategy, so the peak of equity falls with it.
-// So does the equity from which the daily loss is measured, today and tomorrow.
+// burned books a burn. A burn is not a trading loss, so it is also deducted from peak equity and
+// from today's and tomorrow's baseline for the daily loss limit.
 func (s *State) burned(amount, gas fixed.Value) error {
 	var m math
 	total := m.add(amount, gas)
@@ -312,7 +315,7 @@ func (s *State) burned(amount, gas fixed.Value) error {
 	return m.err
 }
 
-// math does arithmetic, and keeps the first error.
+// math performs checked arithmetic and keeps the first error.
 type math struct{ err error }
 
 func (m *math) keep(v fixed.Value, err error) fixed.Value {

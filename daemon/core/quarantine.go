@@ -6,48 +6,50 @@ import (
 	"strings"
 )
 
-// This file holds the whole rule of quarantine. In quarantine the agent takes on no risk, and sells
-// what it holds. Any anomaly begins one. A quarantine ends in one of two ways:
+// This file holds the complete rule for quarantine. A quarantined agent sells its position and
+// opens no new one. Any anomaly starts a quarantine, which ends in one of two ways:
 //
-//   - By itself, after Params.ClearTicks ticks in a row without an anomaly, unless it is manual.
-//   - By a person, who runs `kubectl tau release` or `taud release`. A release names the incident,
-//     which is the quarantine's ID. If the cause lasts, a new quarantine begins in the same tick.
+//   - Automatically, after Params.ClearTicks consecutive ticks without an anomaly, unless it is
+//     manual.
+//   - Manually, with `kubectl tau release` or `taud release`. A release names the incident, which
+//     is the quarantine's ID. If the cause persists, a new quarantine starts in the same tick.
 //
-// A quarantine is manual for the codes of Code.AlwaysManual. With Params.ManualRelease, every
-// quarantine begins as manual. A further code of AlwaysManual gives the quarantine a new ID, so a
-// release of the old ID does nothing. No release covers a code that the person has not seen.
+// A quarantine is manual if Code.AlwaysManual is true for one of its anomalies. With
+// Params.ManualRelease, every quarantine starts as manual. Each additional always-manual code gives
+// the quarantine a new ID, so releasing the old ID has no effect. A release therefore never covers
+// such a code that the user has not seen.
 //
-// A quarantine survives a restart. But a daemon that starts without a position waits for its first
-// fresh prices. Until then stale prices are no anomaly, so these ticks count towards the end.
+// A quarantine survives a restart. However, for a daemon that starts flat, stale prices are not an
+// anomaly until it has seen fresh ones, so those ticks count as clean.
 //
-// For some ticks after the end, the failure echo may still block a buy: see guard.Echo. Nothing
-// else begins or ends a quarantine.
+// The failure echo may still block buys for some ticks after a quarantine ends: see guard.Echo.
+// Nothing else starts or ends a quarantine.
 
-// Quarantine is the state of quarantine.
+// Quarantine is the agent's quarantine status.
 type Quarantine struct {
-	// Active: the agent takes on no risk.
+	// Active is true while the agent is quarantined.
 	Active bool `json:"on"`
-	// Incident names the quarantine, uniquely in the ledger: "q" and the tick at which it began, or
-	// at which it got its newest manual reason.
+	// Incident is the quarantine's ID, unique within the ledger: "q" followed by the tick at which
+	// it started or gained its latest manual reason.
 	Incident string `json:"incident,omitempty"`
 	// Reason is the code of the anomaly at that tick.
 	Reason Code `json:"reason,omitempty"`
-	// ManualReasons are the codes of AlwaysManual that the quarantine has had, with spaces between
-	// them.
+	// ManualReasons is a space-separated list of the always-manual codes raised during the
+	// quarantine.
 	ManualReasons string `json:"manual_reasons,omitempty"`
 	// Since is the tick at which the quarantine began.
 	Since uint64 `json:"since,omitempty"`
-	// Clean counts the clean ticks in a row so far.
+	// Clean is the number of consecutive clean ticks so far.
 	Clean uint64 `json:"clean,omitempty"`
-	// Manual: only a person's release ends the quarantine.
+	// Manual is true if only a manual release ends the quarantine.
 	Manual bool `json:"manual,omitempty"`
-	// RiskHalted: the drawdown limit was breached. The release then resets the peak to that tick's
-	// equity.
+	// RiskHalted is true if the drawdown limit was breached. The release then resets peak equity to
+	// the current equity.
 	RiskHalted bool `json:"risk_halted,omitempty"`
 }
 
-// AlwaysManual reports whether a person must release the quarantine that the code begins, whatever
-// the configuration says.
+// AlwaysManual reports whether the code's quarantine requires a manual release, regardless of the
+// configuration.
 func (c Code) AlwaysManual() bool {
 	switch c {
 	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderAmbiguous, PositionGone, LedgerDamaged, RiskHalted:
@@ -80,19 +82,19 @@ func (q Quarantine) after(tick uint64, anomalies []Anomaly, p *Params) Quarantin
 		q.ManualReasons = strings.TrimSpace(q.ManualReasons + " " + string(a.Code))
 	}
 	switch {
-	case !q.Active: // it begins
+	case !q.Active: // a new quarantine
 		q.Active, q.Since, q.Manual = true, tick, manual || p.ManualRelease
-	case !manual: // the same incident goes on
+	case !manual: // the same incident continues
 		return q
-	default: // a release of what was known before must not end it
+	default: // a release of the previous incident must not end it
 		q.Manual = true
 	}
 	q.Incident, q.Reason = "q"+strconv.FormatUint(tick, 10), reason
 	return q
 }
 
-// release ends the quarantine if a person released its incident. It reports whether a risk halt was
-// among its reasons: the drawdown is then measured from the present equity.
+// release ends the quarantine if incident is its ID. It reports whether RiskHalted was among the
+// reasons, in which case drawdown is measured from the current equity.
 func (f *Facts) release(incident string) (riskReleased bool) {
 	if !f.quarantine.Active || incident != f.quarantine.Incident {
 		return false

@@ -11,15 +11,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the bodies of the ledger's records. They are encoded from structs alone, as
-// encoding/json does it. So the same values always give the same bytes.
+// This file holds the bodies of the ledger's records. They consist only of structs, encoded as by
+// encoding/json, so equal values always produce equal bytes.
 
-// Rules is the version of the decision rules and record formats. Raise it with every change after
-// which an existing ledger would replay to other bytes.
+// Rules is the version of the decision rules and record formats. Increment it with every change
+// that makes an existing ledger replay to different bytes.
 const Rules = 1
 
-// Boot is the body of a boot record: it says what the process runs. With it, a ledger can be
-// replayed without anything else.
+// Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
+// all that a replay needs.
 type Boot struct {
 	// Version of the daemon.
 	Version string `json:"version"`
@@ -29,27 +29,27 @@ type Boot struct {
 	Name   string `json:"name"`
 	PodUID string `json:"pod_uid,omitempty"`
 	BootID string `json:"boot_id"`
-	// LeaseMS is the duration of the lease in milliseconds, 0 outside Kubernetes. The next daemon
-	// waits for no less time, whatever somebody wrote into the Lease.
+	// LeaseMS is the lease duration in milliseconds, 0 outside Kubernetes. The next daemon waits at
+	// least this long, even if the Lease was edited to show less.
 	LeaseMS int64 `json:"lease_ms,omitzero"`
-	// Mode: paper or live.
+	// Mode is paper or live.
 	Mode string `json:"mode"`
-	// Market is where the ledger's position is held; empty on paper. A ledger is of one market.
+	// Market identifies where the position is held; empty for paper trading. A ledger covers one
+	// market.
 	Market string `json:"market,omitempty"`
-	// Config is the digest of the configuration file. Params are the part of it that core decides
-	// by.
+	// Config is the digest of the configuration file. Params is the part that affects decisions.
 	Config string `json:"config"`
 	Params Params `json:"params"`
-	// Engine names the kernel's engine and its version. Binary is the digest of the Tau binary, if
-	// one runs. If it has not started, Engine is "none", and the same process writes another boot
-	// record when it has. Specs are in the order of package contract.
+	// Engine is the name and version of the kernel's engine. Binary is the digest of the Tau
+	// binary, if one is used. Until the binary starts, Engine is "none"; the process writes another
+	// boot record once it has. Specs is in contract order.
 	Engine string               `json:"engine"`
 	Binary string               `json:"binary,omitempty"`
 	Specs  [contract.Count]Spec `json:"specs"`
-	// Baseline is the venue's balance at this boot. ApplyBoot defines when it counts.
+	// Baseline is the account's balance at this boot. See ApplyBoot for when it is used.
 	Baseline Account `json:"baseline"`
-	// Torn is the size in bytes of the torn tail that this boot cut off. Kept is the file that
-	// holds it.
+	// Torn is the size in bytes of the torn tail that this boot truncated. Kept is the file in
+	// which the tail was saved.
 	Torn int64  `json:"torn,omitempty"`
 	Kept string `json:"torn_kept,omitempty"`
 }
@@ -64,13 +64,13 @@ type Spec struct {
 
 // ApplyBoot returns the state after a boot.
 //
-// The venue's balance becomes the starting equity while the peak of equity is 0 or less, and
-// nothing is held or ordered. That covers the first boot, and a restart after a late deposit. No
-// other restart resets the loss limits.
+// The account's balance becomes the starting equity if peak equity is 0 or less and there is no
+// position or open order. That covers the first boot, and a restart after a late deposit. No other
+// restart resets the loss limits.
 //
-// If any spec changed, all specs start from their initial states, and so do echo and cooldown. The
-// kernel then does not believe that a position is held, so a held position is sold. If the
-// configuration changed, the signal starts with empty windows.
+// If any spec changed, all specs, the failure echo and the cooldown are reset. The kernel then
+// considers itself flat, so an open position is sold. If the configuration changed, the signal's
+// windows are cleared.
 func ApplyBoot(s State, b *Boot) State {
 	if s.Peak <= 0 && s.Position.Qty == 0 && s.Open == nil && b.Baseline.Err == "" {
 		funds := b.Baseline.Quote
@@ -89,7 +89,7 @@ func ApplyBoot(s State, b *Boot) State {
 	}
 	s.Config, s.Specs = b.Config, specs
 	s.EverFresh = s.Position.Qty > 0
-	s.LastMedian = 0 // the market moved while nobody looked
+	s.LastMedian = 0 // a move during the downtime is not an anomaly
 	return s
 }
 
@@ -97,25 +97,26 @@ func ApplyBoot(s State, b *Boot) State {
 type Tick struct {
 	// Tick is the tick's number, from 1.
 	Tick uint64 `json:"tick"`
-	// Obs is what was observed, and Facts are what was known before the kernel ran.
+	// Obs is the observation, and Facts is what was computed from it before the kernel ran.
 	Obs   *Observation `json:"obs"`
 	Facts *Facts       `json:"facts"`
-	// Monitors are the outputs of 01 to 08. In and Out are the kernel's inputs and outputs. All are
-	// strings of 0 and 1. NoVerdict says instead which verdict is missing, and why.
+	// Monitors holds the outputs of 01 to 08. In and Out are the kernel's inputs and outputs. All
+	// are strings of 0 and 1. If a verdict is missing, they are empty and NoVerdict holds the
+	// reason.
 	Monitors  []string `json:"monitors,omitempty"`
 	In        string   `json:"in,omitempty"`
 	Out       string   `json:"out,omitempty"`
 	NoVerdict string   `json:"no_verdict,omitempty"`
-	// Disagreement: the verdict is missing because two engines gave different answers.
+	// Disagreement is true if the verdict is missing because two engines disagreed.
 	Disagreement bool `json:"disagreement,omitempty"`
 	// Health of the tick.
 	Healthy    bool       `json:"healthy"`
 	Anomalies  []Anomaly  `json:"anomalies,omitempty"`
 	Quarantine Quarantine `json:"quarantine"`
-	// Position is held at the tick. Exit says why a sell is owed.
+	// Position is the quantity held at the tick. Exit is the reason for a pending exit.
 	Position fixed.Value `json:"position"`
 	Exit     string      `json:"exit,omitempty"`
-	// Act is the intent. It leaves the process once this record is durable.
+	// Act is the intent. It is submitted once this record is durable.
 	Act    *Action `json:"act,omitempty"`
 	Cancel string  `json:"cancel,omitempty"`
 	Denied string  `json:"refused,omitempty"`
@@ -145,22 +146,22 @@ func (t *Tick) Outputs() (contract.KernelOutputs, error) {
 	return contract.ParseKernelOutputs(t.Out)
 }
 
-// Command is the body of a command record: a command of the operator or a request of a person.
+// Command is the body of a command record: an operator command or a manual request.
 type Command struct {
-	// Incident names the quarantine to release; empty if that did not change.
+	// Incident is the quarantine to release; empty if there is no new release.
 	Incident string `json:"acknowledge,omitempty"`
-	// Flatten says whether the position is to be sold, and nothing to be taken on.
+	// Flatten closes the position and blocks new entries.
 	Flatten bool `json:"flatten"`
-	// Halt says why the ticking is to end; empty if nobody ordered that.
+	// Halt is the reason for halting the daemon; empty if the command is not a halt.
 	Halt string `json:"halt,omitempty"`
-	// Release ends a halt or a sale that a person ordered.
+	// Release ends a manual halt or a manual flatten.
 	Release bool `json:"release,omitempty"`
-	// Sell: a person ordered to sell the position, and to buy nothing until a release.
+	// Sell is a manual flatten: it closes the position and blocks entries until a release.
 	Sell bool `json:"sell,omitempty"`
-	// Local: the command came from a person on the daemon's machine, not from the operator. Such a
-	// halt survives a restart.
+	// Local is true for a manual request on the daemon's machine, and false for an operator
+	// command. A manual halt survives a restart.
 	Local bool `json:"local,omitempty"`
-	// WriteOff is the part of the position that the release gives up: see writeoff.go.
+	// WriteOff is the part of the position that the release writes off: see writeoff.go.
 	WriteOff Fill `json:"write_off,omitzero"`
 }
 
@@ -182,22 +183,23 @@ func ApplyCommand(s State, c *Command) State {
 
 // Snapshot is the body of a snapshot record: the core's whole state.
 type Snapshot struct {
-	// Boot is the sequence number of the boot record in force.
+	// Boot is the sequence number of the current boot record.
 	Boot  uint64 `json:"boot"`
 	State State  `json:"state"`
 }
 
 // Shutdown is the body of a shutdown record.
 type Shutdown struct {
-	// Reason of the end, in a few words.
+	// Reason is a short description of why the daemon stopped.
 	Reason string `json:"reason"`
-	// Position is kept.
+	// Position is the quantity still held.
 	Position fixed.Value `json:"position"`
-	// Reconciling says what the venue had not answered yet, as in an Observation.
+	// Reconciling describes the orders that were still unresolved, as in Observation.
 	Reconciling string `json:"asking,omitempty"`
 }
 
-// Encode returns the body's bytes. What is decoded from them encodes to the same bytes again.
+// Encode returns the JSON encoding of a record body. Decoding and re-encoding it yields the same
+// bytes.
 func Encode(body any) ([]byte, error) {
 	switch b := body.(type) {
 	case Tick:
@@ -214,9 +216,9 @@ func Encode(body any) ([]byte, error) {
 	return plainReplacement(b), nil
 }
 
-// plainReplacement undoes one escape of encoding/json: it writes the replacement character as it
-// is. A venue or a source may send bytes that are not UTF-8, and encoding/json escapes their
-// replacement only the first time. Without this, a replay would give other bytes.
+// plainReplacement unescapes U+FFFD in the output of encoding/json. A venue or a source may send
+// invalid UTF-8, which encoding/json replaces with an escaped U+FFFD. It does not escape that
+// character when it re-encodes the decoded string, so a replay would produce different bytes.
 func plainReplacement(b []byte) []byte {
 	escaped := []byte(`\ufffd`)
 	if !bytes.Contains(b, escaped) {
@@ -230,7 +232,7 @@ func plainReplacement(b []byte) []byte {
 			out, b = append(out, "\uFFFD"...), b[len(escaped):]
 			continue
 		case b[0] == '\\':
-			n = 2 // an escaped backslash before the letters is no escape of them
+			n = 2 // skip the whole escape, so that \\ufffd is left alone
 		}
 		out, b = append(out, b[:n]...), b[n:]
 	}

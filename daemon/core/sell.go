@@ -8,42 +8,42 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the whole rule of a sell. A sell is owed when the kernel sells. It is also owed
-// if the kernel gave no verdict or is wrong: see owe. Specs can be replaced, so core enforces the
-// rows prices, health, risk and commands itself: see requiredExit. The bundled kernels sell as
-// soon as one of these is true:
+// This file holds the complete rule for selling. An exit becomes pending when the kernel sells,
+// returns no verdict or misbehaves: see requireExit. Specs are replaceable, so core itself enforces
+// the rows prices, health, risk and commands: see requiredExit. The bundled kernels sell as soon as
+// any of these is true:
 //
-//	prices    they are not fresh
-//	health    a quarantine, or an anomaly at this tick or in the last FailHoldTicks ticks
-//	strategy  it wants no position, or the built-in signal's target is reached
-//	silence   the strategy gave no answer for SilentTicks ticks; by default there is no such limit
+//	prices    are stale
+//	health    quarantine, or an anomaly now or in the last FailHoldTicks ticks
+//	strategy  its target position is flat, or the built-in signal's price target is reached
+//	silence   the strategy has not responded for SilentTicks ticks; disabled by default
 //	risk      a limit is breached, or a stop is hit
-//	commands  flatten is ordered, or the trading hours end with onStop: Flatten
-//	time      the position was held for as long as the kernel allows
+//	commands  flatten, or trading hours end with onStop: Flatten
+//	time      the kernel's maximum holding time is reached
 //
-// Once a sell is owed, each tick tries it again until nothing is held. Only these prevent it:
+// A pending exit is retried every tick until the position is flat. Only these can block it:
 //
-//   - The Lease is lost. It may also run out just before the order leaves.
-//   - The venue has not said yet what became of an earlier order. A buy that is still open there is
-//     cancelled first, and so is an expired sell.
-//   - The venue says that it holds nothing to sell. A person can then write the position off: see
+//   - The Lease is lost. It may also expire just before the order is submitted.
+//   - An earlier order is unresolved. An open buy or an expired sell is cancelled first.
+//   - The venue reports no balance to sell. The user can then write the position off: see
 //     writeoff.go.
-//   - The venue refuses the order, such as one that its Secret does not allow. If the whole
-//     position is too small for the venue, the coins stay there and are booked as sold for nothing.
-//     Uniswap also needs an allowance, and money for gas at no more than the configured price. It
+//   - The venue rejects the order, for example because its Secret does not allow it. A position
+//     below the minimum order size stays in the account as dust and is booked as sold at zero.
+//     Uniswap also needs an allowance, funds for gas, and a gas price within the configured cap. It
 //     needs the account's nonce too, so this tick must have read the account.
-//   - The market is below the sell's limit. Then the order ends without a fill. The next tick's
-//     limit follows the market only as far as enough sources confirm the fall: see exitPrice.
-//   - The daemon has ended, or is halted. A person or the operator may halt it. It also halts if it
-//     can't use its configuration, ledger or venue. If a write to the ledger failed, one last
-//     sell may still leave: the fallback exit.
+//   - The market is below the limit price, and the order ends unfilled. The next tick lowers the
+//     limit only as far as enough sources confirm the drop: see exitPrice.
+//   - The daemon has stopped or is halted. The user or the operator can halt it. It also halts if
+//     its configuration, ledger or venue is unusable. After a failed ledger write, one last sell
+//     may still be submitted: the fallback exit.
 //
-// Nothing else does: no stale price, quarantine, loss or missing verdict. The profit guard decides
-// only about the burn. After a commit that is suddenly slow, or with a thin margin of the Lease,
-// the venue may have too little time for the order. Then the next tick sends it.
+// Nothing else blocks an exit: not stale prices, a quarantine, a loss or a missing verdict. The
+// profit guard only decides whether to burn. After an unusually slow commit, or when the Lease is
+// about to expire, the order may expire before the venue executes it. The next tick then retries.
 
-// planSell returns how much may be sold now: the least of quantity, position and balance. If that
-// is 0, planSell also returns why. Records hold these words, so they can't be changed.
+// planSell returns how much can be sold now: the minimum of quantity, position and balance. If that
+// is 0, it also returns the reason. The reasons are written to the ledger, so rewording one breaks
+// replay.
 func planSell(c sellCheck) (fixed.Value, string) {
 	switch {
 	case c.Position <= 0:
@@ -63,25 +63,25 @@ func planSell(c sellCheck) (fixed.Value, string) {
 	return q, ""
 }
 
-// sellCheck is what decides how much may be sold.
+// sellCheck is the input of planSell.
 type sellCheck struct {
-	// Position is held by the ledger's fills, in base units.
+	// Position is the net of the ledger's fills, in base units.
 	Position fixed.Value
-	// Balance is what the venue holds, if BalanceKnown. Otherwise the sell is tried all the same.
+	// Balance is the account's base balance, if BalanceKnown. An unknown balance does not block the
+	// sell.
 	Balance      fixed.Value
 	BalanceKnown bool
-	// Quantity is to be sold, at most Position.
+	// Quantity is the amount to sell, at most Position.
 	Quantity fixed.Value
-	// Unresolved: there is an unresolved order, as doc.go defines it. If that is a live buy, the tick
-	// cancels it first.
+	// Unresolved is true if an order is unresolved, as defined in doc.go. If it is a live buy, the
+	// tick cancels it first.
 	Unresolved bool
-	// LeaseNotLost: the Lease is held. Its margin may be thin.
+	// LeaseNotLost is true if the Lease is held, even if it is about to expire.
 	LeaseNotLost bool
 }
 
-// sell plans an exit. A forced exit needs no fresh price, and has the emergency limit. A live order
-// of ours that is in the way is cancelled first. A sell that has not expired yet is not cancelled:
-// this tick waits for it.
+// sell plans an exit. A forced exit needs no fresh price and uses the emergency slippage. An open
+// buy or an expired sell is cancelled first. An unexpired sell is left to work.
 func (t *step) sell() {
 	s, f := t.next, &t.Facts
 	if open := s.Open; open != nil && (open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires) {
@@ -101,17 +101,17 @@ func (t *step) sell() {
 		slippage = max(slippage, t.p.EmergencySlippageBps)
 	}
 	limit, err := guard.LimitBelow(a.Reference, slippage)
-	if err != nil { // cannot be: a factor of at most 1; and a limit of 0 would still let the position out
+	if err != nil { // unreachable, since the factor is at most 1; a limit of 0 would still allow the exit
 		t.note(GuardError, "limit of a sell: "+err.Error())
 	}
 	a.Limit = limit
 	t.Action = &a
 }
 
-// exitPrice returns the price that an exit's limit is counted from. Without a quorum, the tick's
-// price is the last good one, and the market may have fallen since then. If enough fresh sources
-// say so, the lower price counts: see guard.FallenTo. With a limit of a tick's move, it is no
-// further below the last good price than that.
+// exitPrice returns the reference price for an exit's limit. Without a quorum, the tick uses the
+// last good price, and the market may have fallen since. If enough fresh sources confirm a lower
+// price, that one is used: see guard.FallenTo. If MaxMoveBps is set, the result is at most that far
+// below the last good price.
 func (t *step) exitPrice() fixed.Value {
 	price := t.Facts.Price
 	if t.Facts.Fresh.OK {
@@ -122,15 +122,15 @@ func (t *step) exitPrice() fixed.Value {
 		return price
 	}
 	if t.p.MaxMoveBps > 0 {
-		lowest, _ := guard.LimitBelow(price, min(t.p.MaxMoveBps, fixed.BpsScale)) // a part of price never fails
+		lowest, _ := guard.LimitBelow(price, min(t.p.MaxMoveBps, fixed.BpsScale)) // a fraction of price cannot overflow
 		fallen = max(fallen, lowest)
 	}
 	return min(fallen, price)
 }
 
-// requireExit notes a sell that is owed until the position is flat. The kernel's sell lasts one tick only.
-// A sell is also owed where the kernel orders none: without a verdict, or under a kernel that
-// breaks an invariant. Holding through a required exit breaks one.
+// requireExit marks an exit as pending until the position is flat, because the kernel's sell output
+// lasts only one tick. It also does so without a sell from the kernel, if there is no verdict or
+// the kernel breaks an invariant. Holding through a required exit counts as breaking one.
 func (t *step) requireExit() {
 	s := t.next
 	if s.Position.Qty <= 0 || s.Exit != "" {
@@ -149,11 +149,11 @@ func (t *step) requireExit() {
 	}
 }
 
-// failureEcho is the reason of a sell after an anomaly.
+// failureEcho is the exit reason after an anomaly.
 const failureEcho = "failure echo"
 
-// requiredExit returns why a position must be sold whatever the specs decide, or "". The risk
-// guard covers every limit and stop, including the holding time.
+// requiredExit returns why the position must be sold regardless of the specs, or "". The risk guard
+// covers every limit and stop, including the holding time.
 func (t *step) requiredExit() string {
 	f := &t.Facts
 	switch {
@@ -185,10 +185,10 @@ func (t *step) exitReason() string {
 	return "kernel"
 }
 
-// failing reports whether an anomaly is recent or a quarantine is on.
+// failing reports whether the failure echo is on or the agent is quarantined.
 func (f *Facts) failing() bool { return f.Echo || f.quarantine.Active }
 
-// exitInputs returns what spec 08 reads. entryPrice is an output of 07.
+// exitInputs returns the inputs of spec 08. entryPrice is an output of 07.
 func (f *Facts) exitInputs(s *State, o *Observation, entryPrice bool) contract.ExitInputs {
 	return contract.ExitInputs{
 		Holding: s.Kernel.Holding, AboveTarget: f.Market.AboveTarget, RiskBreached: !f.Risk.OK || o.Flatten, EntryPrice: entryPrice,

@@ -8,25 +8,25 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Decision says what a tick found, and what is to be done.
+// Decision is the result of a tick: its findings and the action to take.
 type Decision struct {
-	// Facts are what was known before the kernel ran.
+	// Facts is what was computed before the kernel ran.
 	Facts Facts
 	// Anomalies of this tick, in the order in which they were found.
 	Anomalies []Anomaly
-	// Healthy: the tick had no anomaly.
+	// Healthy is true if the tick had no anomaly.
 	Healthy bool
-	// Action is to be carried out once this tick's record is durable; nil for none.
+	// Action is submitted once this tick's record is durable; nil for none.
 	Action *Action
-	// Cancel is the ID of a live order of ours that blocks an owed exit; empty for none.
+	// Cancel is the ID of a live order that blocks a pending exit; empty for none.
 	Cancel string
-	// Denied says why the kernel's buy, an owed sell or an armed burn is not carried out; empty if
-	// nothing was refused.
+	// Denied is the reason why the kernel's buy, a pending exit or an armed burn is not submitted;
+	// empty if nothing was denied.
 	Denied string
 }
 
-// Decide takes up the specs' verdicts, and returns the state after the tick and what is to be done.
-// f must be Assess(p, &s, o), and v the specs' verdicts on f.
+// Decide evaluates the specs' verdicts, and returns the next state and the tick's decision. f must
+// be Assess(p, &s, o), and v the specs' verdicts on f.
 func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, Decision) {
 	next := s
 	next.Tick++
@@ -73,8 +73,8 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 	return next, d
 }
 
-// step is a tick in the making. It holds pointers into the frame of Decide, so a tick allocates
-// little.
+// step is the working state of one call to Decide. It points into Decide's stack frame to avoid
+// allocations.
 type step struct {
 	p            *Params
 	before, next *State
@@ -88,11 +88,11 @@ func (t *step) note(c Code, detail string) {
 	t.Anomalies = append(t.Anomalies[:len(t.Anomalies):len(t.Anomalies)], Anomaly{c, detail})
 }
 
-// verdict reports whether the specs gave their verdicts.
+// verdict reports whether all specs returned a verdict.
 func (t *step) verdict() bool { return t.v.Err == "" }
 
-// judge notes an anomaly for a missing verdict, for a cross-check that contradicts its guard, for a
-// broken invariant and for a stall.
+// judge raises an anomaly for a missing verdict, a cross-check that contradicts its guard, a broken
+// invariant or a stall.
 func (t *step) judge() {
 	if !t.verdict() {
 		code := NoVerdict
@@ -103,7 +103,7 @@ func (t *step) judge() {
 		return
 	}
 	f, said := &t.Facts, &t.v.Monitors
-	if t.before.Position.Qty > 0 && f.Price > 0 { // else there is no profit to be right or wrong about
+	if t.before.Position.Qty > 0 && f.Price > 0 { // otherwise there is no profit to check
 		t.crossCheck(contract.ProfitCrossCheck, "profit", f.Profit.OK)
 	}
 	t.crossCheck(contract.FreshnessCrossCheck, "freshness", f.Fresh.OK)
@@ -111,7 +111,7 @@ func (t *step) judge() {
 	t.crossCheck(contract.CooldownCrossCheck, "cooldown", f.Cooldown)
 	broken := zeros(contract.InvariantMonitor, said[contract.InvariantMonitor])
 	if holds := t.before.Position.Qty > 0 && t.v.Out.Holding && !t.v.Out.Sell; holds && broken == "" {
-		if why := t.requiredExit(); why != "" { // 04 sees no limits, and can be replaced too
+		if why := t.requiredExit(); why != "" { // 04 does not see the limits, and is replaceable too
 			broken = "the kernel holds a position that must be sold: " + why
 		}
 	}
@@ -156,11 +156,11 @@ func (t *step) act() {
 	}
 }
 
-// unresolved reports whether there is an unresolved order, as doc.go defines it.
+// unresolved reports whether an order is unresolved, as defined in doc.go.
 func unresolved(s *State, o *Observation) bool { return s.Open != nil || o.Reconciling != "" }
 
-// burn turns an armed burn into an action: the configured share of what the round trip realised. If
-// the round trip realised nothing, the burn is cancelled, and the record says so.
+// burn turns an armed burn into an action for the configured share of the trade's realized PnL. If
+// that share is not positive, the burn is cancelled and the reason is recorded.
 func (t *step) burn() {
 	if t.o.Lease == LeaseLost {
 		t.Denied = "burn: the Lease is lost"

@@ -7,65 +7,67 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
-// Want is what a strategy wants.
+// Want is a strategy's target position.
 type Want string
 
-// What a strategy may want.
+// Target positions.
 const (
 	// Long: hold a position.
 	Long Want = "long"
-	// Flat: hold none.
+	// Flat: hold no position.
 	Flat Want = "flat"
-	// Keep: no wish. It is an answer, and no silence.
+	// Keep: no change. It counts as a response, not as silence.
 	Keep Want = "keep"
 )
 
-// Proposal is what a strategy of the user's own said. It says what is wanted, never what to do: the
-// specs decide.
+// Proposal is a signal from a user strategy. It is a target position, never an order: the specs
+// decide whether to trade.
 type Proposal struct {
 	// Want is empty if there is no proposal.
 	Want Want `json:"want,omitempty"`
-	// ID names a pushed proposal, and is empty for an answer. The same ID again is the same proposal.
+	// ID identifies a pushed proposal and is its idempotency key. It is empty in a response.
 	ID string `json:"id,omitempty"`
 	// Why is the strategy's own reason.
 	Why string `json:"why,omitempty"`
 	// AgeMS is the time between the proposal's arrival and the tick, in milliseconds.
 	AgeMS int64 `json:"age,omitzero"`
-	// Missing says why there is no proposal, although the strategy was asked.
+	// Missing is the reason why a request to the strategy produced no proposal.
 	Missing string `json:"missing,omitempty"`
 }
 
-// StrategyParams are the settings of a strategy of the user's own.
+// StrategyParams configures a user strategy.
 type StrategyParams struct {
-	// Kind says how the strategy is asked, such as http. Empty means the built-in signal.
+	// Kind is the strategy's transport, such as http. Empty means the built-in signal.
 	Kind string `json:"kind,omitempty"`
-	// SilentTicks without an answer after which a held position is sold; 0: never.
+	// SilentTicks is the number of consecutive missed responses after which an open position is
+	// sold; 0 for never.
 	SilentTicks uint64 `json:"silent_ticks,omitzero"`
 }
 
-// StrategyState is what core remembers of the strategy.
+// StrategyState is the state that core keeps for a user strategy.
 type StrategyState struct {
-	// Seen are the IDs of recent pushed proposals, the oldest first.
+	// Seen holds the IDs of recently pushed proposals, oldest first.
 	Seen []string `json:"seen,omitempty"`
-	// Silent counts the questions in a row that had no answer.
+	// Silent counts consecutive requests without a response.
 	Silent uint64 `json:"silent,omitzero"`
-	// Stopped: a stop was hit, and the strategy has not let go of its wish since then.
+	// Stopped is true if a stop was hit and the strategy's target has not changed since.
 	Stopped bool `json:"stopped,omitempty"`
-	// Leaving: the last wish that was pushed is flat, and something is held or may still be bought.
+	// Leaving is true if the last pushed target is flat, and a position is open or an order could
+	// still open one.
 	Leaving bool `json:"leaving,omitempty"`
 }
 
-// IsZero reports whether nothing is remembered. Records then leave it out.
+// IsZero reports whether the state is empty, in which case records omit it.
 func (s StrategyState) IsZero() bool {
 	return len(s.Seen) == 0 && s.Silent == 0 && !s.Stopped && !s.Leaving
 }
 
-// maxSeen is how many IDs of proposals are remembered.
+// maxSeen is the number of proposal IDs kept for deduplication.
 const maxSeen = 256
 
-// propose turns the strategy's proposals into market bits. A wish to buy sets the bits that let the
-// specs enter. A wish to hold nothing sets the bit that lets the kernel leave. So no proposal can
-// pass freshness, cooldown, risk, quarantine, funds, nonce or Lease.
+// propose translates the strategy's proposals into market bits. Long sets the bits that let the
+// specs enter, and Flat sets the bit that makes the kernel exit. A proposal therefore cannot bypass
+// the freshness, cooldown, risk, quarantine, funds, nonce or Lease checks.
 func (f *Facts) propose(p *Params, s *State, o *Observation) {
 	f.strategy = s.Strategy
 	if len(o.Pushed) > 0 {
@@ -73,7 +75,8 @@ func (f *Facts) propose(p *Params, s *State, o *Observation) {
 	} else {
 		f.Want, f.WantWhy = f.strategy.applyResponse(p, o.Proposal)
 	}
-	// A pushed flat comes once. So it counts until nothing is held, and no order could still buy.
+	// A pushed flat arrives only once, so it stays in effect until the position is flat and no
+	// order could still buy.
 	f.strategy.Leaving = f.strategy.Leaving && (s.Position.Qty > 0 || unresolved(s, o))
 	if f.Want == Keep && f.strategy.Leaving {
 		f.Want, f.WantWhy = Flat, "the last wish that was pushed is flat"
@@ -88,13 +91,12 @@ func (f *Facts) propose(p *Params, s *State, o *Observation) {
 	f.Market = signal.Bits{Warm: true, BelowBand: enter, VolumeHigh: enter, TrendUp: enter, AboveTarget: f.Want == Flat && s.Position.Qty > 0}
 }
 
-// applyResponse takes up the answer to a question. It returns what the answer counts as, and why that is
-// not what it says.
+// applyResponse applies the strategy's response. It returns the effective target, and the reason if
+// that differs from the response.
 func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why string) {
 	if got != nil && got.Missing == "" {
 		s.Silent = 0
-		// After a stop, an eager strategy would buy back at the next tick. It must first want something
-		// else.
+		// Without this, a strategy that stays long would re-enter on the tick after a stop.
 		s.Stopped = s.Stopped && got.Want == Long
 		return got.Want, ""
 	}
@@ -107,12 +109,12 @@ func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why 
 	return Keep, ""
 }
 
-// choose takes up the proposals that were pushed between two ticks, the oldest first. It returns
-// what they count as, why that is not what they say, and the ID of the one that counts. A flat
-// beats all others, and otherwise the newest counts. An ID that was taken up before does not count.
+// choose applies the proposals pushed since the last tick, oldest first. It returns the effective
+// target, the reason if that differs from the proposals, and the ID of the winning proposal. Flat
+// takes precedence; otherwise the newest wins. Duplicate IDs are ignored.
 func (s *StrategyState) choose(pushed []Proposal) (want Want, why, id string) {
 	s.Silent = 0
-	s.Seen = slices.Clone(s.Seen) // the state before the tick keeps its own
+	s.Seen = slices.Clone(s.Seen) // do not mutate the previous state
 	for i := range pushed {
 		each := &pushed[i]
 		if slices.Contains(s.Seen, each.ID) {
@@ -127,7 +129,7 @@ func (s *StrategyState) choose(pushed []Proposal) (want Want, why, id string) {
 	if id == "" {
 		return Keep, "proposal " + pushed[0].ID + " was taken up before", ""
 	}
-	s.Stopped = false // a new ID is a new wish
+	s.Stopped = false // a new ID is a new signal
 	if want != Keep {
 		s.Leaving = want == Flat
 	}

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// Why says in one sentence what was wanted at a tick, and what left the daemon or why nothing did.
-// It needs the tick's record alone.
+// Why explains the tick in one sentence: the signal, and either the order or the reason for none.
+// It uses only the tick's record.
 func (t *Tick) Why() string {
 	return fmt.Sprintf("tick %d: %s; %s", t.Tick, t.describeTarget(), t.result())
 }
 
-// describeTarget says what the strategy or the built-in signal wanted.
+// describeTarget describes the target of the strategy or the built-in signal.
 func (t *Tick) describeTarget() string {
 	got, pushed := t.Obs.Proposal, t.Obs.Pushed
 	if i := slices.IndexFunc(pushed, func(p Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
@@ -67,7 +67,7 @@ func (t *Tick) describeSignal() string {
 	return "the signal did not want to buy, because " + strings.Join(missing, " and ")
 }
 
-// result says what left the daemon, or why nothing did.
+// result describes the tick's order, or why there was none.
 func (t *Tick) result() string {
 	switch a := t.Act; {
 	case a != nil && a.Side == Buy:
@@ -89,7 +89,8 @@ func (t *Tick) result() string {
 	return "nothing is held"
 }
 
-// withCause adds to a sell for the failure echo which anomaly caused it, if the tick knows that.
+// withCause extends a failure echo exit reason with the anomaly that caused it, if the record has
+// it.
 func (t *Tick) withCause(reason string) string {
 	switch {
 	case reason != failureEcho:
@@ -102,8 +103,8 @@ func (t *Tick) withCause(reason string) string {
 	return reason
 }
 
-// blocked says what kept the specs from a buy. If nobody wanted one, it says only what would block
-// a buy for long, such as a breached limit.
+// blocked returns what prevented a buy. Without a buy signal, it reports only long-lasting
+// obstacles, such as a breached limit.
 func (t *Tick) blocked() string {
 	f := t.Facts
 	if t.NoVerdict != "" {

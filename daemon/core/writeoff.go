@@ -1,25 +1,25 @@
 package core
 
-// This file holds the whole rule of a position that the account no longer has. A person may have
-// sold it at the exchange, or withdrawn it. The daemon can never sell it then.
+// This file holds the complete rule for a position that is missing from the account, for example
+// because the user sold or withdrew it at the exchange. The daemon can never sell such a position.
 //
-//  1. The account holds less than the position. That is the anomaly BalanceLow, so a sell is owed.
-//     It sells what is there.
-//  2. If coins stay missing for GoneAfterMS, the anomaly is PositionGone. Its quarantine has an
-//     incident of its own, which waits for a person. Coins that come back are sold. Coins that
-//     another order holds are not missing.
-//  3. A release that names this incident writes off the coins that are missing at that moment. A
-//     command record says so. No other release writes anything off.
+//  1. The account holds less than the position. That raises BalanceLow, so an exit becomes pending
+//     and sells the available balance.
+//  2. Coins that stay missing for GoneAfterMS raise PositionGone, which starts a new incident that
+//     requires a manual release. Coins that reappear are sold. Coins reserved by another order do
+//     not count as missing.
+//  3. A release that names this incident writes off whatever is missing at that moment, in a
+//     command record. No other release writes anything off.
 //
-// The daemon does not know what the coins brought. They are booked as sold at the last good price,
-// but at no more than they were bought for. Nothing is burned for that round trip.
+// The actual proceeds are unknown, so the coins are booked as sold at the last good price, capped
+// at the entry price. Nothing is burned for that trade.
 
-// GoneAfterMS is for how many milliseconds coins must be missing until a person is asked. A venue
-// may show a buy in its balances only some seconds later.
+// GoneAfterMS is how long coins must be missing before PositionGone is raised, in milliseconds. A
+// venue's balances can lag a buy by several seconds.
 const GoneAfterMS = 60_000
 
-// Missing returns the part of the position that must be sold and is not in the account, as it would
-// be written off. It returns zero if nothing is missing, or if that is not known.
+// Missing returns the part of a pending exit that is not in the account, as the fill that would
+// write it off. It returns the zero Fill if nothing is missing, or if that is unknown.
 func Missing(s *State, o *Observation) Fill {
 	there, err := o.Account.Base.Add(o.Account.Held)
 	if s.Exit == "" || unresolved(s, o) || o.Account.Err != "" || err != nil || there >= s.Position.Qty {
@@ -28,13 +28,13 @@ func Missing(s *State, o *Observation) Fill {
 	return Fill{Qty: s.Position.Qty - max(there, 0), Price: min(s.LastPrice, s.Position.Entry)}
 }
 
-// WrittenOffBy reports whether the release of an incident writes off what is missing.
+// WrittenOffBy reports whether releasing incident writes off the missing coins.
 func (q *Quarantine) WrittenOffBy(incident string) bool {
 	return q.Reason == PositionGone && q.Incident == incident
 }
 
-// writeOff returns the state without the missing coins. It returns s as it is if they do not fit
-// the position.
+// writeOff returns the state with the missing coins written off. It returns s unchanged if the fill
+// is invalid for the position.
 func (s State) writeOff(missing Fill) State {
 	next := s
 	if err := next.fill(Sell, missing); err != nil {

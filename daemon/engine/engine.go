@@ -1,10 +1,10 @@
-// Package engine runs the nine specs of a tick. Each runs in the engine that the configuration asks
-// for: the embedded one, the user's Tau binary, or both side by side.
+// Package engine runs the nine specs of a tick, each in the configured engine: the embedded one,
+// the user's Tau binary, or both in shadow mode.
 //
-// A Set serves one caller at a time. If a tick lacks a verdict, no spec counts as having seen the
-// tick. The engines that took the step are then set back.
+// A tick is atomic: if any verdict is missing, the engines that already stepped are rolled back. A
+// Set is not safe for concurrent use.
 //
-// A Tau binary that does not start is no error: the Set gives no verdicts, and keeps trying.
+// A Tau binary that fails to start is not an error. The Set returns no verdicts and keeps retrying.
 package engine
 
 import (
@@ -20,8 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
-// Set holds the specs of a tick in their engines, in the order of package contract. It implements
-// core.Specs.
+// Set holds the specs of a tick in their engines, in contract order. It implements core.Specs.
 type Set struct {
 	engines  [contract.Count]tau.Engine
 	initial  core.Words
@@ -29,7 +28,7 @@ type Set struct {
 	monitors [contract.Supporting]*contract.Binding
 	kernel   *contract.KernelBinding
 	in, out  [contract.Count][]uint64
-	tables   [contract.Count]*table // nil for a spec that is asked every time
+	tables   [contract.Count]*table // nil for a spec that is not memoized
 	stepped  [contract.Count]bool
 	ctx      context.Context
 
@@ -38,8 +37,8 @@ type Set struct {
 	sessions []*process.Session // the processes behind engines
 }
 
-// New makes a Set of engines in the order of package contract. It refuses an engine whose spec
-// lacks a stream. The Set closes the engines, also after an error.
+// New returns a Set of engines given in contract order. It fails if a spec lacks a required stream.
+// The Set owns the engines, and they are closed on error too.
 func New(engines [contract.Count]tau.Engine) (*Set, error) {
 	s := &Set{engines: engines}
 	var errs []error
@@ -94,8 +93,7 @@ func Embedded(set [contract.Count]core.Spec) (*Set, error) {
 	return New(engines)
 }
 
-// Info returns what the kernel's engine says of itself. Until the Tau binary has started, the
-// engine is "none".
+// Info describes the kernel's engine. Until the Tau binary has started, the engine is "none".
 func (s *Set) Info() tau.Info {
 	info := s.engines[contract.Kernel].Info()
 	if s.launch != nil {
@@ -143,9 +141,9 @@ func (s *Set) restore(i int, words core.Words) error {
 	return s.engines[i].Restore(w)
 }
 
-// Consult asks the specs about a tick, under the context's deadline. If a verdict is missing,
-// Consult sets the engines back that took the step. That restarts their processes, so no spec is
-// asked unless all are ready.
+// Consult runs the specs for one tick within ctx's deadline. If a verdict is missing, it rolls back
+// the engines that stepped. A rollback restarts their processes, so no spec is stepped unless all
+// are ready.
 func (s *Set) Consult(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
 	if err := s.ready(ctx); err != nil {
 		return core.Verdicts{Err: err.Error()}

@@ -7,9 +7,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// Remember makes the set answer from memory what its specs were asked before in the same state. It
-// is for a backtest, which asks the same few questions for hundreds of thousands of ticks. A spec
-// that reads numbers, or runs outside this process, is asked every time.
+// Remember enables memoization of spec steps by state and inputs. It is meant for backtests, which
+// repeat the same few steps for hundreds of thousands of ticks. Specs that read numbers or run in
+// another process are not memoized.
 func (s *Set) Remember() {
 	for i, e := range s.engines {
 		if _, embedded := e.(*tau.Embedded); embedded && readsOnlyBits(e.Info()) {
@@ -28,7 +28,7 @@ func readsOnlyBits(info tau.Info) bool {
 	return len(info.Inputs) <= 64
 }
 
-// table holds the answers of one spec, by state and inputs.
+// table caches the steps of one spec, by state and inputs.
 type table struct {
 	at     *place
 	places map[string]*place // by their words
@@ -40,14 +40,14 @@ type place struct {
 	answers map[uint64]answer
 }
 
-// answer is what a spec says to a row of inputs, and where it goes.
+// answer is the result of a step: a spec's outputs and its next state.
 type answer struct {
 	bits   contract.Bits          // of a supporting spec
 	kernel contract.KernelOutputs // of the kernel
 	next   *place
 }
 
-// move goes to the state with these words. It keeps them.
+// move sets the current state to the one with these words. It retains them.
 func (t *table) move(words []uint64) {
 	key := fmt.Sprint(words)
 	t.at = t.places[key]
@@ -57,7 +57,7 @@ func (t *table) move(words []uint64) {
 	}
 }
 
-// recall returns the answer of spec i to a row of inputs. It calls ask if there is none yet.
+// recall returns the result of spec i for a row of inputs, calling ask on a cache miss.
 func (s *Set) recall(i int, row uint64, ask func() (answer, error)) (answer, error) {
 	t := s.tables[i]
 	a, known := t.at.answers[row]

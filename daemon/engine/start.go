@@ -19,13 +19,13 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
-// Start returns a Set that runs the specs in the engines that the configuration asks for, from the
-// recovered state. With engine type "auto" the Tau binary is used where it exists. Its processes
-// live until Close. Their folders are made in runDir, which Start empties first.
+// Start returns a Set that runs the specs in the configured engines, starting from the recovered
+// state. With engine type "auto", the Tau binary is used if it exists. Its processes run until
+// Close, in folders under runDir, which Start empties first.
 //
-// Start waits for the first attempt to start the binary, for at most the start deadline. It does
-// not wait if an exit is pending. If the binary is not running by then, the attempts go on in the
-// background: see [Set.Adopt].
+// Start waits for the first attempt to start the binary, up to the start deadline, unless an exit
+// is pending. If the binary is not running by then, it is retried in the background: see
+// [Set.Adopt].
 func Start(
 	ctx context.Context, c *config.Config, set [contract.Count]core.Spec, recovered *core.State, runDir string, log *slog.Logger,
 ) (*Set, error) {
@@ -64,8 +64,8 @@ func Start(
 	return s, nil
 }
 
-// Check returns an error if the configuration needs the Tau binary and that is missing. Start does
-// not, because a daemon without its binary must still run to sell its position.
+// Check returns an error if the configuration requires the Tau binary and it is missing. Start
+// tolerates that, because a daemon without its binary must still run to sell its position.
 func Check(c *config.Config) error {
 	if c.Engine.Type != config.EngineTau && c.Engine.Type != config.EngineBoth {
 		return nil
@@ -102,13 +102,14 @@ func (s *Set) Adopt() bool {
 	}
 }
 
-// Restarting reports whether a process is being replaced, and no attempt at that has failed yet.
+// Restarting reports whether a process is being restarted and no attempt has failed yet.
 func (s *Set) Restarting() bool {
 	return slices.ContainsFunc(s.sessions, (*process.Session).Restarting)
 }
 
-// ready returns nil if every spec can be asked. It waits for restarts for half of the time left.
-// The rest is for the answers: a process that misses the deadline is restarted again.
+// ready returns nil if every spec can be stepped. It waits for restarts for up to half of the
+// remaining time. The other half is for the steps, because a process that misses the deadline is
+// restarted again.
 func (s *Set) ready(ctx context.Context) error {
 	if s.launch != nil {
 		return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure())
@@ -172,14 +173,14 @@ func (l *launch) failure() error {
 	return l.err
 }
 
-// abandon ends the attempts, and the processes of one that succeeded.
+// abandon cancels the retries, and stops the processes of an attempt that succeeded.
 func (l *launch) abandon() error {
 	l.cancel()
 	<-l.done
 	return closeAll(l.engines)
 }
 
-// binary starts specs in the user's Tau binary, with the embedded engine beside it if both is set.
+// binary starts specs in the user's Tau binary. If both is set, the embedded engine shadows it.
 type binary struct {
 	both       bool
 	kernelOnly bool
@@ -191,8 +192,8 @@ type binary struct {
 // startAll starts all specs or none. It returns only the first error: most causes, such as a
 // missing library, are the same for every spec.
 func (b binary) startAll(ctx context.Context) (r running, err error) {
-	// A daemon that was killed may have left files here. No other one runs: we hold the ledger's
-	// lock.
+	// Remove files left by a killed daemon. We hold the ledger's lock, so no other daemon is
+	// running.
 	if err := os.RemoveAll(b.options.RunDir); err != nil {
 		return r, err
 	}

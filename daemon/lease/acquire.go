@@ -15,40 +15,42 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Options of Acquire. API, PodUID, BootID, Duration and ReportInterval are required.
+// Options configures Acquire. API, PodUID, BootID, Duration and ReportInterval are required.
 type Options struct {
 	API API
-	// PodUID, from the downward API, and BootID, from NewBootID, make the holder's identity.
+	// PodUID, from the downward API, and BootID, from NewBootID, form the holder identity.
 	PodUID, BootID string
 	// Duration of the lease, from 1 s to MaxDuration.
 	Duration time.Duration
-	// ReportInterval between two reports that nobody waits for, at least 1 s.
+	// ReportInterval is the time between non-urgent reports, at least 1 s.
 	ReportInterval time.Duration
 
-	// LedgerLocked: this process holds the ledger's lock, or had it and found the ledger damaged.
+	// LedgerLocked is true if this process holds the ledger's lock, or held it and found the ledger
+	// corrupt.
 	LedgerLocked bool
-	// LedgerEpoch is the highest epoch that the ledger knows.
+	// LedgerEpoch is the highest epoch in the ledger.
 	LedgerEpoch int64
 	// OtherDuration is the lease duration in the ledger's last boot record. It is MaxDuration if
 	// the configuration or the ledger can't be read.
 	OtherDuration time.Duration
-	// OnlyReports: this process will never act, and holds the Lease to report why. It gives way to
-	// whoever else writes to the Lease.
+	// OnlyReports is true if this process will never trade, and holds the Lease only to report why.
+	// It yields to any other writer of the Lease.
 	OnlyReports bool
 
-	// Attest signs the ledger head of a report that is about to be sent. It proves that the head
-	// continues the first from records; 0: no proof. Attest may run beside the loop, and has half a
-	// second. If Attest is nil, reports are sent as they are.
+	// Attest signs the ledger head of an outgoing report, and adds a consistency proof from ledger
+	// size from; 0 means no proof. It may run concurrently with the loop, and times out after half
+	// a second. If it is nil, reports are sent unsigned.
 	Attest func(r *v1alpha1.Report, from int64) error
-	// Clock is one that goes on during a suspend: Boottime if nil.
+	// Clock must keep running during a suspend. Nil means Boottime.
 	Clock func() time.Duration
-	// Log of what happens to the Lease. The zero Logger discards.
+	// Log receives Lease events. The zero Logger discards them.
 	Log logr.Logger
-	// Waiting, if set, is told why the Lease was not taken yet, whenever the reason changes.
+	// Waiting, if set, is called with the reason why the Lease has not been acquired, whenever that
+	// reason changes.
 	Waiting func(why string)
 }
 
-// NewBootID returns a random name for one start of the daemon: 16 hex digits.
+// NewBootID returns a random ID for one start of the daemon: 16 hex digits.
 func NewBootID() string {
 	var b [8]byte
 	rand.Read(b[:]) // never fails: crypto/rand ends the process instead
@@ -56,34 +58,35 @@ func NewBootID() string {
 }
 
 const (
-	// pollInterval is the time between two looks at a Lease that can't be taken yet.
+	// pollInterval is how often a Lease that cannot be acquired yet is reread.
 	pollInterval = time.Second
-	// yieldAfter is the time without a Lease in reach after which Acquire gives up.
+	// yieldAfter is how long the Lease may be unreachable before Acquire gives up.
 	yieldAfter = 10 * time.Second
-	// maxWatchPause is the longest time between two tries of a watch that fails. Without the watch,
-	// commands arrive with the next renewal.
+	// maxWatchPause caps the backoff of a failing watch. Without the watch, commands arrive with
+	// the next renewal.
 	maxWatchPause = 30 * time.Second
 	// minGap is the shortest time between two writes to the Lease.
 	minGap = time.Second
 )
 
-// requestTimeout leaves time for several tries between a renewal's due time, a third of the
+// requestTimeout leaves room for several attempts between a renewal's due time, at a third of the
 // duration, and the deadline.
 func requestTimeout(duration time.Duration) time.Duration {
 	return min(max(duration/6, time.Second), 5*time.Second)
 }
 
-// ErrUnreachable is wrapped by the error of Acquire if there was no Lease in reach for 10 s.
+// ErrUnreachable is wrapped by Acquire's error if the Lease was unreachable for 10 s.
 var ErrUnreachable = errors.New("the Lease is out of reach")
 
-// Acquire waits for the Lease and takes it. What it waits for is told to Options.Waiting.
+// Acquire blocks until it holds the Lease, reporting what it waits for to Options.Waiting.
 //
-// Acquire fails with ErrUnreachable if for 10 s the API did not answer, or had no Lease with an
-// owner. The caller must then close its ledger: another daemon may wait for the ledger's lock and
-// reach the Lease. A process that only reports has no use for the ledger, and goes on waiting.
+// It fails with ErrUnreachable if for 10 s the API server did not respond, or had no Lease with an
+// owner. The caller must then close its ledger, because another daemon that can reach the Lease may
+// be waiting for the ledger's lock. A report-only process does not use the ledger, and keeps
+// waiting.
 //
-// ctx bounds the taking alone. The tenure lasts until Release or its loss, so that a process that
-// is told to end can still settle its orders.
+// ctx bounds only the acquisition. Leadership lasts until Release or until the Lease is lost, so
+// that a process that is shutting down can still settle its orders.
 func Acquire(ctx context.Context, o Options) (*Held, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -128,17 +131,17 @@ func (o *Options) complete() error {
 	return nil
 }
 
-// acquisition is what Acquire remembers between two looks at the Lease.
+// acquisition is Acquire's state between polls.
 type acquisition struct {
 	Options
 	me      self
-	reached time.Duration // when a Lease that could be taken was last in reach
+	reached time.Duration // when a Lease with an owner was last reachable
 	version string        // resourceVersion that was seen last
 	seen    time.Duration // when that version was seen first
-	said    string        // why the Lease was not taken yet
+	said    string        // the last reported reason for waiting
 }
 
-// say tells why the Lease was not taken yet, once for each reason.
+// say reports why the Lease has not been acquired, if the reason has changed.
 func (a *acquisition) say(why string) {
 	if why == a.said {
 		return
@@ -150,7 +153,7 @@ func (a *acquisition) say(why string) {
 	}
 }
 
-// try looks at the Lease once, and takes it if it may. Otherwise try returns when to look again.
+// try reads the Lease once and acquires it if allowed. Otherwise it returns when to retry.
 func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	requestCtx, cancel := context.WithTimeout(ctx, requestTimeout(a.Duration))
 	defer cancel()
@@ -160,7 +163,7 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	case apierrors.IsNotFound(err):
 		a.say("the Lease does not exist yet: the operator makes it")
 		return nil, pollInterval
-	case err != nil && ctx.Err() != nil: // the caller waits no longer
+	case err != nil && ctx.Err() != nil: // cancelled by the caller
 		return nil, 0
 	case err != nil:
 		a.say(fmt.Sprintf("the Lease can't be read: %v", err))
@@ -201,5 +204,5 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	}
 	a.Log.Info("Lease taken", "lease", l.Namespace+"/"+l.Name, "epoch", me.epoch, "from", deref(l.Spec.HolderIdentity), "duration",
 		a.Duration.String())
-	return newHeld(a.Options, me, stored, sent), 0 //nolint:contextcheck // the tenure outlives the taking: see Acquire
+	return newHeld(a.Options, me, stored, sent), 0 //nolint:contextcheck // leadership outlives ctx: see Acquire
 }

@@ -11,12 +11,11 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// attestTime bounds the signing of a report, so that a disk that hangs does not hold up the
-// renewal.
+// attestTime is the timeout for signing a report, so that a hung disk does not delay the renewal.
 const attestTime = 500 * time.Millisecond
 
-// WitnessedOn returns the ledger head that the operator says it has witnessed. It returns the zero
-// value if the operator says nothing.
+// WitnessedOn returns the ledger head that the operator has witnessed, according to the Lease. It
+// returns the zero value if there is none.
 func WitnessedOn(l *coordinationv1.Lease) (w v1alpha1.Witnessed, err error) {
 	s, ok := l.Annotations[v1alpha1.AnnotationWitnessed]
 	if !ok {
@@ -29,10 +28,10 @@ func WitnessedOn(l *coordinationv1.Lease) (w v1alpha1.Witnessed, err error) {
 	return w, nil
 }
 
-// provenFrom returns the ledger size from which the next report must be proven, or 0 if none is
-// known. That is the size that the operator asks for, or else the size in the report on the Lease,
-// which the operator has seen. l must be the Lease that the report is written to: the API then
-// refuses the write if the operator asked for another size meanwhile.
+// provenFrom returns the ledger size from which the next consistency proof must start, or 0 if none
+// is known. That is the size that the operator requests, or else the size in the report on the
+// Lease, which the operator has seen. l must be the Lease that the report is written to, so that
+// the write conflicts if the operator has requested another size meanwhile.
 func provenFrom(l *coordinationv1.Lease) int64 {
 	if w, err := WitnessedOn(l); err == nil && w.Size > 0 {
 		return w.Size
@@ -46,8 +45,9 @@ func provenFrom(l *coordinationv1.Lease) int64 {
 
 var errAttesting = errors.New("the signing of an earlier report has not ended")
 
-// attested returns the report, signed and proven from a size. If it can't be signed, attested
-// returns it as it is, and the operator believes all of it but the ledger's head.
+// attested returns the report with a signature and a consistency proof from the given size. If
+// signing fails, it returns the report unchanged, and the operator accepts all of it except the
+// ledger head.
 func (h *Held) attested(r v1alpha1.Report, from int64) v1alpha1.Report {
 	if h.o.Attest == nil || r.Ledger == nil {
 		return r
@@ -77,7 +77,8 @@ func (h *Held) attested(r v1alpha1.Report, from int64) v1alpha1.Report {
 	return r
 }
 
-// asked reports whether the operator waits for a proof from another size than the last report had.
+// asked reports whether the operator is waiting for a proof from a different size than the last
+// report used.
 func (h *Held) asked() bool {
 	w, err := WitnessedOn(h.latest)
 	return err == nil && w.Size > 0 && w.Size != h.provenFrom

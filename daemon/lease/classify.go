@@ -14,77 +14,80 @@ import (
 )
 
 const (
-	// MaxDuration is the longest lease duration that a configuration may ask for. So no daemon acts
-	// for longer than MaxDuration after its last renewal, and no other duration is believed.
+	// MaxDuration is the maximum configurable lease duration. No daemon acts for longer than this
+	// after its last renewal, so longer durations on a Lease are capped.
 	MaxDuration = 10 * time.Minute
-	// exchangeSkew is how far the clock of an exchange may be behind: it accepts orders for so long
-	// after their deadline.
+	// exchangeSkew is how far an exchange's clock may lag, and so how long after its deadline it
+	// may still accept an order.
 	exchangeSkew = 2 * time.Second
-	// maxEpoch is the highest epoch on a Lease that is believed: a JSON number is exact up to here.
-	// A daemon that began once a second would need 285 million years to get there.
+	// maxEpoch is the highest epoch accepted from a Lease, and the limit of exact integers in JSON.
+	// A daemon that restarted every second would need 285 million years to reach it.
 	maxEpoch = 1 << 53
 )
 
-// self is the process that looks at the Lease.
+// self describes this process as a candidate for the Lease.
 type self struct {
 	podUID, bootID string
-	// duration of the lease that this process takes.
+	// duration is this process's lease duration.
 	duration time.Duration
-	// epoch that this process took; 0 before it took one.
+	// epoch is this process's fencing token; 0 before it has claimed one.
 	epoch int64
 
-	// ledgerLocked: this process holds the ledger's lock, so no earlier process of this pod lives.
+	// ledgerLocked is true if this process holds the ledger's lock, which proves that no earlier
+	// process of this pod is alive.
 	ledgerLocked bool
-	// ledgerEpoch is the highest epoch that the ledger knows.
+	// ledgerEpoch is the highest epoch in the ledger.
 	ledgerEpoch int64
-	// otherDuration is the longest lease duration that is known of an earlier daemon.
+	// otherDuration is the longest known lease duration of a previous daemon.
 	otherDuration time.Duration
-	// onlyReports: this process never acts. It holds the Lease to say why.
+	// onlyReports is true if this process never trades, and holds the Lease only to report why.
 	onlyReports bool
 }
 
 // holder returns the identity that this process writes into the Lease.
 func (s *self) holder() string { return s.podUID + "/" + s.bootID }
 
-// outcome is what a look at the Lease comes to.
+// outcome is the classification of an observed Lease.
 type outcome int
 
 const (
-	// leaseReleased: the last holder gave the Lease back. Take it at once.
+	// leaseReleased: the last holder released the Lease. Acquire it immediately.
 	leaseReleased outcome = iota + 1
-	// leaseInherited: an earlier process of this pod held the Lease, and is dead. Take it at once.
+	// leaseInherited: an earlier process of this pod held the Lease and is dead. Acquire it
+	// immediately.
 	leaseInherited
-	// leaseMine: this process took the Lease before, and the answer was lost. Take it again.
+	// leaseMine: this process already acquired the Lease, but the response was lost. Acquire it
+	// again.
 	leaseMine
-	// leaseSilent: the Lease was unchanged for longer than any holder may act. Take it.
+	// leaseSilent: the Lease has been unchanged for longer than any holder may act. Acquire it.
 	leaseSilent
 	// leaseContested: another daemon may still act. Wait.
 	leaseContested
-	// leaseOrphaned: the Lease has no owner, so no resource asks for a daemon. Neither take it nor
-	// renew it.
+	// leaseOrphaned: the Lease has no owner, so no resource needs a daemon. Do not acquire or renew
+	// it.
 	leaseOrphaned
-	// leaseHeld: this process may act until its deadline. Renew the Lease, whatever it says.
+	// leaseHeld: this process may act until its deadline. Renew the Lease, regardless of its
+	// contents.
 	leaseHeld
-	// leasePreempted: this process only reports, and another one wrote to the Lease. Give way.
+	// leasePreempted: this process only reports, and another one wrote to the Lease. Yield.
 	leasePreempted
 )
 
-// decision is an outcome with what follows from it.
+// decision is an outcome with its details.
 type decision struct {
 	outcome outcome
-	// after says, for leaseContested, how much longer the Lease must stay unchanged.
+	// after is, for leaseContested, how much longer the Lease must stay unchanged.
 	after time.Duration
 	// why is a sentence for the log and for /readyz.
 	why string
 }
 
-// classify decides what a process does with the Lease. Its outcomes are listed above, and nothing
-// else lets a process take the Lease. Two processes that both took it would trade one account at
-// the same time.
+// classify decides what a process does with the Lease. The outcomes above are the only ways to
+// acquire it. A mistake here is a split brain: two processes trading one account at the same time.
 //
-// seen is when this process received the first answer that showed the Lease as it is, now is the
-// present time of the same clock. The time of the question would not do for seen: the holder may
-// have renewed the Lease between the question and its answer.
+// seen is when this process received the first response that showed the current version of the
+// Lease, and now is the current time on the same clock. The time of the request would be unsafe as
+// seen, because the holder may have renewed the Lease between request and response.
 func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decision {
 	if len(l.OwnerReferences) == 0 {
 		return decision{outcome: leaseOrphaned,
@@ -106,8 +109,9 @@ func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decisi
 		return decision{outcome: leaseInherited}
 	}
 
-	// A holder counts its time from before it sent the last renewal, and this process from after it
-	// saw that renewal. So the wait is long enough if their clocks differ by less than a tenth.
+	// The holder counts from before it sent its last renewal, and this process from after it saw
+	// that renewal. The wait is therefore long enough if their clock rates differ by less than 10
+	// %.
 	silence := me.silence(l)
 	if left := silence - (now - seen); left > 0 {
 		return decision{outcome: leaseContested, after: left, why: fmt.Sprintf(
@@ -117,9 +121,9 @@ func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decisi
 	return decision{outcome: leaseSilent}
 }
 
-// silence returns for how long the Lease must stay unchanged before this process takes it. Somebody
-// may have edited the duration on the Lease, so a shorter one than known otherwise does not count,
-// nor does one above MaxDuration.
+// silence returns how long the Lease must stay unchanged before this process acquires it. The
+// duration on the Lease may have been edited, so it is used only if it exceeds the durations known
+// otherwise, and is capped at MaxDuration.
 func (s *self) silence(l *coordinationv1.Lease) time.Duration {
 	written := time.Duration(deref(l.Spec.LeaseDurationSeconds)) * time.Second
 	longest := max(s.duration, s.otherDuration, min(written, MaxDuration))
@@ -141,16 +145,16 @@ func released(l *coordinationv1.Lease) bool {
 	return ok && epoch == epochOf(l)
 }
 
-// number returns an epoch out of an annotation, and false if the annotation has none to believe.
+// number parses an epoch from an annotation. It returns false if the value is missing or invalid.
 func number(l *coordinationv1.Lease, annotation string) (int64, bool) {
 	n, err := strconv.ParseInt(l.Annotations[annotation], 10, 64)
 	return n, err == nil && n >= 0 && n <= maxEpoch
 }
 
-// nextEpoch returns the epoch after all that are known.
+// nextEpoch returns an epoch higher than all known ones.
 func (s *self) nextEpoch(l *coordinationv1.Lease) int64 { return max(epochOf(l), s.ledgerEpoch) + 1 }
 
-// claim writes into l that this process holds the Lease.
+// claim marks l as held by this process.
 func (s *self) claim(l *coordinationv1.Lease, now time.Time) {
 	l.Spec.HolderIdentity = new(s.holder())
 	l.Spec.LeaseDurationSeconds = new(wholeSeconds(s.duration))
@@ -163,21 +167,20 @@ func (s *self) claim(l *coordinationv1.Lease, now time.Time) {
 	delete(l.Annotations, v1alpha1.AnnotationReleased)
 }
 
-// giveBack writes into l that this process held the Lease last, and that the next one need not
-// wait.
+// giveBack marks l as released by this process, so that the next holder need not wait.
 func (s *self) giveBack(l *coordinationv1.Lease, now time.Time) {
 	s.claim(l, now)
 	l.Spec.HolderIdentity = new("")
 	l.Annotations[v1alpha1.AnnotationReleased] = l.Annotations[v1alpha1.AnnotationEpoch]
 }
 
-// claimed reports whether the Lease says what claim writes.
+// claimed reports whether the Lease contains what claim writes.
 func (s *self) claimed(l *coordinationv1.Lease) bool {
 	return deref(l.Spec.HolderIdentity) == s.holder() && epochOf(l) == s.epoch &&
 		deref(l.Spec.LeaseDurationSeconds) == wholeSeconds(s.duration)
 }
 
-// wholeSeconds rounds up, so that nobody waits for less time than this process may act.
+// wholeSeconds rounds up, so that no candidate waits for less time than this process may act.
 func wholeSeconds(d time.Duration) int32 { return int32((d + time.Second - 1) / time.Second) }
 
 func deref[T any](p *T) (v T) {

@@ -18,30 +18,31 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// API is what the daemon asks of Kubernetes, and all that its Role grants.
+// API is the part of the Kubernetes API that the daemon uses, and all that its Role grants.
 type API interface {
 	// Get reads the Lease. The error is NotFound if there is none.
 	Get(context.Context) (*coordinationv1.Lease, error)
 	// Update replaces the Lease and returns it as stored. The error is Conflict if the Lease was
-	// changed, deleted or made anew since it was read.
+	// changed, deleted or recreated since it was read.
 	Update(context.Context, *coordinationv1.Lease) (*coordinationv1.Lease, error)
-	// Watch sends the Lease as it is, and then every change.
+	// Watch sends the current Lease, and then every change.
 	Watch(context.Context) (watch.Interface, error)
 	// NamespaceDeleted reports whether the Lease's namespace is being deleted.
 	NamespaceDeleted(context.Context) (bool, error)
 }
 
-// watchTimeout ends a watch, because a dead connection looks like a Lease that does not change.
+// watchTimeout bounds a watch, because a dead connection is indistinguishable from an unchanged
+// Lease.
 const watchTimeout = 5 * time.Minute
 
-// Client is the API over the wire.
+// Client implements API with a REST client.
 type Client struct {
 	rest            rest.Interface
 	namespace, name string
 }
 
-// NewClient returns a Client for one Lease. The Client knows no other type, which saves the memory
-// of the whole Kubernetes scheme.
+// NewClient returns a Client for one Lease. It registers no other types, which avoids the memory
+// cost of the full Kubernetes scheme.
 func NewClient(cfg *rest.Config, namespace, name string) (*Client, error) {
 	scheme := runtime.NewScheme()
 	if err := coordinationv1.AddToScheme(scheme); err != nil {
@@ -51,9 +52,9 @@ func NewClient(cfg *rest.Config, namespace, name string) (*Client, error) {
 	c.APIPath = "/apis"
 	c.GroupVersion = &coordinationv1.SchemeGroupVersion
 	c.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
-	// With HTTP/1.1, a request that times out closes its connection, and the next try dials anew.
-	// With HTTP/2, all tries would share one dead connection for up to 45 s, longer than the
-	// default lease.
+	// With HTTP/1.1, a request that times out closes its connection, and the retry dials a new one.
+	// With HTTP/2, all retries would share one dead connection for up to 45 s, which is longer than
+	// the default lease.
 	c.NextProtos = []string{"http/1.1"}
 	if c.UserAgent == "" {
 		c.UserAgent = "taud"
@@ -74,9 +75,10 @@ const (
 	EnvPodUID    = "POD_UID"
 )
 
-// FromEnv returns the Lease that this process must hold, and the UID of its pod. If neither
-// EnvLease nor EnvPodUID is set, this is no daemon's pod: FromEnv returns a nil API, and Unfenced
-// will do. If only some variables are set, FromEnv returns an error. Never act unfenced then.
+// FromEnv returns the API for this process's Lease, and its pod's UID. If neither EnvLease nor
+// EnvPodUID is set, the process is not in an operator-managed pod: FromEnv returns a nil API, and
+// the caller can use Unfenced. If only some variables are set, it returns an error, and the caller
+// must not run unfenced.
 func FromEnv(getenv func(string) string) (api API, podUID string, err error) {
 	name, namespace, podUID := getenv(EnvLease), getenv(EnvNamespace), getenv(EnvPodUID)
 	if name == "" && podUID == "" {
@@ -101,7 +103,7 @@ func InCluster(namespace, name string) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lease %s/%s: %w", namespace, name, err)
 	}
-	// A proxy for the internet knows nothing of the cluster, and must not see the token.
+	// Bypass any outbound proxy: it cannot reach the cluster, and must not see the token.
 	cfg.Proxy = func(*http.Request) (*url.URL, error) { return nil, nil }
 	return NewClient(cfg, namespace, name)
 }

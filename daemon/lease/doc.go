@@ -1,40 +1,41 @@
-// Package lease decides whether, and until when, this process may act. In Kubernetes a daemon may
-// act while it holds one Lease, NAME-taud. The same Lease carries its reports to the operator, and
-// the operator's commands to the daemon. Outside Kubernetes the ledger's lock is enough, and
-// Unfenced stands in.
+// Package lease implements leader election and fencing: it decides whether, and until when, this
+// process may act. In Kubernetes, a daemon may act while it holds the Lease NAME-taud. The same
+// Lease carries the daemon's reports to the operator and the operator's commands to the daemon.
+// Outside Kubernetes the ledger's file lock is sufficient, and Unfenced is used instead.
 //
-// # What it promises
+// # Guarantees
 //
 // Two daemons of one resource never act at the same time:
 //
 //   - A daemon acts until its deadline: the time at which it SENT its last successful renewal, plus
-//     the lease's duration. Margin is the time left. The clock is CLOCK_BOOTTIME, which goes on
-//     while the machine is suspended.
-//   - Until its deadline, the holder renews the Lease whatever somebody wrote to it, also one that
-//     was deleted and made anew. Past its deadline the tenure is lost for good, and the daemon
-//     begins anew.
-//   - Another daemon takes the Lease at once in two cases. The last holder left the release mark,
-//     and the ledger knows no later epoch. Or an earlier process of the same pod held the Lease
-//     last, and this process has the ledger's lock.
-//   - Any other Lease must stay unchanged for W = 1.1 L + 2 s first. L is the longest lease
-//     duration that is known: the daemon's own, that of the ledger's last boot record, and that on
-//     the Lease, which counts as 10 minutes at most. If configuration or ledger can't be read, L is
-//     10 minutes.
-//   - Each tenure has an epoch above all before it. The annotation taudaemon.io/epoch holds the
-//     epoch. The field leaseTransitions shows it too, but ends at 2147483647.
-//   - A Lease without an owner is neither taken nor renewed.
+//     the lease duration. Margin is the time remaining. The clock is CLOCK_BOOTTIME, which keeps
+//     running while the machine is suspended.
+//   - Until its deadline, the holder renews the Lease even if it was edited, or deleted and
+//     recreated. After the deadline, leadership is permanently lost and the daemon starts over.
+//   - Another daemon acquires the Lease immediately in two cases: the last holder left the release
+//     mark and the ledger has no later epoch; or the last holder was an earlier process of the same
+//     pod and this process has the ledger's lock.
+//   - Any other Lease must first stay unchanged for W = 1.1 L + 2 s. L is the longest known lease
+//     duration: the daemon's own, the one in the ledger's last boot record, and the one on the
+//     Lease, capped at 10 minutes. If the configuration or the ledger cannot be read, L is 10
+//     minutes.
+//   - Each term of leadership has an epoch higher than all earlier ones, which is the fencing
+//     token. It is stored in the annotation taudaemon.io/epoch. The field leaseTransitions mirrors
+//     it, but saturates at 2147483647.
+//   - A Lease without an owner is neither acquired nor renewed.
 //
-// A daemon renews the Lease only after its tick loop made progress (Progress, Publish), so a daemon
-// that hangs loses it. A report is sent with a renewal, at most one write a second. If reports come
-// faster, the last one is sent. The daemon never changes the operator's annotations.
+// A daemon renews the Lease only after its tick loop has made progress (Progress, Publish), so a
+// hung daemon loses it. Reports are sent with renewals, at most one write per second; if they
+// arrive faster, the latest wins. The daemon never changes the operator's annotations.
 //
-// The ledger head in a report is signed and proven when the report is sent. The proof leads from
-// the size that the operator asks for, or else from that of the report that is replaced.
+// The ledger head in a report is signed when the report is sent. Its consistency proof starts from
+// the size that the operator requests, or else from the size in the report being replaced.
 //
-// # Where that ends
+// # Limitations
 //
-// The clocks of two machines may differ by 4 %, and that of the exchange by 2 s. A request that was
-// sent before the deadline can't be called back: give each request a deadline of its own, no later
-// than Margin. A person who forges the release mark or a holder, or restores etcd from a backup,
-// can make two daemons act. A Lease says nothing about a process outside this cluster.
+// The guarantees assume that the clock rates of two machines differ by at most 4 %, and that the
+// exchange's clock is off by at most 2 s. A request sent before the deadline cannot be recalled, so
+// give each request its own deadline within Margin. Forging the release mark or a holder, or
+// restoring etcd from a backup, can make two daemons act. A Lease does not fence processes outside
+// this cluster.
 package lease

@@ -9,13 +9,12 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// reportWithoutProof is how many bytes of the message are worth more than the proof.
+// reportWithoutProof is how many bytes of the message take priority over the proof.
 const reportWithoutProof = 512
 
-// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. If it is longer, encode
-// leaves out the end of the message, then the other texts, then the proof, then the rest of the
-// message. The operator waits for a proof that was left out. encode fails if the report is still
-// too long.
+// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the end of
+// the message, then the other free-text fields, then the proof, then the rest of the message. The
+// operator waits for a proof that was dropped. encode fails if the report is still too long.
 func encode(r v1alpha1.Report) (string, error) {
 	if r.Proof != nil {
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
@@ -34,8 +33,8 @@ func encode(r v1alpha1.Report) (string, error) {
 	return s, err
 }
 
-// fit returns the report as JSON with a message that is cut if needed, but keeps at least that many
-// bytes of it. If the report is still too long, fit returns "" and the length that it reached.
+// fit returns the report as JSON, truncating the message if needed, but never to fewer than least
+// bytes. If the report is still too long, it returns "" and the length reached.
 func fit(r v1alpha1.Report, least int) (string, int, error) {
 	b, err := marshal(r)
 	if err != nil || len(b) <= v1alpha1.MaxReportBytes {
@@ -73,14 +72,14 @@ func marshal(r v1alpha1.Report) ([]byte, error) {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n")), nil
 }
 
-// urgent reports whether the operator or a person waits for something that changed since the report
-// that was sent last.
+// urgent reports whether next has a change since the last report sent that the operator or the user
+// is waiting for.
 func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 	if sent == nil {
 		return true
 	}
 	if next.Draining && next.Position.Quantity != sent.Position.Quantity {
-		// When the position is sold, the operator scales down or lets the resource go.
+		// Once the position is sold, the operator scales down or lets the deletion proceed.
 		return true
 	}
 	return sent.Phase != next.Phase ||

@@ -15,8 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Held is the Leadership of a Lease. One goroutine writes to the Lease and one watches it, until
-// Release or the loss.
+// Held is Leadership backed by a Lease. One goroutine writes to the Lease and another watches it,
+// until it is released or lost.
 type Held struct {
 	o  Options
 	me self
@@ -40,9 +40,9 @@ type Held struct {
 
 	// The fields below belong to send. Release uses them after send has ended.
 	latest      *coordinationv1.Lease
-	badCommands string // the last error of the commands, to log it once
+	badCommands string // the last error from decoding the commands, to log it once
 	provenFrom  int64  // the size from which the report sent last was proven
-	failing     bool   // the last write failed, and the log says so
+	failing     bool   // the last write failed, and that was logged
 	at          schedule
 }
 
@@ -67,8 +67,8 @@ func newHeld(o Options, me self, l *coordinationv1.Lease, sent time.Duration) *H
 // Epoch implements Fence.
 func (h *Held) Epoch() int64 { return h.me.epoch }
 
-// Margin implements Fence. Once the deadline has passed, the tenure is lost: another daemon may
-// have begun to act.
+// Margin implements Fence. Once the deadline has passed, leadership is lost, because another daemon
+// may have taken over.
 func (h *Held) Margin() time.Duration {
 	if h.ended.Load() != nil {
 		return 0
@@ -94,11 +94,12 @@ func (h *Held) Err() error {
 	return *h.ended.Load()
 }
 
-// Deleted implements Leadership. It asks the API itself, so that it needs neither watch nor renewal.
+// Deleted implements Leadership. It polls the API server directly, so it depends on neither the
+// watch nor renewals.
 //
-// A namespace that is deleted ends its pods first, and deletes the Lease only when they are gone.
-// The garbage collector may delete the daemon's Role before the Lease. So it means a deletion too
-// if the API's last answer before the end of ctx refuses access.
+// Deleting a namespace terminates its pods first, and deletes the Lease only once they are gone.
+// The garbage collector may also delete the daemon's Role before the Lease. So it also counts as a
+// deletion if the API server's last response before ctx is done denies access.
 func (h *Held) Deleted(ctx context.Context) bool {
 	refused := false
 	for {
@@ -144,7 +145,7 @@ func (h *Held) Publish(r v1alpha1.Report) {
 	wake(h.kick)
 }
 
-// stamp returns a copy of the report that says who reports.
+// stamp returns a copy of the report with this process's identity filled in.
 func (h *Held) stamp(r v1alpha1.Report) v1alpha1.Report {
 	r.Version, r.PodUID, r.BootID, r.Epoch = 1, h.me.podUID, h.me.bootID, h.me.epoch
 	if r.Ledger != nil {
@@ -153,7 +154,8 @@ func (h *Held) stamp(r v1alpha1.Report) v1alpha1.Report {
 	return r
 }
 
-// send writes to the Lease, and ends the tenure at its deadline. No other goroutine writes.
+// send writes to the Lease, and ends leadership at the deadline. It is the only goroutine that
+// writes.
 func (h *Held) send(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -163,7 +165,7 @@ func (h *Held) send(ctx context.Context) {
 		if !waits || due > deadline {
 			due, waits = deadline, false
 		}
-		// The timer's clock stops in a suspend. That makes the timer late, and Progress wakes send.
+		// The timer stops during a suspend and then fires late, but Progress also wakes send.
 		timer.Reset(max(due-h.o.Clock(), 0))
 		select {
 		case <-ctx.Done():
@@ -179,7 +181,7 @@ func (h *Held) send(ctx context.Context) {
 	}
 }
 
-// wants returns what waits to be written. A Lease without an owner is not written to.
+// wants returns what is waiting to be written. A Lease without an owner is never written to.
 func (h *Held) wants() (w wants) {
 	if classify(h.latest, &h.me, 0, 0).outcome != leaseHeld {
 		return w
@@ -214,7 +216,7 @@ func (h *Held) put(ctx context.Context) {
 		return
 	}
 
-	// The time of sending counts: another daemon saw this renewal later than it was sent.
+	// Count from the time of sending, because any other daemon saw this renewal later than that.
 	h.deadline.Store(int64(sent + h.o.Duration))
 	h.at.renewed = sent
 	if h.failing {
@@ -233,13 +235,12 @@ func (h *Held) put(ctx context.Context) {
 	h.take(stored)
 }
 
-// maxConflicts is how often a renewal is made anew at once because somebody else wrote to the
-// Lease.
+// maxConflicts is how many times a renewal is retried immediately after a write conflict.
 const maxConflicts = 5
 
-// write replaces the Lease. It returns the Lease as stored, the size that the report is proven
-// from, and when the request left. After a conflict, the Lease is read and written again: whoever
-// edits it must not be faster than the renewals.
+// write updates the Lease. It returns the stored Lease, the ledger size that the report's proof
+// starts from, and when the request was sent. After a conflict it rereads the Lease and retries
+// immediately, so that a frequent editor cannot starve the renewals.
 func (h *Held) write(ctx context.Context, report *v1alpha1.Report) (stored *coordinationv1.Lease, from int64, sent time.Duration,
 	err error) {
 	for range maxConflicts {
@@ -258,15 +259,15 @@ func (h *Held) write(ctx context.Context, report *v1alpha1.Report) (stored *coor
 		if d := classify(l, &h.me, 0, 0); d.outcome != leaseHeld {
 			return nil, from, sent, fmt.Errorf("not renewed: %s", d.why)
 		}
-		if h.Margin() <= 0 { // what the Lease says now may be another's
+		if h.Margin() <= 0 { // the Lease may belong to another daemon by now
 			return nil, from, sent, h.Err()
 		}
 	}
 	return nil, from, sent, err
 }
 
-// renewal returns the Lease as it shall be. It is made from the newest Lease that is known, so that
-// the operator's annotations stay. If the Lease is newer still, the API refuses the write.
+// renewal returns the desired Lease. It is based on the latest known Lease, to preserve the
+// operator's annotations. If that one is stale, the write fails with a conflict.
 func (h *Held) renewal(report *v1alpha1.Report, from int64) *coordinationv1.Lease {
 	l := h.latest.DeepCopy()
 	h.me.claim(l, time.Now())
@@ -275,7 +276,7 @@ func (h *Held) renewal(report *v1alpha1.Report, from int64) *coordinationv1.Leas
 	}
 	s, err := encode(h.attested(*report, from))
 	if err != nil {
-		// The renewal goes out all the same: without it the daemon could not act.
+		// Renew anyway, because the daemon cannot act without the Lease.
 		h.o.Log.Error(err, "report not sent")
 		return l
 	}
@@ -283,14 +284,14 @@ func (h *Held) renewal(report *v1alpha1.Report, from int64) *coordinationv1.Leas
 	return l
 }
 
-// look takes a Lease from the watch, unless a newer one was read or written since.
+// look accepts a Lease from the watch, unless a newer one has been read or written since.
 func (h *Held) look(l *coordinationv1.Lease) {
 	if c, err := resourceversion.CompareResourceVersion(l.ResourceVersion, h.latest.ResourceVersion); err == nil && c > 0 {
 		h.take(l)
 	}
 }
 
-// take makes l the newest Lease known, and takes up the commands on it.
+// take stores l as the latest known Lease and applies its commands.
 func (h *Held) take(l *coordinationv1.Lease) {
 	h.latest = l
 	d := classify(l, &h.me, 0, 0)
@@ -300,7 +301,7 @@ func (h *Held) take(l *coordinationv1.Lease) {
 	}
 	c, err := commandsOf(l.Annotations)
 	if err != nil {
-		// The commands last understood stay in force: the operator did not take them back.
+		// Keep the last valid commands, because the operator has not withdrawn them.
 		if s := err.Error(); s != h.badCommands {
 			h.badCommands = s
 			h.o.Log.Error(err, "commands not understood")
@@ -309,8 +310,8 @@ func (h *Held) take(l *coordinationv1.Lease) {
 	}
 	h.badCommands = ""
 	if d.outcome == leaseOrphaned && c.FlattenIfDeleted {
-		// The resource was deleted and its children were kept. There is time to sell until the
-		// deadline.
+		// The resource was deleted and its children were orphaned. The position can be sold until
+		// the deadline.
 		c.Flatten = true
 	}
 	if c != *h.commands.Load() {
@@ -319,7 +320,7 @@ func (h *Held) take(l *coordinationv1.Lease) {
 	}
 }
 
-// end ends the tenure for good.
+// end ends leadership permanently.
 func (h *Held) end(err error) {
 	if h.ended.CompareAndSwap(nil, &err) {
 		h.o.Log.Info("the tenure has ended", "epoch", h.me.epoch, "why", err.Error())
@@ -328,7 +329,7 @@ func (h *Held) end(err error) {
 	}
 }
 
-// watch hands every state of the Lease to send, so that commands arrive between two renewals.
+// watch forwards every version of the Lease to send, so that commands arrive between renewals.
 func (h *Held) watch(ctx context.Context) {
 	pause := minGap
 	for ctx.Err() == nil {
@@ -369,7 +370,8 @@ func (h *Held) watchOnce(ctx context.Context) error {
 				return apierrors.FromObject(e.Object)
 			}
 			if e.Type == watch.Deleted {
-				// The deadline stands. The operator makes a new Lease, and send writes to that one.
+				// The deadline is unchanged. The operator recreates the Lease, and send writes to
+				// the new one.
 				h.o.Log.Info("the Lease was deleted", "margin", h.Margin().String())
 				continue
 			}
@@ -382,7 +384,7 @@ func (h *Held) watchOnce(ctx context.Context) error {
 	}
 }
 
-// wake leaves a wake-up for a reader who is not waiting right now.
+// wake signals c without blocking.
 func wake(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

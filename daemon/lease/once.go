@@ -7,11 +7,11 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// ReportOnce writes a report to the Lease without taking it, so that the operator hears why a
-// daemon can't start. r must name the pod and the boot.
+// ReportOnce writes a report to the Lease without acquiring it, so that the operator learns why a
+// daemon cannot start. r must identify the pod and the boot.
 //
-// Any change of a Lease makes every daemon that waits for it begin its wait again. So call
-// ReportOnce once for each reason, never regularly.
+// Any change to a Lease resets the wait of every candidate, so call ReportOnce once per reason,
+// never periodically.
 func ReportOnce(ctx context.Context, api API, r v1alpha1.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout(MaxDuration))
 	defer cancel()

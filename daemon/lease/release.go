@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// Release implements Leadership. It tries until ctx ends, or until the deadline has passed.
+// Release implements Leadership. It retries until ctx is done or the deadline has passed.
 func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	h.end(ErrReleased)
 	h.done.Wait()
@@ -32,24 +32,24 @@ func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	}
 }
 
-// giveBack writes the release mark, with the last report. It reads the Lease anew: a write that
-// timed out here may have arrived there.
+// giveBack writes the release mark and the final report. It rereads the Lease first, because a
+// write that timed out may still have been applied.
 func (h *Held) giveBack(ctx context.Context, last *v1alpha1.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout(h.o.Duration))
 	defer cancel()
 	l, err := h.o.API.Get(ctx)
 	if apierrors.IsNotFound(err) {
-		return nil // deleted with its resource: nobody waits for it
+		return nil // deleted with its resource, so there is no successor
 	}
 	if err != nil {
 		return err
 	}
 	if deref(l.Spec.HolderIdentity) == "" && released(l) && epochOf(l) == h.me.epoch {
-		return nil // an earlier try arrived, and its answer was lost
+		return nil // an earlier attempt succeeded, but its response was lost
 	}
 	switch d := classify(l, &h.me, 0, 0); {
 	case d.outcome == leaseOrphaned:
-		return nil // nobody waits for this one either
+		return nil // no successor here either
 	case d.outcome != leaseHeld:
 		return fmt.Errorf("%w: %s", ErrLost, d.why)
 	case h.o.Clock() >= time.Duration(h.deadline.Load()):

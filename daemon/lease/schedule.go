@@ -9,16 +9,16 @@ type schedule struct {
 	reported time.Duration // the last successful write with a report
 }
 
-// wants says what waits to be written.
+// wants describes what is waiting to be written.
 type wants struct {
 	renewal bool // the loop made progress since the last renewal
-	report  bool // a report waits
-	urgent  bool // somebody waits for it, or the Lease does not say who holds it
+	report  bool // a report is pending
+	urgent  bool // the report is urgent, or the Lease does not name this holder
 }
 
-// next returns when the next write is due, and false if nothing waits. A renewal is due after a
-// third of the duration, a report after its interval, and what is urgent at once. No write is due
-// within minGap of the last try, which is also the pace of tries that fail.
+// next returns when the next write is due, or false if nothing is pending. A renewal is due after a
+// third of the duration, a report after its interval, and an urgent write immediately. No write is
+// due within minGap of the last attempt, which also paces retries.
 func (s schedule) next(w wants, duration, interval time.Duration) (time.Duration, bool) {
 	var at time.Duration
 	ok := w.renewal || w.report

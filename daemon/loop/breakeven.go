@@ -11,8 +11,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// breakEvenView says what the costs make of a tick's price. It is for people, and decides nothing.
-// It is computed only when somebody looks at /statusz.
+// breakEvenView is the break-even analysis at a tick's price. It is informational only, and is
+// computed lazily when /statusz is requested.
 type breakEvenView struct {
 	params   *core.Params
 	position core.Position
@@ -24,21 +24,21 @@ func newBreakEvenView(p *core.Params, s *core.State, o *core.Observation, f *cor
 	return &breakEvenView{params: p, position: s.Position, price: f.Price, quote: o.Account.Quote}
 }
 
-// solution is what /statusz shows of it, as decimal strings.
+// solution is the JSON form of a breakEvenView, with amounts as decimal strings.
 type solution struct {
-	// RoundTripBps is what a buy and a sell at the same price lose, without gas.
+	// RoundTripBps is the cost of buying and selling at the same price, excluding gas.
 	RoundTripBps string `json:"roundTripBps"`
 	// BreakEven is the lowest median at which selling the whole position passes the profit guard.
-	// While nothing is held, it is computed for a trade that is bought at this tick's price.
+	// While flat, it assumes an entry at this tick's price.
 	BreakEven string `json:"breakEven,omitempty"`
-	// Target is the price at which the signal sells. TargetPasses says that the profit guard holds
-	// there.
+	// Target is the price at which the signal sells. TargetPasses is true if the profit guard holds
+	// at that price.
 	Target       string `json:"target,omitempty"`
 	TargetPasses bool   `json:"targetPasses"`
 	// Size is the largest trade that the account can pay for, that the position limit allows, and
 	// whose sale at the target passes the guard. It is empty while a position is held.
 	Size string `json:"size,omitempty"`
-	// Why says why something is missing.
+	// Why explains any missing field.
 	Why string `json:"why,omitempty"`
 }
 

@@ -14,30 +14,30 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// Commands come from two sides. The operator's stand on the Lease, as a state that lasts. A person
-// on this machine makes requests, and each is answered once.
+// Commands have two sources. Operator commands are desired state, stored on the Lease. Manual
+// requests come from a user on this machine, and each gets one response.
 
-// requests are a person's requests that have a record, and are not carried out yet.
+// requests holds the manual requests that are recorded but have not taken effect yet.
 type requests struct {
-	// incident is the one to release at the next tick.
+	// incident is released at the next tick.
 	incident string
-	// halt says why the ticking is to end.
+	// halt is the reason for a requested halt.
 	halt string
-	// responses are given when the next tick's record is durable.
+	// responses are sent once the next tick's record is durable.
 	responses []response
 }
 
-// response answers a request. releases says that it promises the release of an incident, which the
-// next tick carries out.
+// response is a queued response to a request. releases is true if it confirms the release of an
+// incident, which the next tick performs.
 type response struct {
 	command.Response
 	request  command.Request
 	releases bool
 }
 
-// takeCommands takes up new commands of both sides. A person's request, a release and a change of
-// flatten are records of their own, before the tick's. The tick's record alone has rest and the
-// trading hours.
+// takeCommands applies new commands from both sources. A manual request, a release and a change of
+// flatten each get a command record before the tick's record. Reduce-only mode and trading hours
+// appear only in the tick's record.
 func (l *Loop) takeCommands(obs *core.Observation) error {
 	if err := l.takeRequests(obs.MS); err != nil {
 		return err
@@ -60,8 +60,8 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: c.Flatten})
 }
 
-// takeRequests takes up the requests of a person on this machine, oldest first. A folder that can't
-// be read does not end the ticking.
+// takeRequests records and applies pending manual requests, oldest first. An unreadable request
+// folder is logged and does not halt the daemon.
 func (l *Loop) takeRequests(ms int64) error {
 	if l.Local == nil {
 		return nil
@@ -73,19 +73,19 @@ func (l *Loop) takeRequests(ms int64) error {
 	}
 	for _, request := range pending {
 		if slices.ContainsFunc(l.requests.responses, func(a response) bool { return a.request == request }) {
-			continue // it has its record, and is answered when the tick has its own
+			continue // already recorded; the response is sent after the tick's record
 		}
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
 		if request.Release {
 			c.Incident = request.Incident
-			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone { // a write-off needs the incident's name
+			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone { // a write-off needs an explicit incident
 				c.Incident = l.state.Quarantine.Incident
 			}
 		}
 		before := l.state
 		l.Log.Info("request of a person", "halt", c.Halt, "flatten", c.Sell, "release", c.Release, "incident", c.Incident)
 		if c.Halt != "" {
-			l.requests.halt = c.Halt // if the ledger fails at its record, the position is kept too
+			l.requests.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
 		}
 		if err := l.command(ms, &c); err != nil {
 			return err
@@ -101,7 +101,7 @@ func (l *Loop) takeRequests(ms int64) error {
 	return nil
 }
 
-// response says what a request does. before is the state before the request.
+// response describes the effect of a request. before is the state before the request.
 func (l *Loop) response(c *core.Command, before *core.State) (a response) {
 	if c.Halt != "" {
 		a.Done = true
@@ -143,8 +143,8 @@ func (l *Loop) response(c *core.Command, before *core.State) (a response) {
 	return a
 }
 
-// checkPosition notes coins that the account lacks, or writes them off if a person has released
-// that incident. core/writeoff.go has the rule.
+// checkPosition raises PositionGone for coins that stay missing from the account, or writes them
+// off if the user has released that incident. See core/writeoff.go.
 func (l *Loop) checkPosition(obs *core.Observation) error {
 	missing := core.Missing(&l.state, obs)
 	if missing.Qty == 0 {
@@ -163,7 +163,7 @@ func (l *Loop) checkPosition(obs *core.Observation) error {
 	return nil
 }
 
-// command makes a command durable and takes it up.
+// command commits a command record and applies it.
 func (l *Loop) command(ms int64, c *core.Command) error {
 	if _, err := l.commit(ledger.KindCommand, ms, *c); err != nil {
 		return err
@@ -172,7 +172,7 @@ func (l *Loop) command(ms int64, c *core.Command) error {
 	return nil
 }
 
-// respondToRequests answers the requests whose effect is durable.
+// respondToRequests sends the queued responses. The requests' effects must be durable.
 func (l *Loop) respondToRequests() {
 	for _, a := range l.requests.responses {
 		if err := l.Local.Done(a.request, a.Response); err != nil {
@@ -182,8 +182,9 @@ func (l *Loop) respondToRequests() {
 	l.requests = requests{}
 }
 
-// operatorHalt ends the ticking if the operator orders it. The operator does so when it does not
-// believe the ledger. So nothing is asked or settled, and the command's record is the last.
+// operatorHalt returns a *HaltError if the operator has ordered a halt, which it does when the
+// ledger fails verification. No order is queried or settled, and the command record is the last one
+// written.
 func (l *Loop) operatorHalt() error {
 	why := l.Leadership.Commands().Halt
 	if why == "" {
@@ -191,17 +192,17 @@ func (l *Loop) operatorHalt() error {
 	}
 	halted := &HaltError{HaltOrdered, errors.New(why)}
 	if err := l.command(l.Clock.Wall().UnixMilli(), &core.Command{Flatten: l.flatten, Halt: why}); err != nil {
-		halted.Err = fmt.Errorf("%s; the halt itself is in no record: %w", why, err) // and no fallback exit leaves
+		halted.Err = fmt.Errorf("%s; the halt itself is in no record: %w", why, err) // no fallback exit either
 	}
 	return halted
 }
 
-// haltManually ends the ticking in order, by a person's halt. The position is kept.
+// haltManually shuts down gracefully after a manual halt. The position is kept.
 func (l *Loop) haltManually(ctx context.Context, why string) error {
 	if err := l.shutdown(ctx, "halted: "+why); err != nil {
 		return err
 	}
-	for i := range l.requests.responses { // no tick follows that could release an incident
+	for i := range l.requests.responses { // no further tick will release an incident
 		if a := &l.requests.responses[i]; a.releases {
 			a.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
 		}
@@ -214,7 +215,7 @@ func manualHaltError(why string) error {
 	return &HaltError{HaltOrdered, fmt.Errorf("%s (a person's halt, which taud release ends)", why)}
 }
 
-// requestsWait reports whether requests of a person on this machine wait.
+// requestsWait reports whether manual requests are pending.
 func (l *Loop) requestsWait() bool {
 	if l.Local == nil {
 		return false
@@ -223,8 +224,8 @@ func (l *Loop) requestsWait() bool {
 	return err == nil && len(pending) > 0
 }
 
-// commandsWait reports whether a command waits that was not taken up yet. Then the next tick begins
-// at once.
+// commandsWait reports whether a command has not been applied yet, in which case the next tick
+// starts immediately.
 func (l *Loop) commandsWait() bool {
 	c := l.Leadership.Commands()
 	return l.requestsWait() || c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && c.Acknowledge != l.state.Released

@@ -1,39 +1,40 @@
-// Package loop is the shell around package core. It gathers what a tick depends on, asks the specs,
-// makes records durable, and acts. Method tick reads as the nine steps. What decides is in core:
-// nothing here decides about risk.
+// Package loop is the I/O shell around package core. It gathers a tick's inputs, runs the specs,
+// commits records and submits orders. Start reading at Loop.tick, which has the nine steps. All
+// risk decisions are made in core.
 //
-//	recovered, err := replay.Recover(dir, found)  // the ledger's own records, through core
-//	l, err := loop.New(ctx, parts, recovered)     // the boot record, and the venue's word on orders
+//	recovered, err := replay.Recover(dir, found)  // rebuild the state from the ledger
+//	l, err := loop.New(ctx, parts, recovered)     // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
-// # What it promises
+// # Guarantees
 //
-// The record that states an intent is durable before the order leaves the process. The outcome of
-// the order is a record of its own. Nothing leaves once the Lease's margin is gone. Every tick
-// leaves a record, also an idle, refused or failed one. Start and crash recovery are one path.
+// The ledger is a write-ahead log: an intent is durable before its order is submitted, and the
+// outcome is a separate record. No order is submitted after the Lease expires. Every tick writes a
+// record, even if it is idle, denied or failed. A normal start and crash recovery use the same code
+// path.
 //
-// No exit depends on the engine. An order's life begins after the specs were asked, and an engine
-// that does not run is a tick without a verdict, which sells.
+// Exits do not depend on the engine. An order's time to live starts after the specs have run, and
+// an engine that is down yields a tick without a verdict, which sells.
 //
-// An order is sent once. If an answer does not say what became of it, the venue is asked until it
-// does: see venue.go. A ledger that can't be written ends the ticking. At most one exit may leave
-// then, which was authorised before: see fallback.go.
+// An order is submitted once. If its status is unknown, the venue is polled until it is known: see
+// venue.go. A failed ledger write halts the daemon, after at most one pre-authorized exit: see
+// fallback.go.
 //
-// A daemon that is told to end keeps its position. There is one exception: with onStop: Flatten, it
-// watches for 15 s whether its Lease or its namespace is deleted too. If so, it sells first, for as
-// long as the Lease lasts.
+// A daemon that is asked to stop keeps its position, with one exception. With onStop: Flatten, it
+// waits up to 15 s to see whether its Lease or its namespace is being deleted too. If so, it sells
+// first, retrying until the Lease expires.
 //
-// Commands are records before they are carried out. The operator's halt is the last record: nothing
-// is asked or settled, because the operator does not believe the ledger. A person's halt ends in
-// order and keeps the position. It lasts until a person's release, also over restarts. A person's
-// request is answered when its effect is durable. A crash before that carries it out again.
+// Commands are recorded before they take effect. An operator halt is the last record: the operator
+// has rejected the ledger, so no order is queried or settled. A manual halt shuts down gracefully
+// and keeps the position. It lasts until a manual release, across restarts. A manual request gets
+// its response once its effect is durable; after a crash before that, it is applied again.
 //
-// The same configuration, data and clock give the same bytes, with any number of processors.
-// Sources and venue are asked at the same time, and their answers are joined in a fixed order.
+// The same configuration, data and clock produce the same ledger bytes on any number of CPUs.
+// Sources and the venue are queried concurrently, and their responses are merged in a fixed order.
 //
-// # Where it ends
+// # Limitations
 //
-// A request that is under way when the process dies cannot be called back. Its intent is open in
-// the ledger, and blocks all new risk until the venue says what became of it. The loop believes
-// what a venue says in the end. docs/venues.md says what each venue promises.
+// A request that is in flight when the process dies cannot be recalled. Its intent stays open in
+// the ledger and blocks new risk until the venue reports its status. The loop trusts the venue's
+// final report. See docs/venues.md for what each venue guarantees.
 package loop

@@ -11,26 +11,26 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// This file says what is sent if the ledger can't be written: at most the fallback exit. This
-// sell needs no new record. Its ID and terms were recorded in advance, with the last outcome.
-// It sells at most the position. Its limit is the emergency slippage below the last fresh price in
-// the ledger. It is tried once, so it fails if the market has fallen further. core/fallback.go has
-// its terms.
+// This file holds the rule for a failed ledger write: at most one more order is submitted, the
+// fallback exit. It needs no new record, because its ID and terms were recorded with the last
+// outcome. It sells at most the position, limited to the emergency slippage below the last fresh
+// price in the ledger. It is tried once, so it fails if the market has fallen further. See
+// core/fallback.go for its terms.
 //
-// The exit leaves only while the Lease is held, and after the venue has said what became of every
-// earlier order. An open order is cancelled first. Uniswap can't cancel, so there a pending order
-// prevents the exit. exitWithoutLedger has each step.
+// The exit is submitted only while the Lease is held and every earlier order is resolved. An open
+// order is cancelled first. Uniswap cannot cancel, so there a pending order blocks the exit. See
+// exitWithoutLedger for the steps.
 //
-// In any case the ticking ends, and the daemon reports a halt. The next process asks the venue what
-// became of the exit before any other order leaves.
+// The daemon halts in every case. The next process reconciles the exit with the venue before it
+// submits any other order.
 //
-// Nothing is sent if an order to halt has reached the daemon, from the operator or a person.
-// Nothing is sent either if the ledger fails at the start, or at the last records of a shutdown.
+// No exit is submitted if the daemon has received an operator or manual halt, or if the ledger
+// fails during startup or on the final records of a shutdown.
 
-// ledgerFailed reports whether err says that the ledger could not be written. From then on no order
-// that leaves can have a record before it.
+// ledgerFailed reports whether err is a failed ledger write, after which no order can be recorded
+// before it is submitted.
 func ledgerFailed(err error) bool {
-	if err == nil { // the usual case, at every tick
+	if err == nil { // fast path, taken on every tick
 		return false
 	}
 	var halt *HaltError
@@ -44,9 +44,8 @@ func fallbackOrder(e *core.FallbackExit, qty fixed.Value, expires int64) venue.O
 	return o
 }
 
-// exitIfLedgerFailed sends the fallback exit if err says that the ledger failed. The returned error
-// also says what became of the exit, for the halt's report. The next process asks the venue about
-// it again.
+// exitIfLedgerFailed submits the fallback exit if err is a failed ledger write, and adds the result
+// to the returned error for the halt report. The next process reconciles the exit with the venue.
 func (l *Loop) exitIfLedgerFailed(err error) error {
 	if !ledgerFailed(err) {
 		return err
@@ -61,8 +60,8 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 	return &HaltError{halt.Reason, fmt.Errorf("%w; %s", halt.Err, result)}
 }
 
-// exitWithoutLedger sends the fallback exit, if a position is held and no other order of ours can
-// be live. It returns what it did, or "" if there was nothing to do.
+// exitWithoutLedger submits the fallback exit if a position is open and no other order can be live.
+// It returns a description of what it did, or "" if there was nothing to do.
 func (l *Loop) exitWithoutLedger() string {
 	if !l.holds() {
 		return ""
@@ -73,7 +72,7 @@ func (l *Loop) exitWithoutLedger() string {
 	if l.Leadership.Margin() <= 0 {
 		return l.kept("the Lease is lost")
 	}
-	// Questions that hang must leave the exit half of what remains of the Lease.
+	// Reserve half of the remaining lease time for the exit, in case the queries hang.
 	queryCtx, cancel := l.Clock.within(context.Background(), min(l.orderTime(), l.Leadership.Margin()/2))
 	defer cancel()
 	if open := l.state.Open; open != nil && l.startup.String() == "" {
@@ -103,14 +102,14 @@ func (l *Loop) exitWithoutLedger() string {
 	return l.sendFallback(exit, qty)
 }
 
-// fallbackLife returns how long the fallback exit lives. After a crash, other orders wait that
-// long. So it is the tick's deadline, raised towards the 5 s that the configuration reserves for an
-// order at Kraken.
+// fallbackLife returns the fallback exit's time to live. After a crash it blocks other orders for
+// that long, so it is kept short: the tick's deadline, raised towards the 5 s that the
+// configuration reserves for an order at Kraken.
 func (l *Loop) fallbackLife() time.Duration {
 	return min(l.orderLife(), max(l.Config.Tick.Deadline, 5*time.Second))
 }
 
-// sendFallback sends the exit with a deadline of its own, and returns what became of it.
+// sendFallback submits the exit with its own deadline, and returns a description of the result.
 func (l *Loop) sendFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	if l.Leadership.Margin() <= 0 {
 		return l.kept("the Lease ran out before it left")
@@ -120,7 +119,7 @@ func (l *Loop) sendFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	order := fallbackOrder(exit, qty, l.expires(l.fallbackLife()))
 	a := l.Venue.Do(ctx, order)
 	next, err := l.complete(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, a)
-	if err == nil { // an answer that is not final is an error, and leaves the position as it was
+	if err == nil { // a non-final status is an error, and leaves the position unchanged
 		l.state = next
 	}
 	if l.Server != nil {
@@ -135,8 +134,8 @@ func (l *Loop) kept(why string) string {
 	return fmt.Sprintf("the position of %s is kept, unguarded: the fallback exit was not sent: %s", l.state.Position.Qty, why)
 }
 
-// cancelWithoutLedger cancels an open order, and takes up what became of it without a record. It
-// returns why that is not known, or "".
+// cancelWithoutLedger cancels an open order and applies its outcome in memory only. It returns why
+// the order is still unresolved, or "".
 func (l *Loop) cancelWithoutLedger(ctx context.Context, open *core.Intent) (why string) {
 	a, _ := l.interpret(open, l.Venue.Cancel(ctx, venue.OrderOf(open)), asked)
 	if !a.Result.Final() || a.Result == core.NotFound && l.mayStillArrive(open) {

@@ -1,18 +1,18 @@
 package loop
 
-// HaltReason says in one word why the daemon must not tick. Reports show it.
+// HaltReason is a machine-readable code for why the daemon is halted. It appears in reports.
 type HaltReason string
 
-// The reasons of a halt.
+// Halt reasons.
 const (
-	// HaltOrdered: the operator or a person ordered it.
+	// HaltOrdered: the operator or the user ordered the halt.
 	HaltOrdered HaltReason = "HaltOrdered"
 
-	// The pod's environment or configuration can't be used.
+	// The pod's environment or configuration is invalid.
 	HaltNoLease       HaltReason = "NoLease"
 	HaltInvalidConfig HaltReason = "InvalidConfig"
 
-	// What the Lease says can't be understood.
+	// An annotation on the Lease cannot be decoded.
 	HaltUndecodableReport   HaltReason = "UndecodableReport"
 	HaltUndecodableWitness  HaltReason = "UndecodableWitness"
 	HaltUndecodableCommands HaltReason = "UndecodableCommands"
@@ -24,30 +24,31 @@ const (
 	HaltReplayDiverged   HaltReason = "ReplayDiverged"
 	// HaltRulesMismatch: the ledger is intact, but was written under another version of core.Rules.
 	HaltRulesMismatch HaltReason = "RulesMismatch"
-	// HaltLedgerNewOrigin: the folder has another ledger, such as a restored one, and lacks records
-	// that are known. It ends when a person accepts that ledger.
+	// HaltLedgerNewOrigin: the folder contains a different ledger, such as a restored one, that
+	// lacks known records. The halt ends when the user accepts that ledger.
 	HaltLedgerNewOrigin HaltReason = "LedgerNewOrigin"
-	// HaltAnotherMarket: the ledger's position is held at another market than the configured one.
+	// HaltAnotherMarket: the ledger's market differs from the configured one.
 	HaltAnotherMarket HaltReason = "AnotherMarket"
 
-	// The folder of people's requests can't be read.
+	// The folder of manual requests cannot be read.
 	HaltCommandsUnreadable HaltReason = "CommandsUnreadable"
 
-	// The specs do not take their saved state.
+	// The engines cannot restore the specs' saved state.
 	HaltEngineState HaltReason = "EngineState"
 
-	// The venue can't be set up, or does not answer at a ledger's first boot.
+	// The venue cannot be set up, or is unreachable at a ledger's first boot.
 	HaltVenueFailed      HaltReason = "VenueFailed"
 	HaltVenueUnreachable HaltReason = "VenueUnreachable"
 
 	// A record could not be written.
 	HaltCommitFailed   HaltReason = "CommitFailed"
 	HaltLedgerPoisoned HaltReason = "LedgerPoisoned"
-	// HaltOutcomeRefused: the venue's answer does not fit what the ledger says was ordered.
+	// HaltOutcomeRefused: the venue's report is inconsistent with the order in the ledger.
 	HaltOutcomeRefused HaltReason = "OutcomeRefused"
 )
 
-// HaltError says that the daemon must not tick. Err says what was expected and found.
+// HaltError means that the daemon must not tick. Err describes what was expected and what was
+// found.
 type HaltError struct {
 	Reason HaltReason
 	Err    error

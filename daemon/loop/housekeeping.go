@@ -13,14 +13,14 @@ import (
 )
 
 const (
-	// scrubRate bounds what the scrubber reads, in bytes a second, so that the ticks keep the disk.
+	// scrubRate throttles the scrubber, in bytes per second, to leave disk bandwidth for ticks.
 	scrubRate = 4 << 20
 	// scrubPause is the time between two passes over the sealed segments.
 	scrubPause = time.Hour
 )
 
-// checkSpace notes a disk that fills: once at the warning mark, and at every tick below the stop
-// mark. So no new risk is taken on while there may be no room for the records of its exit.
+// checkSpace raises DiskLow once at the warning threshold, and on every tick below the stop
+// threshold. That prevents an entry when there may be no room to record its exit.
 func (l *Loop) checkSpace() {
 	if !l.WatchDisk {
 		return
@@ -37,13 +37,13 @@ func (l *Loop) checkSpace() {
 	l.diskLow = err != nil || s.Warn
 }
 
-// event notes an anomaly for the next tick.
+// event queues an anomaly for the next tick.
 func (l *Loop) event(c core.Code, detail string) {
 	l.events = append(l.events, core.Anomaly{Code: c, Detail: detail})
 }
 
-// keepHouse scrubs and prunes the ledger beside the ticks, until ctx ends or stop is called. stop
-// waits for both.
+// keepHouse scrubs and prunes the ledger in the background until ctx is done or stop is called.
+// stop waits for both goroutines.
 func (l *Loop) keepHouse(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
@@ -52,7 +52,7 @@ func (l *Loop) keepHouse(ctx context.Context) (stop func()) {
 	return func() { cancel(); running.Wait() }
 }
 
-// sendDamage hands damage to the next tick.
+// sendDamage passes a corruption error to the next tick.
 func (l *Loop) sendDamage(ctx context.Context, damage error) {
 	select {
 	case l.damage <- damage:
@@ -60,8 +60,8 @@ func (l *Loop) sendDamage(ctx context.Context, damage error) {
 	}
 }
 
-// scrub reads the sealed segments again and again until ctx ends: disks lose bits in what nobody
-// reads.
+// scrub periodically verifies the sealed segments until ctx is done, to detect bit rot in data that
+// is otherwise never read.
 func (l *Loop) scrub(ctx context.Context) {
 	for {
 		err := l.Ledger.Scrub(ctx, scrubRate)
@@ -81,7 +81,8 @@ func (l *Loop) scrub(ctx context.Context) {
 	}
 }
 
-// takeDamage takes up what the scrubber found, and logs a segment that could not be compressed.
+// takeDamage raises LedgerDamaged for corruption found in the background, and logs compression
+// failures.
 func (l *Loop) takeDamage() {
 	select {
 	case err := <-l.damage:
@@ -94,18 +95,18 @@ func (l *Loop) takeDamage() {
 	}
 }
 
-// leastRetention is the shortest retention that a configuration and the resource's schema allow. A
-// command for less is a mistake, and deleted records are gone.
+// leastRetention is the minimum retention that the configuration and the resource's schema allow. A
+// command for less is rejected, because pruning is irreversible.
 const leastRetention = time.Hour
 
-// retention says what may be deleted of the ledger now.
+// retention is the current policy for pruning the ledger.
 type retention struct {
-	keepMS int64 // how long records are kept, in milliseconds; 0: for good
+	keepMS int64 // how long records are kept, in milliseconds; 0: forever
 	anchor ledger.Checkpoint
 }
 
-// pruneBehind tells the pruner of a snapshot at that Unix time in milliseconds. It does not wait: a
-// pruner that is still busy goes on at the next snapshot.
+// pruneBehind notifies the pruner of a snapshot taken at ms, in Unix milliseconds. It does not
+// block: a busy pruner catches up at the next snapshot.
 func (l *Loop) pruneBehind(ms int64) {
 	select {
 	case l.snapshots <- ms:
@@ -113,9 +114,10 @@ func (l *Loop) pruneBehind(ms int64) {
 	}
 }
 
-// retain deletes old sealed segments after each snapshot, beside the ticks. It deletes only records
-// before a checkpoint that is kept elsewhere. Ages are measured at the snapshot, on the records'
-// clock. retain ends with ctx, or when it finds a damaged segment: the rest is then evidence.
+// retain runs in the background and deletes old sealed segments after each snapshot. It deletes
+// only records that precede an externally stored checkpoint. Ages are measured at the snapshot, by
+// the records' timestamps. It returns when ctx is done, or when it finds a corrupt segment, to
+// preserve the remaining records as evidence.
 func (l *Loop) retain(ctx context.Context) {
 	lastError := ""
 	for {
@@ -153,9 +155,9 @@ func (l *Loop) prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
 	return l.Ledger.Prune(ctx, ledger.PruneOptions{BeforeMS: ms - r.keepMS, Anchor: r.anchor, BytesPerSecond: scrubRate})
 }
 
-// retention returns the operator's command, if there is one. Its anchor is the head that the
-// operator witnessed: see controllers/head.go. Otherwise retention returns the
-// configuration's, whose anchor is a file. Only records before the anchor may be deleted.
+// retention returns the policy from the operator's command, if there is one. Its anchor is the head
+// that the operator witnessed: see controllers/head.go. Otherwise it returns the configured policy,
+// whose anchor is a checkpoint file. Only records before the anchor may be deleted.
 func (l *Loop) retention() (r retention, err error) {
 	if c := l.Leadership.Commands().Retention; c.KeepMillis != 0 {
 		if c.KeepMillis < leastRetention.Milliseconds() {

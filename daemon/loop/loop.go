@@ -21,15 +21,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Clock is what the loop knows of time.
+// Clock is the loop's source of time.
 type Clock struct {
 	// Wall is the wall clock, for records and for the age of prices.
 	Wall func() time.Time
-	// Boot counts the time since the machine's start, including suspends. Nobody can set it.
+	// Boot is a monotonic clock: the time since the machine booted, including suspends.
 	Boot func() time.Duration
-	// Within bounds a context by a duration of this clock. Nil means context.WithTimeout. A
-	// backtest's clock needs a Within that never ends: otherwise a slow machine would write other
-	// records.
+	// Within adds a timeout on this clock to a context. Nil means context.WithTimeout. A backtest
+	// needs one that never fires, or its records would depend on the machine's speed.
 	Within func(context.Context, time.Duration) (context.Context, context.CancelFunc)
 }
 
@@ -43,7 +42,7 @@ func (c Clock) within(ctx context.Context, d time.Duration) (context.Context, co
 // SystemClock returns the machine's clock.
 func SystemClock() Clock { return Clock{Wall: time.Now, Boot: lease.Boottime} }
 
-// Ledger is what the loop needs of a *ledger.Ledger.
+// Ledger is the subset of *ledger.Ledger that the loop uses.
 type Ledger interface {
 	Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error)
 	Head() ledger.Head
@@ -55,47 +54,49 @@ type Ledger interface {
 	Prune(ctx context.Context, o ledger.PruneOptions) (ledger.Pruned, error)
 }
 
-// Parts are what the loop runs with. All are required but Strategy, Bars, Inbox, Server, OnTick,
-// WatchDisk, Local and Redact.
+// Parts holds the loop's dependencies. All are required except Strategy, Bars, Inbox, Server,
+// OnTick, WatchDisk, Local and Redact.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
 	Specs *engine.Set
-	// Gather asks every source, in the configured order, for a tick at a Unix time in milliseconds.
+	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
+	// in milliseconds.
 	Gather func(ctx context.Context, tick uint64, ms int64) []guard.Quote
-	// Strategy is a strategy of the user's own; nil for the built-in signal.
+	// Strategy is the user's strategy; nil for the built-in signal.
 	Strategy Strategy
-	// Bars are the ledger's last ticks, for the strategy's first question; nil if there are none.
+	// Bars holds price history from the ledger for the strategy's first request; nil if there is
+	// none.
 	Bars *strategy.Bars
-	// Inbox takes the proposals of a strategy that pushes. It replaces Strategy.
+	// Inbox receives the proposals of a strategy that pushes. It replaces Strategy.
 	Inbox *strategy.Inbox
-	// NewVenue makes the venue. s holds the position and cash of the ledger's own fills. first says
-	// that the ledger has no boot record yet: then the cash in s is 0.
+	// NewVenue creates the venue. s holds the position and cash according to the ledger. first is
+	// true if the ledger has no boot record yet, in which case the cash in s is 0.
 	NewVenue func(s *core.State, first bool) (venue.Venue, error)
 	Ledger   Ledger
-	// Unrecorded: Ledger only counts records, so their bodies are not made. It is for a search over
-	// many backtests, whose records nobody would read.
+	// Unrecorded skips encoding record bodies, for a Ledger that only counts records. It speeds up
+	// parameter searches, whose records are never read.
 	Unrecorded bool
 	Leadership lease.Leadership
-	// WatchDisk reports a disk that fills as an anomaly. A backtest does not need that: its ledger
-	// can be made again.
+	// WatchDisk raises an anomaly when disk space runs low. Backtests leave it off, because their
+	// ledgers can be regenerated.
 	WatchDisk bool
-	// Server shows the state; nil if nobody could ask, as in a backtest.
+	// Server exposes status and metrics; nil in a backtest.
 	Server *report.Server
-	// OnTick is called at the end of every tick. It must not change or keep its arguments.
+	// OnTick is called at the end of every tick. It must not modify or retain its arguments.
 	OnTick func(*core.Observation, *core.Decision, *core.State)
 	Clock  Clock
 	Log    logr.Logger
-	// Local brings the requests of a person on this machine.
+	// Local delivers manual requests from this machine.
 	Local *command.Inbox
-	// Redact removes credentials from a text. Whatever venue and sources say passes through it
-	// first.
+	// Redact removes credentials from a string. It is applied to all text from the venue and the
+	// sources.
 	Redact func(string) string
 	// Boot is the boot record. The loop fills in rules, parameters, engine and baseline.
 	Boot core.Boot
 }
 
-// Loop ticks. New makes one.
+// Loop is the tick loop. Create one with New.
 type Loop struct {
 	Parts
 	Venue venue.Venue
@@ -106,35 +107,36 @@ type Loop struct {
 
 	startup  startupReconciliation
 	requests requests
-	ended    error  // why the ticking ended
-	body     []byte // room for the tick's record
+	ended    error  // why the loop stopped
+	body     []byte // reusable buffer for the tick's record
 
 	events      []core.Anomaly  // found by the loop since the last tick
 	damage      chan error      // found by the scrubber
 	snapshots   chan int64      // Unix times in milliseconds of written snapshots, for the pruner
-	diskLow     bool            // the disk was below the warning mark at the last tick, which was reported
-	poor        bool            // the account can't pay for a buy, which was reported
-	sealError   error           // reported last
+	diskLow     bool            // free space was below the warning threshold at the last tick; already reported
+	poor        bool            // the account cannot pay for a buy; already logged
+	sealError   error           // the last one logged
 	outcomes    map[string]bool // IDs of open intents that have an outcome record
 	flatten     bool            // as in the last command record
 	deleted     bool            // the resource is deleted, and its position must be sold first
-	reconciling bool            // the last tick had to ask about orders of an earlier process
+	reconciling bool            // startup reconciliation was in progress at the last tick
 	lastWall    time.Time
 	lastBoot    time.Duration
 	last        lastTick
 	// commitTook is how long the last commit took.
 	commitTook time.Duration
-	// missingSince is the Unix time in milliseconds since which the account lacks coins, or 0.
+	// missingSince is when coins went missing from the account, in Unix milliseconds, or 0.
 	missingSince int64
 }
 
-// New makes the loop ready to tick where the recovered ledger ends. It writes the boot record, and
-// asks the venue about an open intent and about a fallback exit that may have left. Run asks
-// again until the venue has answered, and until then no other order leaves.
+// New returns a loop that resumes at the head of the recovered ledger. It writes the boot record
+// and begins startup reconciliation: it queries the venue for the open intent and for a fallback
+// exit that may have been submitted. Run keeps polling until they are resolved, and submits no
+// other order until then.
 //
-// While a person's halt is in force, New returns the loop together with a *HaltError: the loop can
-// report, and must not tick. If nothing else was requested since, New has written nothing and asked
-// nobody.
+// During a manual halt, New returns both the loop and a *HaltError: the loop can report but must
+// not tick. Unless new requests are pending, New then writes nothing and does not contact the
+// venue.
 func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error) {
 	l := &Loop{
 		Parts: p, state: recovered.State, boot: p.Boot, outcomes: map[string]bool{}, damage: make(chan error, 1), snapshots: make(chan int64, 1),
@@ -161,12 +163,12 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	if err := l.writeBoot(ctx, first); err != nil {
 		return nil, err
 	}
-	l.last.record.Quarantine = l.state.Quarantine // it survives a restart, so it is no news
+	l.last.record.Quarantine = l.state.Quarantine // do not log a recovered quarantine as new
 	l.startup = newStartupReconciliation(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), l.fallbackLife())
 	if err := p.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{HaltEngineState, err}
 	}
-	for range 2 { // the first answer may tell of a fallback exit to ask about
+	for range 2 { // the first response may reveal a fallback exit to query
 		if err := l.pollVenue(ctx); err != nil {
 			return nil, err
 		}
@@ -194,14 +196,14 @@ func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	return l.commitBoot(l.Clock.Wall().UnixMilli())
 }
 
-// engineStarted commits another boot record, which names the Tau binary that has started late.
+// engineStarted commits another boot record when the Tau binary starts late.
 func (l *Loop) engineStarted(obs *core.Observation) error {
 	l.Log.Info("the Tau binary has started", "version", l.Specs.Info().Version)
 	l.boot.Baseline, l.boot.Torn, l.boot.Kept = obs.Account, 0, ""
 	return l.commitBoot(obs.MS)
 }
 
-// commitBoot commits the boot record, with the engine that runs now, and applies it.
+// commitBoot commits the boot record with the current engine, and applies it.
 func (l *Loop) commitBoot(ms int64) error {
 	info := l.Specs.Info()
 	l.boot.Engine, l.boot.Binary = strings.TrimSpace(info.Engine+" "+info.Version), info.BinaryDigest

@@ -6,12 +6,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// mostGainBps is how much better than the price of the tick's decision a fill is booked. An order
-// lives for a minute at most, in which a market rarely moves by a tenth. A venue that says more is
-// not believed.
+// mostGainBps is the width of the price band: a fill is booked at most this much better than the
+// decision price. An order lives for at most a minute, in which a market rarely moves by 10 %, so a
+// better price from the venue is not trusted.
 const mostGainBps = 1_000
 
-// Params are what decides, out of a configuration.
+// Params extracts core's decision parameters from a configuration.
 func Params(c *config.Config) core.Params {
 	p := core.Params{
 		FailHoldTicks: uint64(c.Tick.FailHoldTicks), ClearTicks: uint64(c.Quarantine.ClearTicks),

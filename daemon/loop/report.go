@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// lastTick is what reports say besides the state.
+// lastTick holds the details of the last tick that reports need besides the state.
 type lastTick struct {
 	healthy, fresh bool
 	sources        []report.Source
@@ -24,8 +24,8 @@ type lastTick struct {
 	record         core.Tick
 }
 
-// reportTick shows the tick in log, metrics, /statusz and the report to the operator. It decides
-// nothing. Without a server only OnTick is called.
+// reportTick publishes the tick to the log, the metrics, /statusz and the operator, and queues
+// TickOverrun if it missed its deadline. Without a server, only OnTick sees the tick.
 func (l *Loop) reportTick(obs *core.Observation, d *core.Decision, v *core.Verdicts, took time.Duration) {
 	if took > l.Config.Tick.Deadline {
 		l.events = append(l.events, core.Anomaly{Code: core.TickOverrun, Detail: fmt.Sprintf("tick %d took %v, at most %v expected",
@@ -51,7 +51,7 @@ func (l *Loop) reportTick(obs *core.Observation, d *core.Decision, v *core.Verdi
 	case !q.Active && wasQuarantined:
 		l.Log.Info("released from quarantine", "tick", l.state.Tick)
 	}
-	if l.state.Position.Qty == 0 && d.Facts.Fresh.OK && obs.Account.Err == "" { // else it is not known, or does not matter
+	if l.state.Position.Qty == 0 && d.Facts.Fresh.OK && obs.Account.Err == "" { // otherwise unknown or irrelevant
 		if poor := !d.Facts.Affordable; poor && !l.poor {
 			logging.Warn(l.Log, "the account can't pay for a buy", "quantity", l.boot.Params.TradeQty.String(), "price", d.Facts.Price.String(),
 				"has", obs.Account.Quote.String())
@@ -71,7 +71,7 @@ func (l *Loop) reportTick(obs *core.Observation, d *core.Decision, v *core.Verdi
 	l.publish()
 }
 
-// sources returns what each source said, and why a source does not count.
+// sources returns each source's status, including why it is stale.
 func (l *Loop) sources(obs *core.Observation) []report.Source {
 	out := make([]report.Source, len(obs.Quotes))
 	freshness := l.boot.Params.FreshnessAt(&l.state)
@@ -94,8 +94,8 @@ func (l *Loop) sources(obs *core.Observation) []report.Source {
 	return out
 }
 
-// publish hands the state to the server and to the tenure. The tenure sends it when a report is
-// due.
+// publish passes the current status to the server and to Leadership, which sends it to the operator
+// when a report is due.
 func (l *Loop) publish() {
 	r := l.Report(v1alpha1.PhaseRunning)
 	s := report.Snapshot{Report: r, Equity: l.last.equity, Sources: l.last.sources, Solver: l.last.breakEven, Detail: &l.last.record,
@@ -103,18 +103,19 @@ func (l *Loop) publish() {
 	for _, a := range l.last.record.Anomalies {
 		s.Anomalies = append(s.Anomalies, string(a.Code))
 	}
-	if l.last.record.Obs != nil { // there was a tick in this process
+	if l.last.record.Obs != nil { // this process has ticked
 		s.Why = l.last.record.Why()
 	}
 	l.Server.Set(s)
 	l.Leadership.Publish(r)
 }
 
-// reportedText bounds each text of a report for people, in bytes. The proof needs the room.
+// reportedText is the maximum length in bytes of each free-text field in a report. It leaves room
+// for the consistency proof.
 const reportedText = 256
 
-// Report returns what the daemon says of itself now. Only a tick buys, and each tick reads the
-// commands anew. So a report that says Resting is true until the operator takes the command back.
+// Report returns the daemon's current status. Only a tick can buy, and every tick rereads the
+// commands, so a report with Resting set stays accurate until the operator withdraws the command.
 func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 	s := &l.state
 	r := v1alpha1.Report{
@@ -137,7 +138,7 @@ func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 	return r
 }
 
-// freshSources names the sources that count. Then it says why each of the others does not.
+// freshSources lists the fresh sources, followed by each stale one with its reason.
 func freshSources(sources []report.Source) string {
 	var fresh []string
 	others := ""
@@ -183,9 +184,9 @@ func LedgerHead(l Ledger) *v1alpha1.LedgerReport {
 	return &v1alpha1.LedgerReport{Origin: l.Origin(), Size: int64(head.Size), Head: leaf, ShortHead: leaf[:12], Root: head.Root.String()}
 }
 
-// Attest signs the head in a report, and proves that the ledger still begins with its first from
-// records. If from is 0, or the ledger has fewer records, there is nothing to prove. Attest never
-// signs a head of another ledger. It serves as lease.Options.Attest.
+// Attest signs the ledger head in a report, and adds a consistency proof from ledger size from. It
+// adds no proof if from is 0 or exceeds the ledger's size. It never signs the head of a different
+// ledger. It is used as lease.Options.Attest.
 func Attest(l *ledger.Ledger, r *v1alpha1.Report, from int64) error {
 	if from < 0 || from > r.Ledger.Size {
 		from = 0

@@ -10,26 +10,27 @@ import (
 )
 
 const (
-	// deletionTime is how long a daemon that is told to end watches whether its resource is deleted.
-	// A busy control plane takes several seconds from deleting the pod to deleting the Lease.
+	// deletionTime is how long a stopping daemon waits to see whether its resource is being
+	// deleted. A busy control plane can take several seconds between deleting the pod and deleting
+	// the Lease.
 	deletionTime = 15 * time.Second
-	// sellPause is the time between two tries to sell before the end.
+	// sellPause is the delay between attempts to sell before shutdown.
 	sellPause = time.Second
-	// maxEngineWait is how long ticks may be skipped for a restart of the engine. The liveness probe
+	// maxEngineWait is how long ticks may be skipped while the engine restarts. The liveness probe
 	// fails after a minute without a tick.
 	maxEngineWait = 30 * time.Second
 )
 
-// Run ticks until ctx ends, then shuts down in order. The position is kept, unless the resource is
-// deleted too and says onStop: Flatten. Run returns a *HaltError as it is, with nothing written
-// after it. After an error that wraps lease.ErrLost, the caller must close the ledger, and may
-// begin anew.
+// Run ticks until ctx is done, then shuts down gracefully. The position is kept, unless the
+// resource is being deleted and has onStop: Flatten. A *HaltError is returned unwrapped, and
+// nothing is written after it. After an error that wraps lease.ErrLost, the caller must close the
+// ledger and may then start over.
 func (l *Loop) Run(ctx context.Context) error {
-	defer l.keepHouse(ctx)() // ends before the caller closes the ledger
+	defer l.keepHouse(ctx)() // stops before the caller closes the ledger
 	beat := time.NewTicker(l.Config.Tick.Interval)
 	defer beat.Stop()
-	// Between ticks that are far apart, the Lease is kept alive from here. A loop that hangs loses
-	// it.
+	// Heartbeat for long tick intervals. It runs on this goroutine so that a hung loop loses the
+	// Lease.
 	alive := time.NewTicker(max(l.Config.Report.LeaseDuration/6, time.Second))
 	defer alive.Stop()
 	for {
@@ -51,7 +52,7 @@ func (l *Loop) Run(ctx context.Context) error {
 				l.publish()
 				waiting = !l.commandsWait()
 			case <-l.Leadership.Changed():
-				l.publish() // the operator may wait to hear that the daemon rests
+				l.publish() // the operator may be waiting for confirmation of reduce-only mode
 				waiting = l.Leadership.Err() == nil && !l.commandsWait()
 			case <-atRisk:
 				waiting = !l.holds() || l.leaseState() == core.LeaseHeld
@@ -69,15 +70,15 @@ func (l *Loop) Run(ctx context.Context) error {
 	}
 }
 
-// waitsForEngine reports whether to skip a tick that would only fail because a process of the
-// engine is restarting. A tick is never skipped while a position is held or an order is unresolved.
+// waitsForEngine reports whether to skip a tick that would only fail because an engine process is
+// restarting. A tick is never skipped while a position is open or an order is unresolved.
 func (l *Loop) waitsForEngine() bool {
 	return !l.holds() && l.startup.String() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
 }
 
-// leaseAtRisk returns a channel that fires when the Lease's margin gets thin, unless the Lease is
-// renewed. A position must be sold then, because the next tick may come after the Lease's end. The
-// channel is nil if nothing is held, or if the position is to be kept.
+// leaseAtRisk returns a channel that fires when the Lease will be about to expire, assuming no
+// renewal. The position must be sold then, because the next scheduled tick may be too late. The
+// channel is nil if there is no position or open order, or if ExitOnLeaseRisk is off.
 func (l *Loop) leaseAtRisk() <-chan time.Time {
 	if !l.boot.Params.ExitOnLeaseRisk || !l.holds() {
 		return nil
@@ -88,9 +89,8 @@ func (l *Loop) leaseAtRisk() <-chan time.Time {
 // holds reports whether a position is held, or an order is open.
 func (l *Loop) holds() bool { return l.state.Position.Qty > 0 || l.state.Open != nil }
 
-// leaseLost ends the ticking after the loss of the Lease. Nothing may leave any more, so the venue
-// is not asked. The shutdown record says that no exit left without a record, which saves the next
-// run a question.
+// leaseLost stops the loop after the Lease is lost, without contacting the venue. The shutdown
+// record proves that no fallback exit was submitted, so the next run need not query one.
 func (l *Loop) leaseLost(lost error) error {
 	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
 		Reason: "the Lease was lost", Position: l.state.Position.Qty, Reconciling: l.startup.String(),
@@ -101,7 +101,7 @@ func (l *Loop) leaseLost(lost error) error {
 	return lost
 }
 
-// stop ends the ticking on request.
+// stop handles a shutdown request.
 func (l *Loop) stop(ctx context.Context) error {
 	if err := l.sellIfDeleted(ctx); err != nil {
 		return err
@@ -109,8 +109,8 @@ func (l *Loop) stop(ctx context.Context) error {
 	return l.shutdown(ctx, "asked to stop")
 }
 
-// sellIfDeleted sells the position if the resource is deleted too and says onStop: Flatten. It
-// tries until the Lease runs out: a deleted Lease can't be renewed.
+// sellIfDeleted sells the position if the resource is being deleted and has onStop: Flatten. It
+// retries until the Lease expires, since a deleted Lease cannot be renewed.
 func (l *Loop) sellIfDeleted(ctx context.Context) error {
 	if !l.Leadership.Commands().FlattenIfDeleted || !l.holds() {
 		return nil
@@ -134,9 +134,9 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 	return nil
 }
 
-// Drive runs the loop on a clock that the caller moves. It ticks whenever beat has moved the clock
-// and returns true. When beat returns false or ctx ends, Drive shuts down in order. end is called
-// once, and returns the reason for the last record.
+// Drive runs the loop on a simulated clock. It ticks each time beat advances the clock and returns
+// true, and shuts down gracefully when beat returns false or ctx is done. If beat ended the run,
+// end is called once for the reason in the shutdown record.
 func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) error {
 	for ctx.Err() == nil && beat() {
 		if err := l.once(ctx); err != nil {
@@ -149,8 +149,8 @@ func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) e
 	return l.shutdown(ctx, end())
 }
 
-// once runs a tick. If the ledger fails in it, once sends the fallback exit. After an error it does
-// nothing more.
+// once runs one tick, and submits the fallback exit if a ledger write fails. Errors are sticky:
+// later calls return the same error without ticking.
 func (l *Loop) once(ctx context.Context) error {
 	if l.ended == nil {
 		l.ended = l.exitIfLedgerFailed(l.tick(ctx)) //nolint:contextcheck // an order has a deadline of its own
@@ -158,8 +158,8 @@ func (l *Loop) once(ctx context.Context) error {
 	return l.ended
 }
 
-// shutdown ends the ticking in order. It asks the venue once more about open orders, keeps the
-// state in a snapshot, and writes the shutdown record. The caller releases the Lease.
+// shutdown stops the loop gracefully. It polls open orders one last time, and writes a snapshot and
+// the shutdown record. The caller releases the Lease.
 func (l *Loop) shutdown(ctx context.Context, reason string) error {
 	ctx, cancel := l.Clock.within(ctx, l.Config.Tick.Deadline)
 	defer cancel()

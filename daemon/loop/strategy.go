@@ -13,27 +13,28 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
-// Strategy is a strategy of the user's own.
+// Strategy is a user strategy that the loop queries.
 type Strategy interface {
-	// Ask returns what the strategy wants, or why there is no answer. It returns in time, whatever
-	// the strategy does.
+	// Ask returns the strategy's proposal, or the reason why there is none. It returns by ctx's
+	// deadline even if the strategy hangs.
 	Ask(ctx context.Context, q *strategy.Request) core.Proposal
-	// WantsHistory reports whether the next question is the first one after a start of the
-	// strategy.
+	// WantsHistory reports whether the next request is the first since the strategy started.
 	WantsHistory() bool
 }
 
-// mostPast is how many of the ledger's last ticks are read for the bars of a first question.
+// mostPast is the maximum number of past ticks read from the ledger to build the first request's
+// history.
 const mostPast = 100_000
 
-// ReadBars sums up the last ticks of the ledger in dir, which has so many records. So a strategy's
-// first question has bars from before the daemon's start. It returns nil if no question has any.
+// ReadBars aggregates the most recent ticks of the ledger in dir into bars, so that a strategy's
+// first request includes history from before the daemon started. records is the ledger's size. It
+// returns nil if no history is configured.
 func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, error) {
 	if c.History == 0 {
 		return nil, nil
 	}
 	bars := strategy.NewBars(c.Every, c.History)
-	// Beside each tick there is at most the record of one order.
+	// Assume at most one outcome record per tick.
 	past := 2 * uint64(min((c.History+1)*c.Every, mostPast))
 	from := records - min(records, past)
 	for {
@@ -75,8 +76,8 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 	return nil
 }
 
-// askStrategy asks the strategy what it wants, if it is to be asked at this tick. It asks nothing
-// while an exit is due: the answer could change nothing.
+// askStrategy queries the strategy if a request is due at this tick. It skips the request while an
+// exit is pending, because the response could not change anything.
 func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, begun time.Duration) {
 	if l.Inbox != nil {
 		l.takePushed(obs)
@@ -111,8 +112,8 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, begun tim
 	obs.Proposal = &p
 }
 
-// takePushed takes up what was pushed since the last tick. It does so at every tick, so that an old
-// long never enters.
+// takePushed drains the proposals pushed since the last tick. It runs on every tick, so that a
+// stale long never causes an entry.
 func (l *Loop) takePushed(obs *core.Observation) {
 	obs.Pushed = l.Inbox.Take()
 	for i := range obs.Pushed {
@@ -123,7 +124,7 @@ func (l *Loop) takePushed(obs *core.Observation) {
 	}
 }
 
-// expectPushed tells those who push what the next tick will find.
+// expectPushed gives the inbox the state that the next tick will see, for its responses to senders.
 func (l *Loop) expectPushed(obs *core.Observation) {
 	if l.Inbox == nil {
 		return

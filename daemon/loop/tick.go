@@ -12,19 +12,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// tick runs one tick in nine steps. An error ends the ticking: the ledger could not be written or
-// not be understood, or somebody ordered a halt.
+// tick runs the nine steps of one tick. An error stops the loop: the ledger is unwritable or
+// inconsistent, or a halt was ordered.
 func (l *Loop) tick(ctx context.Context) error {
 	if err := l.operatorHalt(); err != nil {
 		return err
 	}
 	begun := l.Clock.Boot()
-	// A tick that has begun is finished, also when the process is asked to stop. Its calls have
-	// deadlines.
+	// A tick always runs to completion, even during shutdown. The deadline bounds its calls.
 	ctx, cancel := l.Clock.within(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
 	defer cancel()
 
-	// 1. Gather: the venue's answers, prices, balances, commands, the right to act.
+	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
 	obs, err := l.gather(ctx, begun)
 	if err != nil {
 		return err
@@ -40,14 +39,14 @@ func (l *Loop) tick(ctx context.Context) error {
 	}
 	// 2. Compute guards and market bits.
 	facts := core.Assess(&l.boot.Params, &l.state, &obs)
-	// 3 to 6. Ask the nine specs: see core.Consult.
+	// 3 to 6. Run the nine specs: see core.Consult.
 	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, &obs, &facts)
-	// 7. Judge the verdicts: health, quarantine, and what to do.
-	// An order's life begins only now, so that no earlier step can use it up. The commit still lies
-	// ahead, so the order gets as much more time as the last one took.
+	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
+	// that no earlier step consumes it. It is extended by the duration of the last commit, to allow
+	// for the commit in step 8.
 	obs.Expires = l.expires(l.orderLife() + l.commitTook)
 	next, decision := core.Decide(&l.boot.Params, l.state, &obs, facts, &verdicts)
-	// 8. Make the tick's record durable. It states the order that is to leave.
+	// 8. Commit the tick's record, which contains the intent, before the order is submitted.
 	if !l.Unrecorded {
 		body := core.NewTick(&obs, &verdicts, &next, &decision)
 		l.body = body.Append(l.body[:0])
@@ -60,7 +59,7 @@ func (l *Loop) tick(ctx context.Context) error {
 		l.state = next.Named(record.Seq, core.OrderID(record.Leaf))
 	}
 	l.respondToRequests()
-	// 9. Send the order, and record its outcome.
+	// 9. Submit the order and record its outcome.
 	if err := l.act(&decision, begun); err != nil { //nolint:contextcheck // an order has a deadline of its own
 		return err
 	}
@@ -75,8 +74,9 @@ func (l *Loop) tick(ctx context.Context) error {
 // inputTime returns how long after a tick's start the specs must have their inputs.
 func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Config.SpecsTime() }
 
-// gather observes. It asks sources and venue concurrently, and leaves a seventh of the input time
-// for the strategy. No answer is an observation too.
+// gather builds the tick's observation. It queries the sources and the venue concurrently, and
+// reserves a seventh of the input time for the strategy. A failed query is recorded in the
+// observation and is not an error.
 func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation, error) {
 	wall := l.Clock.Wall()
 	obs := core.Observation{MS: wall.UnixMilli()}
@@ -108,8 +108,8 @@ func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation,
 	return obs, nil
 }
 
-// async runs f while the caller does something else. The returned function waits for the result.
-// On a clock that the caller moves nothing is gained, so f runs when its result is asked for.
+// async runs f in a goroutine and returns a function that waits for its result. On a simulated
+// clock concurrency gains nothing, so f runs when the result is requested.
 func (l *Loop) async(f func() venueReply) (result func() venueReply) {
 	if l.Clock.Within != nil {
 		return f
@@ -119,15 +119,15 @@ func (l *Loop) async(f func() venueReply) (result func() venueReply) {
 	return func() venueReply { return <-c }
 }
 
-// maxClockStep is how far a wall clock may move against the boot clock between two ticks. A clock
-// that NTP keeps stays well below it.
+// maxClockStep is how far the wall clock may drift from the boot clock between two ticks. A clock
+// synchronized by NTP stays well below it.
 const maxClockStep = time.Second
 
-// clockStep returns by how much more the wall clock moved since the last tick than time passed. It
-// returns 0 for a difference of at most maxClockStep.
+// clockStep returns how far the wall clock jumped relative to the boot clock since the last tick,
+// or 0 if that is within maxClockStep.
 func (l *Loop) clockStep(wall time.Time, now time.Duration) time.Duration {
 	last, lastNow := l.lastWall, l.lastBoot
-	l.lastWall, l.lastBoot = wall.Round(0), now // Round drops the monotonic reading, which no step changes
+	l.lastWall, l.lastBoot = wall.Round(0), now // Round strips the monotonic reading, which would hide a step
 	if last.IsZero() {
 		return 0
 	}
@@ -138,7 +138,7 @@ func (l *Loop) clockStep(wall time.Time, now time.Duration) time.Duration {
 	return step.Round(time.Millisecond)
 }
 
-// quotes asks every source.
+// quotes queries every source and redacts the errors.
 func (l *Loop) quotes(ctx context.Context, ms int64) []guard.Quote {
 	quotes := l.Gather(ctx, l.state.Tick+1, ms)
 	for i := range quotes {
@@ -147,26 +147,26 @@ func (l *Loop) quotes(ctx context.Context, ms int64) []guard.Quote {
 	return quotes
 }
 
-// orderLife returns how long the venue may take to execute an order of a tick.
+// orderLife returns the time to live of a tick's order.
 func (l *Loop) orderLife() time.Duration {
 	t := &l.Config.Tick
 	return min(max(t.Interval, t.Deadline), 2*t.Deadline)
 }
 
-// expires returns the Unix time in milliseconds after which the venue must not execute an order
-// with this life. It is no later than the end of the Lease.
+// expires returns the expiry, in Unix milliseconds, of an order with the given time to live. It is
+// capped at the Lease's expiry.
 func (l *Loop) expires(life time.Duration) int64 {
 	return l.Clock.Wall().Add(min(life, max(l.Leadership.Margin(), 0))).UnixMilli()
 }
 
-// thinMargin returns below which margin the Lease is at risk. Such a margin leaves no time for two
-// tries of an exit, or is less than a third of the lease's duration.
+// thinMargin returns the remaining lease time below which the Lease is at risk: a third of the
+// lease duration, or the time for two exit attempts if that is longer.
 func (l *Loop) thinMargin() time.Duration {
 	thin := max(l.Config.Report.LeaseDuration/3, 2*l.Config.Tick.Deadline)
-	return min(thin, l.Config.Report.LeaseDuration/2) // a renewal that is merely under way must not look thin
+	return min(thin, l.Config.Report.LeaseDuration/2) // a renewal in flight must not trigger it
 }
 
-// leaseState returns how sure the daemon is of its right to act.
+// leaseState classifies the remaining lease time.
 func (l *Loop) leaseState() core.LeaseState {
 	switch m := l.Leadership.Margin(); {
 	case m <= 0:
@@ -177,8 +177,8 @@ func (l *Loop) leaseState() core.LeaseState {
 	return core.LeaseHeld
 }
 
-// act carries out the decision. An order has a deadline of its own, so that a slow source takes no
-// time from an exit.
+// act executes the decision. An order gets its own deadline, so that a slow source cannot take time
+// from an exit.
 func (l *Loop) act(d *core.Decision, begun time.Duration) error {
 	if d.Cancel == "" && d.Action == nil {
 		return nil
@@ -201,13 +201,13 @@ func (l *Loop) act(d *core.Decision, begun time.Duration) error {
 	return l.recordAnswer(open, l.Venue.Do(ctx, venue.OrderOf(open)), ordered)
 }
 
-// orderTime returns how long an order may take from now on.
+// orderTime returns the timeout for an order request that starts now.
 func (l *Loop) orderTime() time.Duration {
 	return min(l.Config.Tick.Deadline, max(l.Leadership.Margin(), 0))
 }
 
-// tooLate returns why an order that is in the ledger must not leave any more, or "" if it may. A
-// slow source may cost a buy, never a sell.
+// tooLate returns why a recorded order must no longer be submitted, or "". A late tick drops its
+// buy, because the price is stale. Sells are always submitted while the Lease is held.
 func (l *Loop) tooLate(a *core.Action, begun time.Duration) string {
 	if l.Leadership.Margin() <= 0 {
 		return "the Lease ran out before it left"
@@ -218,7 +218,7 @@ func (l *Loop) tooLate(a *core.Action, begun time.Duration) string {
 	return ""
 }
 
-// snapshot commits the core's state every so many ticks.
+// snapshot commits core's state every SnapshotTicks ticks.
 func (l *Loop) snapshot() error {
 	if l.state.Tick%uint64(l.Config.Ledger.SnapshotTicks) != 0 {
 		return nil
@@ -226,8 +226,8 @@ func (l *Loop) snapshot() error {
 	return l.commitSnapshot()
 }
 
-// commitSnapshot writes nothing while orders of an earlier process are unresolved. The next process
-// must read the records before the snapshot to learn what to ask.
+// commitSnapshot commits core's state, except during startup reconciliation. Recovery starts at the
+// latest snapshot, and would then miss the records that identify the orders to query.
 func (l *Loop) commitSnapshot() error {
 	if l.startup.String() != "" {
 		return nil
@@ -240,8 +240,8 @@ func (l *Loop) commitSnapshot() error {
 	return err
 }
 
-// commit makes a record durable. After an error nobody knows what the disk holds, until the ledger
-// is opened again. So the error is a *HaltError.
+// commit makes a record durable. After a failure, the state on disk is unknown until the ledger is
+// reopened, so the error is a *HaltError.
 func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, error) {
 	if l.Unrecorded {
 		return l.commitBody(kind, ms, nil)
@@ -253,7 +253,7 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 	return l.commitBody(kind, ms, b)
 }
 
-// commitBody commits a record with an encoded body, which it does not keep.
+// commitBody commits a record whose body is already encoded. It does not retain body.
 func (l *Loop) commitBody(kind ledger.Kind, ms int64, body []byte) (ledger.Receipt, error) {
 	begun := l.Clock.Boot()
 	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), body)

@@ -14,60 +14,59 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// This file holds the whole rule of an order whose answer was lost:
+// This file holds the complete rule for an order whose response was lost:
 //
-//  1. The order is Ambiguous, and stays open. A record says so, and a quarantine begins that a
-//     person must release.
-//  2. No other order leaves. If a sell is owed, each tick cancels an open buy or an expired sell,
-//     where the venue can.
-//  3. The venue is asked again at every tick, and between ticks after ever longer pauses. If a
-//     Uniswap node does not know a sell or a burn, the same transaction is sent again. It executes
-//     only once. No other order is ever sent again.
-//  4. The venue's final answer is booked. "Not found" is final only after the order has expired,
-//     because until then the order may still arrive. The loop waits until maxVenueSkew after the
-//     expiry. A venue's package may wait longer before it says so: see its doc.go.
+//  1. The order is recorded as Ambiguous and stays open. A manual quarantine starts.
+//  2. No other order is submitted. If an exit is pending, each tick cancels an open buy or an
+//     expired sell, if the venue supports that.
+//  3. The order is polled at every tick, and between ticks with exponential backoff. If a Uniswap
+//     node does not know a sell or a burn, the same transaction is rebroadcast; it can execute only
+//     once. No other order is ever resubmitted.
+//  4. The final status is booked. "Not found" is final only after the order has expired, because
+//     until then it may still be in flight. The loop waits for maxVenueSkew past the expiry. A
+//     venue's package may wait longer before it reports NotFound: see its doc.go.
 //
-// If the process dies meanwhile, the next one finds the open order in the ledger, and goes on with
-// step 2. It also asks about what the ledger may not have: see newStartupReconciliation. If the
-// process died before step 1, and the venue answers now, no manual quarantine begins.
+// If the process dies meanwhile, the next one finds the open order in the ledger and resumes at
+// step 2. It also reconciles orders that the ledger may be missing: see newStartupReconciliation.
+// If the process died before step 1 and the venue now reports a status, no manual quarantine
+// starts.
 //
-// Nothing else settles the order, not even a person's release. If the venue never answers, the
-// agent never sells, and a person must sell at the exchange.
+// Nothing else resolves the order, not even a manual release. If the venue never responds, the
+// agent never sells, and the user must sell at the exchange.
 
 const (
-	// maxVenueSkew is how far a venue's clock may be from ours. The venue has dropped an order that
-	// expired longer ago than that.
+	// maxVenueSkew is the tolerated skew between the venue's clock and ours. An order that expired
+	// longer ago than this can no longer execute.
 	maxVenueSkew = 2 * time.Second
-	// askPause is the time until the venue is asked between ticks for the first time. Each later
-	// pause is half as long again, up to maxAskPause, because exchanges limit how often they may be
-	// asked.
+	// askPause is the initial delay for polling the venue between ticks. It grows by a factor of
+	// 1.5 up to maxAskPause, to respect the exchanges' rate limits.
 	askPause    = time.Second
 	maxAskPause = 30 * time.Second
 )
 
-// startupReconciliation is what is not known of orders that an earlier process may have sent, besides the
-// open intent. Only the venue's answer resolves it.
+// startupReconciliation tracks the orders, other than the open intent, that a previous process may
+// have submitted. Only the venue can resolve them.
 type startupReconciliation struct {
-	// fallback is the ID of a fallback exit that may have left; empty if there is none.
+	// fallback is the ID of a fallback exit that may have been submitted; empty if there is none.
 	fallback string
-	// until is the Unix time in milliseconds before which an order of an earlier process may still
-	// reach the venue.
+	// until is the Unix time in milliseconds until which a previous process's order may still be in
+	// flight.
 	until int64
-	// intent is the ID of a buy that an earlier process left open while it held nothing. The
-	// fallback exit that its outcome authorises may have left as well.
+	// intent is the ID of a buy that a previous process left open while flat. The fallback exit
+	// that its outcome authorizes may have been submitted too.
 	intent string
-	// since is the Unix time in milliseconds from which on the ledger may lack a record of an
-	// order; 0 if it lacks none. known are the order IDs that the ledger has since then.
+	// since is the Unix time in milliseconds from which the ledger may be missing orders; 0 if it
+	// is complete. known holds the order IDs that the ledger has since then.
 	since int64
 	known []string
-	// why the venue's orders since then are not known.
+	// why is the last error from listing the venue's orders.
 	why string
 }
 
-// newStartupReconciliation returns what is not known at a start. After a shutdown in order everything is
-// known, unless a buy is open: a process before the last one may have sold what it filled. If a
-// torn tail was cut off the ledger, the disk may have lost records that it had called durable. Then
-// the venue is asked for all orders since the last outcome, if it can list them.
+// newStartupReconciliation determines what to reconcile at startup. A graceful shutdown leaves
+// nothing, unless a buy is open: an even earlier process may have sold its fills. If a torn tail
+// was truncated, the disk may have lost acknowledged writes. All orders since the last outcome are
+// then listed, if the venue supports that.
 func newStartupReconciliation(
 	r *replay.Replayer, torn bool, v venue.Venue, boot time.Time, fallbackLife time.Duration,
 ) (e startupReconciliation) {
@@ -87,16 +86,16 @@ func newStartupReconciliation(
 	return e
 }
 
-// answered notes that the outcome of an order is known, and which fallback exit it authorises. If
-// an earlier process had left the order open, that exit may have left as well.
+// answered notes that order id has an outcome, which authorizes exit. If a previous process left
+// that order open, the exit may have been submitted too and must be reconciled next.
 func (e *startupReconciliation) answered(id string, exit *core.FallbackExit) {
 	if id == e.intent && exit != nil {
 		e.fallback, e.intent = exit.ID, ""
 	}
 }
 
-// String says which of these orders the venue is still asked for. It is empty if there are none. It
-// does not name the open intent.
+// String describes the orders still being reconciled, excluding the open intent. It is empty once
+// reconciliation is complete.
 func (e *startupReconciliation) String() string {
 	var open []string
 	if e.fallback != "" {
@@ -108,17 +107,17 @@ func (e *startupReconciliation) String() string {
 	return strings.Join(open, "; ")
 }
 
-// venueReply is what the venue said at one tick.
+// venueReply collects the venue's responses during one poll.
 type venueReply struct {
-	fallback, open *venue.Answer // nil if not asked
+	fallback, open *venue.Answer // nil if not queried
 	orders         []string
 	ordersErr      error
 	switchErr      error // of the dead man's switch
 	account        core.Account
 }
 
-// askVenue asks about every order whose outcome is not known. First comes the fallback exit that
-// may have left, then the open intent, and after a torn tail all orders. It writes no record.
+// askVenue queries every unresolved order: a fallback exit that may have been submitted, then the
+// open intent, then, after a torn tail, the list of all orders. It writes no record.
 func (l *Loop) askVenue(ctx context.Context) (r venueReply) {
 	if l.startup.fallback != "" && l.state.Fallback != nil {
 		a := l.Venue.Query(ctx, fallbackOrder(l.state.Fallback, l.state.Fallback.Qty, 0))
@@ -136,8 +135,8 @@ func (l *Loop) askVenue(ctx context.Context) (r venueReply) {
 	return r
 }
 
-// observeVenue asks what a tick needs to know of the venue: open orders and balances. It renews the
-// dead man's switch while an order could be left live.
+// observeVenue fetches order statuses and balances for a tick. It also renews the dead man's switch
+// while there is a position or an open order.
 func (l *Loop) observeVenue(ctx context.Context) venueReply {
 	r := l.askVenue(ctx)
 	if v, ok := l.Venue.(venue.DeadMansSwitch); ok && l.holds() {
@@ -148,14 +147,14 @@ func (l *Loop) observeVenue(ctx context.Context) venueReply {
 	return r
 }
 
-// pollVenue asks the venue about open orders, and records what is new.
+// pollVenue queries unresolved orders and records any changes.
 func (l *Loop) pollVenue(ctx context.Context) error {
 	r := l.askVenue(ctx)
 	return l.applyReply(&r)
 }
 
-// askBetweenTicks asks the venue about orders whose outcome is not known. It reports whether
-// everything is known now and an exit waited for that. Then the next tick must begin at once.
+// askBetweenTicks polls unresolved orders. It reports whether all are now resolved and an exit was
+// waiting for that, in which case the next tick must start immediately.
 func (l *Loop) askBetweenTicks(ctx context.Context) (exitWaits bool, err error) {
 	known := func() bool { return l.state.Open == nil && l.startup.String() == "" }
 	if known() || l.Leadership.Err() != nil {
@@ -168,7 +167,7 @@ func (l *Loop) askBetweenTicks(ctx context.Context) (exitWaits bool, err error) 
 	return exitWaits, l.ended
 }
 
-// applyReply records what the venue said, and notes what is resolved by it.
+// applyReply records the venue's responses and advances startup reconciliation.
 func (l *Loop) applyReply(r *venueReply) error {
 	e := &l.startup
 	if r.switchErr != nil {
@@ -195,9 +194,9 @@ func (l *Loop) applyReply(r *venueReply) error {
 	return nil
 }
 
-// applyFallbackAnswer records what became of a fallback exit that an earlier process may have sent.
-// Such an order lives for a moment, so only a final answer counts. While a buy is open, the answer
-// waits: the exit sold what that buy filled.
+// applyFallbackAnswer records the status of a fallback exit that a previous process may have
+// submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
+// buy is open, because the exit sold that buy's fills.
 func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 	exit, open := l.state.Fallback, l.state.Open
 	if exit == nil || open != nil && open.Side == core.Buy {
@@ -209,7 +208,7 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 	}
 	switch {
 	case a.Result == core.NotFound && l.Clock.Wall().UnixMilli() > l.startup.until:
-		l.startup.fallback = "" // it never left
+		l.startup.fallback = "" // it was never submitted
 	case !a.Result.Final() || a.Result == core.NotFound:
 	case sold > int64(l.state.Position.Qty):
 		l.event(core.SettlementMismatch,
@@ -217,9 +216,9 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 	default:
 		l.Log.Info("a fallback exit had left when the ledger failed", "id", exit.ID, "result", string(a.Result))
 		err := l.record(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, fallbackOrder(exit, exit.Qty, 0), a)
-		// An earlier process may have heard this answer too, failed to record it, and sent the exit
-		// that the answer authorises. So the venue is asked about that exit next. If the ledger
-		// fails now, this process does not send it either.
+		// A previous process may have received the same status, failed to record it, and submitted
+		// the exit that it authorizes. So that exit is reconciled next. If the ledger fails now,
+		// this process does not submit it either.
 		l.startup.fallback = ""
 		if next := l.state.Fallback; next != nil {
 			l.startup.fallback = next.ID
@@ -229,8 +228,8 @@ func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
 	return nil
 }
 
-// compareOrders compares the orders that the venue lists with those in the ledger. A person must
-// look at one that the ledger lacks.
+// compareOrders checks the venue's order list against the ledger. An order that the ledger lacks
+// starts a manual quarantine.
 func (l *Loop) compareOrders(r *venueReply) {
 	e := &l.startup
 	if r.ordersErr != nil {
@@ -246,17 +245,17 @@ func (l *Loop) compareOrders(r *venueReply) {
 	e.since, e.known, e.why = 0, nil, ""
 }
 
-// call says what the venue was called for when it gave an answer.
+// call is the kind of request that a venue responded to.
 type call int
 
 const (
-	ordered call = iota // to carry out the order
-	asked               // to say what became of the order, or to cancel it
+	ordered call = iota // submitting the order
+	asked               // querying or cancelling it
 )
 
-// interpret returns what an answer about the open intent means, and whether it is news. "Not found"
-// is final only after the order's expiry: before, the order may still reach the venue. A venue that
-// was just given an order and does not find it has not refused it.
+// interpret normalizes a response about the open intent, and reports whether it has anything new to
+// record. "Not found" is final only after the order's expiry, because it may still be in flight. In
+// response to the submission itself, "not found" is Ambiguous and not a rejection.
 func (l *Loop) interpret(open *core.Intent, a venue.Answer, c call) (venue.Answer, bool) {
 	a.Reason = l.redacted(a.Reason)
 	switch a.Result {
@@ -277,12 +276,12 @@ func (l *Loop) interpret(open *core.Intent, a venue.Answer, c call) (venue.Answe
 	return a, a.Result.Final() || len(a.Fills) > 0 || !known
 }
 
-// mayStillArrive reports whether the venue would still take an order that it has not got yet.
+// mayStillArrive reports whether the venue would still accept the order if it arrived now.
 func (l *Loop) mayStillArrive(open *core.Intent) bool {
 	return l.Clock.Wall().UnixMilli() <= open.Expires+maxVenueSkew.Milliseconds()
 }
 
-// recordAnswer records what the venue said about the open intent, if it is news.
+// recordAnswer records a response about the open intent, unless it has nothing new.
 func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
 	a, changed := l.interpret(open, a, c)
 	if !changed {
@@ -297,11 +296,11 @@ func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
 	return nil
 }
 
-// complete fills an outcome in from an answer, and returns the state after the outcome. While a
-// position is left, the outcome authorises a fallback exit.
+// complete fills in an outcome from the venue's response, and returns the resulting state. If a
+// position remains, the outcome authorizes a fallback exit.
 func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.Answer) (core.State, error) {
 	if a.Result == core.Dust && (o.Side != core.Sell || o.Qty < l.state.Position.Qty) {
-		a.Result = core.Rejected // a part can still be sold with the rest
+		a.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
 	}
 	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = a.Result, a.Fills, a.Gas, l.redacted(a.Reason), a.Replay
 	next, err := core.ApplyOutcome(l.state, out)
@@ -317,8 +316,8 @@ func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.Answer) (core.
 	return next, err
 }
 
-// record makes an outcome durable. If that fails, the state is still what the venue said: whoever
-// must act without a ledger needs it.
+// record commits an outcome. The in-memory state is updated even if the commit fails, because the
+// fallback exit needs the current position.
 func (l *Loop) record(out *core.Outcome, o venue.Order, a venue.Answer) error {
 	next, err := l.complete(out, o, a)
 	if err != nil {

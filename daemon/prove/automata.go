@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// SpecCount is the number of specs: 01 to 08, then the kernel. kernelAt is the kernel's place.
+// SpecCount is the number of specs: 01 to 08, then the kernel. kernelAt is the kernel's index.
 const (
 	SpecCount = int(contract.Count)
 	kernelAt  = int(contract.Supporting)
@@ -29,9 +29,9 @@ type automata struct {
 	at, next specStates
 	// The error of the last step, for a tick without a verdict.
 	fail error
-	// The rows of bits that the supporting specs were asked in this tick.
+	// The input rows that the supporting specs received in this tick.
 	asked [contract.Supporting]uint32
-	// The place of has_burned in the kernel's snapshot, if states may leave it out. Else -1. See
+	// The index of has_burned in the kernel's snapshot if states may omit it, or else -1. See
 	// burnedIsWriteOnly.
 	burned int
 	// Whether the last step of the kernel treated has_burned correctly: it stayed set, and a burn
@@ -39,8 +39,8 @@ type automata struct {
 	keepsBurned bool
 }
 
-// lastAsked is the spec that core asks last. If its verdict is missing, all others have stepped
-// already. That is the hardest case: none of their new states may be used.
+// lastAsked is the spec that core runs last. If its verdict is missing, all others have already
+// stepped. That is the hardest case, because all their new states must be discarded.
 const lastAsked = contract.LivenessMonitor
 
 // newAutomata compiles and binds the specs. With whole, states always include has_burned.
@@ -102,7 +102,7 @@ func (b *automata) ask(id contract.ID, in []uint64, state uint16) (specStep, err
 	return specStep{out: uint32(out), next: next}, err
 }
 
-// peek returns a spec's answer to a row of bits in a state.
+// peek returns the result of stepping a spec in a state with a row of input bits.
 func (b *automata) peek(id contract.ID, state uint16, row uint32) (specStep, error) {
 	a := b.specs[id]
 	if at := *a.at(state, row); at != 0 {
@@ -202,9 +202,9 @@ func (b *automata) find(w *core.Words) (at specStates, err error) {
 	return at, nil
 }
 
-// burnedIsWriteOnly returns the place of has_burned in the kernel's snapshot if that bit influences
-// only itself. It tries all inputs in all states of the kernel. States that differ only in
-// has_burned then count as one. If the bit influences anything else, burnedIsWriteOnly returns -1.
+// burnedIsWriteOnly returns the index of has_burned in the kernel's snapshot if that bit influences
+// only itself, which it checks for all inputs in all kernel states. States that differ only in
+// has_burned can then be merged. Otherwise it returns -1.
 func (b *automata) burnedIsWriteOnly() (int, error) {
 	a := b.specs[kernelAt]
 	info := a.engine.Info()

@@ -15,29 +15,30 @@ var ErrTooLarge = errors.New("too much to explore")
 // maxSpecStates bounds the states of one spec.
 const maxSpecStates = 1 << 16
 
-// automaton is a spec as a table. It asks the embedded engine once for each state and row of
-// inputs, and remembers the answer.
+// automaton is a spec as a lazily built transition table. It runs the embedded engine once for each
+// state and input row, and caches the result.
 type automaton struct {
 	engine  *tau.Embedded
 	in, out []uint64 // buffers for the engine
 	// The engine's snapshot of each state. State 0 is the initial state.
 	words [][]uint64
 	index map[string]uint16
-	// The number of inputs, or more than maxNarrow if some are numbers or they are too many. Specs
-	// with few bits use narrow, which has a place for each row of each state. All others use wide.
+	// The number of inputs, or more than maxNarrow if some are numbers or there are too many. Specs
+	// with few bits use narrow, which has a slot for each row of each state. All others use wide.
 	bits   int
 	narrow [][]uint32
 	wide   map[wideRow]uint32
-	// All different answers. The tables hold places in this list, and 0 means not asked yet.
+	// All distinct step results. The tables hold indexes into this list, and 0 means not computed
+	// yet.
 	steps []specStep
 	seen  map[specStep]uint32
-	// All different outputs of the kernel. specStep.out is a place in this list.
+	// All distinct outputs of the kernel. specStep.out is an index into this list.
 	outputs []contract.KernelOutputs
 	known   map[contract.KernelOutputs]uint32
 }
 
-// specStep is the answer to a step: the outputs and the next state. The outputs are contract.Bits,
-// or a place in automaton.outputs for the kernel.
+// specStep is the result of a step: the outputs and the next state. The outputs are contract.Bits,
+// or an index into automaton.outputs for the kernel.
 type specStep struct {
 	out  uint32
 	next uint16
@@ -51,7 +52,7 @@ type wideRow struct {
 	in    [4]uint64
 }
 
-// maxNarrow is the largest number of input bits for a table. 05 has so many.
+// maxNarrow is the largest number of input bits for a table. It is the number that 05 has.
 const maxNarrow = 13
 
 func newAutomaton(e *tau.Embedded) (*automaton, error) {
@@ -86,7 +87,7 @@ func (a *automaton) intern(words []uint64) (uint16, error) {
 	return id, nil
 }
 
-// at returns the place of the answer to a row of bits in a state.
+// at returns the table slot for a state and a row of bits.
 func (a *automaton) at(state uint16, row uint32) *uint32 {
 	if a.narrow[state] == nil {
 		a.narrow[state] = make([]uint32, 1<<a.bits)
@@ -94,7 +95,7 @@ func (a *automaton) at(state uint16, row uint32) *uint32 {
 	return &a.narrow[state][row]
 }
 
-// step answers a row of inputs, in the contract's order. It calls ask if the answer is not known.
+// step returns the result for a row of inputs in contract order, calling ask on a cache miss.
 func (a *automaton) step(state uint16, in []uint64, ask func() (specStep, error)) (specStep, error) {
 	if a.bits > maxNarrow {
 		k := wideRow{state: state}
@@ -107,7 +108,7 @@ func (a *automaton) step(state uint16, in []uint64, ask func() (specStep, error)
 	return a.answer(a.at(state, rowOf(in)), ask)
 }
 
-// answer returns the answer at a place. It calls ask if there is none yet.
+// answer returns the result in a table slot, calling ask if the slot is empty.
 func (a *automaton) answer(place *uint32, ask func() (specStep, error)) (specStep, error) {
 	if *place != 0 {
 		return a.steps[*place], nil
@@ -137,7 +138,7 @@ func (a *automaton) run(words []uint64) ([]uint64, error) {
 	return a.engine.Snapshot(), nil
 }
 
-// keep returns the place of the kernel's outputs in a.outputs.
+// keep interns the kernel's outputs and returns their index in a.outputs.
 func (a *automaton) keep(out contract.KernelOutputs) uint32 {
 	at, ok := a.known[out]
 	if !ok {

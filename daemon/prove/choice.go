@@ -10,7 +10,7 @@ type conditions struct {
 	flatten     bool
 	released    bool // the current quarantine is released
 	noFunds     bool // the account cannot pay for a buy
-	reconciling bool // it is not known yet what an earlier process sent
+	reconciling bool // startup reconciliation is in progress
 	lapsed      bool // the open sell has expired
 }
 
@@ -31,8 +31,8 @@ const (
 const (
 	balanceWhole   = iota
 	balanceHalf    // one unit less than the position
-	balanceEmpty   // nothing is left
-	balanceUnknown // the venue did not answer
+	balanceEmpty   // nothing remains
+	balanceUnknown // the venue did not respond
 )
 const (
 	leaseHeld = iota
@@ -45,16 +45,17 @@ const (
 	enginesDisagree
 )
 
-// market is what the sources say about the price, and who makes a wish of it. That is the built-in
-// signal by the bits below to vol, or a strategy of the user's own. The strategy may say anything,
-// whatever the price is.
+// market is the state of the price sources and the trading signal. The signal is either the
+// built-in one, given by the bits below to vol, or a user strategy, which may propose anything at
+// any price.
 type market struct {
 	fresh                         uint8
 	below, above, up, vol, profit bool
 	says                          uint8
 }
 
-// The values of market.fresh: no source answers, one source too few answers, enough answer.
+// The values of market.fresh: no source responds, one fewer than the quorum responds, or enough
+// respond.
 const (
 	noSource = iota
 	belowQuorum
@@ -64,20 +65,20 @@ const (
 // The values of market.says.
 const (
 	noStrategy   = iota // the built-in signal decides
-	saysKeep            // no wish
+	saysKeep            // no change
 	saysLong            // hold a position
 	saysFlat            // hold none
-	saysNothing         // no answer, or no question
-	saysTooLong         // no answer for so long that a position is sold
+	saysNothing         // no response, or no request
+	saysTooLong         // no response for so long that a position is sold
 	saysSameLong        // hold a position, as it did when a stop was hit
 	pushesLong          // a new pushed proposal to hold a position
 	pushesFlat          // a new pushed proposal to hold none
-	pushesOld           // a pushed proposal to hold a position, which was taken up before
+	pushesOld           // a pushed proposal to hold a position, with a duplicate ID
 	sayings
 )
 
-// asSignal returns the market with the bits that the specs get: the signal's, or what core makes of a
-// strategy's wish.
+// asSignal returns the market with the bits that the specs receive: those of the built-in signal,
+// or those that core derives from a strategy's target.
 func (m market) asSignal() market {
 	switch m.says {
 	case saysLong, pushesLong:
@@ -96,7 +97,7 @@ const (
 	moveTick move = iota
 	moveAnswer
 	moveCrash
-	moveFallback // a crash, and then the venue's answer about the fallback exit
+	moveFallback // a crash, and then the venue's report on the fallback exit
 )
 
 func (m move) kind() move { return m & 3 }
@@ -149,8 +150,8 @@ func (m move) tick() (o conditions, k market) {
 	return o, k
 }
 
-// canExit reports whether a position must be able to leave. The Lease must hold, the venue must
-// have the position, and the fate of every order must be known.
+// canExit reports whether an exit must be possible: the Lease is held, the position is in the
+// account, and startup reconciliation is complete.
 func (o conditions) canExit() bool {
 	return o.lease != leaseLost && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.reconciling
 }

@@ -7,18 +7,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// Long limits are explored as shorter ones, so that a proof takes no longer.
+// Long limits are abstracted to shorter ones, so that the time of a proof does not depend on them.
 //
-// Some counts only run down to zero, and nobody asks how far they are from it. While such a count
-// is far from zero, one state can stand for all its values. A tick then either stays in that far
-// state or goes on to the first near one. Every run with the real limits is one of these runs. So a
-// promise that holds in all of these runs holds with the real limits too. A breach is searched for
-// again with the real limits.
+// Some counters only run down to zero, and no decision depends on their distance from it. While
+// such a counter is far from zero, one abstract state represents all its values. A tick then either
+// stays in that far state or moves to the first near one. This over-approximates the runs with the
+// real limits, so a property that holds in all abstract runs also holds with the real limits. A
+// violation may be spurious, so it is searched for again with the real limits.
 //
-// Two counts belong to core: the clean ticks of a quarantine and the age of a position. Core only
-// adds one and compares, so the argument above is enough. 05, and 06 with the cooldown guard, count
-// by themselves. For them the prover computes a simulation, for these specs and both limits. If
-// there is none, the real limits are explored. The audit uses states with the real limits.
+// Two counters belong to core: the clean ticks of a quarantine and the age of a position. Core only
+// increments and compares them, so the argument above suffices. 05, and 06 with the cooldown guard,
+// keep their own counters. For them the prover computes a simulation relation between the two
+// limits, for the given specs. If there is none, the real limits are explored. The audit uses
+// states with the real limits.
 
 // The limits that longer ones are replaced by. They leave room for a far, a near and a last value.
 const (
@@ -34,8 +35,8 @@ func (l Limits) cut() Limits {
 	return l
 }
 
-// cuts says which states with the real limits an explored state stands for. The zero value is for
-// limits that were not shortened.
+// cuts maps an explored state to the states with the real limits that it represents. The zero value
+// is for limits that were not shortened.
 type cuts struct {
 	on bool
 	// How many ticks of a quarantine and of a position are left out.
@@ -46,8 +47,7 @@ type cuts struct {
 	farStall, nearStall uint16
 }
 
-// cooling is the state of the cooldown guard and of 06. 06 is told one tick later that the kernel
-// sold.
+// cooling is the state of the cooldown guard and of 06. 06 sees the kernel's sell one tick later.
 type cooling struct {
 	left, spec uint16
 	sold       bool
@@ -157,8 +157,8 @@ func (x *explorer) relate() (bool, error) {
 	return true, nil
 }
 
-// coolingStep steps the cooldown guard and 06 together. The input says whether the kernel sells.
-// The result shows whether each of them allows a buy, and what 06 was told.
+// coolingStep steps the cooldown guard and 06 together. The input is whether the kernel sells. The
+// result shows whether each of them allows a buy, and the input that 06 received.
 func (x *explorer) coolingStep(s *setting) stepOf[cooling] {
 	return func(c cooling, input int) (to cooling, sees uint32, err error) {
 		row := s.asks[contract.CooldownCrossCheck]

@@ -1,6 +1,6 @@
 package prove
 
-// Discipline is a promise that is proven or refuted.
+// Discipline is a safety or liveness property that is proven or refuted.
 type Discipline int
 
 // The disciplines.
@@ -81,7 +81,7 @@ const always Event = -1
 // String returns the name of the discipline.
 func (d Discipline) String() string { return statements[d].name }
 
-// Statement returns the promise in words.
+// Statement returns the property in words.
 func (d Discipline) Statement() string { return statements[d].says }
 
 // mask is a set of disciplines.

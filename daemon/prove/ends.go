@@ -21,14 +21,14 @@ var exits = region{
 	along:  func(e *edge) bool { return e.canExit },
 }
 
-// ordered is the region in which an exit is ordered, while the venue fills orders and the Lease
+// ordered is the region in which an exit is pending, while the venue fills orders and the Lease
 // holds.
 var ordered = region{
 	within: func(n *node) bool { return n.qty > 0 && n.exitPending },
 	along:  func(e *edge) bool { return e.canExit },
 }
 
-// mostExitTicks is how long an ordered exit may take.
+// mostExitTicks is how many ticks a pending exit may take.
 const mostExitTicks = 3
 
 // releases is the region of an Auto quarantine without new anomalies. The judge checks that clean
@@ -58,8 +58,8 @@ func (w *paths) most() (ticks uint32) {
 	return max(ticks, 1) - 1
 }
 
-// edgesOf returns the edges out of a node, except those of a crash. The exploration has made all of
-// them.
+// edgesOf returns a node's outgoing edges, except crashes. The exploration has already computed all
+// of them.
 func (x *explorer) edgesOf(id uint32) []edge {
 	b, c := x.split(id)
 	if x.asksVenue(b) {
@@ -162,7 +162,7 @@ func (t *traversal) step() {
 	to, e, rest := f.to[0], &f.edges[f.edge], uint32(1)
 	if t.inside(to) {
 		if t.order[to] == 0 {
-			t.enter(to) // this edge is looked at again afterwards
+			t.enter(to) // this edge is revisited afterwards
 			return
 		}
 		if t.paths.components[to] == 0 { // the node is still on the stack

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 )
 
-// explorer visits all reachable states, the nearest ones first.
+// explorer visits all reachable states, breadth-first.
 type explorer struct {
 	coordinator Coordinator
 	automata    *automata
@@ -42,7 +42,7 @@ type explorer struct {
 	transitions, ran, audited uint64
 	rng                       *rand.Rand
 	draws                     float64
-	only                      Discipline // stop at the first breach of this discipline
+	only                      Discipline // stop at the first violation of this discipline
 	refuted                   [disciplines]*refutation
 	happened                  events
 
@@ -164,7 +164,7 @@ func (x *explorer) run(ctx context.Context) error {
 	return nil
 }
 
-// maxNodes bounds the states. So many take about 2 GiB of memory.
+// maxNodes bounds the number of states. This many take about 2 GiB of memory.
 const maxNodes = 50_000_000
 
 // split returns the book and the counts of a node.
@@ -283,13 +283,13 @@ func (x *explorer) eachTick(b, c uint32, visit visitor) error {
 	return nil
 }
 
-// asksVenue reports whether the venue speaks next, and not a tick.
+// asksVenue reports whether the next move is a venue response rather than a tick.
 func (x *explorer) asksVenue(b uint32) bool {
 	k := &x.books.all[b]
 	return k.phase == atAct || k.phase == atStart && k.openSide != 0
 }
 
-// table gives a number to each different value.
+// table interns values, assigning a number to each distinct one.
 type table[T comparable] struct {
 	ids map[T]uint32
 	all []T
@@ -313,7 +313,7 @@ const pageBits = 6
 
 type page [1 << pageBits]uint32
 
-// at returns the place of a pair. It holds 0 until it is set.
+// at returns the slot of a pair. It holds 0 until it is set.
 func (p *pages) at(b, c uint32) *uint32 {
 	for int(b) >= len(p.books) {
 		p.books = append(p.books, nil)

@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// history is what the disciplines need to know about earlier ticks. It comes from what happened,
-// not from what the daemon believes.
+// history is what the disciplines need to know about earlier ticks. It is derived from what
+// happened, independently of the daemon's own state.
 type history struct {
 	trade
 	// For how many more ticks the kernel must see a failure: 2 after the tick of an anomaly.
@@ -19,7 +19,7 @@ type history struct {
 type trade struct {
 	bought bool  // the kernel has bought and not sold
 	held   uint8 // ticks since the buy, counted from 1 up to kernelHold
-	// A stop was hit, and the strategy has not let go of its wish since then.
+	// A stop was hit, and the strategy's target has not changed since.
 	stillLong bool
 }
 
@@ -33,7 +33,7 @@ type evidence struct {
 	obs           *core.Observation
 	verdicts      *core.Verdicts
 	decision      *core.Decision
-	longHold      bool // the kernel is told when its time is up
+	longHold      bool // the kernel reads HoldExpired
 	keepsBurned   bool // see automata.keepsBurned
 }
 
@@ -64,8 +64,8 @@ func (e *evidence) stopHit() bool {
 	return held.Qty > 0 && (hit != "" || err != nil)
 }
 
-// letsGo reports whether the strategy wants something else than before, or there is none. A new
-// pushed proposal is a new wish.
+// letsGo reports whether the strategy's target is no longer long, or there is no strategy. A pushed
+// proposal with a new ID counts as a new signal.
 func (e *evidence) letsGo() bool {
 	says, seen := e.obs.Proposal, e.before.Strategy.Seen
 	return e.params.Strategy.Kind == "" || says != nil && says.Missing == "" && says.Want != core.Long ||
@@ -79,14 +79,14 @@ type judgement struct {
 	why     []Finding
 }
 
-// Finding is one breach of a discipline.
+// Finding is one violation of a discipline.
 type Finding struct {
 	Discipline string `json:"discipline"`
 	Why        string `json:"why"`
 }
 
-// expect notes a breach unless ok is true. why is a plain string, because expect runs some twenty
-// times a tick and rarely needs it.
+// expect records a violation unless ok is true. why is a plain string, because expect runs about
+// twenty times per tick and rarely needs it.
 func (j *judgement) expect(d Discipline, ok bool, why string) {
 	if ok {
 		return

@@ -16,12 +16,11 @@ type Limits struct {
 	// time from a fill to the exit, at least 1 tick.
 	CooldownTicks    uint64 `json:"cooldown_ticks"`
 	MaxPositionTicks uint64 `json:"max_position_ticks"`
-	// ManualRelease means that a person must end every quarantine. HoldOnLeaseRisk means that a
-	// thin margin of the Lease is no anomaly.
+	// ManualRelease means that every quarantine requires a manual release. HoldOnLeaseRisk means
+	// that a Lease about to expire is not an anomaly.
 	ManualRelease   bool `json:"manual_release,omitempty"`
 	HoldOnLeaseRisk bool `json:"hold_on_lease_risk,omitempty"`
-	// HoldIsProgress is the rule for 05 that comes with a strategy of the user's own. See
-	// core.Params.
+	// HoldIsProgress is the rule for 05 that applies with a user strategy. See core.Params.
 	HoldIsProgress bool `json:"hold_is_progress,omitempty"`
 }
 

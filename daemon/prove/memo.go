@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// memo remembers the coordinator's results. Each result comes from a whole state. A key leaves out
+// memo caches the coordinator's results. Each result is computed from a complete state. A key omits
 // what should not matter, and the audit checks that it does not.
 type memo struct {
 	canon      [2][]uint32             // for a stale or fresh tick and each book: its representative, plus 1
@@ -34,15 +34,15 @@ func newMemo() memo {
 	}
 }
 
-// edge leads from a node to a book. For a tick, the summary says what happens to the counts.
+// edge leads from a node to a book. For a tick, the summary determines how the counts change.
 type edge struct {
 	book    uint32
 	summary uint32
 	move    move
 	broken  [3]mask // for each value of history.echoDue
-	// What kind of edge it is. See the methods of conditions and answer for canExit and calm. A
-	// tick with an anomaly is anomalous. An answer that begins or ends a position resetsAge. A tick
-	// that opens an intent is ordered.
+	// The kind of edge. For canExit and calm, see the methods of conditions and answer. anomalous
+	// marks a tick with an anomaly, resetsAge a venue response that opens or closes a position, and
+	// ordered a tick that opens an intent.
 	canExit, calm, tick, anomalous, resetsAge, ordered bool
 	// The events that the tick's order shows.
 	events events
@@ -62,7 +62,7 @@ type tickResult struct {
 	broken  [3]mask
 	ordered bool // an intent was opened; else an open one stays as it was
 	events  events
-	// The rows that 07 and 08 were asked.
+	// The input rows of 07 and 08.
 	entry, exit uint32
 }
 
@@ -73,8 +73,7 @@ type summary struct {
 	echoAsked, cooldownAsked, stallAsked    uint8
 }
 
-// errAbstraction means that the exploration left out something that matters. Its result would be
-// worthless.
+// errAbstraction means that an abstraction is unsound, so the result of the exploration is invalid.
 var errAbstraction = errors.New("the proof contradicts itself, which is a bug in this program")
 
 // countsAt returns the number of counts.
@@ -100,9 +99,9 @@ func (x *explorer) countsAt(c counts) (uint32, error) {
 	return id, nil
 }
 
-// representative returns the book that stands for b in a tick. Three differences do not matter.
-// Pending anomalies count as anomalies of the tick. Of an open intent only the side matters. A
-// fresh tick does not ask whether an earlier one was fresh.
+// representative returns the book that represents b in a tick. It ignores three differences:
+// pending anomalies count as anomalies of the tick, only the side of an open intent matters, and a
+// fresh tick does not depend on whether an earlier one was fresh.
 func (x *explorer) representative(b uint32, fresh bool) uint32 {
 	list := &x.memo.canon[0]
 	if fresh {
@@ -196,7 +195,7 @@ func (x *explorer) remembering(b uint32, n *node) (s core.State) {
 	return s
 }
 
-// forgets returns what a step broke that is no tick: it must not lose the memory of a stop.
+// forgets returns the disciplines violated by a non-tick step that loses the memory of a stop.
 func (x *explorer) forgets(after *core.State) (broken [3]mask) {
 	if !x.whole && !after.Strategy.Stopped {
 		broken = [3]mask{1 << Stops, 1 << Stops, 1 << Stops}
@@ -206,8 +205,8 @@ func (x *explorer) forgets(after *core.State) (broken [3]mask) {
 
 func (n *node) history() history { return history{n.trade, n.echoDue} }
 
-// answersOf returns an edge for each answer that the venue may give about the open intent. The
-// counts do not change, except for the age of a position that begins or ends.
+// answersOf returns an edge for each response that the venue may give about the open intent. The
+// counts do not change, except for the age of a position that opens or closes.
 func (x *explorer) answersOf(b, c uint32) ([]edge, error) {
 	for int(b) >= len(x.memo.answers) {
 		x.memo.answers = append(x.memo.answers, nil)
@@ -246,7 +245,7 @@ func (x *explorer) answersOf(b, c uint32) ([]edge, error) {
 	return list, nil
 }
 
-// keepsCounts returns an error if an answer changed other counts than its edge says.
+// keepsCounts returns an error if a response changed counts that its edge does not account for.
 func (x *explorer) keepsCounts(n, next *node, resetsAge bool) error {
 	want := n.counts
 	if resetsAge {
@@ -279,8 +278,8 @@ func (x *explorer) settled(s *core.State, n *node, out *core.Outcome, phase uint
 	return next, x.forgets(&after), err
 }
 
-// fallbacksOf returns an edge for each answer that the venue may give about the fallback exit after
-// a restart. The book b is the one after the restart.
+// fallbacksOf returns an edge for each response that the venue may give about the fallback exit
+// after a restart. b is the book after the restart.
 func (x *explorer) fallbacksOf(b, c uint32) ([]edge, error) {
 	for int(b) >= len(x.memo.fallbacks) {
 		x.memo.fallbacks = append(x.memo.fallbacks, nil)

@@ -11,20 +11,20 @@ import (
 
 // The phases of a state.
 const (
-	atStart   = iota // a tick begins, and first asks the venue about an open intent
-	atSettled        // the venue has answered
-	atAct            // the tick's record is durable, and its order, burn or cancellation leaves now
+	atStart   = iota // a tick begins, and first queries the venue about an open intent
+	atSettled        // the venue has responded
+	atAct            // the tick's record is durable, and its order, burn or cancellation is submitted now
 )
 
-// node is a state of everything together. See doc.go for what it leaves out and why. Its two halves
-// influence each other only through a few bits. So a tick runs once for each book and such bits,
-// not for each node.
+// node is a state of the whole system. See doc.go for what it omits and why. Its two halves
+// interact only through a few bits, so a tick runs once for each book and value of those bits, not
+// once for each node.
 type node struct {
 	book
 	counts
 }
 
-// book is what is held, ordered and believed.
+// book holds the position, the orders, and the kernel's view of them.
 type book struct {
 	phase uint8
 	specs specStates // all specs except 03, 05 and 06
@@ -33,7 +33,7 @@ type book struct {
 
 	qty         uint8 // the position in units
 	exitPending bool
-	openSide    uint8 // a place in sides
+	openSide    uint8 // an index into sides
 	openQty     uint8
 	ambiguous   bool
 	armed       bool
@@ -133,7 +133,7 @@ func (x *explorer) toState(s *core.State, n *node, template *core.State) {
 			Active: true, Incident: incident, Reason: core.OracleStale, Since: 1, Clean: uint64(n.clean), Manual: n.manual,
 			RiskHalted: n.riskHalted,
 		}
-		if n.manual { // the reason does not matter, only that it needs a person
+		if n.manual { // the reason does not matter, only that it is manual
 			s.Quarantine.Reason = core.InvariantBroken
 		}
 	}
@@ -219,13 +219,13 @@ const (
 	flagEcho
 	flagCooldown
 	flagExpired
-	flagSpecs  // from here on: the answers of 03, 06 and 05 to each row that they may get
+	flagSpecs  // from here on: the outputs of 03, 06 and 05 for each possible row
 	flagBits   = 5 + 2 + 2 + 8
-	flagNotNow = flagSpecs      // the answer of 03 if no anomaly is known yet
-	flagNow    = flagSpecs << 1 // the answer of 03 if one is known
+	flagNotNow = flagSpecs      // the output of 03 if no anomaly is known yet
+	flagNow    = flagSpecs << 1 // the output of 03 if one is known
 )
 
-// countFlagsOf asks 03, 05 and 06 for their answers in advance.
+// countFlagsOf precomputes the outputs of 03, 05 and 06.
 func (x *explorer) countFlagsOf(c *counts) (r countFlags, err error) {
 	for i, on := range [...]bool{c.quarantined, c.riskHalted, c.echo > 0, c.cooldown > 0,
 		uint64(c.age)+1 >= x.explored.limits.MaxPositionTicks} {
@@ -254,7 +254,7 @@ func (x *explorer) countFlagsOf(c *counts) (r countFlags, err error) {
 	for sold := range uint32(2) {
 		ask(contract.CooldownCrossCheck, c.cooldownSpec, sold)
 	}
-	for held := range uint32(8) { // also progress and an owed exit
+	for held := range uint32(8) { // also progress and a pending exit
 		ask(contract.LivenessMonitor, c.stallSpec, held)
 	}
 	return r, err

@@ -14,7 +14,7 @@ type Options struct {
 	Coordinator Coordinator
 	// Exact explores the real limits, not shorter ones that stand for them.
 	Exact bool
-	// Only stops at the first breach of this discipline, and judges no other one. It implies Exact.
+	// Only stops at the first violation of this discipline, and checks no other. It implies Exact.
 	Only *Discipline
 	// Audit is the share of states, 0 to 1, at which a random choice is run in full and compared
 	// with what was explored.
@@ -44,8 +44,8 @@ type Report struct {
 	// Reached and Never name the events that can happen, and those that cannot.
 	Reached []string `json:"reached,omitempty"`
 	Never   []string `json:"never,omitempty"`
-	// Vacuous says why the kernel cannot trade, so that the proof is worth nothing. It is empty if
-	// the kernel can.
+	// Vacuous is the reason why the kernel can never trade, which makes the proof meaningless. It
+	// is empty if the kernel can trade.
 	Vacuous string `json:"vacuous,omitempty"`
 }
 
@@ -56,9 +56,9 @@ type Verdict struct {
 	Proven     bool   `json:"proven"`
 	// Vacuous means that the discipline holds only because its event never happens.
 	Vacuous bool `json:"vacuous,omitempty"`
-	// Bound is the largest number of ticks that was found, for a discipline that promises an end.
+	// Bound is the largest number of ticks found, for a liveness discipline.
 	Bound uint64 `json:"bound_ticks,omitempty"`
-	// Why and Trace show how the discipline can be broken.
+	// Why and Trace are the counterexample.
 	Why   string `json:"why,omitempty"`
 	Trace *Trace `json:"trace,omitempty"`
 }
@@ -73,9 +73,9 @@ func (r *Report) Refuted() (names []string) {
 	return names
 }
 
-// Prove explores every reachable state and judges the disciplines. set holds the specs 01 to 08,
-// then the kernel. An error means that Prove could not tell. A spec may be refused, there may be
-// too many states (ErrTooLarge), an audit may have failed, or ctx may have ended.
+// Prove explores every reachable state and checks the disciplines. set holds the specs 01 to 08,
+// then the kernel. An error means that the result is inconclusive: a spec is invalid, there are too
+// many states (ErrTooLarge), an audit failed, or ctx is done.
 func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (*Report, error) {
 	p := &proof{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l}}
 	for i := range set {
@@ -118,7 +118,7 @@ func (r *Report) reach(happened events) {
 	}
 }
 
-// proof is a proof that is being made.
+// proof is the state of a call to Prove.
 type proof struct {
 	set     [SpecCount]core.Spec
 	options Options
@@ -126,7 +126,7 @@ type proof struct {
 	exact   *explorer // the exploration of the real limits, once it was needed
 }
 
-// explore makes an explorer and runs it. With only, it stops at the first breach of that
+// explore creates an explorer and runs it. With only, it stops at the first violation of that
 // discipline. For whole, see explorer.whole.
 func (p *proof) explore(ctx context.Context, only *Discipline, whole bool) (*explorer, error) {
 	x, err := newExplorer(p.set, p.report.Limits, p.options.Coordinator, whole)
@@ -152,8 +152,8 @@ func (p *proof) explore(ctx context.Context, only *Discipline, whole bool) (*exp
 	return x, err
 }
 
-// verdict returns the verdict of x. A breach may come from shorter limits or from states that leave
-// something out. Then verdict explores again without these shortcuts.
+// verdict returns x's verdict on a discipline. A violation may be an artifact of shortened limits
+// or abstracted states, so verdict then explores again without those abstractions.
 func (p *proof) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
 	v, err := x.verdict(ctx, d)
 	switch {
@@ -216,7 +216,7 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 	return v, err
 }
 
-// explain adds the trace of a breach, unless x used shortcuts.
+// explain adds the counterexample trace, unless x used abstractions.
 func (x *explorer) explain(v *Verdict, moves []move, loop int) error {
 	if x.cuts.on || v.Discipline == Burned.String() && x.automata.burned >= 0 {
 		return nil
@@ -234,8 +234,8 @@ func (x *explorer) explain(v *Verdict, moves []move, loop int) error {
 	return nil
 }
 
-// mustEnd judges a discipline that promises an end. most is the largest number of ticks, or 0 for
-// any number.
+// mustEnd checks a liveness discipline. most is the maximum number of ticks, or 0 for any finite
+// number.
 func (x *explorer) mustEnd(ctx context.Context, v *Verdict, p *region, most uint64) error {
 	w, err := x.traverse(ctx, p)
 	if err != nil {

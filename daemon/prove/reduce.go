@@ -4,7 +4,7 @@ package prove
 type situation struct {
 	qty                     uint8 // the position: 0, 1 or 2 units
 	open, openSell          bool
-	differs                 bool // the kernel's belief and the position differ, and no intent is open: an anomaly, unless asking is set
+	differs                 bool // the kernel's view and the position differ with no intent open: an anomaly, unless reconciling is set
 	armed                   bool
 	everFresh               bool
 	quarantined, riskHalted bool
@@ -18,7 +18,7 @@ type situation struct {
 // count as anomalies of the tick. Each rule gives its reason; explorer.audit checks the rules.
 func reduce(s situation, o conditions, m market) (conditions, market) {
 	if !s.triesAll(o, m.fresh) {
-		// A stop tells the kernel what the target tells it, and blocks a buy.
+		// A stop has the same effect on the kernel as the target, and blocks a buy.
 		if o.risk == stop {
 			o.risk, o.noFunds = riskFine, true
 			m = market{fresh: m.fresh, profit: m.profit, says: saysFlat}
@@ -27,8 +27,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 			m = s.asSignal(m)
 		}
 	}
-	// A released quarantine is over. If a drawdown began it, the drawdown is measured anew
-	// from here.
+	// A released quarantine is over. If a drawdown started it, drawdown is measured from here.
 	halted := s.riskHalted
 	if !s.quarantined {
 		o.released = false
@@ -41,12 +40,12 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	}
 	// A tick treats anomalies of outcomes and anomalies of the shell alike.
 	o.event = max(o.event, s.pending)
-	// An unknown balance is an anomaly. There is no money for a buy then, and the whole position is
-	// offered.
+	// An unknown balance is an anomaly. There are then no funds for a buy, and the whole position
+	// is offered.
 	if o.balance == balanceUnknown {
 		o.event, o.noFunds, o.balance = max(o.event, autoAnomaly), true, balanceWhole
 	}
-	// A thin margin of the Lease blocks a buy, just as missing money does. Depending on the
+	// A Lease about to expire blocks a buy, just as insufficient funds do. Depending on the
 	// settings, it is also an anomaly. It blocks nothing else.
 	if o.lease == leaseThin {
 		if !s.holdOnLeaseRisk {
@@ -65,7 +64,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
 	}
-	// Nothing leaves without the Lease, so the balance is only an anomaly.
+	// No order is submitted without the Lease, so the balance matters only as an anomaly.
 	if o.lease == leaseLost && o.balance != balanceWhole {
 		o.event, o.balance = max(o.event, autoAnomaly), balanceWhole
 	}
@@ -94,7 +93,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	if s.qty == 0 {
 		m.above, m.profit = false, false
 	}
-	// Each of these blocks a buy, in 07 and in the last check.
+	// Each of these blocks a buy, in 07 and in the pre-trade check.
 	if o.lease == leaseLost || o.flatten || o.risk != riskFine {
 		o.noFunds = true
 	}
@@ -119,14 +118,15 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	return o, m
 }
 
-// triesAll reports whether everything that a strategy may say is tried with these conditions. That
-// is so if nothing else happens, or a stop is hit. Otherwise one way to say a wish stands for all.
+// triesAll reports whether every possible proposal is tried under these conditions. That is the
+// case if nothing else happens, or a stop is hit. Otherwise one proposal per target represents the
+// others.
 func (s situation) triesAll(o conditions, f uint8) bool {
 	return s.whole || f == fresh && (o == conditions{} || o == conditions{risk: stop})
 }
 
-// asSignal returns what stands for a strategy's wish. On fresh prices the built-in signal can wish
-// the same. On stale prices only a strategy wishes anything.
+// asSignal returns the representative of a strategy's target. On fresh prices the built-in signal
+// can produce the same target. On stale prices only a strategy has one.
 func (s situation) asSignal(m market) market {
 	asSignal := m.asSignal()
 	switch {

@@ -9,10 +9,10 @@ import (
 // this step.
 type stepOf[S comparable] func(from S, input int) (to S, sees uint32, err error)
 
-// relation says which explored states of a component stand for which real ones.
+// relation maps the explored states of a component to the real ones that they represent.
 type relation[S comparable] struct {
 	meant, explored machine[S]
-	related         [][]bool // by the place of the real state and of the explored one
+	related         [][]bool // by the index of the real state and of the explored one
 }
 
 // machine holds all states and steps of a component.

@@ -27,7 +27,7 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	t := &x.t
 	x.toState(&t.before, n, x.templateOf(b))
 	p, obs := in.world.prepare(&t.before, o, m)
-	if !x.whole { // only a fresh wish for a position needs a state without the memory of a stop
+	if !x.whole { // only a new long signal needs a state without the memory of a stop
 		t.before.Strategy.Stopped = m.says != noStrategy && m.says != saysLong
 	}
 	x.automata.at = n.states()
@@ -69,7 +69,7 @@ func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, 
 		r &^= flagQuarantined | flagRiskHalted
 		choice.released = false
 	}
-	if choice.verdict != verdictGiven { // nobody uses the specs' answers
+	if choice.verdict != verdictGiven { // the specs' outputs are unused
 		r &= flagQuarantined | flagRiskHalted | flagExpired
 	}
 	if o.known { // the echo is on, and 03 knows it
@@ -77,7 +77,7 @@ func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, 
 	} else {
 		r &^= flagNow
 	}
-	if choice.risk != drawdown { // only a drawdown asks whether there was one before
+	if choice.risk != drawdown { // only a drawdown depends on whether there was one before
 		r &^= flagRiskHalted
 	}
 	for int(canon) >= len(x.memo.outcomes) {
@@ -148,8 +148,8 @@ func (x *explorer) count(b, c uint32, e *edge) error {
 	return nil
 }
 
-// ticksIn runs a tick for every market that the specs can tell apart, and for all that a strategy
-// may say. Two markets are the same if 07 and 08 answer alike and the profit guard agrees.
+// ticksIn runs a tick for every market that the specs can distinguish, and for every possible
+// proposal. Two markets are equivalent if the outputs of 07 and 08 and the profit guard are equal.
 func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, market)) error {
 	var first tickResult
 	var seen []adapted
@@ -187,14 +187,14 @@ func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, marke
 	return nil
 }
 
-// adapted is what 07 and 08 make of a market.
+// adapted holds the outputs of 07 and 08 for a market.
 type adapted struct {
 	entry, exit specStep
 	profit      bool
 }
 
-// adapted asks 07 and 08 about another market. Everything else is as in the first tick. The places
-// of the bits are those of contract.EntryInputs and contract.ExitInputs.
+// adapted runs 07 and 08 on another market, with everything else as in the first tick. The bit
+// positions are those of contract.EntryInputs and contract.ExitInputs.
 func (x *explorer) adapted(b uint32, first *tickResult, m market) (a adapted, err error) {
 	states := &x.books.all[b].specs
 	m = m.asSignal()
@@ -223,7 +223,7 @@ func with(row uint32, at int, on bool) uint32 {
 	return row
 }
 
-// auditAnswers checks one remembered answer of the venue.
+// auditAnswers checks one cached venue response.
 func (x *explorer) auditAnswers(b, c uint32) error {
 	n := node{x.books.all[b], x.counts.all[c]}
 	known := x.memo.answers[b]
@@ -239,8 +239,8 @@ func (x *explorer) auditAnswers(b, c uint32) error {
 	return x.keepsCounts(&n, &next, e.resetsAge)
 }
 
-// audit draws a choice from all that exist and runs it on a whole state. It returns an error if the
-// result is not among the remembered ones.
+// audit draws a choice from the full set and runs it on a complete state. It returns an error if
+// the result is not among the cached ones.
 func (x *explorer) audit(id uint32) error {
 	if x.draws < 1 && x.rng.Float64() >= x.draws {
 		return nil

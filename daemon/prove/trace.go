@@ -11,11 +11,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Trace is a path from the first boot to a breach.
+// Trace is a counterexample: a path from the first boot to a violation.
 type Trace struct {
 	Steps []Step `json:"steps"`
-	// Loop is the place in Steps from which the steps can repeat for ever. It is 0 if the last step
-	// is the breach.
+	// Loop is the index in Steps from which the steps can repeat forever. It is 0 if the last step
+	// is the violation.
 	Loop int `json:"loop,omitempty"`
 }
 
@@ -25,10 +25,10 @@ type Step struct {
 	Move string `json:"move"`
 	// Text describes the step in words.
 	Text string `json:"text"`
-	// Given holds the numbers that the market gave to a tick or an answer.
+	// Given holds the market-dependent numbers of a tick or a venue response.
 	Given *Given `json:"given,omitempty"`
 	// Tick is the record of a tick, with its observation and all verdicts. Outcome is the record of
-	// an answer.
+	// a venue response.
 	Tick    *core.Tick    `json:"tick,omitempty"`
 	Outcome *core.Outcome `json:"outcome,omitempty"`
 	// Inputs and Outputs belong to a monitor that ran alone.
@@ -46,7 +46,7 @@ type Given struct {
 	Cost     fixed.Value   `json:"cost"`
 	TradePnL fixed.Value   `json:"trip_profit"`
 	High     fixed.Value   `json:"high,omitzero"`
-	// Silent counts the missing answers so far.
+	// Silent counts the strategy's missed responses so far.
 	Silent uint64 `json:"silent,omitzero"`
 	// Tight means that the position limit is half a trade at this tick.
 	Tight bool `json:"tight,omitempty"`
@@ -75,7 +75,8 @@ type runner struct {
 	steps    []Step
 }
 
-// trace takes the moves. from is the place of the step that begins the loop, or 0 without a loop.
+// trace executes the moves. from is the index of the step that begins the loop, or 0 without a
+// loop.
 func (x *explorer) trace(moves []move, loop int) (steps []Step, from int, err error) {
 	whole, err := newAutomata(x.boot.Specs, true)
 	if err != nil {
@@ -177,7 +178,7 @@ func (r *runner) answer(a *answer, fallback bool) (Step, error) {
 	return step, nil
 }
 
-// String returns the answer in words.
+// String describes the response.
 func (a *answer) String() string {
 	s := string(a.result)
 	switch a.fill {
@@ -208,7 +209,7 @@ func (r *runner) restart() (Step, error) {
 	return Step{Move: "restart", Text: "the process dies, and comes back with what is durable"}, nil
 }
 
-// sayingNames are what a strategy says, in words.
+// sayingNames describes each value of market.says.
 var sayingNames = [sayings]string{
 	saysKeep: "the strategy has no wish", saysLong: "the strategy wants long", saysFlat: "the strategy wants flat",
 	saysNothing: "the strategy is silent", saysTooLong: "the strategy is silent for too long",

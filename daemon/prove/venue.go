@@ -5,7 +5,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// answer is something that a venue may say about an open intent.
+// answer is a possible response of the venue about an open intent.
 type answer struct {
 	result core.Result
 	// How much of the open quantity is filled.
@@ -24,8 +24,7 @@ const (
 	all
 )
 
-// answers lists all answers, the simplest ones first. A position that is left at the venue ends as
-// one that is sold with a loss.
+// answers lists all responses, simplest first. Dust is equivalent to a sale at a loss.
 var answers = func() (list []answer) {
 	list = []answer{{result: core.Filled}} // for a burn, or for an order whose fills are known already
 	for flags := range 4 {
@@ -45,7 +44,7 @@ var answers = func() (list []answer) {
 	return list
 }()
 
-// fits reports whether the venue may give this answer about the open intent of b. It never sells
+// fits reports whether the venue may give this response about the open intent of b. It never sells
 // more than we hold.
 func (a *answer) fits(b *book) bool {
 	if sides[b.openSide] == core.Sell && (a.fill == all && b.openQty > b.qty || a.fill == part && b.qty == 0) {
@@ -63,7 +62,7 @@ func (a *answer) fits(b *book) bool {
 	return a.gain || sides[b.openSide] == core.Sell // a buy makes no profit or loss
 }
 
-// canExit reports whether the answer fills a sell, or ends any other intent.
+// canExit reports whether the response fills a sell, or closes any other intent.
 func (a *answer) canExit(b *book) bool {
 	if sides[b.openSide] == core.Sell {
 		return a.result == core.Filled || a.result == core.Partial
@@ -71,8 +70,8 @@ func (a *answer) canExit(b *book) bool {
 	return a.result.Final()
 }
 
-// calm reports whether the answer fills everything within the limit. If a sell cannot be filled any
-// more, the calm answer cancels it.
+// calm reports whether the response fills everything within the limit. If a sell can no longer be
+// filled, the calm response cancels it.
 func (a *answer) calm(b *book) bool {
 	if sides[b.openSide] == core.Sell && b.openQty > b.qty {
 		return a.result == core.Cancelled
@@ -80,8 +79,8 @@ func (a *answer) calm(b *book) bool {
 	return a.result == core.Filled && !a.slip
 }
 
-// ofFallback reports whether the venue may give this answer about a fallback exit. The answer must
-// be final. An exit that the venue never got changes nothing.
+// ofFallback reports whether the venue may give this response about a fallback exit. The status
+// must be final. An exit that the venue never received changes nothing.
 func (a *answer) ofFallback(qty uint8) bool {
 	switch {
 	case !a.result.Final() || a.result == core.NotFound:
@@ -92,8 +91,8 @@ func (a *answer) ofFallback(qty uint8) bool {
 	return a.fill == none || qty > 1
 }
 
-// outcome returns the answer as a record about the open intent of s, or about its fallback exit. It
-// sets the cost of the position so that the fill gains or loses.
+// outcome returns the response as an outcome record for the open intent of s, or for its fallback
+// exit. It sets the position's cost basis so that the fill is a gain or a loss.
 func (a *answer) outcome(s *core.State, fallback bool) *core.Outcome {
 	var seq uint64
 	var id string
@@ -128,7 +127,7 @@ func (a *answer) outcome(s *core.State, fallback bool) *core.Outcome {
 	return out
 }
 
-// settle applies an outcome as the daemon does. While a position is left, it also authorises the
+// settle applies an outcome as the daemon does. If a position remains, it also authorizes the
 // fallback exit.
 func settle(c Coordinator, p *core.Params, s core.State, out *core.Outcome, seq uint64) (core.State, error) {
 	next, err := c.ApplyOutcome(s, out)

@@ -12,11 +12,11 @@ type watched struct {
 	spec  uint16
 	mem   trade
 	nonce bool
-	// Ticks in a row without progress or with an owed exit, up to the limit.
+	// Consecutive ticks without progress or with a pending exit, up to the limit.
 	counted uint32
 }
 
-// watch gives every row of bits to 04 and 05, in every state. 04 must report every breach. 05 must
+// watch feeds every input row to 04 and 05, in every state. 04 must report every violation. 05 must
 // report a stall at its limit, and not before.
 func (x *explorer) watch(v *Verdict) error {
 	longHold := uint32(0)
@@ -50,7 +50,7 @@ func (x *explorer) watch(v *Verdict) error {
 	})
 }
 
-// breaches compares the answer of 04 with the meaning of its outputs.
+// breaches compares the outputs of 04 with their specified meaning.
 func breaches(w watched, row uint32, said contract.Bits) (watched, string) {
 	on := func(i int) bool { return row>>i&1 == 1 }
 	buy, sell, state, nonce, profit, burn, fresh, guard, echo, longHold, timeUp := on(0), on(1), on(2), on(3), on(4), on(5), on(6), on(7),

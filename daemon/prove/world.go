@@ -73,11 +73,11 @@ func newWorld(l Limits) *world {
 	return w
 }
 
-// silentTicks is the number of missing answers in a row after which a position is sold.
+// silentTicks is the number of consecutive missed responses after which a position is sold.
 const silentTicks = 2
 
 // settings returns the settings of a tick. With tight, the position limit is one unit. With own, a
-// strategy of the user's own decides.
+// user strategy provides the signal.
 func (w *world) settings(tight, own bool) *core.Params {
 	at := func(on bool) int {
 		if on {
@@ -88,7 +88,7 @@ func (w *world) settings(tight, own bool) *core.Params {
 	return &w.variants[at(tight)][at(own)]
 }
 
-// answered and pushed are what a strategy says, for each value of market.says.
+// answered and pushed are the strategy's proposals for each value of market.says.
 var (
 	answered = [sayings]*core.Proposal{
 		saysKeep: {Want: core.Keep}, saysLong: {Want: core.Long}, saysSameLong: {Want: core.Long}, saysFlat: {Want: core.Flat},
@@ -99,7 +99,7 @@ var (
 	}
 )
 
-// windowOf returns the place of the past prices for which the price is low or not, and rising or
+// windowOf returns the index of the price history for which the price is low or not, and rising or
 // not.
 func windowOf(below, up bool) int {
 	at := 0

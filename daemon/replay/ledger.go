@@ -7,28 +7,29 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// Result says what Ledger replayed. Each counted record is, byte by byte, what its predecessors
-// lead to.
+// Result summarizes a replay by Ledger. Every replayed record matches, byte for byte, the one
+// recomputed from its predecessors.
 type Result struct {
 	// Records that were replayed, and how many of them are ticks.
 	Records uint64 `json:"records"`
 	Ticks   uint64 `json:"ticks"`
 	// Pruned records were deleted by retention.
 	Pruned uint64 `json:"pruned"`
-	// Passed records follow a gap, and come before the snapshot at which the replay goes on. Only
-	// their hash chain was checked.
+	// Passed records lie between a pruned gap and the snapshot at which replay resumes. Only their
+	// hash chain was verified.
 	Passed uint64 `json:"passed"`
-	// Trusted lists the sequence numbers of snapshots that were taken as they are, because the
-	// records that led to them are pruned. The ledger's tree binds the pruned records to them.
+	// Trusted lists the sequence numbers of snapshots that were accepted without replay, because
+	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
+	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
 }
 
-// Ledger replays the ledger in dir from its records alone. It needs no lock, so it may run beside
-// the writer. Behind pruned records it goes on at the next snapshot. Ledger calls progress now and
-// then, if it is not nil. It gets the bytes read so far, and those that there were at the start.
+// Ledger replays the ledger in dir, using only its records. It takes no lock, so it can run
+// concurrently with the writer. After pruned records it resumes at the next snapshot. If progress
+// is not nil, it is called periodically with the bytes read so far and the total at the start.
 //
-// A record that does not follow is a [*DivergedError], and damage is a [*ledger.CorruptionError].
-// A ledger of another rules version is a [*RulesError].
+// It returns a [*DivergedError] for a record that does not replay, a [*ledger.CorruptionError] for
+// corruption, and a [*RulesError] for a ledger with a different rules version.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
@@ -61,13 +62,13 @@ const progressBytes = 1 << 20
 type audit struct {
 	dir      string
 	replayer Replayer
-	started  bool // the replayer has a state to go on from
+	started  bool // the replayer has a state to continue from
 	result   Result
 	// done and reported count bytes.
 	done, reported int64
 }
 
-// stretch replays the records from sequence number from on, up to the ledger's end or a pruned
+// stretch replays records starting at sequence number from, until the end of the ledger or a pruned
 // record.
 func (a *audit) stretch(from uint64, read func(int)) error {
 	for rec, err := range ledger.Scan(a.dir, from) {

@@ -1,9 +1,9 @@
-// Package replay runs a ledger again: core and specs get what the records hold, and must give the
-// same bytes. The daemon uses it to recover its state at a start, and anyone can use it to audit a
-// ledger.
+// Package replay re-executes a ledger: it feeds the recorded inputs to core and the specs, and
+// checks that they reproduce each record byte for byte. The daemon uses it to recover its state at
+// startup, and anyone can use it to audit a ledger.
 //
-// A ledger that does not replay to itself was not written by this logic, or not honestly. It is not
-// continued. Replay needs neither the network nor the venue nor the strategy.
+// A ledger that does not replay was either written by different logic or tampered with, and the
+// daemon does not continue it. Replay needs no network, venue or strategy.
 package replay
 
 import (
@@ -19,7 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// DivergedError says that a record does not follow from the records before it.
+// DivergedError reports a record that does not follow from the records before it.
 type DivergedError struct {
 	// Seq is the record's sequence number.
 	Seq uint64
@@ -28,7 +28,7 @@ type DivergedError struct {
 	Expected, Found string
 }
 
-// Error names the record, what differs, and both sides.
+// Error names the record and the difference, with both versions.
 func (e *DivergedError) Error() string {
 	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
 }
@@ -62,30 +62,30 @@ func CheckRules(boot *ledger.Record) error {
 	return nil
 }
 
-// Replayer runs core and specs on records, one after the other, and compares the results with what
-// the records say, byte by byte. The zero value begins with an empty ledger.
+// Replayer applies records in order, and compares each with the recomputed record byte for byte.
+// The zero value starts at an empty ledger.
 type Replayer struct {
 	// State is the core's state after the last record.
 	State core.State
-	// Boot is the boot record in force, nil before the first. BootSeq is its sequence number.
+	// Boot is the current boot record, nil before the first. BootSeq is its sequence number.
 	Boot    *core.Boot
 	BootSeq uint64
 	// Last is the last tick record, nil before the first.
 	Last *core.Tick
-	// Stopped: the last record is a shutdown, and nothing was left to ask the venue.
+	// Stopped is true if the last record is a shutdown with no startup reconciliation outstanding.
 	Stopped bool
 
 	// OrderIDs are the client order IDs since the last outcome, including that outcome's own.
 	OrderIDs []string
 	// SettledMS is the time of the last outcome, in Unix milliseconds.
 	SettledMS int64
-	// TornSince: a torn tail was cut off the ledger after the last shutdown in order.
+	// TornSince is true if a torn tail was truncated since the last graceful shutdown.
 	TornSince bool
 
 	specs *engine.Set
 }
 
-// Apply takes up the next record. A record that does not follow is a *DivergedError.
+// Apply replays the next record. It returns a *DivergedError if the record does not match.
 func (r *Replayer) Apply(rec *ledger.Record) error {
 	r.Stopped = false
 	if r.Boot == nil && rec.Kind != ledger.KindBoot {
@@ -127,7 +127,7 @@ func (r *Replayer) boot(rec *ledger.Record) error {
 	return r.specs.Restore(r.State.Words)
 }
 
-// useBoot puts a boot record in force: its parameters, and its specs in the embedded engine. It
+// useBoot activates a boot record's parameters and loads its specs into the embedded engine. It
 // does not change the state.
 func (r *Replayer) useBoot(rec *ledger.Record) (*core.Boot, error) {
 	if err := CheckRules(rec); err != nil {
@@ -185,8 +185,7 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 	return nil
 }
 
-// outcome takes up what became of an order. An outcome of an early version authorises no fallback
-// exit.
+// outcome replays an outcome record. Its fallback exit is recomputed only if the record has one.
 func (r *Replayer) outcome(rec *ledger.Record) error {
 	var out core.Outcome
 	if err := decode(rec, &out); err != nil {
@@ -228,7 +227,7 @@ func compare(rec *ledger.Record, want any) error {
 	return &DivergedError{rec.Seq, fmt.Sprintf("body, byte %d", i+1), excerpt(b, i), excerpt(got, i)}
 }
 
-// excerpt quotes the 40 bytes on each side of a place.
+// excerpt quotes the 40 bytes on each side of offset at.
 func excerpt(b []byte, at int) string {
 	return fmt.Sprintf("%q", b[max(0, at-40):min(len(b), at+40)])
 }

@@ -213,8 +213,7 @@ func run(ctx context.Context, file, levelFlag, listenFlag string) error {
 	l, err := d.start(ctx)
 	if err == nil {
 		d.log.Info("ticking", "version", fullVersion(), "every", s.config.Tick.Interval, "epoch", d.leadership.Epoch(),
-			"ledger", d.ledger.Origin(),
-			"records", d.ledger.Head().Size, "kernel", s.specs.Info().SpecDigest, "venue", l.Venue.Name())
+			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.specs.Info().SpecDigest, "venue", l.Venue.Name())
 		if err = l.Run(ctx); d.haltedManually(err) {
 			d.notifier.ended(err, d.clean)
 			d.log.Info("halted by a person: taud release ends it, and the next start goes on", "why", err.Error())

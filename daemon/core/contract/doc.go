@@ -1,4 +1,4 @@
-// Package contract says what the daemon and the nine specs of a tick tell each other. It names the
-// streams that each spec reads and writes, and says what the values mean. Users may replace any
-// spec. This contract stays.
+// Package contract defines the interface between the daemon and the nine specs of a tick: the
+// streams that each spec reads and writes, and the meaning of their values. Users can replace any
+// spec, but the replacement must follow this contract.
 package contract

@@ -5,7 +5,7 @@ import "math/bits"
 // The inputs of the supporting specs. Each type has a method Append, which appends the values to
 // dst in the order of the spec's contract.
 
-// ProfitInputs are what 01 reads, in units of 1e-9.
+// ProfitInputs are the inputs of 01, in units of 1e-9.
 type ProfitInputs struct{ Profit, Minimum int64 }
 
 // Append appends the values to dst.
@@ -13,7 +13,7 @@ func (i ProfitInputs) Append(dst []uint64) []uint64 {
 	return append(dst, uint64(i.Profit), uint64(i.Minimum))
 }
 
-// FreshnessInputs are what 02 reads: numbers of sources, and ages in milliseconds.
+// FreshnessInputs are the inputs of 02: source counts, and ages in milliseconds.
 type FreshnessInputs struct{ Quorum, MinQuorum, AgeMS, MaxAgeMS uint64 }
 
 // Append appends the values to dst.
@@ -21,11 +21,11 @@ func (i FreshnessInputs) Append(dst []uint64) []uint64 {
 	return append(dst, i.Quorum, i.MinQuorum, i.AgeMS, i.MaxAgeMS)
 }
 
-// EchoInputs are what 03 reads.
+// EchoInputs are the inputs of 03.
 type EchoInputs struct {
-	// AnomalyNow: an anomaly is known before the kernel runs.
+	// AnomalyNow: an anomaly was detected before the kernel runs.
 	AnomalyNow bool
-	// AnomalyLate: the tick before had an anomaly that was found after its kernel ran.
+	// AnomalyLate: the previous tick had an anomaly that was detected after its kernel ran.
 	AnomalyLate bool
 	// HoldTicks is how long the echo lasts, 2 to 63 ticks.
 	HoldTicks uint64
@@ -36,7 +36,7 @@ func (i EchoInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.AnomalyNow, i.AnomalyLate), i.HoldTicks, holdBits)
 }
 
-// InvariantInputs are what 04 reads: the kernel's raw outputs, and what it was told.
+// InvariantInputs are the inputs of 04: the kernel's raw outputs and some of its inputs.
 type InvariantInputs struct {
 	Buy, Sell, State, Nonce, Profit, Burn bool
 	Fresh, ProfitGuard, FailureEcho       bool
@@ -48,15 +48,15 @@ func (i InvariantInputs) Append(dst []uint64) []uint64 {
 	return appendBits(dst, i.Buy, i.Sell, i.State, i.Nonce, i.Profit, i.Burn, i.Fresh, i.ProfitGuard, i.FailureEcho, i.LongHold, i.HoldExpired)
 }
 
-// LivenessInputs are what 05 reads.
+// LivenessInputs are the inputs of 05.
 type LivenessInputs struct {
 	// Held: a position is held.
 	Held bool
 	// Progress is the kernel's progress flag.
 	Progress bool
-	// ExitPending: a sell is tried at every tick until the position is flat.
+	// ExitPending: a sell is retried every tick until the position is flat.
 	ExitPending bool
-	// LimitTicks without progress are a stall, 1 to 1023.
+	// LimitTicks is the number of ticks without progress that make a stall, 1 to 1023.
 	LimitTicks uint64
 }
 
@@ -65,11 +65,11 @@ func (i LivenessInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.Held, i.Progress, i.ExitPending), i.LimitTicks, limitBits)
 }
 
-// CooldownInputs are what 06 reads.
+// CooldownInputs are the inputs of 06.
 type CooldownInputs struct {
-	// Sold: the kernel sold at the tick before.
+	// Sold: the kernel sold in the previous tick.
 	Sold bool
-	// Ticks without an entry after a sale, 0 to 1023.
+	// Ticks is the length of the cooldown after a sell, 0 to 1023.
 	Ticks uint64
 }
 
@@ -78,7 +78,7 @@ func (i CooldownInputs) Append(dst []uint64) []uint64 {
 	return appendNumber(appendBits(dst, i.Sold), i.Ticks, limitBits)
 }
 
-// EntryInputs are what 07 reads. They become the entry half of the kernel's inputs.
+// EntryInputs are the inputs of 07, which derives the entry half of the kernel's inputs.
 type EntryInputs struct {
 	Fresh, VolumeHigh, Holding, TrendUp, BelowBand bool
 	CooldownOK, RiskOK, Quarantined, OpenIntent    bool
@@ -89,7 +89,7 @@ func (i EntryInputs) Append(dst []uint64) []uint64 {
 	return appendBits(dst, i.Fresh, i.VolumeHigh, i.Holding, i.TrendUp, i.BelowBand, i.CooldownOK, i.RiskOK, i.Quarantined, i.OpenIntent)
 }
 
-// ExitInputs are what 08 reads. They become the exit half of the kernel's inputs.
+// ExitInputs are the inputs of 08, which derives the exit half of the kernel's inputs.
 type ExitInputs struct {
 	Holding, AboveTarget, RiskBreached, EntryPrice, ProfitOK bool
 	Fresh, Position, FailureEcho, Quarantined                bool
@@ -108,8 +108,7 @@ func appendBits(dst []uint64, on ...bool) []uint64 {
 	return dst
 }
 
-// appendNumber appends the binary digits of n, the lowest first. A number with more digits than
-// width becomes the largest one that fits.
+// appendNumber appends n as width bits, least significant first. It saturates if n does not fit.
 func appendNumber(dst []uint64, n uint64, width int) []uint64 {
 	if bits.Len64(n) > width {
 		n = 1<<width - 1

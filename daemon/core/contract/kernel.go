@@ -8,20 +8,20 @@ import (
 
 // KernelInputs are the bits that the kernel reads at a tick.
 type KernelInputs struct {
-	// PriceHigh means "not below the band" while nothing is held. While a position is held it means
-	// "above the target, or the risk guard wants to leave".
+	// PriceHigh means "not below the band" while flat. With an open position it means "above the
+	// target, or the risk guard requires an exit".
 	PriceHigh bool
-	// VolumeFresh: prices are fresh, and volume is high or a position is held. Without it the
-	// kernel leaves.
+	// VolumeFresh: prices are fresh, and volume is high or a position is open. The kernel exits
+	// when it is false.
 	VolumeFresh bool
 	// TrendUp: the trend is up, and nothing blocks an entry. The kernel reads it for entries only.
 	TrendUp bool
-	// ProfitGuard: selling now would realise a profit after all costs, on fresh prices and without
-	// a failure echo.
+	// ProfitGuard: selling now would realize a profit after all costs, prices are fresh, and the
+	// failure echo is off.
 	ProfitGuard bool
-	// FailureEcho: an anomaly is recent, or a quarantine is on.
+	// FailureEcho: there was a recent anomaly, or the agent is quarantined.
 	FailureEcho bool
-	// HoldExpired: the position's time is up. Only the kernel v35_long_hold reads it.
+	// HoldExpired: the maximum holding time is reached. Only the kernel v35_long_hold reads it.
 	HoldExpired bool
 }
 
@@ -33,7 +33,7 @@ type KernelOutputs struct {
 	ObsActionExcl, ObsFreshExec, ObsBurnProfit, ObsNonceEffect bool
 }
 
-// Expired reports whether the kernel's two-bit timer ran out. The kernel then leaves at the next
+// Expired reports whether the kernel's two-bit timer has run out. The kernel then exits at the next
 // tick.
 func (o *KernelOutputs) Expired() bool { return o.TimerB0 && o.TimerB1 }
 
@@ -76,11 +76,10 @@ var (
 	}
 )
 
-// holdExpiredAt is the place of HoldExpired among the inputs.
+// holdExpiredAt is the index of HoldExpired among the inputs.
 const holdExpiredAt = 5
 
-// KernelBinding maps the streams of a kernel to this contract. It holds buffers, so it serves one
-// caller at a time.
+// KernelBinding maps a kernel's streams to this contract. It is not safe for concurrent use.
 type KernelBinding struct {
 	wiring  *tau.Wiring
 	in, out []uint64
@@ -106,7 +105,7 @@ func BindKernel(info tau.Info) (*KernelBinding, error) {
 // LongHold reports whether the kernel reads HoldExpired, instead of timing its position itself.
 func (b *KernelBinding) LongHold() bool { return b.wiring.Has(holdExpiredAt) }
 
-// Encode writes the inputs to dst, each where the spec has it. dst has one place for each input.
+// Encode writes the inputs to dst in the spec's order. dst must have one element per input.
 func (b *KernelBinding) Encode(in KernelInputs, dst []uint64) {
 	for k := range kernelInputs {
 		b.in[k] = bit(*kernelInputs[k].get(&in))
@@ -134,7 +133,7 @@ func bit(v bool) uint64 {
 	return 0
 }
 
-// Row returns the inputs as a number, the first field in the lowest bit.
+// Row packs the inputs into an integer, with the first field in the lowest bit.
 func (i KernelInputs) Row() uint64 {
 	return bit(i.PriceHigh) | bit(i.VolumeFresh)<<1 | bit(i.TrendUp)<<2 | bit(i.ProfitGuard)<<3 | bit(i.FailureEcho)<<4 | bit(i.HoldExpired)<<5
 }
@@ -159,7 +158,7 @@ func (o KernelOutputs) Bits() string {
 	return string(s)
 }
 
-// ParseKernelOutputs reads what KernelOutputs.Bits wrote.
+// ParseKernelOutputs parses the format of KernelOutputs.Bits.
 func ParseKernelOutputs(s string) (KernelOutputs, error) {
 	var o KernelOutputs
 	if len(s) != len(kernelOutputs) {
@@ -177,7 +176,7 @@ func ParseKernelOutputs(s string) (KernelOutputs, error) {
 // MarshalText returns Bits, so that the outputs are a short string in JSON.
 func (o KernelOutputs) MarshalText() ([]byte, error) { return []byte(o.Bits()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText is the inverse of MarshalText.
 func (o *KernelOutputs) UnmarshalText(b []byte) (err error) {
 	*o, err = ParseKernelOutputs(string(b))
 	return err

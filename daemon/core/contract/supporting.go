@@ -10,26 +10,26 @@ import (
 // ID names one of the specs that run in a tick.
 type ID int
 
-// The specs of a tick, in the fixed order in which records hold them. A cross-check computes a
-// guard's bit a second time, so that a wrong guard is found.
+// The specs of a tick, in the fixed order that records use. A cross-check recomputes a guard's bit
+// independently, to detect a faulty guard.
 const (
 	// ProfitCrossCheck is 01: is the profit above the minimum?
 	ProfitCrossCheck ID = iota
-	// FreshnessCrossCheck is 02: do enough sources agree, and are their prices young enough?
+	// FreshnessCrossCheck is 02: do enough sources agree, and are their prices recent enough?
 	FreshnessCrossCheck
 	// EchoCrossCheck is 03: is an anomaly recent?
 	EchoCrossCheck
-	// InvariantMonitor is 04: does the kernel keep what must hold in every tick?
+	// InvariantMonitor is 04: does the kernel maintain its invariants?
 	InvariantMonitor
 	// LivenessMonitor is 05: does a held position make progress?
 	LivenessMonitor
-	// CooldownCrossCheck is 06: may a position be entered after the last sale?
+	// CooldownCrossCheck is 06: has the cooldown after the last sell ended?
 	CooldownCrossCheck
-	// EntryAdapter is 07: it makes the entry half of the kernel's inputs.
+	// EntryAdapter is 07: it derives the entry half of the kernel's inputs.
 	EntryAdapter
-	// ExitAdapter is 08: it makes the exit half of the kernel's inputs.
+	// ExitAdapter is 08: it derives the exit half of the kernel's inputs.
 	ExitAdapter
-	// Kernel decides. Its file name is the user's choice.
+	// Kernel makes the trading decision. Its file name is configurable.
 	Kernel
 	// Count is the number of all specs.
 	Count
@@ -37,13 +37,13 @@ const (
 	Supporting = Kernel
 )
 
-// The number of binary digits in which a spec reads a number.
+// Bit widths of the numbers that specs read.
 const (
 	holdBits  = 6
 	limitBits = 10
 )
 
-// streams says what a supporting spec reads and writes.
+// streams lists a supporting spec's inputs and outputs.
 type streams struct {
 	file            string
 	inputs, outputs []tau.Port
@@ -96,7 +96,7 @@ func numbers(files ...string) []tau.Port {
 	return p
 }
 
-// digits returns the streams of one number's binary digits, the lowest first.
+// digits returns one stream per bit of a number, least significant first.
 func digits(name string, width int) []tau.Port {
 	var p []tau.Port
 	for i := range width {
@@ -134,7 +134,7 @@ func (b Bits) Has(i int) bool { return b>>i&1 == 1 }
 // Text returns the outputs as a string of 0 and 1, in the contract's order. Records hold this form.
 func (id ID) Text(b Bits) string { return texts[id][b&(1<<id.Width()-1)] }
 
-// texts holds the text of every possible output: each tick's record needs one for each spec.
+// texts caches the text of every possible output, because every tick record needs one per spec.
 var texts = func() (all [Supporting][]string) {
 	for id := range all {
 		width := len(supporting[id].outputs)
@@ -149,7 +149,7 @@ var texts = func() (all [Supporting][]string) {
 	return all
 }()
 
-// ParseBits reads what Text wrote.
+// ParseBits parses the format of Text.
 func (id ID) ParseBits(s string) (Bits, error) {
 	if len(s) != id.Width() {
 		return 0, fmt.Errorf("spec %s: expected %d output bits, found %q", id, id.Width(), s)
@@ -167,8 +167,7 @@ func (id ID) ParseBits(s string) (Bits, error) {
 	return b, nil
 }
 
-// Binding maps the streams of a supporting spec to this contract. It holds buffers, so it serves
-// one caller at a time.
+// Binding maps a supporting spec's streams to this contract. It is not safe for concurrent use.
 type Binding struct {
 	wiring *tau.Wiring
 	out    []uint64
@@ -183,7 +182,7 @@ func (id ID) Bind(info tau.Info) (*Binding, error) {
 	return &Binding{wiring: w, out: make([]uint64, id.Width())}, nil
 }
 
-// Encode takes values in the contract's order, and writes each where the spec has that input.
+// Encode copies values from in, which is in contract order, to dst in the spec's order.
 func (b *Binding) Encode(in, dst []uint64) { b.wiring.Encode(in, dst) }
 
 // Decode reads the spec's outputs. See tau.Wiring.Decode for the errors.

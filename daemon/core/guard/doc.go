@@ -1,16 +1,16 @@
 // Package guard computes the five guards of a tick: freshness, profit, failure echo, cooldown and
-// risk. Each guard is a pure function of facts and limits. It returns a value, a bit and a reason.
-// No guard depends on another one.
+// risk. Each is a pure function of facts and limits that returns a value, a bit and a reason. The
+// guards are independent of each other.
 //
-// Prices are fresh if a quorum agrees. The quorum are the fresh sources whose prices lie within a
-// tolerance of their median. Each source has its own maximum age. The publish time of a source that
-// stopped does not advance, so its price grows old. A source without a publish time never looks
-// old. While a position is held, a longer maximum age may apply.
+// Prices are fresh if there is a quorum: enough fresh sources whose prices are within a tolerance
+// of their median. Each source has its own maximum age, and a longer one may apply while a position
+// is open. A frozen feed goes stale because its publish time stops advancing. That cannot be
+// detected for a source that reports no publish time.
 //
-// Profit is what selling the whole position now would gain. It assumes the worst price that the
-// slippage limit allows, and subtracts fees, gas and the cost of the position. Rounding always goes
-// against us: what we pay is rounded up, and what we get is rounded down.
+// Profit is the PnL of selling the whole position now, at the worst price that the slippage limit
+// allows, net of fees, gas and the cost basis. Rounding is always conservative: costs are rounded
+// up and proceeds are rounded down.
 //
-// An overflow is an error and never a wrapped number. The caller makes it an anomaly. The package
-// reads no clock: times are arguments.
+// Overflow returns an error and never wraps around; the caller raises it as an anomaly. The package
+// reads no clock: times are passed as arguments.
 package guard

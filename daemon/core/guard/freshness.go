@@ -7,29 +7,29 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the whole rule of a stale price. A source does not count if one of these is true:
+// This file holds the complete rule for stale prices. A source is excluded if any of these is true:
 //
-//   - It failed, or gave no price. Its quote says why.
+//   - It failed or returned no price. Quote.Err has the reason.
 //   - Its price is older than the maximum age.
-//   - Its price is newer than the tick by more than the maximum age.
+//   - Its publish time is ahead of the tick by more than the maximum age.
 //   - Its server's clock differs from ours by more than max_skew_ms, if that is set.
 //
-// The prices of a tick are fresh if enough of the sources that count agree. At least min_quorum of
-// them must be within tolerance_bps of their median.
+// A tick's prices are fresh if at least min_quorum of the remaining sources are within
+// tolerance_bps of their median.
 //
-// Ages are measured at the time when the tick began. A buy leaves up to one deadline of a tick
-// later, and its price is that much older by then. The maximum age is the source's max_age_ms in
-// taud.toml, or else oracle.max_age_ms. While a position is held, max_age_held_ms counts if it is
-// longer: Params.FreshnessAt in package core chooses.
+// Ages are measured at the start of the tick. A buy is submitted up to one tick deadline later, so
+// its price can be that much older. The maximum age is the source's max_age_ms in taud.toml, which
+// defaults to oracle.max_age_ms. While a position is open, max_age_held_ms applies if it is longer:
+// see Params.FreshnessAt in package core.
 //
-// Nothing else makes a price stale. A median that moved too far, and a wrong clock of ours, are
-// anomalies of their own: see Move and Skew.
+// Nothing else makes a price stale. An excessive move of the median and a skewed local clock are
+// separate anomalies: see Move and Skew.
 
-// WhyStale returns why the price of source i does not count, or "" if it does. nowMS is the time
-// when the tick began.
+// WhyStale returns why source i is excluded, or "" if its price is fresh. nowMS is the start of the
+// tick.
 //
-// A source that states no publish time has published when it answered. So it must answer within its
-// maximum age.
+// If a source reports no publish time, the time of its response is used, so it must respond within
+// its maximum age.
 func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) string {
 	age, most := minus(nowMS, q.Published), l.MaxAgeMS[i]
 	switch {
@@ -49,31 +49,32 @@ func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) string {
 	return ""
 }
 
-// Quote is one source's answer.
+// Quote is one price source's response.
 type Quote struct {
 	// Source is the source's name.
 	Source string `json:"src"`
 	// Price in quote units for one base unit. It is above zero unless Err is set.
 	Price fixed.Value `json:"px,omitzero"`
-	// Confidence is how far the price may be off to either side, in quote units, as the source
-	// says. It is zero if the source does not say.
+	// Confidence is the half-width of the source's confidence interval, in quote units. It is zero
+	// if the source reports none.
 	Confidence fixed.Value `json:"conf,omitzero"`
-	// Volume traded since the last answer, in base units. It is zero if the source gives none.
+	// Volume is the volume traded since the previous response, in base units. It is zero if the
+	// source reports none.
 	Volume fixed.Value `json:"vol,omitzero"`
-	// Published is the source's own time of the price. Received is when we had the answer. Both are
-	// Unix milliseconds. They are equal if the source gives no publish time.
+	// Published is the source's timestamp for the price, and Received is when the response arrived.
+	// Both are Unix milliseconds. They are equal if the source reports no publish time.
 	Published int64 `json:"pub,omitzero"`
 	Received  int64 `json:"rcv,omitzero"`
-	// Server is the clock of the source's server when it answered. Asked is when we asked. Both are
-	// Unix milliseconds. Server is zero if the source does not state its clock. A publish time is
-	// no substitute: it says when the price was made, not what time it is.
+	// Server is the server's clock when it responded, and Asked is when the request was sent. Both
+	// are Unix milliseconds. Server is zero if the source does not report its clock. The publish
+	// time is no substitute, because it dates the price and not the response.
 	Server int64 `json:"srv,omitzero"`
 	Asked  int64 `json:"asked,omitzero"`
-	// Err says why there is no price. It is empty if there is one.
+	// Err is why there is no price; empty if there is one.
 	Err string `json:"err,omitempty"`
 }
 
-// Clock returns what the quote says about the clock of the source's server.
+// Clock returns the timestamps for measuring clock skew against the source.
 func (q *Quote) Clock() Clock { return Clock{Server: q.Server, Asked: q.Asked, Received: q.Received} }
 
 // FreshnessLimits are the settings of Freshness.
@@ -90,26 +91,26 @@ type FreshnessLimits struct {
 	MaxSkewMS int64 `json:"max_skew_ms,omitzero"`
 }
 
-// FreshnessResult is what Freshness found.
+// FreshnessResult is the result of Freshness.
 type FreshnessResult struct {
 	// OK reports whether Quorum is at least MinQuorum.
 	OK bool `json:"ok"`
-	// Median is the median price of the fresh sources. An even number of sources gives the middle
-	// of the two middle prices, rounded down. It is zero without a fresh source.
+	// Median is the median price of the fresh sources. With an even number of sources, it is the
+	// mean of the two middle prices, rounded down. It is zero if no source is fresh.
 	Median fixed.Value `json:"median"`
 	// Fresh is the number of fresh sources. Quorum is how many of them agree with the median.
 	Fresh  int `json:"fresh"`
 	Quorum int `json:"quorum"`
-	// Volume is the largest volume that a fresh source gave.
+	// Volume is the largest volume reported by a fresh source.
 	Volume fixed.Value `json:"vol,omitzero"`
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string `json:"why,omitempty"`
 }
 
-// Freshness judges the quotes at nowMS, in Unix milliseconds. The quotes are in the order of the
+// Freshness evaluates the quotes at nowMS, in Unix milliseconds. The quotes are in the order of the
 // configured sources. Prices are fresh if MinQuorum fresh sources are near their median.
 //
-// The only error is an overflow while the tolerance is computed.
+// The only error is an overflow while computing the tolerance.
 func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult, error) {
 	var r FreshnessResult
 	prices := make([]fixed.Value, 0, len(quotes))
@@ -142,12 +143,12 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 	return r, nil
 }
 
-// FallenTo returns the price that the market has fallen to at the least, also if the sources do not
-// agree. More than half of the fresh sources say that price or less, and at least MinQuorum do. It
-// is zero if too few sources are fresh.
+// FallenTo returns a confirmed upper bound on the market price, even if the sources disagree: more
+// than half of the fresh sources, and at least MinQuorum, quote that price or less. It is zero if
+// too few sources are fresh.
 //
-// So FallenTo is below every honest price only if that many sources lie. They could then make the
-// prices fresh as well.
+// The result is below every honest price only if that many sources lie, and they could then forge a
+// quorum anyway.
 func FallenTo(l FreshnessLimits, quotes []Quote, nowMS int64) fixed.Value {
 	var prices []fixed.Value
 	for i := range quotes {
@@ -162,9 +163,9 @@ func FallenTo(l FreshnessLimits, quotes []Quote, nowMS int64) fixed.Value {
 	return prices[max(len(prices)/2, l.MinQuorum-1)]
 }
 
-// NearestToLimit returns the age and the maximum age of one price of the quorum, in milliseconds.
-// It is the price that will be too old first. Both are zero if the quorum is empty. A publish time
-// in the future is an age of zero.
+// NearestToLimit returns the age and the maximum age, in milliseconds, of the price in the quorum
+// that will go stale first. Both are zero if the quorum is empty. A publish time in the future
+// counts as an age of zero.
 func NearestToLimit(l FreshnessLimits, quotes []Quote, r FreshnessResult, nowMS int64) (ageMS, maxAgeMS uint64) {
 	width, err := r.Median.MulBps(l.ToleranceBps, fixed.Floor)
 	if err != nil {

@@ -5,19 +5,19 @@ type Echo struct {
 	Left uint64 `json:"left"`
 }
 
-// EchoResult is what Echo.Judge found.
+// EchoResult is the result of Echo.Judge.
 type EchoResult struct {
 	// On reports whether the echo is on at this tick. The daemon then buys nothing and sells what
 	// it holds.
 	On bool
-	// Left is for how many ticks an earlier anomaly keeps the echo on, this tick included.
+	// Left is the number of ticks for which an earlier anomaly keeps the echo on, including this
+	// one.
 	Left uint64
-	// Reason says why On is true.
+	// Reason explains why On is true.
 	Reason string
 }
 
-// Judge reports whether the echo is on. anomalies is how many anomalies of this tick are already
-// known.
+// Judge reports whether the echo is on. anomalies is the number detected so far in this tick.
 func (e Echo) Judge(anomalies int) EchoResult {
 	r := EchoResult{On: e.Left > 0 || anomalies > 0, Left: e.Left}
 	switch {
@@ -45,13 +45,13 @@ type Cooldown struct {
 	Left uint64 `json:"left"`
 }
 
-// CooldownResult is what Cooldown.Judge found.
+// CooldownResult is the result of Cooldown.Judge.
 type CooldownResult struct {
 	// OK reports whether a buy is allowed.
 	OK bool
-	// Left is for how many ticks no buy is allowed, this tick included.
+	// Left is the number of cooldown ticks remaining, including this one.
 	Left uint64
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string
 }
 

@@ -6,14 +6,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// MoveResult is what Move found.
+// MoveResult is the result of Move.
 type MoveResult struct {
 	// OK reports whether the median moved by no more than the limit.
 	OK bool `json:"ok"`
 	// Bps is how far the median moved, up or down, in basis points of the old median. It is rounded
 	// up. math.MaxInt64 stands for anything larger.
 	Bps int64 `json:"bps"`
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string `json:"why,omitempty"`
 }
 

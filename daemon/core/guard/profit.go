@@ -13,14 +13,14 @@ type Costs struct {
 	Gas fixed.Value `json:"gas"`
 }
 
-// ProfitResult is what Profit found.
+// ProfitResult is the result of Profit.
 type ProfitResult struct {
 	// OK reports whether Profit is above the minimum.
 	OK bool `json:"ok"`
 	// Profit is what selling the whole position at the worst allowed price would gain, after all
 	// costs, in quote units. A loss is negative.
 	Profit fixed.Value `json:"profit"`
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string `json:"why,omitempty"`
 }
 
@@ -55,8 +55,8 @@ func Profit(c Costs, quantity, cost, median, minProfit fixed.Value) (ProfitResul
 	return r, nil
 }
 
-// SellProceeds returns what selling quantity brings, after fee and gas. It assumes the worst price
-// that the slippage limit allows below median.
+// SellProceeds returns the proceeds of selling quantity, net of fee and gas. It assumes the worst
+// price that the slippage limit allows below median.
 func SellProceeds(c Costs, quantity, median fixed.Value) (fixed.Value, error) {
 	worst, err := LimitBelow(median, c.SlippageBps)
 	if err != nil {

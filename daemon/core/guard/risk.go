@@ -10,34 +10,35 @@ type RiskLimits struct {
 	MaxPositionQty fixed.Value `json:"max_position_qty"`
 	// MaxDrawdownBps is how far equity may fall from its peak, in basis points.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
-	// Stops sell a position at a price.
+	// Stops holds the stop-loss, trailing stop and take-profit levels.
 	Stops StopLimits `json:"stops,omitzero"`
-	// MaxTradesPerDay is how many positions may be opened in a day of UTC; 0: no limit. It blocks
-	// entries, and never an exit.
+	// MaxTradesPerDay is how many positions may be opened per UTC day; 0: no limit. It blocks
+	// entries, never exits.
 	MaxTradesPerDay uint64 `json:"max_trips_per_day,omitzero"`
-	// MaxDailyLossBps is how far equity may fall from what it was when the day of UTC began, in basis
-	// points; 0: no limit.
+	// MaxDailyLossBps is how far equity may fall from its value at the start of the UTC day, in
+	// basis points; 0: no limit.
 	MaxDailyLossBps int64 `json:"max_daily_loss_bps,omitzero"`
 }
 
-// RiskFacts are the facts that Risk judges.
+// RiskFacts are the inputs of Risk.
 type RiskFacts struct {
 	// Quantity is the position in base units. TicksHeld counts the ticks since its fill.
 	Quantity  fixed.Value
 	TicksHeld uint64
-	// Equity is what we own at the median, and Peak is its highest value, both in quote units.
-	// Without a median the last one is used.
+	// Equity is the equity marked to the median, and Peak is its high-water mark, both in quote
+	// units. If there is no median, the last one is used.
 	Equity, Peak fixed.Value
-	// DayStart is the equity with which the day began. If it is 0 or less, a daily limit is breached.
+	// DayStart is the equity at the start of the day. If it is 0 or less, a configured daily loss
+	// limit counts as breached.
 	DayStart fixed.Value
-	// Price is the median. Entry is what a unit of the position cost without fees, and High is the
-	// highest price since then.
+	// Price is the median. Entry is the average entry price, excluding fees, and High is the
+	// highest price since entry.
 	Price, Entry, High fixed.Value
 	// Trades is the number of positions that were opened today.
 	Trades uint64
 }
 
-// RiskResult is what Risk found.
+// RiskResult is the result of Risk.
 type RiskResult struct {
 	// OK reports whether all limits hold. If one is breached, a held position is sold, and nothing
 	// is bought.
@@ -50,14 +51,14 @@ type RiskResult struct {
 	Excess fixed.Value `json:"excess,omitzero"`
 	// Stop is the stop that the price has hit, or "".
 	Stop string `json:"stop,omitempty"`
-	// NoEntry says why nothing may be bought although OK is true, or "".
+	// NoEntry is the reason why entries are blocked even if OK is true, or "".
 	NoEntry string `json:"no_entry,omitempty"`
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string `json:"why,omitempty"`
 }
 
-// Risk compares the position and the equity with all limits. The last breach that it finds is the
-// Reason. A drawdown also begins a quarantine that a person must release: see Assess in package
+// Risk checks the position and the equity against all limits. If several are breached, Reason is
+// the last one checked. A drawdown breach also starts a manual quarantine: see Assess in package
 // core.
 func Risk(l RiskLimits, f RiskFacts) (RiskResult, error) {
 	r := RiskResult{OK: true}

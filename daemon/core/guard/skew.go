@@ -2,23 +2,22 @@ package guard
 
 import "math"
 
-// Clock is what a server said about its clock, and when we asked.
+// Clock is a server's timestamp, with the local times of the request and the response.
 type Clock struct {
-	// Server is the server's time in Unix milliseconds. It is zero if the server did not state it.
-	// Servers state whole seconds, as in an HTTP Date or in Kraken's unixtime. So up to 999 ms may
-	// be cut off.
+	// Server is the server's time in Unix milliseconds, or zero if it reported none. Servers report
+	// whole seconds, as in an HTTP Date or Kraken's unixtime, so up to 999 ms may be truncated.
 	Server int64
-	// Asked is when the request left, and Received is when we had the answer. Both are Unix
-	// milliseconds of our clock.
+	// Asked is when the request was sent, and Received is when the response arrived. Both are Unix
+	// milliseconds on our clock.
 	Asked, Received int64
 }
 
-// cutOff is how many milliseconds a server may leave out when it states whole seconds.
+// cutOff is the maximum truncation error of a whole-second timestamp, in milliseconds.
 const cutOff = 999
 
-// AheadMS returns how far the server's clock is certainly ahead of ours. It is negative if the
-// server is behind. It is the smallest difference that explains the answer. It is zero if the
-// clocks may agree, or if the server did not state its time.
+// AheadMS returns the smallest offset of the server's clock from ours that is consistent with the
+// timestamps: positive if the server is ahead, negative if it is behind. It is zero if the clocks
+// may agree, or if the server reported no time.
 func (c Clock) AheadMS() int64 {
 	if c.Server == 0 {
 		return 0
@@ -38,7 +37,7 @@ func (c Clock) beyond(maxMS int64) bool {
 	return ahead > maxMS || ahead < -maxMS
 }
 
-// minus returns a - b. If the difference does not fit, it returns the nearest number that does.
+// minus returns a - b, saturating on overflow.
 func minus(a, b int64) int64 {
 	d := a - b
 	switch {
@@ -50,26 +49,26 @@ func minus(a, b int64) int64 {
 	return d
 }
 
-// SkewResult is what Skew found.
+// SkewResult is the result of Skew.
 type SkewResult struct {
 	// OK reports whether our clock agrees with the venue's, and with at least half of the sources'
 	// clocks that are known.
 	OK bool `json:"ok"`
 	// WorstMS is the largest difference found. See Clock.AheadMS for its sign.
 	WorstMS int64 `json:"ms"`
-	// Known is the number of clocks that were stated. Beyond is how many of them differ too much.
+	// Known is the number of clocks reported. Beyond is how many of them exceed the limit.
 	Known  int `json:"known"`
 	Beyond int `json:"beyond,omitzero"`
-	// Reason says why OK is false.
+	// Reason explains why OK is false.
 	Reason string `json:"why,omitempty"`
 }
 
 // Skew compares our clock with those of the sources and of the venue.
 //
-// If one source's clock differs, that source is wrong. Its prices are then not fresh; see
-// Freshness. If most sources differ, our clock is wrong. If the venue's clock differs, an order's
-// deadline would mean another time there. A server that does not state its time is ignored. Without
-// any clock, OK is true.
+// If one source's clock differs, that source is assumed wrong and its prices are stale: see
+// Freshness. If most sources differ, our clock is assumed wrong. A difference from the venue's
+// clock always fails, because the venue would expire orders at the wrong time. Servers that report
+// no time are ignored, and OK is true if none reports one.
 func Skew(maxMS int64, quotes []Quote, venue Clock) SkewResult {
 	var r SkewResult
 	look := func(c Clock) (beyond bool) {

@@ -2,7 +2,8 @@ package guard
 
 import "github.com/taudaemon/taudaemon/daemon/fixed"
 
-// StopLimits say at which prices a position is sold, in basis points. Zero switches a stop off.
+// StopLimits holds the stop-loss, trailing stop and take-profit distances, in basis points. Zero
+// disables a stop.
 type StopLimits struct {
 	// LossBps is how far the price may fall below the entry price.
 	LossBps int64 `json:"loss_bps,omitzero"`
@@ -19,8 +20,8 @@ const (
 	TakeProfit   = "take-profit"
 )
 
-// Stop returns the stop that a price has hit, or "" for none. entry is what a unit of the position
-// cost without fees, and high is the highest price since then.
+// Stop returns the stop that price has hit, or "" for none. entry is the average entry price,
+// excluding fees, and high is the highest price since entry.
 func Stop(l StopLimits, entry, high, price fixed.Value) (string, error) {
 	if entry <= 0 || price <= 0 {
 		return "", nil

@@ -15,14 +15,13 @@ type Params struct {
 	BandBps int64 `json:"band_bps"`
 	// TargetBps is how far above the entry price the target lies, in basis points.
 	TargetBps int64 `json:"target_bps"`
-	// TrendWindow is how many ticks ago the price was that the trend compares with. With zero the
-	// trend is always up.
+	// TrendWindow is the lookback of the trend, in ticks. With zero, the trend is always up.
 	TrendWindow int `json:"trend_window"`
 	// VolumeWindow is the number of ticks over which volume is summed, this tick included. It is at
 	// least 1.
 	VolumeWindow int `json:"volume_window"`
-	// MinVolume is the sum from which volume is high, in base units. With zero volume is always
-	// high.
+	// MinVolume is the threshold for high volume over the window, in base units. With zero, volume
+	// is always high.
 	MinVolume fixed.Value `json:"min_volume"`
 }
 
@@ -46,9 +45,9 @@ type Bits struct {
 	TrendUp bool `json:"up"`
 }
 
-// Next compares the price and the volume of a fresh tick with the windows. It returns the market
-// bits, and the windows with this tick added. The entry is the held position's price for one unit,
-// or zero if nothing is held. The only error is an overflow. The error names what overflowed.
+// Next compares the price and volume of a fresh tick with the windows. It returns the market bits,
+// and the windows with this tick added. entry is the position's entry price, or zero if flat. The
+// only error is an overflow, and it names the value that overflowed.
 func Next(p Params, s State, price, volume, entry fixed.Value) (Bits, State, error) {
 	var b Bits
 	b.Warm = len(s.Prices) >= max(p.BandWindow, p.TrendWindow)

@@ -8,18 +8,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// ErrNone says that the profit guard holds at no price that can be counted.
+// ErrNone means that the profit guard holds at no representable price.
 var ErrNone = errors.New("no price makes the profit guard hold")
 
-// BreakEven returns the least median at which the profit guard holds for a position. The quantity
-// is in base units and above 0. The cost is in quote units and at least 0. BreakEven returns
-// ErrNone if there is no such price, for example if the fee takes all proceeds.
+// BreakEven returns the lowest median at which the profit guard holds for a position. quantity is
+// in base units and above 0. cost is in quote units and at least 0. It returns ErrNone if there is
+// no such price, for example if the fee consumes all proceeds.
 func BreakEven(c guard.Costs, quantity, cost, minProfit fixed.Value) (fixed.Value, error) {
 	if quantity <= 0 || cost < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected a quantity above 0, and a cost and gas of at least 0, found %s, %s and %s", quantity, cost, c.Gas)
 	}
-	// What selling brings never falls as the price rises, so the guard holds from some price on. If
-	// the proceeds overflow (unknown), a higher price gives no answer either.
+	// Proceeds are monotonic in the price, so binary search applies. If they overflow (unknown),
+	// they also overflow at every higher price.
 	at := func(median fixed.Value) verdict { return holds(c, quantity, cost, median, minProfit) }
 	least := first(1, fixed.Max, func(median fixed.Value) bool { return at(median) != fails })
 	if least == 0 || at(least) != passes {
@@ -42,14 +42,14 @@ func holds(c guard.Costs, quantity, cost, median, minProfit fixed.Value) verdict
 		return unknown
 	}
 	r, err := guard.Profit(c, quantity, cost, median, minProfit)
-	if err != nil || !r.OK { // the error is of a loss too large for a number
+	if err != nil || !r.OK { // an error means that the loss overflows
 		return fails
 	}
 	return passes
 }
 
-// first returns the least value from low to high for which is returns true. From that value on, is
-// must always return true. first returns 0 if there is none.
+// first returns the lowest value in [low, high] for which is returns true, or 0 if there is none.
+// is must be monotonic.
 func first(low, high fixed.Value, is func(fixed.Value) bool) fixed.Value {
 	if !is(high) {
 		return 0

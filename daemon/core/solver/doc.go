@@ -1,11 +1,11 @@
-// Package solver answers what the profit guard leaves open: from which price on it holds, up to
-// which size, and what a round trip costs.
+// Package solver inverts the profit guard: it finds the break-even price, the largest trade size
+// that passes, and the cost of a round trip.
 //
-// The answers are exact. They are those of guard.Profit and guard.BuyCost with their roundings,
-// both fees, slippage and gas. [BreakEven] returns the least median at which the guard holds: one
-// unit of 1e-9 below it does not. [Size] returns the largest quantity at which it holds.
-// [RoundTrip] returns what the configured costs take of a notional, without gas. People compare
-// that with their target.
+// The results are exact. They match guard.Profit and guard.BuyCost, including rounding, both fees,
+// slippage and gas. [BreakEven] returns the lowest median at which the guard holds: it fails 1e-9
+// below. [Size] returns the largest quantity at which it holds. [RoundTrip] returns the configured
+// costs as a share of the notional, excluding gas, for users to compare with their profit target.
 //
-// Nothing here decides a trade. The package has no clock, no I/O and no float.
+// The results are informational and never decide a trade. The package uses no clock, I/O or
+// floating point.
 package solver

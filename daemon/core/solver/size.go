@@ -9,20 +9,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// ErrFlat says that the quantity makes next to no difference to the profit. The answer then depends
-// on single units of rounding, over more sizes than Size looks at.
+// ErrFlat means that the profit is almost independent of the quantity. The result then depends on
+// rounding, over more sizes than Size searches.
 var ErrFlat = errors.New("the costs hardly depend on the size: the answer hangs on single units of rounding")
 
-// Size returns the largest quantity, at most limit, for which the profit guard holds. The quantity
-// is bought now at the median entry and sold at the median exit. Size returns 0 if there is none.
-// Quantities are in base units.
+// Size returns the largest quantity, at most limit, for which the profit guard holds when buying at
+// the median entry and selling at the median exit. It returns 0 if there is none. Quantities are in
+// base units.
 //
-// If a round trip gains with every unit, the answer is limit, or 0 if limit gains less than gas and
-// the minimum. If it loses with every unit, the answer is where the loss reaches a minimum below
-// zero.
+// If every unit is profitable, the result is limit, or 0 if limit does not cover gas and the
+// minimum profit. If every unit loses, the result is the size at which the loss reaches a negative
+// minProfit.
 //
-// A quantity that is too large for the arithmetic counts as one for which the guard does not hold.
-// Size returns ErrFlat if it cannot tell.
+// A quantity that overflows counts as failing the guard. Size returns ErrFlat if the search is
+// inconclusive.
 func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value, error) {
 	if entry <= 0 || exit <= 0 || limit < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected prices above 0, and a limit and gas of at least 0, found %s, %s, %s and %s", entry, exit, limit, c.Gas)
@@ -46,16 +46,17 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 	return 0, ErrFlat
 }
 
-// flatSteps is how many sizes are looked at. If costs are at least a basis point of the notional, a
-// step changes the profit by 1e-4 units. Fewer than 50,000 steps then make up for all rounding.
+// flatSteps bounds the number of sizes searched. If costs are at least one basis point of the
+// notional, a step changes the profit by 1e-4 units, so fewer than 50,000 steps outweigh all
+// rounding.
 const flatSteps = 1 << 16
 
-// trip is a round trip of any size. Without rounding, a quantity of q units would give this profit:
+// trip models a round trip of any size. Without rounding, a quantity of q units yields this profit:
 //
 //	ideal(q) = q * slope / (1e9 * 1e4) - 2 gas
 //	slope    = worstSell * (1e4 - feeSell) - worstBuy * (1e4 + feeBuy)
 //
-// Every rounding is against us. So the real profit is never above ideal, and less than five units
+// All rounding is conservative, so the real profit is never above ideal, and less than five units
 // below it.
 type trip struct {
 	costs                  guard.Costs
@@ -123,13 +124,13 @@ func (t *trip) hopeless(size fixed.Value) bool {
 	return ideal.Cmp(t.needed) <= 0 && (t.slope.Sign() >= 0 || t.needed.Sign() >= 0)
 }
 
-// next returns the next smaller size for which the guard may hold. Sizes whose notional is rounded
-// up to the same number cost the same, and the largest of them brings the most. So next returns the
-// largest size whose notional is a unit less.
+// next returns the next smaller size for which the guard may hold. Sizes whose notional rounds up
+// to the same value cost the same, and the largest of them has the highest proceeds. So next
+// returns the largest size whose notional is one unit less.
 func (t *trip) next(size fixed.Value) (fixed.Value, error) {
 	notional, err := size.Mul(t.worstBuy, fixed.Ceil)
 	if err != nil {
-		return 0, fmt.Errorf("the notional of %s: %w", size, err) // cannot be: most bounds it
+		return 0, fmt.Errorf("the notional of %s: %w", size, err) // unreachable: most bounds the size
 	}
 	return fixed.MulDiv(notional-1, fixed.One, t.worstBuy, fixed.Floor)
 }
