@@ -9,10 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
-// person simulates the user who releases a quarantine that does not end by itself, such as that of
-// a drawdown limit. It releases the quarantine after a delay. Without a delay, the run ends as soon
-// as the position is flat.
-type person struct {
+// simulatedUser simulates the user who releases a quarantine that does not end by itself, such as
+// that of a drawdown limit. It releases the quarantine after a delay. Without a delay, the run ends
+// as soon as the position is flat.
+type simulatedUser struct {
 	*lease.Unfenced
 	pause time.Duration
 
@@ -24,10 +24,12 @@ type person struct {
 }
 
 // Commands returns the release, as the user would issue it.
-func (p *person) Commands() v1alpha1.Commands { return v1alpha1.Commands{Acknowledge: p.released} }
+func (p *simulatedUser) Commands() v1alpha1.Commands {
+	return v1alpha1.Commands{Acknowledge: p.released}
+}
 
 // look is called after each tick.
-func (p *person) look(s *core.State, ms int64) {
+func (p *simulatedUser) look(s *core.State, ms int64) {
 	q := &s.Quarantine
 	if !q.Active || !q.Manual {
 		return

@@ -11,35 +11,35 @@ import (
 
 // The phases of a state.
 const (
-	atStart   = iota // a tick begins, and first asks the venue about an open intent
-	atSettled        // the venue has answered
-	atAct            // the tick's record is durable, and its order, burn or cancellation leaves now
+	atStart   = iota // a tick begins, and first queries the venue about an open intent
+	atSettled        // the venue has responded
+	atAct            // the tick's record is durable, and its order, burn or cancellation is submitted now
 )
 
-// node is a state of everything together. See doc.go for what it leaves out and why. Its two halves
-// influence each other only through a few bits. So a tick runs once for each book and such bits,
-// not for each node.
+// node is a state of the whole system. See doc.go for what it omits and why. Its two halves
+// interact only through a few bits, so a tick runs once for each book and value of those bits, not
+// once for each node.
 type node struct {
 	book
 	counts
 }
 
-// book is what is held, ordered and believed.
+// book holds the position, the orders, and the kernel's view of them.
 type book struct {
 	phase uint8
 	specs specStates // all specs except 03, 05 and 06
 
 	everFresh, priced bool
 
-	qty        uint8 // the position in units
-	owed       bool
-	openSide   uint8 // a place in sides
-	openQty    uint8
-	ambiguous  bool
-	armed      bool
-	profitable bool // whether the last trade made a profit, if a burn waits for it
-	pending    uint8
-	stopped    bool // core remembers that a stop was hit; only if explorer.whole is set
+	qty         uint8 // the position in units
+	exitPending bool
+	openSide    uint8 // an index into sides
+	openQty     uint8
+	ambiguous   bool
+	armed       bool
+	profitable  bool // whether the last trade made a profit, if a burn waits for it
+	pending     uint8
+	stopped     bool // core remembers that a stop was hit; only if explorer.whole is set
 
 	// What the next tick reads of the kernel's last outputs.
 	holding, sold, nonce, burned bool
@@ -85,20 +85,20 @@ func (x *explorer) template(b *book) core.State {
 	s := core.State{
 		Tick: nowTick, EverFresh: b.everFresh,
 		Kernel: contract.KernelOutputs{Holding: b.holding, Sell: b.sold, Nonce: b.nonce, HasBurned: b.burned},
-		Cash:   cash, Peak: 1, BurnArmed: b.armed, TripProfit: -unit, Config: bootDigest, Specs: x.digests,
+		Cash:   cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
 		Strategy: core.StrategyState{Stopped: b.stopped},
 	}
 	if b.priced {
 		s.LastPrice = price
 	}
 	if b.profitable {
-		s.TripProfit = 1000 * unit
+		s.TradePnL = 1000 * unit
 	}
 	if b.qty > 0 {
 		s.Position.Qty = fixed.Value(b.qty) * unit
 		s.Fallback = &core.FallbackExit{Seq: 1, ID: fallbackID, Qty: s.Position.Qty, Limit: price - 2*unit, Reference: price}
 	}
-	if b.owed {
+	if b.exitPending {
 		s.Exit = "owed"
 	}
 	if side := sides[b.openSide]; side != "" {
@@ -133,7 +133,7 @@ func (x *explorer) toState(s *core.State, n *node, template *core.State) {
 			Active: true, Incident: incident, Reason: core.OracleStale, Since: 1, Clean: uint64(n.clean), Manual: n.manual,
 			RiskHalted: n.riskHalted,
 		}
-		if n.manual { // the reason does not matter, only that it needs a person
+		if n.manual { // the reason does not matter, only that it is manual
 			s.Quarantine.Reason = core.InvariantBroken
 		}
 	}
@@ -150,7 +150,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	}
 	*n = node{
 		book{
-			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), owed: s.Exit != "",
+			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), exitPending: s.Exit != "",
 			armed:   s.BurnArmed,
 			pending: class(s.OutcomeAnomalies), holding: s.Kernel.Holding, sold: s.Kernel.Sell, nonce: s.Kernel.Nonce, burned: s.Kernel.HasBurned,
 			stopped: s.Strategy.Stopped, trade: mem.trade,
@@ -161,7 +161,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 		},
 	}
 	if !x.whole {
-		n.stopped, n.wishes = false, false
+		n.stopped, n.stillLong = false, false
 	}
 	n.specs[contract.EchoCrossCheck], n.specs[contract.CooldownCrossCheck], n.specs[contract.LivenessMonitor] = 0, 0, 0
 	if q := &s.Quarantine; q.Active {
@@ -173,7 +173,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	if n.qty > 0 {
 		n.age = uint32(min(s.Tick-s.Position.EntryTick, in.limits.MaxPositionTicks-1)) // the next tick adds one
 	} else if n.armed {
-		n.profitable = s.TripProfit > 0
+		n.profitable = s.TradePnL > 0
 	}
 	if s.Fallback == nil && n.qty > 0 || s.Fallback != nil && s.Fallback.Qty != s.Position.Qty {
 		return fmt.Errorf("%w: expected a fallback exit of %s, found %+v", errAbstraction, s.Position.Qty, s.Fallback)
@@ -219,13 +219,13 @@ const (
 	flagEcho
 	flagCooldown
 	flagExpired
-	flagSpecs  // from here on: the answers of 03, 06 and 05 to each row that they may get
+	flagSpecs  // from here on: the outputs of 03, 06 and 05 for each possible row
 	flagBits   = 5 + 2 + 2 + 8
-	flagNotNow = flagSpecs      // the answer of 03 if no anomaly is known yet
-	flagNow    = flagSpecs << 1 // the answer of 03 if one is known
+	flagNotNow = flagSpecs      // the output of 03 if no anomaly is known yet
+	flagNow    = flagSpecs << 1 // the output of 03 if one is known
 )
 
-// countFlagsOf asks 03, 05 and 06 for their answers in advance.
+// countFlagsOf precomputes the outputs of 03, 05 and 06.
 func (x *explorer) countFlagsOf(c *counts) (r countFlags, err error) {
 	for i, on := range [...]bool{c.quarantined, c.riskHalted, c.echo > 0, c.cooldown > 0,
 		uint64(c.age)+1 >= x.explored.limits.MaxPositionTicks} {
@@ -254,7 +254,7 @@ func (x *explorer) countFlagsOf(c *counts) (r countFlags, err error) {
 	for sold := range uint32(2) {
 		ask(contract.CooldownCrossCheck, c.cooldownSpec, sold)
 	}
-	for held := range uint32(8) { // also progress and an owed exit
+	for held := range uint32(8) { // also progress and a pending exit
 		ask(contract.LivenessMonitor, c.stallSpec, held)
 	}
 	return r, err

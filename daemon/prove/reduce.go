@@ -4,7 +4,7 @@ package prove
 type situation struct {
 	qty                     uint8 // the position: 0, 1 or 2 units
 	open, openSell          bool
-	differs                 bool // the kernel's belief and the position differ, and no intent is open: an anomaly, unless asking is set
+	differs                 bool // the kernel's view and the position differ with no intent open: an anomaly, unless reconciling is set
 	armed                   bool
 	everFresh               bool
 	quarantined, riskHalted bool
@@ -18,7 +18,7 @@ type situation struct {
 // count as anomalies of the tick. Each rule gives its reason; explorer.audit checks the rules.
 func reduce(s situation, o conditions, m market) (conditions, market) {
 	if !s.triesAll(o, m.fresh) {
-		// A stop tells the kernel what the target tells it, and blocks a buy.
+		// A stop has the same effect on the kernel as the target, and blocks a buy.
 		if o.risk == stop {
 			o.risk, o.noFunds = riskFine, true
 			m = market{fresh: m.fresh, profit: m.profit, says: saysFlat}
@@ -27,8 +27,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 			m = s.asSignal(m)
 		}
 	}
-	// A released quarantine is over. If a drawdown began it, the drawdown is measured anew
-	// from here.
+	// A released quarantine is over. If a drawdown started it, drawdown is measured from here.
 	halted := s.riskHalted
 	if !s.quarantined {
 		o.released = false
@@ -41,12 +40,12 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	}
 	// A tick treats anomalies of outcomes and anomalies of the shell alike.
 	o.event = max(o.event, s.pending)
-	// An unknown balance is an anomaly. There is no money for a buy then, and the whole position is
-	// offered.
+	// An unknown balance is an anomaly. There are then no funds for a buy, and the whole position
+	// is offered.
 	if o.balance == balanceUnknown {
 		o.event, o.noFunds, o.balance = max(o.event, autoAnomaly), true, balanceWhole
 	}
-	// A thin margin of the Lease blocks a buy, just as missing money does. Depending on the
+	// A Lease about to expire blocks a buy, just as insufficient funds do. Depending on the
 	// settings, it is also an anomaly. It blocks nothing else.
 	if o.lease == leaseThin {
 		if !s.holdOnLeaseRisk {
@@ -55,22 +54,22 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		o.noFunds, o.lease = true, leaseHeld
 	}
 	// If an intent is open, a second unknown order changes nothing. Only an open sell can expire.
-	o.asking = o.asking && !s.open
+	o.reconciling = o.reconciling && !s.open
 	o.lapsed = o.lapsed && s.openSell
 	// The balance matters only for a position, and only if no order can be open. One unit has no
 	// half.
 	switch {
-	case s.qty == 0 || s.open || o.asking:
+	case s.qty == 0 || s.open || o.reconciling:
 		o.balance = balanceWhole
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
 	}
-	// Nothing leaves without the Lease, so the balance is only an anomaly.
+	// No order is submitted without the Lease, so the balance matters only as an anomaly.
 	if o.lease == leaseLost && o.balance != balanceWhole {
 		o.event, o.balance = max(o.event, autoAnomaly), balanceWhole
 	}
 	// An unknown order blocks everything that a lost Lease blocks.
-	if o.asking && o.lease == leaseLost {
+	if o.reconciling && o.lease == leaseLost {
 		o.noFunds, o.lease = true, leaseHeld
 	}
 	// Without a position and a waiting burn, a lost Lease blocks only a buy.
@@ -94,7 +93,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	if s.qty == 0 {
 		m.above, m.profit = false, false
 	}
-	// Each of these blocks a buy, in 07 and in the last check.
+	// Each of these blocks a buy, in 07 and in the pre-trade check.
 	if o.lease == leaseLost || o.flatten || o.risk != riskFine {
 		o.noFunds = true
 	}
@@ -106,36 +105,37 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		if o.risk == excess {
 			o.risk = riskFine
 		}
-		o.asking = o.asking && (s.qty > 0 || s.armed || s.differs)
+		o.reconciling = o.reconciling && (s.qty > 0 || s.armed || s.differs)
 	}
 	// Of several anomalies only the worst one matters.
 	switch {
 	case o.verdict == enginesDisagree, o.risk == drawdown && !halted:
 		o.event = noAnomaly
 	case o.event == autoAnomaly &&
-		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.asking || m.fresh != fresh && s.everFresh):
+		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.reconciling || m.fresh != fresh && s.everFresh):
 		o.event = noAnomaly
 	}
 	return o, m
 }
 
-// triesAll reports whether everything that a strategy may say is tried with these conditions. That
-// is so if nothing else happens, or a stop is hit. Otherwise one way to say a wish stands for all.
+// triesAll reports whether every possible proposal is tried under these conditions. That is the
+// case if nothing else happens, or a stop is hit. Otherwise one proposal per target represents the
+// others.
 func (s situation) triesAll(o conditions, f uint8) bool {
 	return s.whole || f == fresh && (o == conditions{} || o == conditions{risk: stop})
 }
 
-// asSignal returns what stands for a strategy's wish. On fresh prices the built-in signal can wish
-// the same. On stale prices only a strategy wishes anything.
+// asSignal returns the representative of a strategy's target. On fresh prices the built-in signal
+// can produce the same target. On stale prices only a strategy has one.
 func (s situation) asSignal(m market) market {
-	wish := m.wish()
+	asSignal := m.asSignal()
 	switch {
 	case m.fresh == fresh:
-		m = wish
+		m = asSignal
 		m.says = noStrategy
-	case wish.below:
+	case asSignal.below:
 		m.says = saysLong
-	case wish.above && s.qty > 0:
+	case asSignal.above && s.qty > 0:
 		m.says = saysFlat
 	default:
 		m.says = noStrategy
@@ -163,7 +163,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 	seen := map[key]bool{}
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
-			if o.canExit() != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell || o.asking && s.open ||
+			if o.canExit() != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell || o.reconciling && s.open ||
 				o.risk == excess && s.qty < 2 || o.risk == stop && s.qty == 0 {
 				continue // it belongs to another rank, or another choice stands for it
 			}
@@ -191,7 +191,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 // known reports whether a tick finds an anomaly before the kernel runs.
 func known(s situation, o conditions, f uint8) bool {
 	return o.event > noAnomaly || o.balance != balanceWhole || o.risk == drawdown && (o.released || !s.riskHalted) ||
-		s.differs && !o.asking || f != fresh && s.everFresh
+		s.differs && !o.reconciling || f != fresh && s.everFresh
 }
 
 func marketsIn(s situation, o conditions, fresh uint8) (list []market) {

@@ -11,11 +11,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Trace is a path from the first boot to a breach.
+// Trace is a counterexample: a path from the first boot to a violation.
 type Trace struct {
 	Steps []Step `json:"steps"`
-	// Loop is the place in Steps from which the steps can repeat for ever. It is 0 if the last step
-	// is the breach.
+	// Loop is the index in Steps from which the steps can repeat forever. It is 0 if the last step
+	// is the violation.
 	Loop int `json:"loop,omitempty"`
 }
 
@@ -25,10 +25,10 @@ type Step struct {
 	Move string `json:"move"`
 	// Text describes the step in words.
 	Text string `json:"text"`
-	// Given holds the numbers that the market gave to a tick or an answer.
+	// Given holds the market-dependent numbers of a tick or a venue response.
 	Given *Given `json:"given,omitempty"`
 	// Tick is the record of a tick, with its observation and all verdicts. Outcome is the record of
-	// an answer.
+	// a venue response.
 	Tick    *core.Tick    `json:"tick,omitempty"`
 	Outcome *core.Outcome `json:"outcome,omitempty"`
 	// Inputs and Outputs belong to a monitor that ran alone.
@@ -40,27 +40,27 @@ type Step struct {
 
 // Given holds the numbers of a state that come from prices. They are set before the step.
 type Given struct {
-	Prices     []fixed.Value `json:"prices,omitempty"`
-	Peak       fixed.Value   `json:"peak"`
-	Entry      fixed.Value   `json:"entry"`
-	Cost       fixed.Value   `json:"cost"`
-	TripProfit fixed.Value   `json:"trip_profit"`
-	High       fixed.Value   `json:"high,omitzero"`
-	// Silent counts the missing answers so far.
+	Prices   []fixed.Value `json:"prices,omitempty"`
+	Peak     fixed.Value   `json:"peak"`
+	Entry    fixed.Value   `json:"entry"`
+	Cost     fixed.Value   `json:"cost"`
+	TradePnL fixed.Value   `json:"trip_profit"`
+	High     fixed.Value   `json:"high,omitzero"`
+	// Silent counts the strategy's missed responses so far.
 	Silent uint64 `json:"silent,omitzero"`
 	// Tight means that the position limit is half a trade at this tick.
 	Tight bool `json:"tight,omitempty"`
 }
 
 func numbersOf(s *core.State) *Given {
-	return &Given{Prices: s.Signal.Prices, Peak: s.Peak, Entry: s.Position.Entry, Cost: s.Position.Cost, TripProfit: s.TripProfit,
+	return &Given{Prices: s.Signal.Prices, Peak: s.Peak, Entry: s.Position.Entry, Cost: s.Position.Cost, TradePnL: s.TradePnL,
 		High: s.Position.High, Silent: s.Strategy.Silent}
 }
 
 // Apply sets the numbers in s.
 func (g *Given) Apply(s *core.State) {
 	s.Signal.Prices, s.Signal.Volumes = g.Prices, nil
-	s.Peak, s.Position.Entry, s.Position.Cost, s.TripProfit = g.Peak, g.Entry, g.Cost, g.TripProfit
+	s.Peak, s.Position.Entry, s.Position.Cost, s.TradePnL = g.Peak, g.Entry, g.Cost, g.TradePnL
 	s.Position.High = g.High
 	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore, Silent: g.Silent}
 }
@@ -75,7 +75,8 @@ type runner struct {
 	steps    []Step
 }
 
-// trace takes the moves. from is the place of the step that begins the loop, or 0 without a loop.
+// trace executes the moves. from is the index of the step that begins the loop, or 0 without a
+// loop.
 func (x *explorer) trace(moves []move, loop int) (steps []Step, from int, err error) {
 	whole, err := newAutomata(x.boot.Specs, true)
 	if err != nil {
@@ -150,7 +151,7 @@ func (r *runner) tick(m move) (Step, error) {
 	r.mem = r.mem.next(&e)
 	record := core.NewTick(&seen, &v, &r.state, &d)
 	step.Tick, step.Broken = &record, j.why
-	step.Text = fmt.Sprintf("tick %d: %s: %s", r.state.Tick, describe(o, k), became(&before, &e))
+	step.Text = fmt.Sprintf("tick %d: %s: %s", r.state.Tick, describe(o, k), describeResult(&before, &e))
 	return step, nil
 }
 
@@ -177,7 +178,7 @@ func (r *runner) answer(a *answer, fallback bool) (Step, error) {
 	return step, nil
 }
 
-// String returns the answer in words.
+// String describes the response.
 func (a *answer) String() string {
 	s := string(a.result)
 	switch a.fill {
@@ -208,7 +209,7 @@ func (r *runner) restart() (Step, error) {
 	return Step{Move: "restart", Text: "the process dies, and comes back with what is durable"}, nil
 }
 
-// sayingNames are what a strategy says, in words.
+// sayingNames describes each value of market.says.
 var sayingNames = [sayings]string{
 	saysKeep: "the strategy has no wish", saysLong: "the strategy wants long", saysFlat: "the strategy wants flat",
 	saysNothing: "the strategy is silent", saysTooLong: "the strategy is silent for too long",
@@ -253,13 +254,13 @@ func describe(o conditions, m market) string {
 	add(o.flatten, "flatten ordered")
 	add(o.released, "quarantine released")
 	add(o.noFunds, "no funds")
-	add(o.asking, "not known yet what was sent before")
+	add(o.reconciling, "not known yet what was sent before")
 	add(o.lapsed, "the open sell has lapsed")
 	return strings.Join(words, ", ")
 }
 
-// became returns the decision of a tick in words.
-func became(before *core.State, e *evidence) string {
+// describeResult returns the decision of a tick in words.
+func describeResult(before *core.State, e *evidence) string {
 	var words []string
 	add := func(format string, args ...any) { words = append(words, fmt.Sprintf(format, args...)) }
 	if v := e.verdicts; v.Err == "" {
@@ -300,8 +301,8 @@ func became(before *core.State, e *evidence) string {
 	if e.decision.Cancel != "" {
 		add("the open order is cancelled")
 	}
-	if e.decision.Refused != "" {
-		add("refused: %s", e.decision.Refused)
+	if e.decision.Denied != "" {
+		add("refused: %s", e.decision.Denied)
 	}
 	return strings.Join(words, ", ")
 }

@@ -146,7 +146,7 @@ func decode(body []byte, into any) *failure {
 	f := classify(*envelope.Errors)
 	hasResult := len(envelope.Result) > 0 && !bytes.Equal(envelope.Result, []byte("null")) && !bytes.Equal(envelope.Result, []byte("{}"))
 	if f != nil {
-		f.refused = f.refused && !hasResult // an error together with a result is not a definite rejection
+		f.rejected = f.rejected && !hasResult // an error together with a result is not a definite rejection
 		return f
 	}
 	if err := json.Unmarshal(envelope.Result, into); err != nil || !hasResult {

@@ -30,7 +30,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	case errors.Is(err, errKnown):
 		return v.ask(ctx, &o, false)
 	case err != nil:
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
 	}
 	return v.send(ctx, &o, m)
 }
@@ -220,7 +220,7 @@ func (v *Venue) transaction() credential.Transaction {
 // the transaction without confirming it.
 func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer {
 	if err := v.allowed(o.Side, m); err != nil {
-		return venue.Answer{Result: core.Refused, Reason: "not sent: " + err.Error()}
+		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	var hash common.Hash
 	err := v.client.One(ctx, &hash, "eth_sendRawTransaction", m.tx.Raw)
@@ -231,7 +231,7 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 	result, reason := core.Ambiguous, err.Error()
 	switch evm.FateOf(err) {
 	case evm.NotSent, evm.TurnedAway:
-		result = core.Refused
+		result = core.Rejected
 	case evm.Answered:
 		var words string
 		if result, words = verdict(err); words != "" {
@@ -239,7 +239,7 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 		}
 	case evm.Lost:
 	}
-	if result != core.Refused || evm.Says(err, "underpriced") != "" { // the node has another transaction with this nonce
+	if result != core.Rejected || evm.Says(err, "underpriced") != "" { // the node has another transaction with this nonce
 		v.remember(m)
 	}
 	return venue.Answer{Result: result, Reason: reason}
@@ -249,8 +249,8 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 // already have a transaction.
 var known = []string{"already known", "known transaction", "alreadyknown", "already imported", "already exists"}
 
-// refusals are the phrases with which they reject one. A rejected transaction is not broadcast.
-var refusals = []string{
+// rejections are the phrases with which they reject one. A rejected transaction is not broadcast.
+var rejections = []string{
 	"insufficient funds", "underpriced", "intrinsic gas", "block gas limit", "invalid sender", "chain id", "chainid", "max fee per gas",
 	"max priority fee",
 	"feetoolow", "fee too low", "exceeds the configured cap", "gas limit too", "txpool is full", "pool is full", "account limit",
@@ -267,8 +267,8 @@ func verdict(err error) (core.Result, string) {
 	if words := evm.Says(err, known...); words != "" {
 		return core.Pending, words
 	}
-	if words := evm.Says(err, refusals...); words != "" {
-		return core.Refused, words
+	if words := evm.Says(err, rejections...); words != "" {
+		return core.Rejected, words
 	}
 	return core.Ambiguous, ""
 }
