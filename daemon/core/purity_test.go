@@ -20,7 +20,7 @@ import (
 
 // decides lists the packages through which a price becomes a decision and a record. The solver is
 // among them: it tells people what a decision needs.
-var decides = []string{"core", "guard", "signal", "contract", "fixed", "solver"}
+var decides = []string{"core", "core/guard", "core/signal", "core/contract", "fixed", "core/solver"}
 
 // TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a
 // package's variable through a copy of a slice, map or pointer in it. The architecture test checks
