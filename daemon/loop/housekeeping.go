@@ -156,8 +156,8 @@ func (l *Loop) prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
 }
 
 // retention returns the policy from the operator's command, if there is one. Its anchor is the head
-// that the operator witnessed: see controllers/plan/head.go. Otherwise it returns the configured policy,
-// whose anchor is a checkpoint file. Only records before the anchor may be deleted.
+// that the operator witnessed: see controllers/plan/head.go. Otherwise it returns the configured
+// policy, whose anchor is a checkpoint file. Only records before the anchor may be deleted.
 func (l *Loop) retention() (r retention, err error) {
 	if c := l.Leadership.Commands().Retention; c.KeepMillis != 0 {
 		if c.KeepMillis < leastRetention.Milliseconds() {
