@@ -43,7 +43,7 @@ func TestNoSpecIsAskedWhileOneIsNotReady(t *testing.T) {
 	for name, pid := range before {
 		if strings.HasPrefix(name, "tau-05") {
 			r.must(syscall.Kill(pid, syscall.SIGKILL))
-			for syscall.Kill(pid, 0) == nil {
+			for !r.loop.Specs.Restarting() { // until the session has noticed
 				time.Sleep(time.Millisecond)
 			}
 			delete(before, name)
