@@ -128,7 +128,7 @@ type PnL struct {
 	Net fixed.Value `json:"net"`
 }
 
-// The trading costs. A positive value is a loss.
+// Costs are the trading costs. A positive value is a loss.
 type Costs struct {
 	Fees     fixed.Value `json:"fees"`
 	Slippage fixed.Value `json:"slippage"`
