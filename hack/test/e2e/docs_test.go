@@ -10,9 +10,11 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/e2e/docs"
 )
 
-// firstAgent makes the agent that docs/running.md begins with.
+// firstAgent makes the agent that docs/running.md begins with. The daemon can report before the
+// kubelet does, and port-forward and logs refuse a pod that is still Pending.
 const firstAgent = `kubectl apply -f config/samples/01-first-try/agent.yaml
 kubectl wait taudaemon first --for=jsonpath='{.status.ledger.size}' --timeout=3m
+kubectl wait pod first-taud-0 --for=condition=Ready --timeout=1m
 `
 
 // given makes what a page takes for granted.

@@ -22,6 +22,8 @@ func TestThePluginForKubectl(t *testing.T) {
 	const name = "plugin"
 	create(t, name)
 	eventually(t, name, 2*time.Minute, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 10 && td.Status.Decision != "" })
+	// The daemon can report before the kubelet does, and a Pending pod has no logs.
+	kubectl(t, "-n", namespace, "wait", "pod", name+"-taud-0", "--for=condition=Ready", "--timeout=1m")
 	dir := t.TempDir()
 	program, err := filepath.Abs(filepath.Join(root, "bin/kubectl-tau"))
 	if err != nil {
