@@ -20,9 +20,9 @@ import (
 
 // accounts is the operator's in-memory state about venue accounts.
 type accounts struct {
-	// making is held while a worker lists the Leases of an account and creates one. Otherwise two
+	// creating is held while a worker lists the Leases of an account and creates one. Otherwise two
 	// workers could each create a Lease for the same account.
-	making sync.Mutex
+	creating sync.Mutex
 
 	mu sync.Mutex
 	// longest is the longest lease duration seen for each account, by account digest. A partitioned

@@ -93,7 +93,7 @@ func TestAnAgentThatWentToPaperHasNoRightToItsOldAccount(t *testing.T) {
 	digest := desired.AccountDigest(first.resource())
 	first.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper })
 	resting := first.goodReport(pod)
-	resting.Resting = true
+	resting.ReduceOnly = true
 	first.report(resting)
 	first.settle()
 	first.endPod()

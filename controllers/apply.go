@@ -61,8 +61,8 @@ type applier struct {
 	done *status.Result
 }
 
-// refused reports whether err is a permanent rejection, which a retry would only repeat.
-func refused(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) }
+// rejected reports whether err is a permanent rejection, which a retry would only repeat.
+func rejected(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) }
 
 // do records the error of a step. It ignores the rejection of a new child by a terminating
 // namespace, because the resource is about to be deleted too.
@@ -70,8 +70,8 @@ func (a *applier) do(err error) {
 	if err == nil || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return
 	}
-	if refused(err) {
-		a.done.Refused = &plan.Problem{Reason: plan.ReasonApplyRefused, Message: err.Error()}
+	if rejected(err) {
+		a.done.Rejected = &plan.Problem{Reason: plan.ReasonApplyRejected, Message: err.Error()}
 	}
 	a.done.Err = errors.Join(a.done.Err, err)
 }
@@ -82,7 +82,7 @@ func (a *applier) do(err error) {
 func (a *applier) childrenIfChanged(ctx context.Context) {
 	seen := a.fingerprint()
 	if seen == a.o.Memory.InPlace && a.p.DeletePod == "" {
-		a.done.Ungrown = a.o.Memory.Ungrown
+		a.done.ResizeError = a.o.Memory.ResizeError
 		return
 	}
 	before := a.done.Wrote
@@ -154,7 +154,7 @@ func (a *applier) children(ctx context.Context) {
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)
-		if refused(err) { // the template was rejected, but the agent must still stop on request
+		if rejected(err) { // the template was rejected, but the agent must still stop on request
 			a.do(a.stop(ctx))
 			p.Template = o.Approved()
 		} else if a.done.Err == nil {
@@ -175,20 +175,20 @@ func (a *applier) children(ctx context.Context) {
 // garbage collected with its resource.
 func (a *applier) growClaim(ctx context.Context) error {
 	m, at := &a.o.Memory, fmt.Sprint(a.o.TauDaemon.Generation, a.o.Claim.ResourceVersion)
-	if m.Ungrown == "" || m.UngrownAt != at {
+	if m.ResizeError == "" || m.ResizeAttempt != at {
 		ungrown, err := "", applyChild(ctx, a, a.o.Claim, desired.BuildVolumeClaim(a.o.TauDaemon, a.o.Claim))
-		if refused(err) {
+		if rejected(err) {
 			ungrown = err.Error()
 			same := a.o.TauDaemon.DeepCopy()
 			same.Spec.Ledger.Volume.Size = a.o.Claim.Spec.Resources.Requests[corev1.ResourceStorage]
 			err = applyChild(ctx, a, a.o.Claim, desired.BuildVolumeClaim(same, a.o.Claim))
 		}
-		if err != nil && !refused(err) {
+		if err != nil && !rejected(err) {
 			return err
 		}
-		m.Ungrown, m.UngrownAt = ungrown, at
+		m.ResizeError, m.ResizeAttempt = ungrown, at
 	}
-	a.done.Ungrown = m.Ungrown
+	a.done.ResizeError = m.ResizeError
 	return nil
 }
 

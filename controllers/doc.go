@@ -26,7 +26,7 @@
 //   - A command is an annotation. It does not change the generation and restarts nothing.
 //   - status.ledger never moves backwards. It shows only heads that the pinned key signed and that
 //     are proven consistent with all earlier heads (package witness). Any other head goes to
-//     status.refusedHead, and the daemon is ordered to halt.
+//     status.rejectedHead, and the daemon is ordered to halt.
 //   - A venue account belongs to the oldest resource that names it. The operator creates a Lease
 //     for a Live resource only while no other resource has a Lease for the same account, in any
 //     namespace that the operator serves.

@@ -83,10 +83,10 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 		w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse, witness.ReasonRollback)
 		w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, witness.ReasonRollback)
 		s := w.resource().Status
-		if s.Ledger.Size != 9 || s.State != v1alpha1.StateHalted || s.RefusedHead == nil || s.RefusedHead.Size != 8 ||
-			s.RefusedHead.Signature == "" ||
-			s.RefusedHead.Expected != "at least 9 records" || s.RefusedHead.Found != "8" {
-			t.Errorf("%s: expected size 9, state Halted and the refused head, found %d, %s, %+v", what, s.Ledger.Size, s.State, s.RefusedHead)
+		if s.Ledger.Size != 9 || s.State != v1alpha1.StateHalted || s.RejectedHead == nil || s.RejectedHead.Size != 8 ||
+			s.RejectedHead.Signature == "" ||
+			s.RejectedHead.Expected != "at least 9 records" || s.RejectedHead.Found != "8" {
+			t.Errorf("%s: expected size 9, state Halted and the refused head, found %d, %s, %+v", what, s.Ledger.Size, s.State, s.RejectedHead)
 		}
 		c, told := w.commands()
 		if c.Halt != "LedgerRollback: expected at least 9 records, found 8" || told.Size != 9 || told.Head != s.Ledger.Head ||
@@ -128,8 +128,8 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 	if c, told := w.commands(); c.Halt != "" || told != (v1alpha1.Witnessed{}) {
 		t.Errorf("expected the order taken back, found %+v, %+v", c, told)
 	}
-	if s := w.resource().Status; s.RefusedHead != nil || s.Ledger.Size != 12 {
-		t.Errorf("expected no refused head, found %+v at %d", s.RefusedHead, s.Ledger.Size)
+	if s := w.resource().Status; s.RejectedHead != nil || s.Ledger.Size != 12 {
+		t.Errorf("expected no refused head, found %+v at %d", s.RejectedHead, s.Ledger.Size)
 	}
 	if got := w.events(); !slices.ContainsFunc(got, func(e string) bool { return strings.Contains(e, "LedgerAccepted") }) {
 		t.Errorf("expected an Event that the ledger is believed again, found %v", got)
@@ -237,8 +237,8 @@ func TestALedgerOfAnotherOriginIsTakenOnlyByName(t *testing.T) {
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionTrue, plan.ReasonWitnessed)
 	s := w.resource().Status
-	if s.Ledger.Origin != w.book.Origin || s.RefusedHead != nil || w.anchor().Origin != w.book.Origin {
-		t.Errorf("expected the accepted origin in status and on the claim, found %+v, %+v", s.Ledger, s.RefusedHead)
+	if s.Ledger.Origin != w.book.Origin || s.RejectedHead != nil || w.anchor().Origin != w.book.Origin {
+		t.Errorf("expected the accepted origin in status and on the claim, found %+v, %+v", s.Ledger, s.RejectedHead)
 	}
 	if c, told := w.commands(); c.Halt != "" || told != (v1alpha1.Witnessed{}) {
 		t.Errorf("expected nothing left to say, found %+v, %+v", c, told)
@@ -344,8 +344,8 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 		w.report(w.showing(pod, 11))
 		w.settle()
 		w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse, witness.ReasonRollback)
-		if s := w.resource().Status; s.Ledger != nil || s.RefusedHead == nil {
-			t.Errorf("expected no witnessed head and a refused one, found %+v, %+v", s.Ledger, s.RefusedHead)
+		if s := w.resource().Status; s.Ledger != nil || s.RejectedHead == nil {
+			t.Errorf("expected no witnessed head and a refused one, found %+v, %+v", s.Ledger, s.RejectedHead)
 		}
 	})
 	t.Run("another key is refused", func(t *testing.T) {

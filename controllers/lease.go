@@ -51,8 +51,8 @@ func (a *applier) lease(ctx context.Context) error {
 	}
 	account, longest := desired.AccountDigest(td), desired.LeaseDuration(td)
 	if account != "" {
-		a.accounts.making.Lock()
-		defer a.accounts.making.Unlock()
+		a.accounts.creating.Lock()
+		defer a.accounts.creating.Unlock()
 		if user, err := a.accountUser(ctx, td); err != nil || user != "" {
 			return err
 		}
@@ -80,8 +80,8 @@ func (a *applier) orders(ctx context.Context) error {
 		account = ""
 	}
 	if account != "" && !a.o.HasAccount(account) {
-		a.accounts.making.Lock()
-		defer a.accounts.making.Unlock()
+		a.accounts.creating.Lock()
+		defer a.accounts.creating.Unlock()
 		user, err := a.accountUser(ctx, a.o.TauDaemon)
 		if err != nil {
 			return err
@@ -98,7 +98,7 @@ func (a *applier) orders(ctx context.Context) error {
 // "".
 func (a *applier) applyOrders(ctx context.Context, account string) error {
 	lease := a.o.Lease
-	want, err := desired.BuildLeaseOrders(a.o.TauDaemon, lease.UID, account, a.p.Commands, a.p.TellDaemon)
+	want, err := desired.BuildLeaseOrders(a.o.TauDaemon, lease.UID, account, a.p.Commands, a.p.PublishHead)
 	if err != nil {
 		return err
 	}

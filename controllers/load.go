@@ -81,7 +81,7 @@ func (r *Reconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
 	}
 	o.Inputs = plan.InputsOf(td, specs.Own)
 	if image := td.Spec.Pod.Image; image != "" && image != r.Settings.Image && !slices.Contains(r.AllowedImages, image) {
-		o.ImageRefused = image
+		o.DisallowedImage = image
 	}
 	return nil
 }
@@ -234,7 +234,7 @@ func ownership(td *v1alpha1.TauDaemon, obj client.Object) owned {
 	switch {
 	case controller != nil && controller.UID == td.UID, controller == nil && isClaim && labelled:
 		return ours
-	case controller == nil && !(labelled && madeByUs(obj)), controller != nil && !(isTauDaemon(controller) && controller.Name == td.Name):
+	case controller == nil && !(labelled && createdByUs(obj)), controller != nil && !(isTauDaemon(controller) && controller.Name == td.Name):
 		return foreign
 	case obj.GetDeletionTimestamp() != nil, isClaim:
 		return leaving
@@ -242,7 +242,7 @@ func ownership(td *v1alpha1.TauDaemon, obj client.Object) owned {
 	return abandoned
 }
 
-func madeByUs(obj client.Object) bool {
+func createdByUs(obj client.Object) bool {
 	return slices.ContainsFunc(obj.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == FieldOwner })
 }
 

@@ -18,7 +18,7 @@ var (
 	stateDesc = prometheus.NewDesc("taudaemon_state", "Always 1; the label state is status.state.",
 		[]string{"namespace", "name", "state"}, nil)
 	// The daemons export their own metrics. These three expose what only the operator knows.
-	refusedDesc = prometheus.NewDesc("taudaemon_ledger_refused", "1 while the reported ledger head is not believed.",
+	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head is not believed.",
 		[]string{"namespace", "name"}, nil)
 	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is held and no daemon is known to tick.",
 		[]string{"namespace", "name"}, nil)
@@ -40,7 +40,7 @@ func ServeStatuses(cache client.Reader) error {
 // Describe implements prometheus.Collector.
 func (s statuses) Describe(ch chan<- *prometheus.Desc) {
 	ch <- stateDesc
-	ch <- refusedDesc
+	ch <- rejectedDesc
 	ch <- unguardedDesc
 	ch <- reportDesc
 }
@@ -62,7 +62,7 @@ func (s statuses) Collect(ch chan<- prometheus.Metric) {
 			continue
 		}
 		gauge(stateDesc, 1, td.Namespace, td.Name, string(td.Status.State))
-		gauge(refusedDesc, oneIf(td.Status.RefusedHead != nil), td.Namespace, td.Name)
+		gauge(rejectedDesc, oneIf(td.Status.RejectedHead != nil), td.Namespace, td.Name)
 		gauge(unguardedDesc, oneIf(unguarded(td)), td.Namespace, td.Name)
 		if d := td.Status.Daemon; d != nil && d.ReportTime != nil {
 			gauge(reportDesc, float64(d.ReportTime.Unix()), td.Namespace, td.Name)

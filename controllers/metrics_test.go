@@ -20,7 +20,7 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 		t.Fatal(err)
 	}
 	halted := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "a", Name: "eth"}}
-	halted.Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateHalted, RefusedHead: &v1alpha1.RefusedHead{},
+	halted.Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateHalted, RejectedHead: &v1alpha1.RejectedHead{},
 		Daemon: &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Unix(1_700_000_000, 0)}}}
 	running := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "b", Name: "eth"}}
 	running.Status.State = v1alpha1.StateRunning
@@ -28,10 +28,10 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
 
 	const expected = `
-# HELP taudaemon_ledger_refused 1 while the reported ledger head is not believed.
-# TYPE taudaemon_ledger_refused gauge
-taudaemon_ledger_refused{name="eth",namespace="a"} 1
-taudaemon_ledger_refused{name="eth",namespace="b"} 0
+# HELP taudaemon_ledger_rejected 1 while the reported ledger head is not believed.
+# TYPE taudaemon_ledger_rejected gauge
+taudaemon_ledger_rejected{name="eth",namespace="a"} 1
+taudaemon_ledger_rejected{name="eth",namespace="b"} 0
 # HELP taudaemon_position_unguarded 1 while a position is held and no daemon is known to tick.
 # TYPE taudaemon_position_unguarded gauge
 taudaemon_position_unguarded{name="eth",namespace="a"} 0

@@ -166,7 +166,7 @@ func TestATemplateIsAppliedOnlyWithItsConfigMap(t *testing.T) {
 			t.Errorf("expected the quota as error, found %v", err)
 		}
 	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
 	template, err := desired.ApprovedTemplate(w.set())
 	w.must(err)
 	w.must(w.c.Get(w.ctx, w.key(template.ConfigMap), &corev1.ConfigMap{}))
@@ -352,7 +352,7 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 			step := func() {
 				_, _ = w.tryPass() // the refusal is an error
 				orders, _ := w.commands()
-				said.Resting = orders.Rest
+				said.ReduceOnly = orders.ReduceOnly
 				w.report(said)
 			}
 			quota := w.refuseConfigMaps()
@@ -361,8 +361,8 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 			step()
 			for range 3 {
 				step()
-				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRefused)
-				if said.Resting {
+				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRejected)
+				if said.ReduceOnly {
 					t.Fatal("while the refusal lasts: expected no order to rest, found one")
 				}
 			}
@@ -370,7 +370,7 @@ func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T
 			for begin := time.Now(); w.pod().DeletionTimestamp == nil && time.Since(begin) < patience; {
 				step()
 			}
-			if w.pod().DeletionTimestamp == nil || !said.Resting {
+			if w.pod().DeletionTimestamp == nil || !said.ReduceOnly {
 				t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
 			}
 		})
@@ -398,7 +398,7 @@ func TestAnAgentWhosePodMayNotBeDeletedStaysStalled(t *testing.T) {
 	}
 	for range 3 {
 		_, _ = w.tryPass()
-		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
+		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
 	}
 }
 

@@ -96,7 +96,7 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	}
 	p := plan.Decide(seen)
 	done := r.apply(ctx, seen, p)
-	if done.Refused != nil {
+	if done.Rejected != nil {
 		r.slots.release(key) // a rejection may persist, and must not block other agents
 	}
 	// Write the status even if apply failed, so that it shows the error before the retry.

@@ -75,7 +75,7 @@ func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemo
 	}
 	delete(others, key)
 	if len(others) >= plan.AgentsAtOnce {
-		return &plan.Problem{Reason: plan.ReasonOthersFirst,
+		return &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot,
 			Message: fmt.Sprintf("a new version of the daemon reaches %d agents at a time, and others are first", plan.AgentsAtOnce)}
 	}
 	if u.of == nil {

@@ -266,7 +266,7 @@ func TestWithoutImageVolumesARunningPodStaysUntilAClaimIsNamed(t *testing.T) {
 	w.edit(withTauImage)
 	w.expectReplaced("with an image", false)
 	w.expectNoImageVolumes()
-	if orders, _ := w.commands(); orders.Rest || w.set().Generation != before {
+	if orders, _ := w.commands(); orders.ReduceOnly || w.set().Generation != before {
 		t.Errorf("expected the agent to keep trading with generation %d of its StatefulSet, found %+v and %d", before, orders, w.set().Generation)
 	}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Engine.Tau = &v1alpha1.TauBinarySpec{ClaimName: "tau"} })

@@ -83,7 +83,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	if _, err := w.tryPass(); !refused(err) {
 		t.Fatalf("expected the API server to refuse the pod, found %v", err)
 	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRefused)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
 	w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopKeep))
 	if _, err := w.tryPass(); !refused(err) {
 		t.Errorf("expected the refusal to show, found %v", err)

@@ -56,10 +56,10 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 	sold := w.goodReport(pod)
 	w.report(sold)
 	w.settle()
-	if c, _ := w.commands(); !c.Rest || w.pod().DeletionTimestamp != nil {
+	if c, _ := w.commands(); !c.ReduceOnly || w.pod().DeletionTimestamp != nil {
 		t.Errorf("sold: expected an order to rest before the pod goes, found %+v", c)
 	}
-	sold.Resting = true
+	sold.ReduceOnly = true
 	w.report(sold)
 	w.settle()
 	if w.pod().DeletionTimestamp == nil {
@@ -78,7 +78,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 	w.report(healthy)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionTrue, v1alpha1.ReasonUpToDate)
-	if c, _ := w.commands(); c.Rest {
+	if c, _ := w.commands(); c.ReduceOnly {
 		t.Error("the new daemon: expected no order to rest")
 	}
 }
@@ -123,7 +123,7 @@ func TestAVersionThatNeverReportsCanBeTakenBack(t *testing.T) {
 	w := newWorld(t)
 	resting := w.goodReport(w.running(nil))
 	w.upgradeOperator(nextImage)
-	resting.Resting = true
+	resting.ReduceOnly = true
 	w.report(resting)
 	w.settle()
 	w.endPod()
@@ -212,15 +212,15 @@ func TestTheFirstAgentThatBecomesUnhealthyStopsTheUpdate(t *testing.T) {
 	}
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "trading", Name: name} }
 	u := &rolloutSlots{}
-	waiting := []v1alpha1.TauDaemon{agent("a", plan.ReasonOthersFirst), agent("b", plan.ReasonOthersFirst), agent("c", plan.ReasonOthersFirst),
-		agent("d", plan.ReasonOthersFirst)}
+	waiting := []v1alpha1.TauDaemon{agent("a", plan.ReasonWaitingForRolloutSlot), agent("b", plan.ReasonWaitingForRolloutSlot), agent("c", plan.ReasonWaitingForRolloutSlot),
+		agent("d", plan.ReasonWaitingForRolloutSlot)}
 	for _, name := range []string{"a", "b", "c", "a"} {
 		if why := u.acquire(key(name), waiting); why != nil {
 			t.Errorf("%s: expected its turn, found %+v", name, why)
 		}
 	}
-	if why := u.acquire(key("d"), waiting); why == nil || why.Reason != plan.ReasonOthersFirst {
-		t.Errorf("a fourth agent at the same time: expected OthersFirst, found %+v", why)
+	if why := u.acquire(key("d"), waiting); why == nil || why.Reason != plan.ReasonWaitingForRolloutSlot {
+		t.Errorf("a fourth agent at the same time: expected WaitingForRolloutSlot, found %+v", why)
 	}
 	u.release(key("a"))
 	if why := u.acquire(key("d"), waiting); why != nil {
@@ -252,7 +252,7 @@ func TestAnAgentThatWasIllBeforeDoesNotStopTheUpdate(t *testing.T) {
 	w.settle()
 	w.upgradeOperator(nextImage)
 	w.settle()
-	ill.Resting = true
+	ill.ReduceOnly = true
 	w.report(ill)
 	w.settle()
 	w.endPod()
@@ -320,14 +320,14 @@ func TestFromPaperToLiveAndBack(t *testing.T) {
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonChangingMode)
 	w.expectCondition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, v1alpha1.ReasonChangingMode)
-	if c, _ := w.commands(); !c.Rest || c.Flatten || w.pod().DeletionTimestamp != nil || w.lease().Labels[desired.LabelAccount] == "" {
+	if c, _ := w.commands(); !c.ReduceOnly || c.Flatten || w.pod().DeletionTimestamp != nil || w.lease().Labels[desired.LabelAccount] == "" {
 		t.Errorf("with a position: expected the live pod to rest and to keep its account, found %+v", c)
 	}
 	err := w.c.Patch(w.ctx, w.resource(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"market":"BTC/USD"}}`)))
 	if err == nil || !strings.Contains(err.Error(), "can't change while the agent is Live") {
 		t.Errorf("expected another market to be refused while the live pod runs, found %v", err)
 	}
-	report.Resting, report.Position.Quantity = true, "0"
+	report.ReduceOnly, report.Position.Quantity = true, "0"
 	w.report(report)
 	w.settle()
 	w.endPod()
@@ -421,7 +421,7 @@ func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode, s.Pod.Image = v1alpha1.ModePaper, "registry.test/not-allowed" })
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonImageNotAllowed)
-	if c, _ := w.commands(); !c.Rest {
+	if c, _ := w.commands(); !c.ReduceOnly {
 		t.Errorf("expected the order to buy nothing, found %+v", c)
 	}
 }
@@ -451,12 +451,12 @@ func TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet(t *testing.T)
 		t.Errorf("expected the live daemon to come back as it was, found %d replicas of %s", *again.Spec.Replicas,
 			again.Annotations[desired.AnnotationTemplate])
 	}
-	if c, _ := w.commands(); !c.Rest {
+	if c, _ := w.commands(); !c.ReduceOnly {
 		t.Errorf("expected the order to buy nothing, found %+v", c)
 	}
 
 	sold := w.goodReport(w.startPod())
-	sold.Epoch, sold.Resting = 2, true
+	sold.Epoch, sold.ReduceOnly = 2, true
 	w.report(sold)
 	w.settle()
 	w.endPod()
@@ -504,15 +504,15 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 			said := &v1alpha1.Report{}
 			w.must(json.Unmarshal([]byte(w.lease().Annotations[v1alpha1.AnnotationReport]), said))
 			if pod.DeletionTimestamp == nil {
-				if said.Resting != orders.Rest {
-					said.Resting, busy = orders.Rest, true
+				if said.ReduceOnly != orders.ReduceOnly {
+					said.ReduceOnly, busy = orders.ReduceOnly, true
 					w.report(said)
 				}
 				continue
 			}
 			replaced++
 			restarted[w] = true
-			if !said.Resting || said.Position.Quantity != "0" {
+			if !said.ReduceOnly || said.Position.Quantity != "0" {
 				t.Errorf("agent %d: expected a restart only at rest and without a position, found %+v", i, said)
 			}
 			w.endPod()
@@ -640,7 +640,7 @@ func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 	all = append(all, last)
 	for _, w := range all {
 		resting := w.goodReport(w.running(nil))
-		resting.Resting = true
+		resting.ReduceOnly = true
 		w.report(resting)
 		w.upgradeOperator(nextImage)
 	}

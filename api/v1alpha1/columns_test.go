@@ -32,7 +32,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionFalse, Reason: "OracleStale", LastTransitionTime: metav1.Now()},
 		},
 		Tick:     42,
-		Position: &v1alpha1.PositionReport{Quantity: "10", Realised: "3.1"},
+		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1"},
 		Ledger:   &v1alpha1.LedgerReport{Origin: "taud/eth-usd", Size: 57, Head: "0123456789abcdef", ShortHead: "0123456789ab"},
 		Daemon:   &v1alpha1.DaemonStatus{Epoch: 3, Node: "node-1", ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)}},
 	}
@@ -64,9 +64,9 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			}
 		})
 	}
-	t.Run("wide adds ready, realised, epoch, node and reported", func(t *testing.T) {
+	t.Run("wide adds ready, PnL, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "REALISED", "EPOCH", "NODE", "REPORTED")
+		wide := append(slices.Clone(headings), "READY", "PNL", "EPOCH", "NODE", "REPORTED")
 		if found, expect := rows[0], wide; !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}

@@ -71,7 +71,7 @@ const (
 	// AnnotationRelease names the incident to release, from status.quarantine.incident.
 	AnnotationRelease = "taudaemon.io/release"
 	// AnnotationAcceptLedger names a ledger that may replace the witnessed one without extending it.
-	// Take the value from status.refusedHead.origin.
+	// Take the value from status.rejectedHead.origin.
 	AnnotationAcceptLedger = "taudaemon.io/accept-ledger"
 	// AnnotationStop stops the agent until the annotation is removed. Its value is a StopPolicy: Keep
 	// keeps a position, Flatten sells it first.

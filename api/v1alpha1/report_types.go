@@ -68,9 +68,9 @@ type Report struct {
 	FreshSources string `json:"freshSources,omitempty"`
 	// openIntent: the status of an order is not known yet.
 	OpenIntent bool `json:"openIntent,omitempty"`
-	// resting: the daemon is reduce-only, as the Rest command requests. After this report it buys
+	// reduceOnly: the daemon has acknowledged the ReduceOnly command. After this report it buys
 	// nothing until the command is withdrawn.
-	Resting bool `json:"resting,omitempty"`
+	ReduceOnly bool `json:"reduceOnly,omitempty"`
 	// draining: a Flatten command is in progress, or complete (then position.quantity is "0").
 	Draining bool `json:"draining,omitempty"`
 	// acknowledged: the incident that was last released by an acknowledgement.
@@ -117,15 +117,15 @@ type PositionReport struct {
 	// entryTick: the tick of the buy.
 	// +optional
 	EntryTick int64 `json:"entryTick,omitempty"`
-	// realised PnL since the start of the ledger, net of all costs, in quote units.
+	// realizedPnL since the start of the ledger, net of all costs, in quote units.
 	// +optional
-	Realised string `json:"realised,omitempty"`
+	RealizedPnL string `json:"realizedPnL,omitempty"`
 	// burned since the ledger's start, in quote units.
 	// +optional
 	Burned string `json:"burned,omitempty"`
-	// exitOwed: an exit is pending. The sell is retried at every tick until the position is flat.
+	// exitPending: an exit is pending. The sell is retried at every tick until the position is flat.
 	// +optional
-	ExitOwed bool `json:"exitOwed,omitempty"`
+	ExitPending bool `json:"exitPending,omitempty"`
 }
 
 // LedgerReport is a ledger head, signed with the ledger's key. In status it never moves backwards:
@@ -181,8 +181,8 @@ type ConsistencyProof struct {
 	Hashes []string `json:"hashes,omitempty"`
 }
 
-// RefusedHead is a reported ledger head that failed verification, with the reason.
-type RefusedHead struct {
+// RejectedHead is a reported ledger head that failed verification, with the reason.
+type RejectedHead struct {
 	// origin, size, head, root, key and signature as they were reported.
 	// +kubebuilder:validation:MaxLength=256
 	Origin string `json:"origin"`
@@ -203,7 +203,7 @@ type RefusedHead struct {
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Signature string `json:"signature,omitempty"`
-	// epoch of the daemon that reported the head. The refusal stays in force until a daemon with a
+	// epoch of the daemon that reported the head. The rejection stays in force until a daemon with a
 	// later epoch reports a head that passes verification.
 	Epoch int64 `json:"epoch"`
 	// reason code, as in the LedgerConsistent condition.
@@ -224,9 +224,9 @@ type Commands struct {
 	Acknowledge string `json:"acknowledge,omitempty"`
 	// flatten: sell the position and open no new one.
 	Flatten bool `json:"flatten,omitempty"`
-	// rest: reduce-only. The daemon buys nothing; it keeps a position, which the strategy may still
+	// reduceOnly: the daemon buys nothing; it keeps a position, which the strategy may still
 	// sell.
-	Rest bool `json:"rest,omitempty"`
+	ReduceOnly bool `json:"reduceOnly,omitempty"`
 	// flattenIfDeleted: spec.onStop is Flatten. The daemon then sells its position when the trading
 	// hours end. On termination it checks whether its Lease is being deleted too, and if so sells
 	// first.

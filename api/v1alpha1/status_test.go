@@ -93,9 +93,9 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 	}
 	t.Run("a refused head is free to be another, and to go", func(t *testing.T) {
 		c, td := envtest.Client(t), create(t, nil)
-		for _, next := range []*v1alpha1.RefusedHead{{Origin: "taud/a", Size: 10, Reason: "LedgerForked"},
+		for _, next := range []*v1alpha1.RejectedHead{{Origin: "taud/a", Size: 10, Reason: "LedgerForked"},
 			{Origin: "taud/a", Size: 3, Reason: "LedgerRollback"}, nil} {
-			td.Status.RefusedHead = next
+			td.Status.RejectedHead = next
 			if err := c.Status().Update(context.Background(), td); err != nil {
 				t.Fatal(err)
 			}

@@ -219,7 +219,7 @@ func TestReportSurvivesTheWire(t *testing.T) {
 		OracleFresh: true,
 		Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "i", Reason: "OracleStale", SinceTick: 4, Release: v1alpha1.ReleaseAuto,
 			CleanTicks: 2},
-		Position: v1alpha1.PositionReport{Quantity: "10", Cost: "1000.5", EntryTick: 3, Realised: "-2", Burned: "0", ExitOwed: true},
+		Position: v1alpha1.PositionReport{Quantity: "10", Cost: "1000.5", EntryTick: 3, RealizedPnL: "-2", Burned: "0", ExitPending: true},
 		Ledger: &v1alpha1.LedgerReport{Origin: "o", Size: 12, Head: "ab", ShortHead: "ab", Root: "cd", Key: "k", Signature: "s",
 			Rotation: "r"},
 		Proof: &v1alpha1.ConsistencyProof{From: 7, Hashes: []string{"h1", "h2"}},

@@ -36,8 +36,8 @@ type Plan struct {
 
 	// Commands for the daemon.
 	Commands v1alpha1.Commands
-	// TellDaemon is the witnessed ledger head to publish on the Lease, or zero.
-	TellDaemon v1alpha1.Witnessed
+	// PublishHead is the witnessed ledger head to publish on the Lease, or zero.
+	PublishHead v1alpha1.Witnessed
 	// Anchors to write to the volume claim, or nil if none is due.
 	Anchors desired.Anchors
 	// Flattening: the stop waits for the position to be sold.
@@ -63,8 +63,8 @@ func Decide(o *Observed) *Plan {
 			LogLevel:         logLevel(td),
 			Retention:        o.retention(),
 		},
-		TellDaemon: o.unknownToDaemon(),
-		Anchors:    o.anchorsDue(),
+		PublishHead: o.unknownToDaemon(),
+		Anchors:     o.anchorsDue(),
 	}
 	decideStop(o, p)
 	if !td.DeletionTimestamp.IsZero() {
@@ -99,9 +99,9 @@ func decideStalled(o *Observed, p *Plan) {
 			fmt.Sprintf("%s exists and does not belong to this resource, so the operator leaves it alone: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
-	case o.ImageRefused != "":
+	case o.DisallowedImage != "":
 		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
-			"remove the field, or have the operator started with --allowed-images=%s", o.ImageRefused, o.ImageRefused)}
+			"remove the field, or have the operator started with --allowed-images=%s", o.DisallowedImage, o.DisallowedImage)}
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	}
@@ -116,7 +116,7 @@ func decideStalled(o *Observed, p *Plan) {
 // Frozen reports whether the pod must stay as it is until the user intervenes. A paper agent whose
 // venue account is in use keeps paper trading until the account is free.
 func (o *Observed) Frozen() bool {
-	return claimProblem(o) != nil || o.ImageRefused != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
+	return claimProblem(o) != nil || o.DisallowedImage != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
 		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 

@@ -72,11 +72,11 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		"OnQuiet, quiet: it rests first": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet) }, approved, false, "buy nothing", true},
 		"OnQuiet, at rest": {func(s *scene) {
 			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.Report.Resting = true
+			s.Report.ReduceOnly = true
 		}, wanted, false, "", true},
 		"OnQuiet, still at rest": {func(s *scene) {
 			applied(s, v1alpha1.UpdateOnQuiet)
-			s.Report.Resting = true
+			s.Report.ReduceOnly = true
 		}, wanted, true, "", true},
 		"OnQuiet, no longer quiet, or the operator was away": {func(s *scene) {
 			applied(s, v1alpha1.UpdateOnQuiet)
@@ -124,11 +124,11 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		}, approved, false, "buy nothing", true},
 		"new version, at rest": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
-			s.Report.Resting = true
+			s.Report.ReduceOnly = true
 		}, wanted, false, "", true},
 		"new version, it bought before it rested": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
-			s.Report.Resting, s.Report.Position.Quantity = true, "1"
+			s.Report.ReduceOnly, s.Report.Position.Quantity = true, "1"
 		}, approved, false, "position of 1", false},
 		"new version, position held": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
@@ -147,7 +147,7 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		}, wanted, false, "", true},
 		"new version, others are first": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
-			s.Report.Resting, s.NoSlot = true, &plan.Problem{Reason: plan.ReasonOthersFirst, Message: "others are first"}
+			s.Report.ReduceOnly, s.NoSlot = true, &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot, Message: "others are first"}
 		}, approved, false, "others are first", false},
 		"new version, halted with a position": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
@@ -201,11 +201,11 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		}, approved, false, "", false},
 		"name taken, nothing runs yet": {func(s *scene) { s.NoSet, s.NoPod = true, true; s.Taken = []string{"Service x"} },
 			none, false, "", false},
-		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.ImageRefused = "evil" },
+		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.DisallowedImage = "evil" },
 			approved, false, "", false},
 		"image not allowed, and the Service taken too": {func(s *scene) {
 			s.Policy(v1alpha1.UpdateAutomatic)
-			s.ImageRefused, s.Taken = "evil", []string{"Service x"}
+			s.DisallowedImage, s.Taken = "evil", []string{"Service x"}
 		}, approved, false, "", false},
 		"claim being deleted: the pod, which still holds it, stays": {func(s *scene) {
 			applied(s, v1alpha1.UpdateAutomatic)
@@ -238,8 +238,8 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 			if (held != "") != (test.held != "") || !strings.Contains(held, test.held) {
 				t.Errorf("held: expected %q, found %q", test.held, held)
 			}
-			if p.Commands.Rest != test.rest {
-				t.Errorf("rest: expected %v, found %v", test.rest, p.Commands.Rest)
+			if p.Commands.ReduceOnly != test.rest {
+				t.Errorf("rest: expected %v, found %v", test.rest, p.Commands.ReduceOnly)
 			}
 		})
 	}
@@ -291,7 +291,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		"live to paper: it rests first": {toPaper, 1, false, true, false, "not confirmed"},
 		"live to paper with a position": {func(s *scene) {
 			toPaper(s)
-			s.Report.Resting, s.Report.Position.Quantity = true, "1"
+			s.Report.ReduceOnly, s.Report.Position.Quantity = true, "1"
 		}, 1, false, true, false, "holds 1"},
 		"live to paper with a position, onStop Flatten": {func(s *scene) {
 			toPaper(s)
@@ -300,7 +300,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		}, 1, false, true, true, "holds 1"},
 		"live to paper with an open order": {func(s *scene) {
 			toPaper(s)
-			s.Report.Resting, s.Report.OpenIntent = true, true
+			s.Report.ReduceOnly, s.Report.OpenIntent = true, true
 		}, 1, false, true, false, "holds"},
 		"live to paper, not heard": {func(s *scene) {
 			toPaper(s)
@@ -308,11 +308,11 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		}, 1, false, true, false, "last report"},
 		"live to paper, sold": {func(s *scene) {
 			toPaper(s)
-			s.Report.Resting = true
+			s.Report.ReduceOnly = true
 		}, 0, false, true, false, "the pod stops"},
 		"live to paper, sold and gone": {func(s *scene) {
 			toPaper(s)
-			s.Report.Resting = true
+			s.Report.ReduceOnly = true
 			gone(s)
 		}, 1, true, true, false, ""},
 		"live to paper, stopped with a position": {func(s *scene) {
@@ -350,10 +350,10 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			if p.Held != nil {
 				held = p.Held.Message
 			}
-			if p.Replicas != test.replicas || p.NewLedger != test.newLedger || p.Commands.Rest != test.rest || p.Commands.Flatten != test.flatten ||
+			if p.Replicas != test.replicas || p.NewLedger != test.newLedger || p.Commands.ReduceOnly != test.rest || p.Commands.Flatten != test.flatten ||
 				!strings.Contains(held, test.held) || (held == "") != (test.held == "") {
 				t.Errorf("expected %+v, found replicas %d, new ledger %v, rest %v, flatten %v, held %q", test, p.Replicas, p.NewLedger,
-					p.Commands.Rest, p.Commands.Flatten, held)
+					p.Commands.ReduceOnly, p.Commands.Flatten, held)
 			}
 			if (p.Template == o.Wanted.Template) != test.newLedger {
 				t.Errorf("expected the new template only with the new ledger, found %+v", p.Template)
@@ -502,7 +502,7 @@ func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
 	}{
 		"it shut down in order":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 4, true},
 		"it halted":                     {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, 4, true},
-		"it rested":                     {func(s *scene) { s.Report.Resting = true }, 4, true},
+		"it rested":                     {func(s *scene) { s.Report.ReduceOnly = true }, 4, true},
 		"it was free to buy":            {func(*scene) {}, 4, false},
 		"its report is lost":            {func(s *scene) { s.Report = nil }, 4, false},
 		"a later daemon took the Lease": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 5, false},

@@ -33,8 +33,8 @@ type HeadState struct {
 	Head *v1alpha1.LedgerReport
 	// Verdict on Head.
 	Verdict witness.Verdict
-	// Refused is the refusal in force, or nil.
-	Refused *v1alpha1.RefusedHead
+	// Rejected is the rejection in force, or nil.
+	Rejected *v1alpha1.RejectedHead
 }
 
 // ObserveHead verifies the reported head against the last witnessed one, and sets o.HeadState. It
@@ -42,7 +42,7 @@ type HeadState struct {
 // ObserveReport; call both that and ReadTemplate first.
 func (o *Observed) ObserveHead(newReport bool) {
 	w, td := &o.HeadState, o.TauDaemon
-	w.Refused = td.Status.RefusedHead
+	w.Rejected = td.Status.RejectedHead
 	if o.Claim != nil {
 		w.Anchors, w.BeforeErr = desired.DecodeAnchors(o.Claim.Annotations)
 	}
@@ -56,7 +56,7 @@ func (o *Observed) ObserveHead(newReport bool) {
 		o.Memory.counted = false
 	}
 	r := o.ReportState.Current()
-	if r == nil || r.Ledger == nil || r.Ledger.Size == 0 || witness.Stands(td.Status.RefusedHead, r.Epoch, accepted) {
+	if r == nil || r.Ledger == nil || r.Ledger.Size == 0 || witness.StillRejected(td.Status.RejectedHead, r.Epoch, accepted) {
 		return
 	}
 	w.Head = r.Ledger
@@ -74,9 +74,9 @@ func (o *Observed) ObserveHead(newReport bool) {
 			o.Memory.waited, o.Memory.counted = o.Memory.waited+1, true
 		}
 	case witness.Accepted:
-		w.Refused, o.Memory.waited, o.Memory.counted = nil, 0, false
-	case witness.Refused:
-		w.Refused = refusal(r, w.Verdict)
+		w.Rejected, o.Memory.waited, o.Memory.counted = nil, 0, false
+	case witness.Rejected:
+		w.Rejected = rejection(r, w.Verdict)
 	}
 }
 
@@ -100,10 +100,10 @@ func (w *HeadState) anchorOf(folder string) *v1alpha1.LedgerReport {
 	return &a.LedgerReport
 }
 
-func refusal(r *v1alpha1.Report, v witness.Verdict) *v1alpha1.RefusedHead {
+func rejection(r *v1alpha1.Report, v witness.Verdict) *v1alpha1.RejectedHead {
 	const longest = 1024 // the schema's limit
 	h := r.Ledger
-	return &v1alpha1.RefusedHead{
+	return &v1alpha1.RejectedHead{
 		Origin: h.Origin, Size: h.Size, Head: h.Head, Root: h.Root, Key: h.Key, Signature: h.Signature,
 		Epoch: r.Epoch, Reason: v.Reason, Expected: Clip(v.Expected, longest), Found: Clip(v.Found, longest),
 	}
@@ -120,16 +120,16 @@ func (w *HeadState) Accepted() *v1alpha1.LedgerReport {
 // Unproven reports whether the current head is still waiting for its proof.
 func (w *HeadState) Unproven() bool { return w.Head != nil && w.Verdict.Outcome == witness.Unproven }
 
-// halt returns the reason for the halt command that a refusal triggers, or "".
+// halt returns the reason for the halt command that a rejection triggers, or "".
 func (w *HeadState) halt() string {
-	if w.Refused == nil {
+	if w.Rejected == nil {
 		return ""
 	}
-	return Clip(RefusalText(w.Refused), longestHalt)
+	return Clip(RejectionText(w.Rejected), longestHalt)
 }
 
-// RefusalText formats a refusal as "REASON: expected X, found Y".
-func RefusalText(r *v1alpha1.RefusedHead) string {
+// RejectionText formats a rejection as "REASON: expected X, found Y".
+func RejectionText(r *v1alpha1.RejectedHead) string {
 	return fmt.Sprintf("%s: expected %s, found %s", r.Reason, r.Expected, r.Found)
 }
 
@@ -147,7 +147,7 @@ func (o *Observed) unknownToDaemon() v1alpha1.Witnessed {
 		told.AcceptOrigin = accept
 	}
 	reported := o.Lease != nil && o.Lease.Annotations[v1alpha1.AnnotationReport] != ""
-	if !reported || w.Unproven() || w.Refused != nil {
+	if !reported || w.Unproven() || w.Rejected != nil {
 		told = headOf(w.Before, told.AcceptOrigin)
 	}
 	if next := w.Accepted(); next != nil && told.AcceptOrigin == next.Origin {
@@ -162,13 +162,13 @@ func headOf(k *v1alpha1.LedgerReport, accept string) v1alpha1.Witnessed {
 
 // retention returns what the daemon may delete from its ledger: records older than the spec's
 // retention, up to the head anchored on the volume claim. That head outlives the resource, so the
-// deleted records cannot be forged later. While a head is refused, every record is evidence and
+// deleted records cannot be forged later. While a head is rejected, every record is evidence and
 // nothing is deleted.
 func (o *Observed) retention() v1alpha1.RetentionCommand {
 	keep, a := o.TauDaemon.Spec.Ledger.Retention.Value(), o.HeadState.anchorOf(o.ledger())
 	known := o.HeadState.Before
 	if keep <= 0 || a == nil || a.Root == "" || known == nil || known.Origin != a.Origin || known.Size < a.Size ||
-		o.HeadState.Refused != nil {
+		o.HeadState.Rejected != nil {
 		return v1alpha1.RetentionCommand{}
 	}
 	return v1alpha1.RetentionCommand{KeepMillis: keep.Milliseconds(), Origin: a.Origin, Size: a.Size, Root: a.Root}

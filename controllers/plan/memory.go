@@ -24,9 +24,9 @@ type Memory struct {
 	FlattenSince time.Time
 	// InPlace is the fingerprint of the children when all of them were up to date, or 0.
 	InPlace uint64
-	// Ungrown is the reason why the volume cannot grow. UngrownAt identifies the attempt, by the
+	// ResizeError is the reason why the volume cannot grow. ResizeAttempt identifies the attempt, by the
 	// resource's generation and the claim's resource version.
-	Ungrown, UngrownAt string
+	ResizeError, ResizeAttempt string
 	// Specs are the user's specs, as last read.
 	Specs UserSpecs
 	// ImageVolume is the last dry run of a template with an image volume.
@@ -45,12 +45,12 @@ func Remember(o *Observed, p *Plan) Memory {
 	return m
 }
 
-// sees records the report annotation, and reports whether it has changed.
+// observeAnnotation records the report annotation, and reports whether it has changed.
 //
 // After a restart the operator cannot know how long the report has been there, so it trusts the
 // report's own timestamp. Otherwise a daemon that died while the operator was down would look alive
 // for one more staleness limit. If the daemon's clock is wrong, its next report corrects that.
-func (m *Memory) sees(s leaseReport, now time.Time) (another bool) {
+func (m *Memory) observeAnnotation(s leaseReport, now time.Time) (another bool) {
 	sum := Hash(s.encoded)
 	switch {
 	case m.ReportSeen.IsZero():

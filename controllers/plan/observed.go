@@ -29,8 +29,8 @@ type Observed struct {
 	Stop StopOrder
 	// NoSlot is the reason why the agent got no rollout slot for a new version of the daemon, or nil.
 	NoSlot *Problem
-	// ImageRefused is the spec's image if the operator's settings don't allow it, else "".
-	ImageRefused string
+	// DisallowedImage is the spec's image if the operator's settings don't allow it, else "".
+	DisallowedImage string
 
 	// The children that are ours, or nil.
 	ServiceAccount *corev1.ServiceAccount
@@ -93,7 +93,7 @@ func (o *Observed) HasAccount(account string) bool {
 // new.
 func (o *Observed) ObserveReport() (newReport bool) {
 	onLease := readReport(o.Lease)
-	newReport = o.Memory.sees(onLease, o.Now)
+	newReport = o.Memory.observeAnnotation(onLease, o.Now)
 	o.ReportState = judgeReport(o.TauDaemon, o.Lease, o.Pod, onLease, o.Memory.ReportSeen, o.Now)
 	return newReport
 }

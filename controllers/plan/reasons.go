@@ -12,8 +12,8 @@ const (
 	ReasonVolumeTooSmall = "VolumeTooSmall"
 	// ReasonImageNotAllowed: the operator's settings don't allow the image that the spec names.
 	ReasonImageNotAllowed = "ImageNotAllowed"
-	// ReasonApplyRefused: the API server rejects a child.
-	ReasonApplyRefused = "ApplyRefused"
+	// ReasonApplyRejected: the API server rejects a child.
+	ReasonApplyRejected = "ApplyRejected"
 	// ReasonWaitingForDeletion: children of an earlier resource of the name are being deleted.
 	ReasonWaitingForDeletion = "WaitingForDeletion"
 	// ReasonFlattening: a stop waits until the position is sold.
@@ -34,8 +34,8 @@ const (
 	ReasonAsReported = "AsReported"
 	// ReasonHoldsPosition: a new version of the daemon waits until the position is sold.
 	ReasonHoldsPosition = "HoldsPosition"
-	// ReasonOthersFirst: a new version of the daemon waits for a rollout slot.
-	ReasonOthersFirst = "OthersFirst"
+	// ReasonWaitingForRolloutSlot: a new version of the daemon waits for a rollout slot.
+	ReasonWaitingForRolloutSlot = "WaitingForRolloutSlot"
 	// ReasonUpdateStopped: another agent became unhealthy with the new version of the daemon.
 	ReasonUpdateStopped = "UpdateStopped"
 	// ReasonUpdating: a new version of the daemon is rolling out, and has not been healthy yet.

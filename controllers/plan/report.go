@@ -84,7 +84,7 @@ func readReport(lease *coordinationv1.Lease) (s leaseReport) {
 // Its age is measured on the operator's clock, because the daemon's may be wrong.
 func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev1.Pod, s leaseReport, seen, now time.Time) ReportState {
 	if s.encoded == "" {
-		return ReportState{Verdict: ReportNone, Detail: whySilent(lease)}
+		return ReportState{Verdict: ReportNone, Detail: whyNoReport(lease)}
 	}
 	if s.err != nil {
 		return ReportState{Verdict: ReportUndecodable, Detail: s.err.Error()}
@@ -112,9 +112,9 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	return h
 }
 
-// whySilent explains why there is no report on the Lease. A live daemon first waits until no other
+// whyNoReport explains why there is no report on the Lease. A live daemon first waits until no other
 // daemon can act on the venue account.
-func whySilent(lease *coordinationv1.Lease) string {
+func whyNoReport(lease *coordinationv1.Lease) string {
 	const silent = "no report on the Lease yet"
 	if lease == nil || lease.Annotations[v1alpha1.AnnotationReleased] != "" || ptr.Deref(lease.Spec.HolderIdentity, "") != "" {
 		return silent

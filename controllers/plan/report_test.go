@@ -42,7 +42,7 @@ func TestAgeOfAReportIsMeasuredOnTheOperatorsClock(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := test.start
-			m.sees(leaseReportAt(test.encoded, test.reported), now)
+			m.observeAnnotation(leaseReportAt(test.encoded, test.reported), now)
 			if !m.ReportSeen.Equal(test.want) {
 				t.Errorf("expected %s, found %s", test.want, m.ReportSeen)
 			}
@@ -52,7 +52,7 @@ func TestAgeOfAReportIsMeasuredOnTheOperatorsClock(t *testing.T) {
 
 func seenBefore(encoded string, at time.Time) Memory {
 	m := Memory{}
-	m.sees(leaseReportAt(encoded, time.Time{}), at)
+	m.observeAnnotation(leaseReportAt(encoded, time.Time{}), at)
 	return m
 }
 

@@ -88,10 +88,10 @@ func decideStop(o *Observed, p *Plan) {
 	}
 }
 
-// confirmedFlat reports whether the daemon has acknowledged the Flatten or Rest command and is
+// confirmedFlat reports whether the daemon has acknowledged the Flatten or ReduceOnly command and is
 // flat. A report from before the command does not count, because that daemon may be about to buy.
 func confirmedFlat(r *v1alpha1.Report) bool {
-	return r != nil && (r.Draining || r.Resting) && holdsNothing(r)
+	return r != nil && (r.Draining || r.ReduceOnly) && holdsNothing(r)
 }
 
 func holdsNothing(r *v1alpha1.Report) bool { return !r.OpenIntent && r.Position.Quantity == "0" }

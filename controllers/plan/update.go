@@ -88,12 +88,12 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 	if why := o.WhyNotInterrupt(); why != nil {
 		return why
 	}
-	if o.NoSlot != nil || o.refusedBefore() {
+	if o.NoSlot != nil || o.rejectedBefore() {
 		return o.NoSlot
 	}
 	// No buy may slip in between the last report and the pod's termination.
 	if r := o.ReportState.Current(); r != nil && r.Phase == v1alpha1.PhaseRunning && holdsNothing(r) && !confirmedFlat(r) {
-		p.Commands.Rest = true
+		p.Commands.ReduceOnly = true
 		reason := v1alpha1.ReasonUpdateHeld
 		if o.NewVersion() {
 			reason = o.UpdatingReason()
@@ -168,11 +168,11 @@ func (o *Observed) UpdateFailed() bool {
 	return c != nil && c.Reason == ReasonUpdateFailed
 }
 
-// refusedBefore reports whether the API server rejected a child in the previous reconcile. If so,
+// rejectedBefore reports whether the API server rejected a child in the previous reconcile. If so,
 // this reconcile only retries: it neither sets the daemon to reduce-only nor deletes the pod.
-func (o *Observed) refusedBefore() bool {
+func (o *Observed) rejectedBefore() bool {
 	c := o.UpToDateBefore()
-	return c != nil && c.Reason == ReasonApplyRefused
+	return c != nil && c.Reason == ReasonApplyRejected
 }
 
 // Progressing reports whether the UpToDate condition c shows a new version that has not been
@@ -229,11 +229,11 @@ func decideTemplate(o *Observed, p *Plan) {
 		if o.Wanted != nil && p.Waiting == "" && !o.wouldLoseLedger() {
 			p.Template = o.Wanted.Template
 		}
-		p.Commands.Rest = o.LostLive()
+		p.Commands.ReduceOnly = o.LostLive()
 		return
 	}
 	if o.mode() == v1alpha1.ModeLive && o.ledger() != desired.LedgerFolder(o.TauDaemon) { // also while the resource is stalled
-		p.Commands.Rest = true
+		p.Commands.ReduceOnly = true
 		p.Commands.Flatten = p.Commands.Flatten || o.TauDaemon.Spec.OnStop == v1alpha1.StopFlatten
 	}
 	if p.Frozen && o.LiveReplicas() == 0 {
@@ -258,10 +258,10 @@ func decideTemplate(o *Observed, p *Plan) {
 		}
 		return
 	}
-	if o.refusedBefore() {
+	if o.rejectedBefore() {
 		return // retry the template; the daemon keeps trading until it is accepted
 	}
-	p.Commands.Rest = o.Pod != nil // no buy in the last seconds of a pod
+	p.Commands.ReduceOnly = o.Pod != nil // no buy in the last seconds of a pod
 	// The pod is deleted only after the StatefulSet controller has seen the new template. Otherwise
 	// the controller might create the next pod from the old one, and the pod would be replaced
 	// twice.
@@ -280,7 +280,7 @@ func decideLedger(o *Observed, p *Plan) {
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.holdsLive(); why != "" {
 			p.Held = &Problem{v1alpha1.ReasonChangingMode,
-				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.wayToPaper()}
+				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.paperSwitchHint()}
 			return
 		}
 	} else if o.Pod != nil {
@@ -300,14 +300,14 @@ func decideLedger(o *Observed, p *Plan) {
 		return
 	}
 	p.Template, p.NewLedger = o.Wanted.Template, true
-	if p.TellDaemon = (v1alpha1.Witnessed{}); o.HeadState.anchorOf(p.Template.Ledger) != nil {
-		p.TellDaemon = headOf(o.HeadState.anchorOf(p.Template.Ledger), Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger))
+	if p.PublishHead = (v1alpha1.Witnessed{}); o.HeadState.anchorOf(p.Template.Ledger) != nil {
+		p.PublishHead = headOf(o.HeadState.anchorOf(p.Template.Ledger), Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger))
 	}
 }
 
-// wayToPaper returns the rest of the message about waiting for mode Paper, including how to end the
+// paperSwitchHint returns the rest of the message about waiting for mode Paper, including how to end the
 // wait.
-func (o *Observed) wayToPaper() string {
+func (o *Observed) paperSwitchHint() string {
 	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
 		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
 	switch r := o.ReportState.Current(); {

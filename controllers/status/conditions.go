@@ -31,7 +31,7 @@ var states = []struct {
 }{
 	{deleting, v1alpha1.StateDeleting},       // nothing else matters
 	{planStalled, v1alpha1.StateStalled},     // needs manual intervention
-	{applyRefused, v1alpha1.StateStalled},    // needs manual intervention
+	{applyRejected, v1alpha1.StateStalled},   // needs manual intervention
 	{waiting, v1alpha1.StatePending},         // an earlier resource's children are being deleted
 	{flattening, v1alpha1.StatePending},      // the daemon sells and stops
 	{changingMode, v1alpha1.StatePending},    // another mode or market begins soon
@@ -40,7 +40,7 @@ var states = []struct {
 	{volumeLost, v1alpha1.StateStalled},      // the user must restore the ledger
 	{suspended, v1alpha1.StateSuspended},     // nothing should run
 	{podMissing, v1alpha1.StatePending},      // nothing runs yet
-	{ledgerRefused, v1alpha1.StateHalted},    // the reported ledger failed verification
+	{ledgerRejected, v1alpha1.StateHalted},   // the reported ledger failed verification
 	{reportUnusable, v1alpha1.StateUnknown},  // the daemon has stopped reporting
 	{noReport, v1alpha1.StatePending},        // the daemon has not reported yet
 	{halted, v1alpha1.StateHalted},           // the daemon refuses to tick
@@ -125,10 +125,10 @@ func upToDate(v view) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonUpToDate,
 		Message: fmt.Sprintf("the pod runs generation %d", v.o.TauDaemon.Generation)}
 	switch {
-	case v.done.Ungrown != "":
+	case v.done.ResizeError != "":
 		c.Reason, c.Message = plan.ReasonVolumeTooSmall,
 			"all is as declared but the volume, which keeps its size: set spec.ledger.volume.size back, "+
-				"or have the storage class allow it: "+v.done.Ungrown
+				"or have the storage class allow it: "+v.done.ResizeError
 	case v.o.Pod == nil:
 		c.Message = fmt.Sprintf("the next pod runs generation %d", v.o.TauDaemon.Generation)
 	}
@@ -158,8 +158,8 @@ func notApplied(v view) (string, string, bool) {
 		return "", "", false
 	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template was applied, but deleting the pod failed
 		return "", "", false
-	case v.done.Refused != nil:
-		return plan.ReasonApplyRefused, keeps + v.done.Refused.Message, true
+	case v.done.Rejected != nil:
+		return plan.ReasonApplyRejected, keeps + v.done.Rejected.Message, true
 	}
 	// After a transient error, the next reconcile must still know that the previous version failed.
 	return plan.ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.UpdateFailed()
@@ -235,11 +235,11 @@ func planStalled(v view) (string, string, bool) {
 	return v.p.Stalled.Reason, v.p.Stalled.Message, true
 }
 
-func applyRefused(v view) (string, string, bool) {
-	if v.done.Refused == nil {
+func applyRejected(v view) (string, string, bool) {
+	if v.done.Rejected == nil {
 		return "", "", false
 	}
-	return v.done.Refused.Reason, v.done.Refused.Message, true
+	return v.done.Rejected.Reason, v.done.Rejected.Message, true
 }
 
 func suspended(v view) (string, string, bool) {
@@ -328,7 +328,7 @@ func changingMode(v view) (string, string, bool) {
 	if v.p.Held == nil || v.p.Held.Reason != v1alpha1.ReasonChangingMode {
 		return "", "", false
 	}
-	for _, worse := range []rule{ledgerRefused, reportUnusable, halted} {
+	for _, worse := range []rule{ledgerRejected, reportUnusable, halted} {
 		if _, _, is := worse(v); is && v.p.Replicas > 0 {
 			return "", "", false
 		}
@@ -370,21 +370,21 @@ func stopped(v view) (string, string, bool) {
 	return plan.ReasonStopped, "the daemon has shut down in order", r != nil && r.Phase == v1alpha1.PhaseStopped
 }
 
-func ledgerRefused(v view) (string, string, bool) {
-	r := v.o.HeadState.Refused
+func ledgerRejected(v view) (string, string, bool) {
+	r := v.o.HeadState.Rejected
 	if r == nil {
 		return "", "", false
 	}
 	return r.Reason, fmt.Sprintf("the reported ledger is not believed, and the daemon is ordered to halt: "+
-		"expected %s, found %s; see status.refusedHead", r.Expected, r.Found), true
+		"expected %s, found %s; see status.rejectedHead", r.Expected, r.Found), true
 }
 
-// ledgerConsistent returns the condition about the reported head. Only a refusal outlives its
+// ledgerConsistent returns the condition about the reported head. Only a rejection outlives its
 // report.
 func ledgerConsistent(v view) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionLedgerConsistent, Status: metav1.ConditionFalse}
 	var violated bool
-	if c.Reason, c.Message, violated = ledgerRefused(v); violated {
+	if c.Reason, c.Message, violated = ledgerRejected(v); violated {
 		return c
 	}
 	c.Status = metav1.ConditionUnknown
@@ -446,7 +446,7 @@ func waiting(v view) (string, string, bool) {
 // applyFailed: a transient error, which the operator retries. A permanent rejection is a stall
 // instead.
 func applyFailed(v view) (string, string, bool) {
-	if v.done.Err == nil || v.done.Refused != nil || IsConflict(v.done.Err) {
+	if v.done.Err == nil || v.done.Rejected != nil || IsConflict(v.done.Err) {
 		return "", "", false
 	}
 	return plan.ReasonApplyFailed, v.done.Err.Error(), true

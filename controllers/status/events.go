@@ -31,7 +31,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		notes = append(notes, Event{eventType, reason, action, message})
 	}
 
-	if c, yes := became(v1alpha1.ConditionStalled, metav1.ConditionTrue); yes && after.RefusedHead == nil { // else the refusal is the Event
+	if c, yes := became(v1alpha1.ConditionStalled, metav1.ConditionTrue); yes && after.RejectedHead == nil { // else the rejection is the Event
 		add(warning, c.Reason, "Stall", c.Message)
 	}
 	renamed := before.Quarantine != nil && after.Quarantine != nil && before.Quarantine.Incident != after.Quarantine.Incident
@@ -39,7 +39,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(warning, "Quarantined", "Quarantine", c.Message)
 	}
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {
-		add(warning, c.Reason, "Refuse", c.Message)
+		add(warning, c.Reason, "Reject", c.Message)
 	}
 	// A held update gets an Event with its reason, and another one whenever the reason changes.
 	if was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionUpToDate),
@@ -47,8 +47,8 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		(was == nil || was.Reason != is.Reason) {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
-	if before.RefusedHead != nil && after.RefusedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger is believed again, after %s", plan.RefusalText(before.RefusedHead)))
+	if before.RejectedHead != nil && after.RejectedHead == nil {
+		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger is believed again, after %s", plan.RejectionText(before.RejectedHead)))
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
 		add(normal, "Released", "Release", fmt.Sprintf("quarantine %s (%s) has ended", before.Quarantine.Incident, before.Quarantine.Reason))
@@ -83,7 +83,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 
 // updateWaits lists the reasons of UpToDate that are worth an Event, with the Event's type.
 var updateWaits = map[string]string{
-	v1alpha1.ReasonUpdateHeld: normal, v1alpha1.ReasonChangingMode: normal, plan.ReasonHoldsPosition: normal, plan.ReasonOthersFirst: normal,
+	v1alpha1.ReasonUpdateHeld: normal, v1alpha1.ReasonChangingMode: normal, plan.ReasonHoldsPosition: normal, plan.ReasonWaitingForRolloutSlot: normal,
 	plan.ReasonUpdateStopped: warning, plan.ReasonUpdateFailed: warning, plan.ReasonVolumeTooSmall: warning,
 }
 

@@ -13,10 +13,10 @@ import (
 type Result struct {
 	// Wrote: at least one write request was sent.
 	Wrote bool
-	// Refused is a permanent rejection by the API server, or nil.
-	Refused *plan.Problem
-	// Ungrown is the reason why the volume was not expanded to the requested size, or "".
-	Ungrown string
+	// Rejected is a permanent rejection by the API server, or nil.
+	Rejected *plan.Problem
+	// ResizeError is the reason why the volume was not expanded to the requested size, or "".
+	ResizeError string
 	// Events describe the actions taken. Other Events come from Transitions.
 	Events []Event
 	// Err joins all errors.

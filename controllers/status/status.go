@@ -42,7 +42,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		s.Ledger = head.DeepCopy()
 		s.Ledger.ShortHead = head.Head[:min(shortHeadDigits, len(head.Head))]
 	}
-	s.RefusedHead = o.HeadState.Refused.DeepCopy()
+	s.RejectedHead = o.HeadState.Rejected.DeepCopy()
 	state, all := conditions(view{o: o, p: p, done: done})
 	s.State = state
 	setConditions(s, all, o)

@@ -88,11 +88,11 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			s.TD.Annotations = map[string]string{v1alpha1.AnnotationAcceptLedger: s.Report.Ledger.Origin}
 		}, Result{}, v1alpha1.StateRunning, "Ready", "UpToDate", "True AsReported"},
 		"halted, as a refusal ordered": {func(s *scene) {
-			s.TD.Status.RefusedHead = &v1alpha1.RefusedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
+			s.TD.Status.RejectedHead = &v1alpha1.RejectedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
 			s.Report.Phase, s.Report.Reason = v1alpha1.PhaseHalted, "HaltOrdered"
 		}, Result{}, v1alpha1.StateHalted, "LedgerRollback", "UpToDate", "Unknown Halted"},
 		"suspended after a refusal": {func(s *scene) {
-			s.TD.Status.RefusedHead = &v1alpha1.RefusedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
+			s.TD.Status.RejectedHead = &v1alpha1.RejectedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
 			s.TD.Spec.Suspend, s.NoPod = true, true
 		}, Result{}, v1alpha1.StateSuspended, "Suspended", "UpToDate", "Unknown Suspended"},
 		"pod not there": {func(s *scene) { s.NoPod = true }, Result{}, v1alpha1.StatePending, "WaitingForPod", "UpToDate",
@@ -114,7 +114,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			s.Report.Position.Quantity = "1"
 		}, Result{},
 			v1alpha1.StateRunning, "Ready", "HoldsPosition", "True AsReported"},
-		"new version, at rest": {func(s *scene) { s.Upgrade(v1alpha1.UpdateAutomatic); s.Report.Resting = true }, Result{},
+		"new version, at rest": {func(s *scene) { s.Upgrade(v1alpha1.UpdateAutomatic); s.Report.ReduceOnly = true }, Result{},
 			v1alpha1.StatePending, "Rolling", "Updating", "True AsReported"},
 		"new version runs, and is healthy": {func(s *scene) {
 			updated(s)
@@ -138,7 +138,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			s.TD.Status.Conditions[0].Reason = plan.ReasonUpdatingUnhealthy
 			s.Report, s.Now = nil, s.Now.Add(plan.LongestStart)
 		}, Result{}, v1alpha1.StatePending, "NoReport", "UpToDate", "Unknown NoReport"},
-		"volume too small": {func(*scene) {}, Result{Ungrown: "no"}, v1alpha1.StateRunning, "Ready", "VolumeTooSmall", "True AsReported"},
+		"volume too small": {func(*scene) {}, Result{ResizeError: "no"}, v1alpha1.StateRunning, "Ready", "VolumeTooSmall", "True AsReported"},
 		"live to paper with a position": {func(s *scene) {
 			s.Live()
 			s.TD.Spec.Mode = v1alpha1.ModePaper
@@ -150,8 +150,8 @@ func TestStatusSaysWhatIs(t *testing.T) {
 		"name taken": {func(s *scene) { s.Taken = []string{"Service x"} }, Result{}, v1alpha1.StateStalled, "NameTaken", "UpToDate",
 			"True AsReported"},
 		"apply refused": {func(*scene) {},
-			Result{Refused: &plan.Problem{Reason: plan.ReasonApplyRefused, Message: "too big"}, Err: errors.New("too big")},
-			v1alpha1.StateStalled, "ApplyRefused", "UpToDate", "True AsReported"},
+			Result{Rejected: &plan.Problem{Reason: plan.ReasonApplyRejected, Message: "too big"}, Err: errors.New("too big")},
+			v1alpha1.StateStalled, "ApplyRejected", "UpToDate", "True AsReported"},
 		"suspended, pod stopping": {func(s *scene) { s.TD.Spec.Suspend = true }, Result{}, v1alpha1.StatePending, "Stopping", "UpToDate",
 			"Unknown Suspended"},
 		"suspended": {func(s *scene) {
@@ -370,7 +370,7 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 func refusedFor(t *testing.T, then string) *v1alpha1.TauDaemonStatus {
 	t.Helper()
 	s := plantest.New(t)
-	s.TD.Status.RefusedHead = &v1alpha1.RefusedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
+	s.TD.Status.RejectedHead = &v1alpha1.RejectedHead{Origin: "o", Size: 3, Epoch: 4, Reason: "LedgerRollback", Expected: "9", Found: "3"}
 	if then == "halted" {
 		s.Report.Phase, s.Report.Reason = v1alpha1.PhaseHalted, "HaltOrdered"
 	}

@@ -18,8 +18,8 @@
 //
 // A head without a signature or proof, or with a proof from another size, is Unproven. The previous
 // head remains, and the daemon is sent the size to prove from (v1alpha1.Witnessed). After
-// MaxUnproven more reports without that proof, the head is refused. judge.go lists all reasons for
-// a refusal.
+// MaxUnproven more reports without that proof, the head is rejected. judge.go lists all reasons for
+// a rejection.
 //
 // # Key rotation
 //
@@ -37,9 +37,9 @@
 // A ledger that was restored from a backup has a new origin and a new key. No backup contains the
 // old key, so there is no rotation. The restored ledger may begin with the witnessed records, but
 // so does every other restore of that backup, and anyone who can read the backup can make one. So a
-// new origin is refused until the user names it in the annotation taudaemon.io/accept-ledger. The
-// refusal states whether the ledger contains the witnessed records. After acceptance the new ledger
-// is witnessed and the old one is refused, so two copies never both pass as the original.
+// new origin is rejected until the user names it in the annotation taudaemon.io/accept-ledger. The
+// rejection states whether the ledger contains the witnessed records. After acceptance the new ledger
+// is witnessed and the old one is rejected, so two copies never both pass as the original.
 //
 // # Limitations
 //

@@ -10,7 +10,7 @@ import (
 )
 
 // This file holds all the rules for verifying a reported ledger head. Judge accepts the head, waits
-// for its proof, or refuses it for one of the reasons below. Nothing else in the operator refuses a
+// for its proof, or rejects it for one of the reasons below. Nothing else in the operator rejects a
 // head.
 //
 // An origin identifies one ledger. A ledger that is new, or restored from a backup, has a new
@@ -18,8 +18,8 @@ import (
 // the resource. If neither status nor an anchor has a head, the first signed head is trusted on
 // first use.
 //
-// A refusal orders the daemon to halt until a head is accepted. After a refusal, reports are
-// ignored until the daemon restarts or the user accepts the new origin: see Stands.
+// A rejection orders the daemon to halt until a head is accepted. After a rejection, reports are
+// ignored until the daemon restarts or the user accepts the new origin: see StillRejected.
 // controllers/plan/head.go passes Judge every other head in a current report. docs/witness.md
 // describes the recovery steps.
 //
@@ -27,13 +27,13 @@ import (
 // see daemon/cmd/taud/known.go.
 
 // MaxUnproven is how many consecutive reports may lack the requested proof. The next one without it
-// is refused.
+// is rejected.
 const MaxUnproven = 3
 
 // ReasonProofPending is the reason of a Verdict that is Unproven.
 const ReasonProofPending = "ProofPending"
 
-// The reasons for which a head is refused, as in the condition LedgerConsistent.
+// The reasons for which a head is rejected, as in the condition LedgerConsistent.
 const (
 	// ReasonRollback: the ledger is shorter than it was, within one origin.
 	ReasonRollback = "LedgerRollback"
@@ -66,8 +66,8 @@ const (
 	Unproven Outcome = iota
 	// Accepted: the head is now the last witnessed one.
 	Accepted
-	// Refused: the head contradicts a witnessed one, or fails verification.
-	Refused
+	// Rejected: the head contradicts a witnessed one, or fails verification.
+	Rejected
 )
 
 // Verdict on a reported head. If it is Accepted, Reason, Expected and Found are empty.
@@ -99,37 +99,37 @@ type Case struct {
 // Judge returns the verdict on the reported head.
 func Judge(c Case) Verdict {
 	if c.BeforeErr != nil {
-		return Verdict{Refused, ReasonAnchorUnreadable, "an anchor that can be read, or none", c.BeforeErr.Error()}
+		return Verdict{Rejected, ReasonAnchorUnreadable, "an anchor that can be read, or none", c.BeforeErr.Error()}
 	}
 	head, err := parse(c.Head)
 	if err != nil {
-		return Verdict{Refused, ReasonMalformed, err.Expected, err.Found}
+		return Verdict{Rejected, ReasonMalformed, err.Expected, err.Found}
 	}
 	if c.Head.Key == "" || c.Head.Signature == "" {
 		return c.wait("a head with key and signature", "none")
 	}
 	if err := head.signed(); err != nil {
-		return Verdict{Refused, ReasonSignatureInvalid, err.Expected, err.Found}
+		return Verdict{Rejected, ReasonSignatureInvalid, err.Expected, err.Found}
 	}
 	if c.Before == nil {
 		return Verdict{Outcome: Accepted}
 	}
 	known, err := parse(c.Before)
 	if err != nil {
-		return Verdict{Refused, ReasonAnchorUnreadable, err.Expected + " as the head witnessed last", err.Found}
+		return Verdict{Rejected, ReasonAnchorUnreadable, err.Expected + " as the head witnessed last", err.Found}
 	}
 	if c.Head.Origin != c.Before.Origin {
 		if c.Head.Origin == c.AcceptOrigin {
 			return Verdict{Outcome: Accepted}
 		}
-		return Verdict{Refused, ReasonNewOrigin,
+		return Verdict{Rejected, ReasonNewOrigin,
 			fmt.Sprintf("ledger %s (%d records), or the annotation %s=%s", c.Before.Origin, c.Before.Size,
 				v1alpha1.AnnotationAcceptLedger, c.Head.Origin),
 			fmt.Sprintf("ledger %s (%d records), %s", c.Head.Origin, c.Head.Size, c.has(known, head))}
 	}
 	if c.Before.Key != "" && c.Head.Key != c.Before.Key {
 		if err := rotated(c.Before.Key, c.Head); err != nil {
-			return Verdict{Refused, ReasonKeyChanged, err.Expected, err.Found}
+			return Verdict{Rejected, ReasonKeyChanged, err.Expected, err.Found}
 		}
 	}
 	return c.continues(known, head)
@@ -139,9 +139,9 @@ func Judge(c Case) Verdict {
 func (c *Case) continues(known, head *parsed) Verdict {
 	switch {
 	case head.size < known.size:
-		return Verdict{Refused, ReasonRollback, fmt.Sprintf("at least %d records", known.size), fmt.Sprint(head.size)}
+		return Verdict{Rejected, ReasonRollback, fmt.Sprintf("at least %d records", known.size), fmt.Sprint(head.size)}
 	case head.size == known.size && (head.root != known.root || head.leaf != known.leaf):
-		return Verdict{Refused, ReasonForked, fmt.Sprintf("head %s, root %s at %d records", c.Before.Head, c.Before.Root, known.size),
+		return Verdict{Rejected, ReasonForked, fmt.Sprintf("head %s, root %s at %d records", c.Before.Head, c.Before.Root, known.size),
 			fmt.Sprintf("head %s, root %s", c.Head.Head, c.Head.Root)}
 	case head.size == known.size:
 		return Verdict{Outcome: Accepted}
@@ -151,17 +151,17 @@ func (c *Case) continues(known, head *parsed) Verdict {
 		return c.wait(fmt.Sprintf("a proof from size %d", known.size), fmt.Sprintf("one from %d", c.Proof.From))
 	}
 	if err := prove(known, head, c.Proof); err != nil {
-		return Verdict{Refused, ReasonProofInvalid, err.Expected, err.Found}
+		return Verdict{Rejected, ReasonProofInvalid, err.Expected, err.Found}
 	}
 	return Verdict{Outcome: Accepted}
 }
 
-// wait returns Unproven, or Refused after too many reports.
+// wait returns Unproven, or Rejected after too many reports.
 func (c *Case) wait(expected, found string) Verdict {
 	if c.Waited < MaxUnproven {
 		return Verdict{Unproven, ReasonProofPending, expected, found}
 	}
-	return Verdict{Refused, ReasonProofMissing, expected, fmt.Sprintf("%s, %d reports in a row", found, c.Waited+1)}
+	return Verdict{Rejected, ReasonProofMissing, expected, fmt.Sprintf("%s, %d reports in a row", found, c.Waited+1)}
 }
 
 // has describes whether a ledger with another origin begins with the witnessed records.
@@ -203,14 +203,14 @@ func prove(known, head *parsed, p *v1alpha1.ConsistencyProof) *mismatch {
 // maxProof is the maximum number of hashes in a proof. A tree of 2^53 records needs fewer.
 const maxProof = 64
 
-// Stands reports whether a refusal is still in force for a report with that epoch. Only a later
+// StillRejected reports whether a rejection is still in force for a report with that epoch. Only a later
 // epoch is verified again, whatever caused the restart. The exception is a new origin that the user
 // has accepted since.
-func Stands(refused *v1alpha1.RefusedHead, epoch int64, acceptOrigin string) bool {
-	if refused == nil || epoch > refused.Epoch {
+func StillRejected(rejected *v1alpha1.RejectedHead, epoch int64, acceptOrigin string) bool {
+	if rejected == nil || epoch > rejected.Epoch {
 		return false
 	}
-	return refused.Reason != ReasonNewOrigin || refused.Origin != acceptOrigin
+	return rejected.Reason != ReasonNewOrigin || rejected.Origin != acceptOrigin
 }
 
 // mismatch holds what was expected and what was found.

@@ -27,62 +27,62 @@ func TestAHeadIsBelievedOnlyWithSignatureAndProof(t *testing.T) {
 		"no signature":              {func(c *Case) { c.Head.Signature = "" }, Unproven, ReasonProofPending},
 		"no key":                    {func(c *Case) { c.Head.Key = "" }, Unproven, ReasonProofPending},
 		"no proof in the third report that was asked for one": {func(c *Case) { c.Proof, c.Waited = nil, 2 }, Unproven, ReasonProofPending},
-		"no proof in the fourth":                              {func(c *Case) { c.Proof, c.Waited = nil, 3 }, Refused, ReasonProofMissing},
-		"no signature in the fourth": {func(c *Case) { c.Head.Signature, c.Waited = "", 3 }, Refused,
+		"no proof in the fourth":                              {func(c *Case) { c.Proof, c.Waited = nil, 3 }, Rejected, ReasonProofMissing},
+		"no signature in the fourth": {func(c *Case) { c.Head.Signature, c.Waited = "", 3 }, Rejected,
 			ReasonProofMissing},
-		"a first head without a signature, again and again": {func(c *Case) { c.Before, c.Head.Signature, c.Waited = nil, "", 3 }, Refused,
+		"a first head without a signature, again and again": {func(c *Case) { c.Before, c.Head.Signature, c.Waited = nil, "", 3 }, Rejected,
 			ReasonProofMissing},
 		"a proof that comes late": {func(c *Case) { c.Waited = 9 }, Accepted, ""},
 		"a shorter ledger": {func(c *Case) { c.Head, c.Proof = ours().Head(9), ours().Prove(9, 9) },
-			Refused, ReasonRollback},
-		"a shorter ledger without a proof": {func(c *Case) { c.Head, c.Proof = ours().Head(9), nil }, Refused,
+			Rejected, ReasonRollback},
+		"a shorter ledger without a proof": {func(c *Case) { c.Head, c.Proof = ours().Head(9), nil }, Rejected,
 			ReasonRollback},
 		"an older head, unsigned": {func(c *Case) {
 			c.Head, c.Proof = ours().Head(9),
 				nil
 			c.Head.Signature = ""
 		}, Unproven, ReasonProofPending},
-		"another head at the same size": {func(c *Case) { c.Head = fork(7, 10).Head(10) }, Refused, ReasonForked},
+		"another head at the same size": {func(c *Case) { c.Head = fork(7, 10).Head(10) }, Rejected, ReasonForked},
 		"a fork before what was witnessed, with its own proof": {func(c *Case) {
 			f := fork(7, 20)
 			c.Head, c.Proof = f.Head(20),
 				f.Prove(10, 20)
-		}, Refused, ReasonProofInvalid},
+		}, Rejected, ReasonProofInvalid},
 		"a fork after it": {func(c *Case) {
 			f := fork(12, 20)
 			c.Head, c.Proof = f.Head(20),
 				f.Prove(10, 20)
 		}, Accepted, ""},
-		"a fork with the proof of the true ledger": {func(c *Case) { c.Head = fork(7, 20).Head(20) }, Refused, ReasonProofInvalid},
-		"a hash of the proof changed": {func(c *Case) { c.Proof.Hashes[1] = ours().Prove(1, 2).Hashes[0] }, Refused,
+		"a fork with the proof of the true ledger": {func(c *Case) { c.Head = fork(7, 20).Head(20) }, Rejected, ReasonProofInvalid},
+		"a hash of the proof changed": {func(c *Case) { c.Proof.Hashes[1] = ours().Prove(1, 2).Hashes[0] }, Rejected,
 			ReasonProofInvalid},
-		"a hash of the proof left out": {func(c *Case) { c.Proof.Hashes = c.Proof.Hashes[1:] }, Refused,
+		"a hash of the proof left out": {func(c *Case) { c.Proof.Hashes = c.Proof.Hashes[1:] }, Rejected,
 			ReasonProofInvalid},
 		"a hash too many": {func(c *Case) { c.Proof.Hashes = append(c.Proof.Hashes, c.Proof.Hashes[0]) },
-			Refused, ReasonProofInvalid},
-		"an endless proof": {func(c *Case) { c.Proof.Hashes = make([]string, 1<<16) }, Refused,
+			Rejected, ReasonProofInvalid},
+		"an endless proof": {func(c *Case) { c.Proof.Hashes = make([]string, 1<<16) }, Rejected,
 			ReasonProofInvalid},
-		"a proof that is no base64": {func(c *Case) { c.Proof.Hashes[0] = "!" }, Refused, ReasonProofInvalid},
+		"a proof that is no base64": {func(c *Case) { c.Proof.Hashes[0] = "!" }, Rejected, ReasonProofInvalid},
 
-		"a signature of another head":         {func(c *Case) { c.Head.Signature = ours().Head(19).Signature }, Refused, ReasonSignatureInvalid},
-		"a head that the signature is not of": {func(c *Case) { c.Head.Head = ours().Head(19).Head }, Refused, ReasonSignatureInvalid},
-		"a root that the signature is not of": {func(c *Case) { c.Head.Root = ours().Head(19).Root }, Refused, ReasonSignatureInvalid},
-		"a size that the signature is not of": {func(c *Case) { c.Head.Size = 21 }, Refused, ReasonSignatureInvalid},
-		"another key's signature": {func(c *Case) { c.Head.Signature = keyed("thief").Head(20).Signature }, Refused,
+		"a signature of another head":         {func(c *Case) { c.Head.Signature = ours().Head(19).Signature }, Rejected, ReasonSignatureInvalid},
+		"a head that the signature is not of": {func(c *Case) { c.Head.Head = ours().Head(19).Head }, Rejected, ReasonSignatureInvalid},
+		"a root that the signature is not of": {func(c *Case) { c.Head.Root = ours().Head(19).Root }, Rejected, ReasonSignatureInvalid},
+		"a size that the signature is not of": {func(c *Case) { c.Head.Size = 21 }, Rejected, ReasonSignatureInvalid},
+		"another key's signature": {func(c *Case) { c.Head.Signature = keyed("thief").Head(20).Signature }, Rejected,
 			ReasonSignatureInvalid},
-		"two signatures in one": {func(c *Case) { c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature }, Refused,
+		"two signatures in one": {func(c *Case) { c.Head.Signature += "\n— " + c.Head.Origin + " " + c.Head.Signature }, Rejected,
 			ReasonSignatureInvalid},
-		"a signature that is none": {func(c *Case) { c.Head.Signature = "x" }, Refused, ReasonSignatureInvalid},
-		"a key that is none":       {func(c *Case) { c.Head.Key = "x" }, Refused, ReasonSignatureInvalid},
-		"a key of another origin": {func(c *Case) { c.Head.Key = witnesstest.New("b").Grow(1).Head(1).Key }, Refused,
+		"a signature that is none": {func(c *Case) { c.Head.Signature = "x" }, Rejected, ReasonSignatureInvalid},
+		"a key that is none":       {func(c *Case) { c.Head.Key = "x" }, Rejected, ReasonSignatureInvalid},
+		"a key of another origin": {func(c *Case) { c.Head.Key = witnesstest.New("b").Grow(1).Head(1).Key }, Rejected,
 			ReasonSignatureInvalid},
-		"another key, signed by itself": {func(c *Case) { c.Head = keyed("thief").Head(20) }, Refused, ReasonKeyChanged},
+		"another key, signed by itself": {func(c *Case) { c.Head = keyed("thief").Head(20) }, Rejected, ReasonKeyChanged},
 		"another key, signed for by itself": {func(c *Case) {
 			b := keyed("thief")
 			r := b.Rotate("thief")
 			c.Head = b.Head(20)
 			c.Head.Rotation = r
-		}, Refused, ReasonKeyChanged},
+		}, Rejected, ReasonKeyChanged},
 		"another key, signed for by the old": {func(c *Case) { b := ours(); r := b.Rotate("next"); c.Head = b.Head(20); c.Head.Rotation = r },
 			Accepted, ""},
 		"a rotation to yet another": {func(c *Case) {
@@ -91,8 +91,8 @@ func TestAHeadIsBelievedOnlyWithSignatureAndProof(t *testing.T) {
 			b.SetKey("thief")
 			c.Head = b.Head(20)
 			c.Head.Rotation = r
-		}, Refused, ReasonKeyChanged},
-		"a rotation, but rolled back": {func(c *Case) { b := ours(); r := b.Rotate("next"); c.Head = b.Head(9); c.Head.Rotation = r }, Refused,
+		}, Rejected, ReasonKeyChanged},
+		"a rotation, but rolled back": {func(c *Case) { b := ours(); r := b.Rotate("next"); c.Head = b.Head(9); c.Head.Rotation = r }, Rejected,
 			ReasonRollback},
 		"a rotation over two keys": {func(c *Case) {
 			b := ours()
@@ -100,29 +100,29 @@ func TestAHeadIsBelievedOnlyWithSignatureAndProof(t *testing.T) {
 			r := b.Rotate("third")
 			c.Head = b.Head(20)
 			c.Head.Rotation = r
-		}, Refused, ReasonKeyChanged},
+		}, Rejected, ReasonKeyChanged},
 		"the same key, with a rotation of old": {func(c *Case) { c.Head.Rotation = "AAAA" }, Accepted, ""},
 
-		"another ledger": {func(c *Case) { c.Head = other().Head(20) }, Refused, ReasonNewOrigin},
+		"another ledger": {func(c *Case) { c.Head = other().Head(20) }, Rejected, ReasonNewOrigin},
 		"another ledger, accepted": {func(c *Case) { c.Head = other().Head(3); c.Proof, c.AcceptOrigin = nil, c.Head.Origin },
 			Accepted, ""},
 		"another ledger than the accepted": {func(c *Case) { c.Head = other().Head(20); c.AcceptOrigin = witnesstest.New("third").Origin },
-			Refused, ReasonNewOrigin},
+			Rejected, ReasonNewOrigin},
 		"an accepted one, unsigned": {func(c *Case) {
 			c.Head = other().Head(20)
 			c.AcceptOrigin, c.Head.Signature = c.Head.Origin,
 				"AAAAAAAA"
-		}, Refused, ReasonSignatureInvalid},
-		"what was accepted, now rolled back": {func(c *Case) { c.Head = ours().Head(9); c.AcceptOrigin = c.Head.Origin }, Refused,
+		}, Rejected, ReasonSignatureInvalid},
+		"what was accepted, now rolled back": {func(c *Case) { c.Head = ours().Head(9); c.AcceptOrigin = c.Head.Origin }, Rejected,
 			ReasonRollback},
-		"a restored copy that has all": {func(c *Case) { c.Head = restored(15).Head(16) }, Refused, ReasonNewOrigin},
+		"a restored copy that has all": {func(c *Case) { c.Head = restored(15).Head(16) }, Rejected, ReasonNewOrigin},
 
-		"no record":                 {func(c *Case) { c.Head.Size = 0 }, Refused, ReasonMalformed},
-		"a size below nothing":      {func(c *Case) { c.Head.Size = -1 }, Refused, ReasonMalformed},
-		"a size beyond all ledgers": {func(c *Case) { c.Head.Size = 1 << 53 }, Refused, ReasonMalformed},
-		"a root in capitals":        {func(c *Case) { c.Head.Root = strings.ToUpper(c.Head.Root) }, Refused, ReasonMalformed},
-		"a head cut short":          {func(c *Case) { c.Head.Head = c.Head.Head[:62] }, Refused, ReasonMalformed},
-		"an anchor that is none":    {func(c *Case) { c.Before.Root = "" }, Refused, ReasonAnchorUnreadable},
+		"no record":                 {func(c *Case) { c.Head.Size = 0 }, Rejected, ReasonMalformed},
+		"a size below nothing":      {func(c *Case) { c.Head.Size = -1 }, Rejected, ReasonMalformed},
+		"a size beyond all ledgers": {func(c *Case) { c.Head.Size = 1 << 53 }, Rejected, ReasonMalformed},
+		"a root in capitals":        {func(c *Case) { c.Head.Root = strings.ToUpper(c.Head.Root) }, Rejected, ReasonMalformed},
+		"a head cut short":          {func(c *Case) { c.Head.Head = c.Head.Head[:62] }, Rejected, ReasonMalformed},
+		"an anchor that is none":    {func(c *Case) { c.Before.Root = "" }, Rejected, ReasonAnchorUnreadable},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := Case{Before: ours().Head(10), Head: ours().Head(20), Proof: ours().Prove(10, 20)}
@@ -176,17 +176,17 @@ func TestTwoCopiesNeverBothPassAsTheOriginal(t *testing.T) {
 	c.Before = c.Head
 	for name, b := range map[string]*witnesstest.Book{"the other copy": second.Grow(20), "the original": original} {
 		c.Head, c.Proof = b.Head(20), b.Prove(16, 20)
-		if v := Judge(c); v.Outcome != Refused || v.Reason != ReasonNewOrigin {
+		if v := Judge(c); v.Outcome != Rejected || v.Reason != ReasonNewOrigin {
 			t.Errorf("%s: expected %s, found %s", name, ReasonNewOrigin, v.Reason)
 		}
 	}
 }
 
 func TestARefusalStandsUntilALaterBootOrAnAcceptedOrigin(t *testing.T) {
-	rollback := &v1alpha1.RefusedHead{Origin: "o", Epoch: 4, Reason: ReasonRollback}
-	origin := &v1alpha1.RefusedHead{Origin: "p", Epoch: 4, Reason: ReasonNewOrigin}
+	rollback := &v1alpha1.RejectedHead{Origin: "o", Epoch: 4, Reason: ReasonRollback}
+	origin := &v1alpha1.RejectedHead{Origin: "p", Epoch: 4, Reason: ReasonNewOrigin}
 	for name, test := range map[string]struct {
-		refused *v1alpha1.RefusedHead
+		refused *v1alpha1.RejectedHead
 		epoch   int64
 		accept  string
 		want    bool
@@ -199,7 +199,7 @@ func TestARefusalStandsUntilALaterBootOrAnAcceptedOrigin(t *testing.T) {
 		"an origin that is accepted":               {origin, 4, "p", false},
 		"another origin is accepted":               {origin, 4, "q", true},
 	} {
-		if got := Stands(test.refused, test.epoch, test.accept); got != test.want {
+		if got := StillRejected(test.refused, test.epoch, test.accept); got != test.want {
 			t.Errorf("%s: expected %t, found %t", name, test.want, got)
 		}
 	}
@@ -248,7 +248,7 @@ func TestOnlyTrueExtensionsAreAccepted(t *testing.T) {
 			if got.Outcome != Unproven {
 				rt.Fatalf("without the proof that was asked for: expected Unproven, found %s: %s", got.Reason, got.Message())
 			}
-		case got.Outcome != Refused:
+		case got.Outcome != Rejected:
 			rt.Fatalf("expected a refusal, found %d", got.Outcome)
 		}
 	})

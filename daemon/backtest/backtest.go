@@ -47,13 +47,13 @@ type Options struct {
 
 // NotEmptyError reports that the ledger's folder is not empty.
 type NotEmptyError struct {
-	Dir   string
-	Found int
+	Dir          string
+	SearchResult int
 }
 
 // Error states what was expected.
 func (e *NotEmptyError) Error() string {
-	return fmt.Sprintf("%s: expected an empty folder or none, for a ledger of its own, found %d entries", e.Dir, e.Found)
+	return fmt.Sprintf("%s: expected an empty folder or none, for a ledger of its own, found %d entries", e.Dir, e.SearchResult)
 }
 
 // Run runs the recording through the daemon's loop and returns a summary. If ctx is done first, Run
@@ -197,7 +197,7 @@ func makeEmpty(dir string) error {
 		return err
 	}
 	if len(found) > 0 {
-		return &NotEmptyError{Dir: dir, Found: len(found)}
+		return &NotEmptyError{Dir: dir, SearchResult: len(found)}
 	}
 	return nil
 }

@@ -82,7 +82,7 @@ func BenchmarkBacktestDay(b *testing.B) {
 			used := processor(b) - spent
 			b.ReportMetric(float64(ticks)/used.Seconds(), "ticks/cpu-s")
 			b.ReportMetric(float64(ticks)/b.Elapsed().Seconds(), "ticks/s")
-			b.ReportMetric(float64(trades)/float64(b.N), "trips")
+			b.ReportMetric(float64(trades)/float64(b.N), "trades")
 		})
 	}
 }

@@ -25,7 +25,7 @@ type book struct {
 	buys     int
 	sells    int
 	rejected int
-	answers  Answers // of the strategy
+	answers  StrategyStats // of the strategy
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -44,7 +44,7 @@ type book struct {
 // same order.
 type done struct {
 	core.Action
-	venue.Answer
+	venue.OrderStatus
 	more bool
 }
 
@@ -63,23 +63,23 @@ type listening struct {
 }
 
 // Do forwards an order and books the response.
-func (l *listening) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (l *listening) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return l.bookAnswer(o, l.Venue.Do(ctx, o))
 }
 
 // Query forwards a status query and books the response.
-func (l *listening) Query(ctx context.Context, o venue.Order) venue.Answer {
+func (l *listening) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return l.bookAnswer(o, l.Venue.Query(ctx, o))
 }
 
 // Cancel forwards a cancellation and books the response.
-func (l *listening) Cancel(ctx context.Context, o venue.Order) venue.Answer {
+func (l *listening) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return l.bookAnswer(o, l.Venue.Cancel(ctx, o))
 }
 
 // bookAnswer books a response that has fills or a terminal status. "Not found" ends an order only
 // after its expiry, and then it never arrived.
-func (l *listening) bookAnswer(o venue.Order, a venue.Answer) venue.Answer {
+func (l *listening) bookAnswer(o venue.Order, a venue.OrderStatus) venue.OrderStatus {
 	if len(a.Fills) > 0 || a.Result.Final() && a.Result != core.NotFound {
 		l.book.done = append(l.book.done, done{o.Action, a, o.Booked.Qty > 0})
 	}
@@ -221,7 +221,7 @@ func (b *book) summary(d *Data) (*Summary, error) {
 		Burned: b.last.Burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
 		OpenQty: b.last.Position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
 	}
-	if b.answers.Asked > 0 {
+	if b.answers.Requests > 0 {
 		s.Strategy = &b.answers
 	}
 	s.PnL.Costs = b.costs

@@ -65,8 +65,8 @@ type DataError struct {
 	File string
 	Line int
 	// Field is the column's name, or "" if the error concerns the whole line.
-	Field           string
-	Expected, Found string
+	Field                  string
+	Expected, SearchResult string
 }
 
 // Error returns file:line: field: expected, found.
@@ -78,7 +78,7 @@ func (e *DataError) Error() string {
 	if e.Field != "" {
 		at += ": " + e.Field
 	}
-	return fmt.Sprintf("%s: expected %s, found %s", at, e.Expected, e.Found)
+	return fmt.Sprintf("%s: expected %s, found %s", at, e.Expected, e.SearchResult)
 }
 
 // ReadFile reads a recording from a file, as Read does.
@@ -103,7 +103,7 @@ func Read(name string, r io.Reader) (*Data, error) {
 		return nil, err
 	}
 	if limited.N <= 0 {
-		return nil, &DataError{File: name, Expected: fmt.Sprintf("at most %d bytes", int64(MaxBytes)), Found: "more"}
+		return nil, &DataError{File: name, Expected: fmt.Sprintf("at most %d bytes", int64(MaxBytes)), SearchResult: "more"}
 	}
 	return data, nil
 }
@@ -143,7 +143,7 @@ func (p *reader) read() (*Data, error) {
 		}
 	}
 	if len(p.data.Rows) == 0 {
-		return nil, &DataError{File: p.name, Expected: "at least one row below the header", Found: "none"}
+		return nil, &DataError{File: p.name, Expected: "at least one row below the header", SearchResult: "none"}
 	}
 	if p.data.Kind == Candles {
 		if err := p.close(offLine); err != nil {
@@ -171,7 +171,7 @@ func (p *reader) header() error {
 		found = "nothing"
 	}
 	return &DataError{File: p.name, Line: 1, Field: "header",
-		Expected: strings.Join(headers[Trades], ",") + " or " + strings.Join(headers[Candles], ","), Found: found}
+		Expected: strings.Join(headers[Trades], ",") + " or " + strings.Join(headers[Candles], ","), SearchResult: found}
 }
 
 // next reads a line. It returns false at the end.
@@ -284,7 +284,7 @@ func (p *reader) amount(column int, into *fixed.Value) (err error) {
 func (p *reader) close(lines []int) error {
 	rows := p.data.Rows
 	if len(rows) < 2 {
-		return &DataError{File: p.name, Expected: "at least two candles, whose distance says how long one is", Found: "one"}
+		return &DataError{File: p.name, Expected: "at least two candles, whose distance says how long one is", SearchResult: "one"}
 	}
 	spacing := rows[1].MS - rows[0].MS
 	for i := 1; i < len(rows); i++ {

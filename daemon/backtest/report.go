@@ -47,7 +47,7 @@ func Report(w io.Writer, name string, s *Summary, p *picture.Picture) error {
 		"{{cards}}", cards,
 		"{{facts}}", s.facts(),
 		"{{count}}", strconv.Itoa(len(s.Trades)),
-		"{{trips}}", trades,
+		"{{trades}}", trades,
 		"{{notes}}", s.noteList(),
 		"{{exits}}", s.exitTable(),
 		"{{origin}}", s.origin(),
@@ -102,7 +102,7 @@ func (s *Summary) moreFacts() (more string) {
 		more += definition("Ended by a person", fmt.Sprintf("%d quarantines", s.Releases))
 	}
 	if a := s.Strategy; a != nil {
-		text := fmt.Sprintf("asked %d times, %d answers missing", a.Asked, a.Missing)
+		text := fmt.Sprintf("asked %d times, %d answers missing", a.Requests, a.Missing)
 		if a.Missing > 0 {
 			text += ", the first one because " + html.EscapeString(a.Why)
 		}

@@ -55,13 +55,13 @@ type Candidate struct {
 	Specs [contract.Count]core.Spec
 }
 
-// Found is the result of a search. It does not depend on the number of workers.
-type Found struct {
+// SearchResult is the result of a search. It does not depend on the number of workers.
+type SearchResult struct {
 	Keys []string `json:"keys"`
-	// Searched is the in-sample part of the recording. HeldOut are the out-of-sample folds after
+	// InSample is the in-sample part of the recording. OutOfSample are the out-of-sample folds after
 	// it.
-	Searched Period   `json:"searched"`
-	HeldOut  []Period `json:"held_out"`
+	InSample    Period   `json:"in_sample"`
+	OutOfSample []Period `json:"out_of_sample"`
 	// Tried are all candidates, the one with the best out-of-sample result first.
 	Tried []Tried `json:"tried"`
 	// Chosen are the walk-forward selections: for each fold, the best candidate on all earlier
@@ -78,9 +78,9 @@ type Period struct {
 
 // Tried is a candidate with its results.
 type Tried struct {
-	Values   []string `json:"values"`
-	Searched Result   `json:"searched"`
-	HeldOut  Result   `json:"held_out"`
+	Values      []string `json:"values"`
+	InSample    Result   `json:"in_sample"`
+	OutOfSample Result   `json:"out_of_sample"`
 }
 
 // Result aggregates the runs over some parts of the recording.
@@ -88,7 +88,7 @@ type Result struct {
 	Net fixed.Value `json:"net"`
 	// Hold is the buy-and-hold PnL.
 	Hold   fixed.Value `json:"hold"`
-	Trades int         `json:"trips"`
+	Trades int         `json:"trades"`
 	Won    int         `json:"won"`
 	// MaxDrawdownBps is the largest of all runs.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
@@ -104,7 +104,7 @@ type Chosen struct {
 }
 
 // Run runs all candidates over all parts.
-func (s *Search) Run(ctx context.Context) (*Found, error) {
+func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 	parts, err := s.parts()
 	if err != nil {
 		return nil, err
@@ -202,15 +202,15 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 }
 
 // found sorts the results, and makes the walk-forward selection.
-func (s *Search) found(parts []*Data, results []Result) (*Found, error) {
-	f := &Found{Keys: s.Keys, Searched: periodOf(parts[0])}
+func (s *Search) found(parts []*Data, results []Result) (*SearchResult, error) {
+	f := &SearchResult{Keys: s.Keys, InSample: periodOf(parts[0])}
 	var m checked
 	before := make([]fixed.Value, len(s.Candidates)) // each candidate's PnL before a fold
 	for i, c := range s.Candidates {
 		own := results[i*len(parts):][:len(parts)]
-		t := Tried{Values: c.Values, Searched: own[0]}
+		t := Tried{Values: c.Values, InSample: own[0]}
 		for _, r := range own[1:] {
-			t.HeldOut.plus(&r, &m)
+			t.OutOfSample.plus(&r, &m)
 		}
 		f.Tried, before[i] = append(f.Tried, t), own[0].Net
 	}
@@ -222,7 +222,7 @@ func (s *Search) found(parts []*Data, results []Result) (*Found, error) {
 			}
 		}
 		p := periodOf(parts[fold])
-		f.HeldOut = append(f.HeldOut, p)
+		f.OutOfSample = append(f.OutOfSample, p)
 		net := results[best*len(parts)+fold].Net
 		f.Chosen = append(f.Chosen, Chosen{Period: p, Values: s.Candidates[best].Values, Net: net})
 		f.ChosenNet = m.add(f.ChosenNet, net)
@@ -231,7 +231,7 @@ func (s *Search) found(parts []*Data, results []Result) (*Found, error) {
 		}
 	}
 	slices.SortStableFunc(f.Tried, func(a, b Tried) int {
-		return cmp.Or(cmp.Compare(b.HeldOut.Net, a.HeldOut.Net), cmp.Compare(b.Searched.Net, a.Searched.Net))
+		return cmp.Or(cmp.Compare(b.OutOfSample.Net, a.OutOfSample.Net), cmp.Compare(b.InSample.Net, a.InSample.Net))
 	})
 	return f, m.err
 }

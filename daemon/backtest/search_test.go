@@ -50,7 +50,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cut := slices.IndexFunc(d.Rows, func(r backtest.Row) bool { return r.MS == found.HeldOut[0].FromMS })
+	cut := slices.IndexFunc(d.Rows, func(r backtest.Row) bool { return r.MS == found.OutOfSample[0].FromMS })
 	if cut != 1_800 {
 		t.Fatalf("expected the last 1,200 rows to be held out, found all from %d on", cut)
 	}
@@ -62,7 +62,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 		for _, part := range []struct {
 			data *backtest.Data
 			got  backtest.Result
-		}{{&first, found.Tried[at].Searched}, {&last, found.Tried[at].HeldOut}} {
+		}{{&first, found.Tried[at].InSample}, {&last, found.Tried[at].OutOfSample}} {
 			alone := run(t, c.Config, part.data, t.TempDir())
 			want := backtest.Result{Net: alone.PnL.Net, Hold: alone.Hold.Net, Trades: len(alone.Trades), Won: alone.Won,
 				MaxDrawdownBps: alone.MaxDrawdownBps}
@@ -116,10 +116,10 @@ func TestASearchChoosesByWhatCameBefore(t *testing.T) {
 	}
 	best, sum := found.Tried[0], fixed.Value(0)
 	for i, c := range found.Tried {
-		if i > 0 && c.HeldOut.Net > found.Tried[i-1].HeldOut.Net {
-			t.Errorf("place %d: %s held out, after %s", i, c.HeldOut.Net, found.Tried[i-1].HeldOut.Net)
+		if i > 0 && c.OutOfSample.Net > found.Tried[i-1].OutOfSample.Net {
+			t.Errorf("place %d: %s held out, after %s", i, c.OutOfSample.Net, found.Tried[i-1].OutOfSample.Net)
 		}
-		if c.Searched.Net > best.Searched.Net {
+		if c.InSample.Net > best.InSample.Net {
 			best = c
 		}
 	}
@@ -129,7 +129,7 @@ func TestASearchChoosesByWhatCameBefore(t *testing.T) {
 	for _, c := range found.Chosen {
 		sum += c.Net
 	}
-	if found.ChosenNet != sum || found.Chosen[0].FromMS <= found.Searched.ToMS {
-		t.Errorf("expected %s in folds after %d, found %+v", sum, found.Searched.ToMS, found)
+	if found.ChosenNet != sum || found.Chosen[0].FromMS <= found.InSample.ToMS {
+		t.Errorf("expected %s in folds after %d, found %+v", sum, found.InSample.ToMS, found)
 	}
 }

@@ -27,9 +27,9 @@ type Summary struct {
 	// Buys and Sells count filled orders. RejectedOrders counts rejected ones.
 	Buys           int `json:"buys"`
 	Sells          int `json:"sells"`
-	RejectedOrders int `json:"refused_orders"`
+	RejectedOrders int `json:"rejected_orders"`
 	// Trades are the closed positions. Won counts those with a profit.
-	Trades []Trade `json:"trips"`
+	Trades []Trade `json:"trades"`
 	Won    int     `json:"won"`
 	// Exits are the trades grouped by exit reason.
 	Exits []Exits `json:"exits"`
@@ -53,7 +53,7 @@ type Summary struct {
 	ExposureBps int64         `json:"exposure_bps"`
 	Quarantines []Quarantines `json:"quarantines"`
 	// Strategy counts the responses of a user-supplied strategy; nil for the built-in signal.
-	Strategy *Answers `json:"strategy,omitempty"`
+	Strategy *StrategyStats `json:"strategy,omitempty"`
 	// Ledger is nil for a run that was not recorded.
 	Ledger *LedgerSummary `json:"ledger,omitempty"`
 	// Notes are caveats about these figures.
@@ -75,21 +75,21 @@ type Hold struct {
 // Exits are the trades that ended for one reason.
 type Exits struct {
 	Reason string      `json:"reason"`
-	Trades int         `json:"trips"`
+	Trades int         `json:"trades"`
 	Won    int         `json:"won"`
 	Net    fixed.Value `json:"net"`
 }
 
-// Answers counts the requests to the strategy, and those without a response. Why is the reason for
+// StrategyStats counts the requests to the strategy, and those without a response. Why is the reason for
 // the first missing response.
-type Answers struct {
-	Asked   uint64 `json:"asked"`
-	Missing uint64 `json:"missing"`
-	Why     string `json:"why,omitempty"`
+type StrategyStats struct {
+	Requests uint64 `json:"requests"`
+	Missing  uint64 `json:"missing"`
+	Why      string `json:"why,omitempty"`
 }
 
-func (a *Answers) take(p *core.Proposal) {
-	a.Asked++
+func (a *StrategyStats) take(p *core.Proposal) {
+	a.Requests++
 	if p.Missing == "" {
 		return
 	}
@@ -206,7 +206,7 @@ func (s *Summary) Print(w io.Writer) error {
 		row("", "%d ended by a person", s.Releases)
 	}
 	if a := s.Strategy; a != nil {
-		row("strategy", "asked %d times, %d answers missing", a.Asked, a.Missing)
+		row("strategy", "asked %d times, %d answers missing", a.Requests, a.Missing)
 		if a.Missing > 0 {
 			row("", "the first one because %s", a.Why)
 		}

@@ -25,9 +25,9 @@ func open(t *testing.T, dataDir string) *Inbox {
 	return i
 }
 
-func give(t *testing.T, dataDir string, o Request) *Given {
+func give(t *testing.T, dataDir string, o Request) *Submitted {
 	t.Helper()
-	g, err := Give(dataDir, o)
+	g, err := Submit(dataDir, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestWhatNobodyWaitsForAnyMoreIsRemovedAtTheNextStart(t *testing.T) {
 	if err := i.Done(pending(t, i)[0], Response{Done: true}); err != nil {
 		t.Fatal(err)
 	}
-	old := time.Now().Add(-2 * forgotten)
+	old := time.Now().Add(-2 * abandonedAfter)
 	if err := os.WriteFile(filepath.Join(dir, folder, "0-crashed"+tempEnd), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 		"too long":                    {Halt: strings.Repeat("x", maxText+1)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, err := Give(dir, o); err == nil || !strings.Contains(err.Error(), "expected") {
+			if _, err := Submit(dir, o); err == nil || !strings.Contains(err.Error(), "expected") {
 				t.Fatalf("expected what was expected, found %v", err)
 			}
 		})
@@ -159,7 +159,7 @@ func TestWhatIsNoOrderIsRefusedBeforeItIsGiven(t *testing.T) {
 		t.Fatal("something was written")
 	}
 	gone := filepath.Join(dir, "gone")
-	if _, err := Give(gone, Request{Halt: "x"}); err == nil || !strings.Contains(err.Error(), gone) {
+	if _, err := Submit(gone, Request{Halt: "x"}); err == nil || !strings.Contains(err.Error(), gone) {
 		t.Fatalf("expected the folder that is not there to be named, found %v", err)
 	}
 }
@@ -188,7 +188,7 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 			if len(requests) != 1 || requests[0].Halt != "good" {
 				t.Fatalf("expected the good request alone, found %+v", requests)
 			}
-			a, err := (&Given{path}).Wait(t.Context())
+			a, err := (&Submitted{path}).Wait(t.Context())
 			if err != nil || a.Done || !strings.HasPrefix(a.Text, "refused: ") || !strings.Contains(a.Text, c.want) {
 				t.Fatalf("expected it refused with %q, found %+v, %v", c.want, a, err)
 			}
@@ -293,7 +293,7 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 		all.Go(func() {
 			for n := range each {
 				o := Request{Halt: fmt.Sprint(p, " ", n)}
-				g, err := Give(dir, o)
+				g, err := Submit(dir, o)
 				if err != nil {
 					t.Error(err)
 					return
@@ -341,7 +341,7 @@ func FuzzOrder(f *testing.F) {
 			t.Fatalf("%q was taken for %+v", b, o)
 		}
 		dir := t.TempDir()
-		g, err := Give(dir, o)
+		g, err := Submit(dir, o)
 		if err != nil {
 			t.Fatal(err)
 		}

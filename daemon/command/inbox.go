@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// forgotten is the age at which a response or a temporary file is considered abandoned.
-const forgotten = time.Hour
+// abandonedAfter is the age at which a response or a temporary file is considered abandoned.
+const abandonedAfter = time.Hour
 
 // Inbox is the folder in which the daemon finds its requests.
 type Inbox struct {
@@ -45,7 +45,7 @@ func Open(dataDir string) (*Inbox, error) {
 	}
 	for _, e := range entries {
 		info, err := e.Info()
-		if err != nil || !info.Mode().IsRegular() || strings.HasSuffix(e.Name(), requestEnd) || time.Since(info.ModTime()) < forgotten {
+		if err != nil || !info.Mode().IsRegular() || strings.HasSuffix(e.Name(), requestEnd) || time.Since(info.ModTime()) < abandonedAfter {
 			continue
 		}
 		if err := os.Remove(filepath.Join(i.dir, e.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -101,11 +101,11 @@ func Acquire(ctx context.Context, o Options) (*Held, error) {
 			return h, nil
 		}
 		if !a.OnlyReports && a.Clock()-a.reached >= yieldAfter {
-			return nil, fmt.Errorf("%w for %v: %s", ErrUnreachable, yieldAfter, a.said)
+			return nil, fmt.Errorf("%w for %v: %s", ErrUnreachable, yieldAfter, a.lastReason)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("lease not acquired: %w (%s)", ctx.Err(), a.said)
+			return nil, fmt.Errorf("lease not acquired: %w (%s)", ctx.Err(), a.lastReason)
 		case <-time.After(again):
 		}
 	}
@@ -134,19 +134,19 @@ func (o *Options) complete() error {
 // acquisition is Acquire's state between polls.
 type acquisition struct {
 	Options
-	me      self
-	reached time.Duration // when a Lease with an owner was last reachable
-	version string        // resourceVersion that was seen last
-	seen    time.Duration // when that version was seen first
-	said    string        // the last reported reason for waiting
+	me         self
+	reached    time.Duration // when a Lease with an owner was last reachable
+	version    string        // resourceVersion that was seen last
+	seen       time.Duration // when that version was seen first
+	lastReason string        // the last reported reason for waiting
 }
 
-// say reports why the Lease has not been acquired, if the reason has changed.
-func (a *acquisition) say(why string) {
-	if why == a.said {
+// reportWaiting reports why the Lease has not been acquired, if the reason has changed.
+func (a *acquisition) reportWaiting(why string) {
+	if why == a.lastReason {
 		return
 	}
-	a.said = why
+	a.lastReason = why
 	a.Log.Info("waiting for the Lease", "why", why)
 	if a.Waiting != nil {
 		a.Waiting(why)
@@ -161,12 +161,12 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	received := a.Clock()
 	switch {
 	case apierrors.IsNotFound(err):
-		a.say("the Lease does not exist yet: the operator makes it")
+		a.reportWaiting("the Lease does not exist yet: the operator makes it")
 		return nil, pollInterval
 	case err != nil && ctx.Err() != nil: // cancelled by the caller
 		return nil, 0
 	case err != nil:
-		a.say(fmt.Sprintf("the Lease can't be read: %v", err))
+		a.reportWaiting(fmt.Sprintf("the Lease can't be read: %v", err))
 		return nil, pollInterval
 	case l.ResourceVersion != a.version:
 		a.version, a.seen = l.ResourceVersion, received
@@ -179,10 +179,10 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	me := a.me
 	switch d.outcome {
 	case leaseOrphaned:
-		a.say(d.why)
+		a.reportWaiting(d.why)
 		return nil, pollInterval
 	case leaseContested:
-		a.say(d.why)
+		a.reportWaiting(d.why)
 		return nil, min(d.after, pollInterval)
 	case leaseMine:
 		me.epoch = max(epochOf(l), a.me.ledgerEpoch+1)
@@ -199,7 +199,7 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 		return nil, pollInterval / 10
 	}
 	if err != nil {
-		a.say(fmt.Sprintf("the Lease can't be taken: %v", err))
+		a.reportWaiting(fmt.Sprintf("the Lease can't be taken: %v", err))
 		return nil, pollInterval
 	}
 	a.Log.Info("Lease taken", "lease", l.Namespace+"/"+l.Name, "epoch", me.epoch, "from", deref(l.Spec.HolderIdentity), "duration",

@@ -241,7 +241,7 @@ func longest() v1alpha1.Report {
 		Tick:   1 << 40, Quarantine: v1alpha1.QuarantineReport{Active: true, Incident: "q1099511627776", Reason: "EngineDisagreement",
 			SinceTick: 1 << 40,
 			Release:   v1alpha1.ReleaseManual, CleanTicks: 100000},
-		Position:   v1alpha1.PositionReport{Quantity: amount, Cost: amount, EntryTick: 1 << 40, Realised: amount, Burned: amount, ExitOwed: true},
+		Position:   v1alpha1.PositionReport{Quantity: amount, Cost: amount, EntryTick: 1 << 40, RealizedPnL: amount, Burned: amount, ExitPending: true},
 		OpenIntent: true, Draining: true, Acknowledged: "q1099511627776",
 		Ledger: &v1alpha1.LedgerReport{
 			Origin: origin, Size: 1 << 40, Head: hash, ShortHead: hash[:12], Root: hash,

@@ -167,8 +167,8 @@ func (s *self) claim(l *coordinationv1.Lease, now time.Time) {
 	delete(l.Annotations, v1alpha1.AnnotationReleased)
 }
 
-// giveBack marks l as released by this process, so that the next holder need not wait.
-func (s *self) giveBack(l *coordinationv1.Lease, now time.Time) {
+// markReleased marks l as released by this process, so that the next holder need not wait.
+func (s *self) markReleased(l *coordinationv1.Lease, now time.Time) {
 	s.claim(l, now)
 	l.Spec.HolderIdentity = new("")
 	l.Annotations[v1alpha1.AnnotationReleased] = l.Annotations[v1alpha1.AnnotationEpoch]

@@ -90,7 +90,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.Quarantine.Release != next.Quarantine.Release ||
 		sent.Acknowledged != next.Acknowledged ||
 		sent.Draining != next.Draining ||
-		sent.Resting != next.Resting ||
+		sent.ReduceOnly != next.ReduceOnly ||
 		next.Draining && sent.OpenIntent != next.OpenIntent
 }
 

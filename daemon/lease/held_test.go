@@ -600,8 +600,10 @@ func TestCommands(t *testing.T) {
 					defer crash(h)
 					go beat(ctx, h)
 					synctest.Wait()
-					const said = `{"acknowledge":"i-7","flatten":true}`
-					cl.edit(func(l *coordinationv1.Lease) { l.Annotations = map[string]string{v1alpha1.AnnotationCommands: said} })
+					const lastReason = `{"acknowledge":"i-7","flatten":true}`
+					cl.edit(func(l *coordinationv1.Lease) {
+						l.Annotations = map[string]string{v1alpha1.AnnotationCommands: lastReason}
+					})
 					want := v1alpha1.Commands{Acknowledge: "i-7", Flatten: true}
 					if watching {
 						synctest.Wait()
@@ -619,7 +621,7 @@ func TestCommands(t *testing.T) {
 					h.Publish(v1alpha1.Report{Phase: v1alpha1.PhaseRunning})
 					time.Sleep(12 * time.Second)
 					l := cl.current()
-					if l.Annotations[v1alpha1.AnnotationCommands] != said || l.Annotations[v1alpha1.AnnotationReport] == "" {
+					if l.Annotations[v1alpha1.AnnotationCommands] != lastReason || l.Annotations[v1alpha1.AnnotationReport] == "" {
 						t.Errorf("annotations %q", l.Annotations)
 					}
 

@@ -20,7 +20,7 @@ func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	}
 	last = h.stamp(last)
 	for {
-		err := h.giveBack(ctx, &last)
+		err := h.markReleased(ctx, &last)
 		if err == nil || errors.Is(err, ErrLost) {
 			return err
 		}
@@ -32,9 +32,9 @@ func (h *Held) Release(ctx context.Context, last v1alpha1.Report) error {
 	}
 }
 
-// giveBack writes the release mark and the final report. It rereads the Lease first, because a
+// markReleased writes the release mark and the final report. It rereads the Lease first, because a
 // write that timed out may still have been applied.
-func (h *Held) giveBack(ctx context.Context, last *v1alpha1.Report) error {
+func (h *Held) markReleased(ctx context.Context, last *v1alpha1.Report) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout(h.o.Duration))
 	defer cancel()
 	l, err := h.o.API.Get(ctx)
@@ -57,7 +57,7 @@ func (h *Held) giveBack(ctx context.Context, last *v1alpha1.Report) error {
 	}
 	h.latest = l
 	l = h.renewal(last, provenFrom(l))
-	h.me.giveBack(l, time.Now())
+	h.me.markReleased(l, time.Now())
 	_, err = h.o.API.Update(ctx, l)
 	return err
 }

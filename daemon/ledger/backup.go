@@ -15,7 +15,7 @@ import (
 // every byte of the copy before it returns. The copy cannot be appended to; Restore turns it into a
 // writable ledger.
 func Backup(dir, out string, progress Progress) (VerifyResult, error) {
-	for range lookTries {
+	for range listAttempts {
 		m := &meter{progress: progress}
 		err := copyFolder(dir, out, m)
 		if err == nil {
@@ -30,8 +30,8 @@ func Backup(dir, out string, progress Progress) (VerifyResult, error) {
 			return VerifyResult{}, err
 		}
 	}
-	return VerifyResult{}, fmt.Errorf("backup of %s: %w: the writer pruned segments in each of %d attempts; try again", dir, errMoving,
-		lookTries)
+	return VerifyResult{}, fmt.Errorf("backup of %s: %w: the writer pruned segments in each of %d attempts; try again", dir, errFolderChanged,
+		listAttempts)
 }
 
 func exists(path string) bool {

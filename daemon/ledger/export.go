@@ -25,7 +25,7 @@ type Exported struct {
 // out. Any client of such logs can read it. Export checks that the tiles lead to the checkpoint's
 // root. It needs no lock and may run concurrently with the writer.
 func Export(dir, out string, progress Progress) (Exported, error) {
-	for range lookTries {
+	for range listAttempts {
 		x, err := export(dir, out, &meter{progress: progress})
 		var gone *PrunedError
 		if !errors.As(err, &gone) {
@@ -37,7 +37,7 @@ func Export(dir, out string, progress Progress) (Exported, error) {
 			return Exported{}, err
 		}
 	}
-	return Exported{}, fmt.Errorf("export of %s: %w: the writer pruned segments in each of %d attempts; try again", dir, errMoving, lookTries)
+	return Exported{}, fmt.Errorf("export of %s: %w: the writer pruned segments in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
 }
 
 func export(dir, out string, progress *meter) (Exported, error) {

@@ -35,24 +35,24 @@ func (f *folder) sealedEnd() uint64 {
 	return f.entries[len(f.entries)-1].next()
 }
 
-// errMoving reports that a writer changed the folder while it was listed.
-var errMoving = errors.New("the folder changes while it is read")
+// errFolderChanged reports that a writer changed the folder while it was listed.
+var errFolderChanged = errors.New("the folder changes while it is read")
 
-// lookTries is how many times a reader retries after errMoving. Sealing takes milliseconds, once
+// listAttempts is how many times a reader retries after errFolderChanged. Sealing takes milliseconds, once
 // for each segment.
-const lookTries = 100
+const listAttempts = 100
 
 // openFolder reads the names in dir, the manifest and the checkpoint. Errors: *CorruptionError,
 // or those of the file system.
 func openFolder(dir string) (*folder, error) {
-	for try := range lookTries {
+	for try := range listAttempts {
 		f, err := tryFolder(dir)
-		if !errors.Is(err, errMoving) {
+		if !errors.Is(err, errFolderChanged) {
 			return f, err
 		}
 		time.Sleep(time.Duration(try/10) * time.Millisecond)
 	}
-	return nil, fmt.Errorf("%s: %w: the writer changed the folder in each of %d attempts; try again", dir, errMoving, lookTries)
+	return nil, fmt.Errorf("%s: %w: the writer changed the folder in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
 }
 
 func tryFolder(dir string) (*folder, error) {
@@ -83,7 +83,7 @@ func tryFolder(dir string) (*folder, error) {
 	if err != nil {
 		// The writer may have pruned a segment between the two reads.
 		if now, again := readOptional(dir, manifestName); again == nil && string(now) != string(manifest) {
-			return nil, errMoving
+			return nil, errFolderChanged
 		}
 		return nil, err
 	}
@@ -118,7 +118,7 @@ func (f *folder) list() (files, error) {
 	}
 	verifier, err := note.NewVerifier(f.public)
 	if err != nil {
-		return files{}, errMoving // the first manifest came with its key, after the key was read
+		return files{}, errFolderChanged // the first manifest came with its key, after the key was read
 	}
 	entries, err := parseManifest(now, verifier)
 	if err != nil {
@@ -126,7 +126,7 @@ func (f *folder) list() (files, error) {
 	}
 	for _, e := range entries[min(len(f.entries), len(entries)):] {
 		if e.Pruned {
-			return files{}, errMoving
+			return files{}, errFolderChanged
 		}
 		s := segment{name: segmentName(e.First), first: e.First, size: e.Bytes}
 		if at, there := slices.BinarySearchFunc(found.plain, s, func(a, b segment) int { return cmp.Compare(a.first, b.first) }); there {

@@ -31,7 +31,7 @@ type ShowFilter struct {
 // that in the table. It returns the error that Scan ends with, after it has written all records
 // before it.
 func Show(w io.Writer, dir string, filter ShowFilter) error {
-	s := shower{filter: filter, out: bufio.NewWriter(w)}
+	s := recordPrinter{filter: filter, out: bufio.NewWriter(w)}
 	s.header()
 	return errors.Join(s.all(dir, filter.From), s.out.Flush())
 }
@@ -39,7 +39,7 @@ func Show(w io.Writer, dir string, filter ShowFilter) error {
 // Follow does what Show does, and then writes new records until ctx is done. It polls for them at
 // the interval every.
 func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, every time.Duration) error {
-	s := shower{filter: filter, out: bufio.NewWriter(w), next: filter.From}
+	s := recordPrinter{filter: filter, out: bufio.NewWriter(w), next: filter.From}
 	s.header()
 	look := time.NewTicker(every)
 	defer look.Stop()
@@ -55,24 +55,24 @@ func Follow(ctx context.Context, w io.Writer, dir string, filter ShowFilter, eve
 	}
 }
 
-// shower writes the records that a filter selects.
-type shower struct {
+// recordPrinter writes the records that a filter selects.
+type recordPrinter struct {
 	filter ShowFilter
 	out    *bufio.Writer
 	shown  uint64
 	next   uint64 // the sequence number after the last record looked at
 }
 
-func (s *shower) header() {
+func (s *recordPrinter) header() {
 	if !s.filter.JSON {
 		fmt.Fprintf(s.out, "%8s  %-24s  %-8s  %5s  %8s  %-16s  %s\n", "SEQ", "TIME", "KIND", "EPOCH", "TICK", "LEAF", "BODY")
 	}
 }
 
-func (s *shower) full() bool { return s.filter.Limit > 0 && s.shown == s.filter.Limit }
+func (s *recordPrinter) full() bool { return s.filter.Limit > 0 && s.shown == s.filter.Limit }
 
 // all writes the records from sequence number from on, and skips pruned ones.
-func (s *shower) all(dir string, from uint64) error {
+func (s *recordPrinter) all(dir string, from uint64) error {
 	for {
 		err := s.some(dir, from)
 		var pruned *PrunedError
@@ -86,7 +86,7 @@ func (s *shower) all(dir string, from uint64) error {
 	}
 }
 
-func (s *shower) some(dir string, from uint64) error {
+func (s *recordPrinter) some(dir string, from uint64) error {
 	for r, err := range Scan(dir, from) {
 		if err != nil {
 			return err

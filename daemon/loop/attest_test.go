@@ -57,7 +57,7 @@ func (o *operator) accepts(r *rig, what string) {
 func (o *operator) refuses(r *rig, what, reason string) {
 	r.t.Helper()
 	before := o.known
-	if v := o.judge(r); v.Outcome != witness.Refused || v.Reason != reason || o.known != before {
+	if v := o.judge(r); v.Outcome != witness.Rejected || v.Reason != reason || o.known != before {
 		r.t.Fatalf("%s: expected a refusal, %s, found %s: %s", what, reason, v.Reason, v.Message())
 	}
 }

@@ -177,7 +177,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled", prices: []string{"100", "100", "100", "102"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 4 {
-					l.do = func(m *market, o venue.Order) venue.Answer {
+					l.do = func(m *market, o venue.Order) venue.OrderStatus {
 						a := m.Do(context.Background(), o)
 						a.Fills[0].Price = fixed.MustParse("99")
 						return a
@@ -203,7 +203,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "3 failure echo of a refused order: no entry while it is held", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
-					l.answers(venue.Answer{Result: core.Rejected, Reason: "no"})
+					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"})
 				}
 			},
 			story:  "03 buy kernel; outcome buy refused; 04 OrderRefused; 04 BeliefDiffers",
@@ -238,7 +238,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "4 a buy that is replayed: the venue knows the id", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
-					l.answers(venue.Answer{Result: core.Rejected, Reason: "duplicate", Replay: true})
+					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true})
 				}
 			},
 			story:  "03 buy kernel; outcome buy refused; 04 ReplayAlert; 04 OrderRefused; 04 BeliefDiffers",
@@ -274,7 +274,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "5 timeout of an order: it is asked for, never sent again, and blocks the next", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
-					l.answers(venue.Answer{Result: core.Ambiguous, Reason: "no reply"})
+					l.answers(venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"})
 					l.silent = true
 				}
 			},

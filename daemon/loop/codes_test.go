@@ -30,7 +30,7 @@ type lab struct {
 	// do answers an order instead of the market. account changes the balances. renew fails the dead
 	// man's switch. quotes changes what the sources say. All are nil for no fault. silent: the
 	// venue does not answer questions.
-	do      func(*market, venue.Order) venue.Answer
+	do      func(*market, venue.Order) venue.OrderStatus
 	account func(*core.Account)
 	renew   error
 	quotes  func([]guard.Quote)
@@ -46,21 +46,21 @@ type faulty struct {
 	lab *lab
 }
 
-func (f *faulty) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (f *faulty) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if f.lab.do != nil {
 		return f.lab.do(f.market, o)
 	}
 	return f.market.Do(ctx, o)
 }
 
-func (f *faulty) Query(ctx context.Context, o venue.Order) venue.Answer {
+func (f *faulty) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if f.lab.silent {
-		return venue.Answer{Result: core.Ambiguous, Reason: "no answer"}
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 	}
 	return f.market.Query(ctx, o)
 }
 
-func (f *faulty) Cancel(ctx context.Context, o venue.Order) venue.Answer { return f.Query(ctx, o) }
+func (f *faulty) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus { return f.Query(ctx, o) }
 
 func (f *faulty) Account(ctx context.Context) core.Account {
 	a := f.market.Account(ctx)
@@ -217,37 +217,37 @@ var faults = []fault{
 
 // orderFaults happen to the buy at the third tick.
 var orderFaults = []fault{
-	{name: "refused", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Rejected, Reason: "no"}) }},
-	{name: "too small for the venue", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Dust}) }},
+	{name: "refused", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
+	{name: "too small for the venue", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
 	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.Answer {
+		l.do = func(m *market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
-			return venue.Answer{Result: core.NotFound}
+			return venue.OrderStatus{Result: core.NotFound}
 		}
 		l.silent = true
 	}},
 	{name: "no reply, and it was executed", code: core.OrderAmbiguous, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.Answer {
+		l.do = func(m *market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
-			return venue.Answer{Result: core.Ambiguous, Reason: "no reply"}
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 		}
 		l.silent = true
 	}},
 	{name: "no reply, and it never came", code: core.OrderAmbiguous, inject: func(l *lab) {
-		l.answers(venue.Answer{Result: core.Ambiguous, Reason: "no reply"})
+		l.answers(venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"})
 		l.silent = true
 	}},
 	{name: "an answer that there is none of", code: core.OrderAmbiguous,
-		inject: func(l *lab) { l.answers(venue.Answer{Result: "maybe"}); l.silent = true }},
+		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: "maybe"}); l.silent = true }},
 	{name: "beyond its limit", code: core.SlippageExceeded, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.Answer {
+		l.do = func(m *market, o venue.Order) venue.OrderStatus {
 			a := m.Do(context.Background(), o)
 			a.Fills[0].Price = o.Limit + 1
 			return a
 		}
 	}},
 	{name: "twice of what was ordered", code: core.SettlementMismatch, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.Answer {
+		l.do = func(m *market, o venue.Order) venue.OrderStatus {
 			a := m.Do(context.Background(), o)
 			o.ID += "again"
 			a.Fills = append(a.Fills, m.Do(context.Background(), o).Fills...)
@@ -255,12 +255,14 @@ var orderFaults = []fault{
 		}
 	}},
 	{name: "an id that was used", code: core.ReplayAlert,
-		inject: func(l *lab) { l.answers(venue.Answer{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
-	{name: "cancelled", code: core.BeliefDiffers, inject: func(l *lab) { l.answers(venue.Answer{Result: core.Cancelled}) }},
+		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
+	{name: "cancelled", code: core.BeliefDiffers, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Cancelled}) }},
 }
 
 // answers lets the venue answer without doing anything.
-func (l *lab) answers(a venue.Answer) { l.do = func(*market, venue.Order) venue.Answer { return a } }
+func (l *lab) answers(a venue.OrderStatus) {
+	l.do = func(*market, venue.Order) venue.OrderStatus { return a }
+}
 
 func TestEveryCodeHasItsFault(t *testing.T) {
 	known := map[core.Code]bool{core.ShieldRefused: true, core.PositionGone: true} // in tests of their own
@@ -366,7 +368,7 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l := newLab(t)
 	l.must(l.ticks(3))
 	held, realized := l.loop.state.Position, l.loop.state.RealizedPnL
-	l.answers(venue.Answer{Result: core.Dust, Reason: "too small"})
+	l.answers(venue.OrderStatus{Result: core.Dust, Reason: "too small"})
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
 	}

@@ -44,7 +44,7 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	}
 	c := l.Leadership.Commands()
 	c.Flatten = c.Flatten || l.deleted
-	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.Rest, l.requests.incident
+	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)

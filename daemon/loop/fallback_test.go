@@ -163,12 +163,12 @@ func TestWhatAnExitsOutcomeAuthorisesLeavesOnce(t *testing.T) {
 // filledWhenCancelled does not answer a question, and fills an order at its cancellation.
 type filledWhenCancelled struct{ *market }
 
-func (filledWhenCancelled) Query(context.Context, venue.Order) venue.Answer {
-	return venue.Answer{Result: core.Ambiguous, Reason: "no answer"}
+func (filledWhenCancelled) Query(context.Context, venue.Order) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 }
 
-func (filledWhenCancelled) Cancel(_ context.Context, o venue.Order) venue.Answer {
-	return venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: o.Qty, Price: 100 * fixed.One}}}
+func (filledWhenCancelled) Cancel(_ context.Context, o venue.Order) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: o.Qty, Price: 100 * fixed.One}}}
 }
 
 func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
@@ -230,9 +230,9 @@ func (slowBalance) Account(ctx context.Context) core.Account {
 	return core.Account{Err: ctx.Err().Error()}
 }
 
-func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if err := ctx.Err(); err != nil {
-		return venue.Answer{Result: core.Rejected, Reason: err.Error()}
+		return venue.OrderStatus{Result: core.Rejected, Reason: err.Error()}
 	}
 	return v.Venue.Do(ctx, o)
 }

@@ -123,29 +123,29 @@ func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
 // dies ends the process when an order leaves.
 type dies struct{ venue.Venue }
 
-func (dies) Do(context.Context, venue.Order) venue.Answer { panic("killed") }
+func (dies) Do(context.Context, venue.Order) venue.OrderStatus { panic("killed") }
 
 // silent does not say what became of an order until a test allows it.
 type silent struct {
 	venue.Venue
 	tells  bool
 	orders int
-	last   venue.Answer
+	last   venue.OrderStatus
 }
 
-func (s *silent) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (s *silent) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	s.orders++
 	s.last = s.Venue.Do(ctx, o)
-	return venue.Answer{Result: core.Ambiguous, Reason: "no answer"}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 }
 
-func (s *silent) Query(context.Context, venue.Order) venue.Answer {
+func (s *silent) Query(context.Context, venue.Order) venue.OrderStatus {
 	if s.tells {
 		return s.last
 	}
-	return venue.Answer{Result: core.Ambiguous, Reason: "no answer"}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 }
-func (s *silent) Cancel(ctx context.Context, o venue.Order) venue.Answer { return s.Query(ctx, o) }
+func (s *silent) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus { return s.Query(ctx, o) }
 
 func TestAnAmbiguousOrderIsAskedForAndNeverSentAgain(t *testing.T) {
 	r := newRig(t)
@@ -247,10 +247,10 @@ func TestAReportSaysWhyASourceDoesNotCountWhileTheOthersSuffice(t *testing.T) {
 // TestADaemonThatRestsSaysSoAndBuysNothing: the operator replaces a pod only after that report.
 func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: v1alpha1.Commands{Rest: true}}
+	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: v1alpha1.Commands{ReduceOnly: true}}
 	r.leadership = f
 	r.must(r.begin())
-	if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.Resting || rep.Decision != "" {
+	if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly || rep.Decision != "" {
 		t.Errorf("before the first tick: expected a daemon that rests and has decided nothing, found %+v", rep)
 	}
 	r.must(r.ticks(10))
@@ -259,10 +259,10 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 		rep.FreshSources != "s0, s1, s2" || rep.Anomaly != nil {
 		t.Errorf("expected no position, and a decision that says why, found %+v", rep)
 	}
-	f.commands.Rest = false
+	f.commands.ReduceOnly = false
 	for range 10 {
 		r.must(r.ticks(1))
-		if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.Resting && rep.Position.Quantity != "0" {
+		if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly && rep.Position.Quantity != "0" {
 			return
 		}
 	}
@@ -280,14 +280,14 @@ func (v deaf) Account(context.Context) core.Account {
 	return core.Account{}
 }
 
-func (v deaf) Do(context.Context, venue.Order) venue.Answer {
+func (v deaf) Do(context.Context, venue.Order) venue.OrderStatus {
 	v.t.Error("an order left")
-	return venue.Answer{}
+	return venue.OrderStatus{}
 }
 
-func (v deaf) Query(context.Context, venue.Order) venue.Answer {
+func (v deaf) Query(context.Context, venue.Order) venue.OrderStatus {
 	v.t.Error("the venue was asked for an order")
-	return venue.Answer{}
+	return venue.OrderStatus{}
 }
 
 func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {

@@ -115,7 +115,7 @@ func (l *Loop) publish() {
 const reportedText = 256
 
 // Report returns the daemon's current status. Only a tick can buy, and every tick rereads the
-// commands, so a report with Resting set stays accurate until the operator withdraws the command.
+// commands, so a report with ReduceOnly set stays accurate until the operator withdraws the command.
 func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 	s := &l.state
 	r := v1alpha1.Report{
@@ -124,7 +124,7 @@ func (l *Loop) Report(phase v1alpha1.Phase) v1alpha1.Report {
 		Tick: int64(s.Tick), Healthy: l.last.healthy, OracleFresh: l.last.fresh,
 		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
 		Ledger:     LedgerHead(l.Ledger),
-		OpenIntent: s.Open != nil, Draining: l.flatten, Acknowledged: s.Released, Resting: l.Leadership.Commands().Rest,
+		OpenIntent: s.Open != nil, Draining: l.flatten, Acknowledged: s.Released, ReduceOnly: l.Leadership.Commands().ReduceOnly,
 	}
 	if l.last.record.Obs == nil { // no tick yet in this process
 		return r
@@ -169,7 +169,7 @@ func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
 
 func positionReport(s *core.State) v1alpha1.PositionReport {
 	p := v1alpha1.PositionReport{
-		Quantity: s.Position.Qty.String(), Realised: s.RealizedPnL.String(), Burned: s.Burned.String(), ExitOwed: s.Exit != "",
+		Quantity: s.Position.Qty.String(), RealizedPnL: s.RealizedPnL.String(), Burned: s.Burned.String(), ExitPending: s.Exit != "",
 	}
 	if s.Position.Qty > 0 {
 		p.Cost, p.EntryTick = s.Position.Cost.String(), int64(s.Position.EntryTick)

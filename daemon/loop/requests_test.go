@@ -29,15 +29,15 @@ func ordering(t *testing.T) (*rig, string) {
 	return r, data
 }
 
-func (r *rig) order(data string, o command.Request) *command.Given {
+func (r *rig) order(data string, o command.Request) *command.Submitted {
 	r.t.Helper()
-	g, err := command.Give(data, o)
+	g, err := command.Submit(data, o)
 	r.must(err)
 	return g
 }
 
 // answered returns what the daemon has answered so far.
-func (r *rig) answered(g *command.Given) command.Response {
+func (r *rig) answered(g *command.Submitted) command.Response {
 	r.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // it looks once
@@ -46,7 +46,7 @@ func (r *rig) answered(g *command.Given) command.Response {
 	return a
 }
 
-func (r *rig) unanswered(g *command.Given) {
+func (r *rig) unanswered(g *command.Submitted) {
 	r.t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()

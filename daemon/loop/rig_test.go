@@ -302,7 +302,7 @@ func (r *rig) withMarket(c paper.Config) *market {
 	return r.market
 }
 
-func (m *market) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (m *market) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	for _, before := range m.sent {
 		again := o.Reason == "the ledger failed" && before.Expires < m.now().UnixMilli() && m.Query(ctx, before).Result == core.NotFound
 		if before.ID == o.ID && !again {

@@ -125,9 +125,9 @@ type away struct {
 	until time.Time
 }
 
-func (a *away) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (a *away) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if time.Now().Before(a.until) {
-		return venue.Answer{Result: core.Rejected, Reason: "connection refused"}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "connection refused"}
 	}
 	return a.Venue.Do(ctx, o)
 }

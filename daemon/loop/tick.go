@@ -196,7 +196,7 @@ func (l *Loop) act(d *core.Decision, begun time.Duration) error {
 	l.Log.Info("action", "tick", l.state.Tick, "side", string(a.Side), "qty", a.Qty.String(), "limit", a.Limit.String(), "forced", a.Forced,
 		"why", a.Reason, "id", open.ID)
 	if why := l.tooLate(a, begun); why != "" {
-		return l.recordAnswer(open, venue.Answer{Result: core.Rejected, Reason: "not sent: " + why}, ordered)
+		return l.recordAnswer(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why}, ordered)
 	}
 	return l.recordAnswer(open, l.Venue.Do(ctx, venue.OrderOf(open)), ordered)
 }

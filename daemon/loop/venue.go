@@ -109,7 +109,7 @@ func (e *startupReconciliation) String() string {
 
 // venueReply collects the venue's responses during one poll.
 type venueReply struct {
-	fallback, open *venue.Answer // nil if not queried
+	fallback, open *venue.OrderStatus // nil if not queried
 	orders         []string
 	ordersErr      error
 	switchErr      error // of the dead man's switch
@@ -197,7 +197,7 @@ func (l *Loop) applyReply(r *venueReply) error {
 // applyFallbackAnswer records the status of a fallback exit that a previous process may have
 // submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
 // buy is open, because the exit sold that buy's fills.
-func (l *Loop) applyFallbackAnswer(a venue.Answer) error {
+func (l *Loop) applyFallbackAnswer(a venue.OrderStatus) error {
 	exit, open := l.state.Fallback, l.state.Open
 	if exit == nil || open != nil && open.Side == core.Buy {
 		return nil
@@ -256,7 +256,7 @@ const (
 // interpret normalizes a response about the open intent, and reports whether it has anything new to
 // record. "Not found" is final only after the order's expiry, because it may still be in flight. In
 // response to the submission itself, "not found" is Ambiguous and not a rejection.
-func (l *Loop) interpret(open *core.Intent, a venue.Answer, c call) (venue.Answer, bool) {
+func (l *Loop) interpret(open *core.Intent, a venue.OrderStatus, c call) (venue.OrderStatus, bool) {
 	a.Reason = l.redacted(a.Reason)
 	switch a.Result {
 	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
@@ -282,7 +282,7 @@ func (l *Loop) mayStillArrive(open *core.Intent) bool {
 }
 
 // recordAnswer records a response about the open intent, unless it has nothing new.
-func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
+func (l *Loop) recordAnswer(open *core.Intent, a venue.OrderStatus, c call) error {
 	a, changed := l.interpret(open, a, c)
 	if !changed {
 		return nil
@@ -298,7 +298,7 @@ func (l *Loop) recordAnswer(open *core.Intent, a venue.Answer, c call) error {
 
 // complete fills in an outcome from the venue's response, and returns the resulting state. If a
 // position remains, the outcome authorizes a fallback exit.
-func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.Answer) (core.State, error) {
+func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.OrderStatus) (core.State, error) {
 	if a.Result == core.Dust && (o.Side != core.Sell || o.Qty < l.state.Position.Qty) {
 		a.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
 	}
@@ -318,7 +318,7 @@ func (l *Loop) complete(out *core.Outcome, o venue.Order, a venue.Answer) (core.
 
 // record commits an outcome. The in-memory state is updated even if the commit fails, because the
 // fallback exit needs the current position.
-func (l *Loop) record(out *core.Outcome, o venue.Order, a venue.Answer) error {
+func (l *Loop) record(out *core.Outcome, o venue.Order, a venue.OrderStatus) error {
 	next, err := l.complete(out, o, a)
 	if err != nil {
 		return &HaltError{HaltOutcomeRefused, err}

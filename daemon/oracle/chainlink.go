@@ -45,11 +45,11 @@ func newChainlink(name string, c config.ChainlinkSource) (Source, error) {
 	return remote.New(s), nil
 }
 
-// Name implements remote.Asker.
+// Name implements remote.Fetcher.
 func (s *chainlink) Name() string { return s.name }
 
-// Ask implements remote.Asker.
-func (s *chainlink) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
+// Fetch implements remote.Fetcher.
+func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	began := time.Now()
 	round, decimals := evm.AskContract(s.feed, latestRoundData), evm.AskContract(s.feed, evm.Decimals)
 	head, failure := s.node.ask(ctx, round, decimals)
@@ -59,14 +59,14 @@ func (s *chainlink) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failur
 	}
 	d, err := decimals.Small()
 	if err != nil {
-		return q, unanswered(err)
+		return q, callFailure(err)
 	}
 	if known := s.decimals.Load(); known >= 0 && known != int64(d) {
 		return q, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a feed of %d decimals, found %d", known, d), Answered: true}
 	}
 	values, err := round.Values()
 	if err != nil {
-		return q, unanswered(err)
+		return q, callFailure(err)
 	}
 	if failure := judge(values[0], values[1], values[3], values[4], uint64(head.Time)); failure != nil {
 		return q, failure

@@ -45,11 +45,11 @@ func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
 	return s, nil
 }
 
-// Name implements remote.Asker.
+// Name implements remote.Fetcher.
 func (s *httpSource) Name() string { return s.name }
 
-// Ask implements remote.Asker.
-func (s *httpSource) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
+// Fetch implements remote.Fetcher.
+func (s *httpSource) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	url, header, err := s.secret.Request(s.url, s.headers)
 	if err != nil {
 		return Quote{Received: nowMS}, remote.Failed(remote.Credentials, err)
@@ -109,7 +109,7 @@ func decode(body []byte) (document any, err error) {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	if err := decoder.Decode(&document); err != nil {
-		return nil, wordedJSON(err)
+		return nil, describeJSONError(err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("expected one document, found more after byte %d", decoder.InputOffset())
@@ -117,8 +117,8 @@ func decode(body []byte) (document any, err error) {
 	return document, nil
 }
 
-// wordedJSON describes where a document is malformed without quoting it, as Go's own errors would.
-func wordedJSON(err error) error {
+// describeJSONError describes where a document is malformed without quoting it, as Go's own errors would.
+func describeJSONError(err error) error {
 	var syntax *json.SyntaxError
 	var kind *json.UnmarshalTypeError
 	switch {

@@ -32,7 +32,7 @@ func pollOnce(t *testing.T, ctx context.Context, c config.HTTPSource) Quote {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q, failure := s.Ask(ctx, 1_700_000_000_000)
+	q, failure := s.Fetch(ctx, 1_700_000_000_000)
 	q.Source = s.Name()
 	if failure != nil {
 		q.Err = failure.Error()

@@ -41,7 +41,7 @@ func (n *node) ask(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.
 	_ = n.client.Do(ctx, calls...) // each call has its own error
 	for _, c := range calls[:2] {
 		if c.Err != nil {
-			return nil, unanswered(c.Err)
+			return nil, callFailure(c.Err)
 		}
 	}
 	switch {
@@ -53,8 +53,8 @@ func (n *node) ask(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.
 	return head, nil
 }
 
-// unanswered converts a call's error to a failure.
-func unanswered(err error) *remote.Failure {
+// callFailure converts a call's error to a failure.
+func callFailure(err error) *remote.Failure {
 	var e *evm.Error
 	if !errors.As(err, &e) {
 		return remote.Failed(remote.Node, err)

@@ -56,11 +56,11 @@ func New(configured []config.Source) ([]Source, error) {
 func newSource(c config.Source, files map[string]*series.Series) (Source, error) {
 	switch {
 	case c.HTTP != nil:
-		asker, err := newHTTP(c.Name, *c.HTTP)
+		fetcher, err := newHTTP(c.Name, *c.HTTP)
 		if err != nil {
 			return nil, err
 		}
-		return remote.New(asker), nil
+		return remote.New(fetcher), nil
 	case c.Pyth != nil:
 		return newPyth(c.Name, *c.Pyth)
 	case c.Chainlink != nil:

@@ -59,11 +59,11 @@ func newPyth(name string, c config.PythSource) (Source, error) {
 	return remote.New(p), nil
 }
 
-// Name implements remote.Asker and remote.Listener.
+// Name implements remote.Fetcher and remote.Listener.
 func (p *pyth) Name() string { return p.name }
 
-// Ask implements remote.Asker.
-func (p *pyth) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
+// Fetch implements remote.Fetcher.
+func (p *pyth) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	header, failure := p.header()
 	if failure != nil {
 		return Quote{Received: nowMS}, failure
@@ -145,7 +145,7 @@ type update struct {
 func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	var u update
 	if err := json.Unmarshal(body, &u); err != nil {
-		return q, remote.Failed(remote.JSON, wordedJSON(err))
+		return q, remote.Failed(remote.JSON, describeJSONError(err))
 	}
 	if len(u.Parsed) != 1 {
 		return q, remote.Failed(remote.JSON, fmt.Errorf("expected one parsed price, found %d", len(u.Parsed)))

@@ -50,11 +50,11 @@ func newUniswapV2(name string, c config.UniswapV2Source) (Source, error) {
 	return remote.New(s), nil
 }
 
-// Name implements remote.Asker.
+// Name implements remote.Fetcher.
 func (s *uniswapV2) Name() string { return s.name }
 
-// Ask implements remote.Asker.
-func (s *uniswapV2) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
+// Fetch implements remote.Fetcher.
+func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	began := time.Now()
 	t, failure := s.learn(ctx)
 	if failure != nil {
@@ -68,7 +68,7 @@ func (s *uniswapV2) Ask(ctx context.Context, nowMS int64) (Quote, *remote.Failur
 	}
 	values, err := reserves.Values()
 	if err != nil {
-		return q, unanswered(err)
+		return q, callFailure(err)
 	}
 	base, quote := values[0], values[1]
 	if !t.baseFirst {
@@ -117,11 +117,11 @@ func (s *uniswapV2) learn(ctx context.Context) (*tokens, *remote.Failure) {
 	}
 	first, err := token0.Address()
 	if err != nil {
-		return nil, unanswered(err)
+		return nil, callFailure(err)
 	}
 	second, err := token1.Address()
 	if err != nil {
-		return nil, unanswered(err)
+		return nil, callFailure(err)
 	}
 	t := &tokens{baseFirst: first == s.base}
 	if !t.baseFirst {
@@ -139,7 +139,7 @@ func (s *uniswapV2) learn(ctx context.Context) (*tokens, *remote.Failure) {
 		t.quote, err = quote.Small()
 	}
 	if err != nil {
-		return nil, unanswered(err)
+		return nil, callFailure(err)
 	}
 	if t.base > evm.MaxDecimals || t.quote > evm.MaxDecimals {
 		return nil, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected tokens of at most %d decimals, found %d and %d",

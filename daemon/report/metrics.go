@@ -196,7 +196,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		set(haltedDesc, 0, "")
 		set(tickedDesc, float64(st.ticked.UnixMilli())/1000)
 	}
-	set(exitPendingDesc, bit(r.Position.ExitOwed))
+	set(exitPendingDesc, bit(r.Position.ExitPending))
 	set(tickDesc, float64(r.Tick))
 	set(healthDesc, bit(r.Healthy))
 	set(quarantineDesc, bit(r.Quarantine.Active))
@@ -214,7 +214,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		seconds(skewDesc, src.ClockAheadMillis, src.Name)
 	}
 	decimal(positionDesc, r.Position.Quantity)
-	decimal(realizedPnLDesc, r.Position.Realised)
+	decimal(realizedPnLDesc, r.Position.RealizedPnL)
 	decimal(equityDesc, st.Equity)
 	if r.Ledger != nil {
 		set(recordsDesc, float64(r.Ledger.Size))

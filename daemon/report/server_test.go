@@ -216,7 +216,7 @@ func TestMetricsGolden(t *testing.T) {
 	s := start(t)
 	s.SetFence(&fence{margin: 20 * time.Second})
 	n := running(5)
-	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", Realised: "-1.25"}
+	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25"}
 	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
 	n.Equity, n.DiskLow, n.Anomalies = "10000.5", true, []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{

@@ -19,12 +19,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// patience is how long a program may stay silent after a request before it is restarted. The first
+// silenceLimit is how long a program may stay silent after a request before it is restarted. The first
 // response can be slow: the program may have to load a model.
-const patience = time.Minute
+const silenceLimit = time.Minute
 
-// onItsWay is how long to wait for the right response after reading a wrong one.
-const onItsWay = 50 * time.Millisecond
+// resyncWait is how long to wait for the right response after reading a wrong one.
+const resyncWait = 50 * time.Millisecond
 
 // Program configures how an Exec runs its program.
 type Program struct {
@@ -104,7 +104,7 @@ func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 	}
 	p, err := parseLine(response, q.Tick)
 	// After a response to another request, the right one may still arrive.
-	for until = time.Now().Add(onItsWay); errors.Is(err, errOtherTick); {
+	for until = time.Now().Add(resyncWait); errors.Is(err, errOtherTick); {
 		if response, why = s.read(ctx, until); why != "" {
 			break
 		}
@@ -153,8 +153,8 @@ func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why stri
 		return line, ""
 	case errors.Is(err, errLate):
 		why = fmt.Sprintf("no answer within %v", s.Timeout)
-		if s.run.pendingTick != 0 && time.Since(s.run.since) >= patience {
-			s.stop(fmt.Sprintf("it has said nothing for %v", patience))
+		if s.run.pendingTick != 0 && time.Since(s.run.since) >= silenceLimit {
+			s.stop(fmt.Sprintf("it has said nothing for %v", silenceLimit))
 		}
 		return nil, why
 	case errors.Is(err, io.EOF):

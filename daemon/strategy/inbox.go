@@ -30,8 +30,8 @@ import (
 )
 
 const (
-	// mostWaiting is the maximum number of proposals queued for the next tick.
-	mostWaiting = 16
+	// maxQueued is the maximum number of proposals queued for the next tick.
+	maxQueued = 16
 	// maxPushed bounds the body of a pushed proposal, in bytes, and maxID its ID.
 	maxPushed, maxID = 16 << 10, 100
 	// sendTime is how long a sender may take for a request.
@@ -42,7 +42,7 @@ const (
 // tick never waits for a sender, only for the disk while a flat is being persisted.
 type Inbox struct {
 	token    credential.File
-	kept     string // the file of the last flat: see kept.go
+	kept     string // the file of the last flat: see saved_flat.go
 	interval time.Duration
 	listener net.Listener
 	server   *http.Server
@@ -155,7 +155,7 @@ func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ reply) {
-	switch ok, err := i.knows(r); {
+	switch ok, err := i.authorized(r); {
 	case err != nil:
 		i.log.Error(err, "a proposal was refused: the inbox has no token to compare with")
 		return http.StatusServiceUnavailable, reply{Error: "expected a readable strategy.inbox.token_file: see the daemon's log"}
@@ -182,8 +182,8 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 	return i.take(p)
 }
 
-// knows reports whether a request carries the token. The comparison is constant-time.
-func (i *Inbox) knows(r *http.Request) (bool, error) {
+// authorized reports whether a request carries the token. The comparison is constant-time.
+func (i *Inbox) authorized(r *http.Request) (bool, error) {
 	token, err := i.token.Expected()
 	if err != nil {
 		return false, err
@@ -209,8 +209,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	case slices.Contains(i.next.Seen, p.ID) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
 		answer.Message = "nothing more will happen: this id came before"
 		return http.StatusAccepted, answer
-	case len(i.waiting) >= mostWaiting && (leaves || p.Want != core.Flat):
-		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("expected at most %d proposals between two ticks, found more", mostWaiting)}
+	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):
+		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("expected at most %d proposals between two ticks, found more", maxQueued)}
 	}
 	a := arrived{p, time.Now()}
 	if p.Want == core.Flat && !leaves { // one flat is as good as several
@@ -219,13 +219,13 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 		}
 	}
 	i.waiting = append(i.waiting, a)
-	answer.Message = i.next.says(p.Want, leaves)
+	answer.Message = i.next.predict(p.Want, leaves)
 	return http.StatusAccepted, answer
 }
 
-// says returns what the next tick will do with a signal. leaves is true if a flat is already
+// predict returns what the next tick will do with a signal. leaves is true if a flat is already
 // queued.
-func (n *Next) says(want core.Want, leaves bool) string {
+func (n *Next) predict(want core.Want, leaves bool) string {
 	switch {
 	case want == core.Keep:
 		return fmt.Sprintf("tick %d takes note that there is no wish", n.Tick)

@@ -7,8 +7,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Answer is the status of an order or a burn, as the venue reports it.
-type Answer struct {
+// OrderStatus is the status of an order or a burn, as the venue reports it.
+type OrderStatus struct {
 	Result core.Result
 	// Fills are the fills not reported before.
 	Fills []core.Fill
@@ -48,7 +48,7 @@ type ResendTokens interface {
 	// Next returns the token of the order after o, given o's status. It makes no request. A
 	// fallback exit carries this token: when the exit is submitted, there may be no time to get
 	// another.
-	Next(o Order, a Answer) string
+	Next(o Order, s OrderStatus) string
 }
 
 // OrderLister is a venue that can list the orders of the account. It is queried after a torn tail
@@ -76,13 +76,13 @@ type Venue interface {
 	// Do submits the action under our client order ID. It returns Ambiguous if the deadline passes
 	// and the order may have been submitted, and Dust for a sell below the venue's minimum size. Do
 	// is idempotent: for an ID that this process has already submitted, it behaves like Query.
-	Do(ctx context.Context, o Order) Answer
+	Do(ctx context.Context, o Order) OrderStatus
 	// Query returns the status of an order that this or an earlier process submitted, with the
 	// fills beyond Order.Booked. NotFound means that the venue has no such order now. An order in
 	// flight may still arrive, so the loop treats NotFound as final only after the order's expiry.
 	// A fallback exit is looked up by ID and ResendToken, because its submission and expiry times
 	// are unknown.
-	Query(ctx context.Context, o Order) Answer
+	Query(ctx context.Context, o Order) OrderStatus
 	// Cancel cancels a live order and returns its status.
-	Cancel(ctx context.Context, o Order) Answer
+	Cancel(ctx context.Context, o Order) OrderStatus
 }

@@ -147,7 +147,7 @@ func (s *scene) take(ctx context.Context, b *browser.Browser, ran, dir, out stri
 
 	last := uint64(0)
 	if s.until != nil {
-		t, err := play(ran, p.Beside(led), s.until)
+		t, err := play(ran, p.Wrap(led), s.until)
 		if err != nil {
 			return err
 		}

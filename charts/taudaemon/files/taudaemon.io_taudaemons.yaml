@@ -48,8 +48,8 @@ spec:
       name: Ready
       priority: 1
       type: string
-    - jsonPath: .status.position.realised
-      name: Realised
+    - jsonPath: .status.position.realizedPnL
+      name: PnL
       priority: 1
       type: string
     - jsonPath: .status.daemon.epoch
@@ -3433,8 +3433,8 @@ spec:
                     description: 'entryTick: the tick of the buy.'
                     format: int64
                     type: integer
-                  exitOwed:
-                    description: 'exitOwed: an exit is pending. The sell is retried
+                  exitPending:
+                    description: 'exitPending: an exit is pending. The sell is retried
                       at every tick until the position is flat.'
                     type: boolean
                   quantity:
@@ -3481,9 +3481,9 @@ spec:
                 - release
                 - sinceTick
                 type: object
-              refusedHead:
+              rejectedHead:
                 description: |-
-                  refusedHead is a reported head that failed verification. It stays until a daemon that started
+                  rejectedHead is a reported head that failed verification. It stays until a daemon that started
                   later reports a head that passes.
                 properties:
                   epoch:

@@ -105,7 +105,7 @@ func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []strin
 		td, position := &agents[i], position(&agents[i])
 		cells := map[string]string{
 			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": string(td.Status.Mode), "STATE": string(td.Status.State),
-			"HOLDS": position.Quantity, "PROFIT": position.Realised, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
+			"HOLDS": position.Quantity, "PROFIT": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
 		}
 		row := make([]string, len(columns))
 		for j, column := range columns {

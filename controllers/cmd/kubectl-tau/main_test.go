@@ -34,7 +34,7 @@ func quarantined() *v1alpha1.TauDaemon {
 	td.Status = v1alpha1.TauDaemonStatus{
 		ObservedGeneration: 7, State: v1alpha1.StateQuarantined, Mode: v1alpha1.ModeLive, Tick: 4711,
 		Decision: "tick 4711: the strategy wanted long; nothing was bought: quarantined",
-		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, Realised: "3.1", Burned: "0"},
+		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, RealizedPnL: "3.1", Burned: "0"},
 		Quarantine: &v1alpha1.QuarantineStatus{Incident: "q4709", Reason: "RiskHalted", Release: v1alpha1.ReleaseManual,
 			SinceTick: 4709},
 		Ledger: &v1alpha1.LedgerReport{Size: 9423, Head: "11a275302db9a0f1"},
@@ -312,7 +312,7 @@ func TestAReportHidesKeysThatStandInTheResource(t *testing.T) {
 		Headers: map[string]v1alpha1.HeaderValue{"Authorization": "Bearer secret-3"}}}}
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: "KEY", Value: "secret-4"}}}}}}
 	const expected = "--key=HIDDEN KEY=HIDDEN WINDOW=50 Bearer HIDDEN HIDDEN"
-	if found := hider(td, pod).Replace("--key=secret-1 KEY=secret-1-longer WINDOW=50 Bearer secret-3 secret-4"); found != expected {
+	if found := redactor(td, pod).Replace("--key=secret-1 KEY=secret-1-longer WINDOW=50 Bearer secret-3 secret-4"); found != expected {
 		t.Errorf("expected %q, found %q", expected, found)
 	}
 }

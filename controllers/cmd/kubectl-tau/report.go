@@ -66,7 +66,7 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 	}
 	pod := &corev1.Pod{}
 	noPod := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.PodName(name)}, pod)
-	hide := hider(td, pod)
+	hide := redactor(td, pod)
 	packed := gzip.NewWriter(out)
 	archive := tar.NewWriter(packed)
 	add := func(file string, content []byte, problem error) {
@@ -119,9 +119,9 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 // folds it.
 var keyLike = regexp.MustCompile(`[\w+/.~-]{8,}`)
 
-// hider redacts credentials that a user may have put into the resource itself: the long words in
+// redactor redacts credentials that a user may have put into the resource itself: the long words in
 // environment variables, arguments and headers. The pod may still have those of an earlier spec.
-func hider(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
+func redactor(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 	var texts []string
 	env := td.Spec.Pod.Env
 	if s := td.Spec.Strategy; s != nil && s.Container != nil {

@@ -39,7 +39,7 @@ var requests = []request{
 		use: "flatten", short: "Sell the position now, and stay stopped until resume",
 		annotation: stop(v1alpha1.StopFlatten),
 		done:       stopped,
-		failed:     unsold,
+		failed:     checkFlat,
 		meaning:    "it holds nothing and is stopped, until kubectl tau resume",
 	},
 	{
@@ -100,8 +100,8 @@ func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error)
 
 func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
 
-// unsold returns an error unless a stopped agent is known to be flat.
-func unsold(td *v1alpha1.TauDaemon) error {
+// checkFlat returns an error unless a stopped agent is known to be flat.
+func checkFlat(td *v1alpha1.TauDaemon) error {
 	quantity := position(td).Quantity
 	if quantity == "0" {
 		return nil

@@ -129,11 +129,11 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	default:
 		p.printf("  holds          %s since tick %d, which cost %s\n", position.Quantity, position.EntryTick, orNone(position.Cost))
 	}
-	if position.ExitOwed {
+	if position.ExitPending {
 		p.printf("  is selling     an exit is tried at every tick until nothing is held\n")
 	}
-	if position.Realised != "" {
-		p.printf("  profit so far  %s, after all costs; burned %s\n", position.Realised, orNone(position.Burned))
+	if position.RealizedPnL != "" {
+		p.printf("  profit so far  %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
 	}
 	if q := s.Quarantine; q != nil {
 		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, core.Code(q.Reason).Meaning(), q.Reason)
@@ -145,7 +145,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	if l := s.Ledger; l != nil {
 		p.printf("  ledger         %d records, head %.12s, witnessed by the operator\n", l.Size, l.Head)
 	}
-	if r := s.RefusedHead; r != nil {
+	if r := s.RejectedHead; r != nil {
 		p.printf("  ledger refused %s: expected %s, found %s\n", r.Reason, r.Expected, r.Found)
 	}
 	if d := s.Daemon; d != nil {

@@ -50,7 +50,7 @@ type Scene struct {
 	// sale.
 	reported, FlattenSince time.Time
 	Taken, Leaving         []string
-	ImageRefused           string
+	DisallowedImage        string
 	// Image is the operator's default daemon image. NewOperator: the user did not edit the spec.
 	Image       string
 	NewOperator bool
@@ -99,7 +99,7 @@ var Specs = map[string]string{"v35_integrated.tau": "# kernel\n"}
 func (s *Scene) Observed() *plan.Observed {
 	s.t.Helper()
 	o := &plan.Observed{TauDaemon: s.TD, Now: s.Now, Stop: plan.StopOf(s.TD), Claim: s.Claim, Taken: s.Taken, Leaving: s.Leaving,
-		ImageRefused: s.ImageRefused, NoSlot: s.NoSlot}
+		DisallowedImage: s.DisallowedImage, NoSlot: s.NoSlot}
 	o.Wanted, o.WantedErr = desired.Render(s.TD, desired.Settings{Image: s.Image}, Specs)
 	old := s.TD.DeepCopy()
 	old.Spec = *s.Running

@@ -112,11 +112,11 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 
 func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing.T) {
 	for before, want := range map[string]string{
-		`{"epoch":9,"phase":"Running","position":{"quantity":"0"}}`:                "",
-		`{"epoch":9,"phase":"Running","position":{"quantity":"2"}}`:                "2",
-		`{"epoch":9,"phase":"Running","resting":true,"position":{"quantity":"0"}}`: "0",
-		`{"epoch":9,"phase":"Stopped","position":{"quantity":"0"}}`:                "0",
-		`{"epoch":8,"phase":"Stopped","position":{"quantity":"0"}}`:                "",
+		`{"epoch":9,"phase":"Running","position":{"quantity":"0"}}`:                   "",
+		`{"epoch":9,"phase":"Running","position":{"quantity":"2"}}`:                   "2",
+		`{"epoch":9,"phase":"Running","reduceOnly":true,"position":{"quantity":"0"}}`: "0",
+		`{"epoch":9,"phase":"Stopped","position":{"quantity":"0"}}`:                   "0",
+		`{"epoch":8,"phase":"Stopped","position":{"quantity":"0"}}`:                   "",
 	} {
 		lease := newLease(nil)
 		lease.lease.Spec.LeaseTransitions = new(int32(9))

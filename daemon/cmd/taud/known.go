@@ -89,7 +89,7 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 // or a later one.
 func mayHaveBought(l *coordinationv1.Lease, r *v1alpha1.Report) bool {
 	later := l.Spec.LeaseTransitions != nil && int64(*l.Spec.LeaseTransitions) > r.Epoch
-	return later || r.Phase == v1alpha1.PhaseRunning && !r.Resting && !r.Draining
+	return later || r.Phase == v1alpha1.PhaseRunning && !r.ReduceOnly && !r.Draining
 }
 
 // head returns the highest externally known ledger head, and its origin. That is the head that the

@@ -327,7 +327,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.strategy = newStrategy(c, c.Strategy.Timeout, d.log)
 	parts := loop.Parts{
-		Config: c, Specs: d.specs, Ledger: d.page.Beside(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
+		Config: c, Specs: d.specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Redact: d.clean,
 		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {

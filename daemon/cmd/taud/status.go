@@ -90,7 +90,7 @@ func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
 			"of its own", c.Report.Listen)}
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
-	p.line("position %s; realised %s, burned %s", r.Position.Quantity, r.Position.Realised, r.Position.Burned)
+	p.line("position %s; realised %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
 	if q := &r.Quarantine; q.Active {
 		ends := fmt.Sprintf("it ends after %d clean ticks, and %d were clean", c.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {

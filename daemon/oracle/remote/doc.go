@@ -1,7 +1,7 @@
 // Package remote polls price sources over the network. It provides an HTTP client, retries and a
 // circuit breaker. Its errors never contain a URL, because a URL may hold credentials.
 //
-// An [Asker] makes a single request. It returns a quote or a [Failure]. [New] wraps it in a source
+// A [Fetcher] makes a single request. It returns a quote or a [Failure]. [New] wraps it in a source
 // with these rules:
 //
 //   - Transient failures, such as a broken connection or a server error, are retried within the

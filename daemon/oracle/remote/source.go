@@ -27,20 +27,20 @@ const (
 	jitter     = 0.5 // the random part of a backoff delay
 )
 
-// Asker makes a single request to a source.
-type Asker interface {
+// Fetcher makes a single request to a source.
+type Fetcher interface {
 	// Name returns the configured name.
 	Name() string
-	// Ask makes one request and returns by the deadline of ctx. nowMS is the current time in Unix
+	// Fetch makes one request and returns by the deadline of ctx. nowMS is the current time in Unix
 	// milliseconds. After a failure, the quote still holds what is known: the request time, the
 	// response time, and the server's clock.
-	Ask(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
+	Fetch(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
 }
 
-// Source adds retries, a circuit breaker and Retry-After handling to an Asker. It is safe for
+// Source adds retries, a circuit breaker and Retry-After handling to a Fetcher. It is safe for
 // concurrent use.
 type Source struct {
-	asker   Asker
+	fetcher Fetcher
 	breaker *gobreaker.CircuitBreaker[guard.Quote]
 	jitter  float64
 
@@ -50,8 +50,8 @@ type Source struct {
 }
 
 // New returns a source that uses a.
-func New(a Asker) *Source {
-	return &Source{asker: a, jitter: jitter, breaker: gobreaker.NewCircuitBreaker[guard.Quote](gobreaker.Settings{
+func New(a Fetcher) *Source {
+	return &Source{fetcher: a, jitter: jitter, breaker: gobreaker.NewCircuitBreaker[guard.Quote](gobreaker.Settings{
 		Name:        a.Name(),
 		MaxRequests: 1,
 		Timeout:     OpenFor,
@@ -63,8 +63,8 @@ func New(a Asker) *Source {
 	})}
 }
 
-// Name returns the name of the Asker.
-func (s *Source) Name() string { return s.asker.Name() }
+// Name returns the name of the Fetcher.
+func (s *Source) Name() string { return s.fetcher.Name() }
 
 // Poll fetches a quote, or returns immediately with the reason if requests are suspended.
 func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
@@ -99,7 +99,7 @@ func (s *Source) try(ctx context.Context, began time.Time, nowMS int64) (guard.Q
 	var q guard.Quote
 	var failure *Failure
 	ask := func() (struct{}, error) {
-		q, failure = s.asker.Ask(ctx, nowMS+time.Since(began).Milliseconds())
+		q, failure = s.fetcher.Fetch(ctx, nowMS+time.Since(began).Milliseconds())
 		switch {
 		case failure == nil:
 			return struct{}{}, nil

@@ -25,7 +25,7 @@ type line struct {
 
 func (s *script) Name() string { return "kraken" }
 
-func (s *script) Ask(ctx context.Context, nowMS int64) (guard.Quote, *Failure) {
+func (s *script) Fetch(ctx context.Context, nowMS int64) (guard.Quote, *Failure) {
 	if s.began.IsZero() {
 		s.began = time.Now()
 	}
@@ -54,7 +54,7 @@ var (
 )
 
 // exact returns a source whose pauses are not random.
-func exact(a Asker) *Source {
+func exact(a Fetcher) *Source {
 	s := New(a)
 	s.jitter = 0
 	return s
@@ -223,5 +223,5 @@ func TestABugInAnAskerIsCountedAndHandedOn(t *testing.T) {
 
 type bug struct{}
 
-func (bug) Name() string                                       { return "bug" }
-func (bug) Ask(context.Context, int64) (guard.Quote, *Failure) { panic("a bug") }
+func (bug) Name() string                                         { return "bug" }
+func (bug) Fetch(context.Context, int64) (guard.Quote, *Failure) { panic("a bug") }

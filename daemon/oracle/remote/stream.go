@@ -102,7 +102,7 @@ func (s *Stream) listen(ctx context.Context) {
 	for ctx.Err() == nil {
 		f := s.once(ctx, func(q guard.Quote, f *Failure) {
 			pauses.Reset()
-			s.say(q, f, true)
+			s.setQuote(q, f, true)
 		})
 		s.lost(f)
 		pause := pauses.NextBackOff()
@@ -122,14 +122,14 @@ func (s *Stream) once(ctx context.Context, onQuote func(guard.Quote, *Failure)) 
 	defer func() {
 		if p := recover(); p != nil {
 			f = &Failure{Code: Internal, Detail: "the source panicked"}
-			s.say(guard.Quote{}, f, false)
+			s.setQuote(guard.Quote{}, f, false)
 		}
 	}()
 	return s.listener.Listen(ctx, onQuote)
 }
 
-// say sets the quote that Poll returns.
-func (s *Stream) say(q guard.Quote, f *Failure, received bool) {
+// setQuote sets the quote that Poll returns.
+func (s *Stream) setQuote(q guard.Quote, f *Failure, received bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.quote, s.failure, s.arrived, s.received = q, f, time.Now(), received
@@ -153,5 +153,5 @@ func (s *Stream) lost(f *Failure) {
 	if f == nil {
 		f = &Failure{Code: Connect, Detail: "the server ended the stream before anything came"}
 	}
-	s.say(guard.Quote{}, f, false)
+	s.setQuote(guard.Quote{}, f, false)
 }

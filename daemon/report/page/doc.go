@@ -6,7 +6,7 @@
 //	server.Handle("GET /{$}", p.Document())
 //	server.Handle("GET /events", p.Events())
 //	go p.Run(ctx)
-//	ledger := p.Beside(ledger)  // the loop commits to this one
+//	ledger := p.Wrap(ledger)  // the loop commits to this one
 //
 // # Guarantees
 //

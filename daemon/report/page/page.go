@@ -24,15 +24,15 @@ const (
 	// waitingRecords is the capacity of the page's queue. Records beyond them are read from the
 	// ledger later.
 	waitingRecords = 256
-	// mostSayings is how many proposals, denials and fills are kept.
-	mostSayings = 24
+	// maxActivities is how many proposals, denials and fills are kept.
+	maxActivities = 24
 )
 
 // Options configure New.
 type Options struct {
 	// Name is the agent's name.
 	Name string
-	// LedgerDir is the ledger's folder. It is needed only with Beside.
+	// LedgerDir is the ledger's folder. It is needed only with Wrap.
 	LedgerDir string
 	// Status returns the HTTP server's current status.
 	Status func() report.Status
@@ -46,11 +46,11 @@ type Page struct {
 
 	mu sync.Mutex
 	// next is the sequence number of the first record that was not shown yet.
-	next    uint64
-	last    *core.Tick
-	latest  *picture.Picture
-	whole   *picture.Picture
-	sayings []saying // the newest first
+	next       uint64
+	last       *core.Tick
+	latest     *picture.Picture
+	whole      *picture.Picture
+	activities []activity // the newest first
 
 	made [2]struct { // the contents of latest and whole, as JSON
 		sync.Mutex
@@ -82,10 +82,10 @@ type Ledger struct {
 	page *Page
 }
 
-// Beside wraps l so that the page sees each committed record. The page first reads the last records
+// Wrap wraps l so that the page sees each committed record. The page first reads the last records
 // that l has.
-func (p *Page) Beside(l *ledger.Ledger) *Ledger {
-	p.hand(record{seq: l.Head().Size})
+func (p *Page) Wrap(l *ledger.Ledger) *Ledger {
+	p.enqueue(record{seq: l.Head().Size})
 	return &Ledger{l, p}
 }
 
@@ -93,13 +93,13 @@ func (p *Page) Beside(l *ledger.Ledger) *Ledger {
 func (l *Ledger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
 	r, err := l.Ledger.Commit(kind, ms, epoch, body)
 	if err == nil {
-		l.page.hand(record{r.Seq, kind, ms, append([]byte(nil), body...)})
+		l.page.enqueue(record{r.Seq, kind, ms, append([]byte(nil), body...)})
 	}
 	return r, err
 }
 
-// hand gives a record to Run. If Run is far behind, it will find the record in the ledger.
-func (p *Page) hand(r record) {
+// enqueue gives a record to Run. If Run is far behind, it will find the record in the ledger.
+func (p *Page) enqueue(r record) {
 	select {
 	case p.records <- r:
 	default:
@@ -191,7 +191,7 @@ func (p *Page) tick(t *core.Tick) {
 	case t.Denied != "" || t.Exit != "":
 		kind = "refused"
 	}
-	p.say(saying{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})
+	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})
 }
 
 func (p *Page) outcome(o *core.Outcome) {
@@ -215,5 +215,5 @@ func (p *Page) outcome(o *core.Outcome) {
 		p.latest.Mark(o.Side, 0, 0, "")
 		p.whole.Mark(o.Side, 0, 0, "")
 	}
-	p.say(saying{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: text})
+	p.addActivity(activity{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: text})
 }

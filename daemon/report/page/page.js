@@ -19,7 +19,7 @@
     e.replaceChildren(...all.map(row));
     e.closest("section")?.toggleAttribute("hidden", !all.length);
   });
-  const state = (mood, text) => change("state", [mood, text], e => { e.className = mood; e.textContent = text; });
+  const state = (level, text) => change("state", [level, text], e => { e.className = level; e.textContent = text; });
   const fact = f => {
     const value = make("dd", f.value);
     if (f.small) value.append(make("small", f.small));
@@ -32,13 +32,13 @@
     documentID = now.document;
     document.title = `${now.name}: ${now.state}`;
     change("name", now.name, (e, name) => { e.textContent = name; });
-    state(now.mood, now.state);
+    state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
     list("cards", now.cards, fact);
     list("ledger", now.ledger, fact);
     list("guards", now.guards, check);
     list("sources", now.sources, check);
-    list("sayings", now.sayings, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
+    list("activities", now.activities, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
     at("empty").hidden = Boolean(now.picture.times);
     at("charts").className = now.picture.times ? "" : "empty";
     pictures.show(now.picture);

@@ -58,7 +58,7 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	ctx, cancel := context.WithCancel(context.Background())
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(ctx) }()
-	a := &agent{t: t, server: server, page: p, ledger: p.Beside(led)}
+	a := &agent{t: t, server: server, page: p, ledger: p.Wrap(led)}
 	if reading {
 		a.read(ctx)
 	}
@@ -146,14 +146,14 @@ func (a *agent) trade() {
 
 // contents is what a browser gets.
 type contents struct {
-	Document, Name, Mood, State, Why string
-	Cards, Ledger                    []struct{ Name, Value, Small string }
-	Guards, Sources                  []struct {
+	Document, Name, Level, State, Why string
+	Cards, Ledger                     []struct{ Name, Value, Small string }
+	Guards, Sources                   []struct {
 		Name string
 		OK   bool
 		Text string
 	}
-	Sayings []struct {
+	Activities []struct {
 		From, To   uint64
 		Kind, Text string
 	}
@@ -215,9 +215,9 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, at(8))
 		before[i] = c
-		if c.Name != "sp500, paper" || c.Mood != "good" || c.State != "Trading: it holds 1" ||
+		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading: it holds 1" ||
 			c.Why != a.why[7] {
-			t.Errorf("found %q, %q, %q, %q", c.Name, c.Mood, c.State, c.Why)
+			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
 		}
 		p := c.Picture
 		if !reflect.DeepEqual(p.Price.Low, []float64{100, 101, 102, 103, 104, 105, 106, 107}) || p.First != 1 {
@@ -230,7 +230,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantines)
 		}
 		var said []string
-		for _, s := range c.Sayings {
+		for _, s := range c.Activities {
 			said = append(said, fmt.Sprintf("%d-%d %s: %s", s.From, s.To, s.Kind, s.Text))
 		}
 		want := []string{
@@ -253,7 +253,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	a = start(t, dir, true)
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, func(c *contents) bool { return c.Picture.Last == 8 })
-		if !reflect.DeepEqual(c.Picture, before[i].Picture) || !reflect.DeepEqual(c.Sayings, before[i].Sayings) || c.Why != before[i].Why {
+		if !reflect.DeepEqual(c.Picture, before[i].Picture) || !reflect.DeepEqual(c.Activities, before[i].Activities) || c.Why != before[i].Why {
 			t.Errorf("%s after a restart: expected\n%+v\nfound\n%+v", path, before[i], c)
 		}
 	}
@@ -266,7 +266,7 @@ func TestAQuarantineIsSaidInWords(t *testing.T) {
 		t.Quarantine = core.Quarantine{Active: true, Incident: "q1", Reason: core.OracleStale, Since: 1, Manual: true}
 		t.Facts.Fresh.OK, t.Facts.Fresh.Reason = false, "too old"
 	})
-	c := a.until("/events", func(c *contents) bool { return c.Mood == "warn" && len(c.Guards) > 0 })
+	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) > 0 })
 	const want = "In quarantine since tick 1, because too few price sources agree: it buys nothing until a person releases incident q1"
 	if c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
@@ -317,11 +317,11 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 func TestAStartAndAHaltSayWhy(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.server.Waiting("opening the ledger")
-	if c := a.until("/events", func(*contents) bool { return true }); c.Mood != "wait" || c.State != "Starting: opening the ledger" {
+	if c := a.until("/events", func(*contents) bool { return true }); c.Level != "wait" || c.State != "Starting: opening the ledger" {
 		t.Errorf("found %q", c.State)
 	}
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Message: "record 7 is damaged"}})
-	a.until("/events", func(c *contents) bool { return c.Mood == "bad" && strings.Contains(c.State, "record 7 is damaged") })
+	a.until("/events", func(c *contents) bool { return c.Level == "bad" && strings.Contains(c.State, "record 7 is damaged") })
 }
 
 // TestThePageIsNeverWaitedFor commits while nobody takes up records, and while readers do not read.

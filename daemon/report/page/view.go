@@ -20,16 +20,16 @@ type contents struct {
 	// Document identifies the page's own text: a browser loads it again after an upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
-	// Mood classifies the state: good, warn, bad or wait.
-	Mood    string           `json:"mood"`
-	State   string           `json:"state"`
-	Why     string           `json:"why"`
-	Cards   []fact           `json:"cards"`
-	Guards  []judgement      `json:"guards"`
-	Sources []judgement      `json:"sources"`
-	Sayings []saying         `json:"sayings"`
-	Ledger  []fact           `json:"ledger"`
-	Picture *picture.Picture `json:"picture"`
+	// Level classifies the state: good, warn, bad or wait.
+	Level      string           `json:"level"`
+	State      string           `json:"state"`
+	Why        string           `json:"why"`
+	Cards      []fact           `json:"cards"`
+	Guards     []check          `json:"guards"`
+	Sources    []check          `json:"sources"`
+	Activities []activity       `json:"activities"`
+	Ledger     []fact           `json:"ledger"`
+	Picture    *picture.Picture `json:"picture"`
 }
 
 type fact struct {
@@ -38,15 +38,15 @@ type fact struct {
 	Small string `json:"small,omitempty"`
 }
 
-// judgement is a guard's verdict on a buy, or whether a source's price is usable.
-type judgement struct {
+// check is a guard's verdict on a buy, or whether a source's price is usable.
+type check struct {
 	Name string `json:"name"`
 	OK   bool   `json:"ok"`
 	Text string `json:"text"`
 }
 
-// saying is a signal and its outcome, over consecutive ticks with the same message.
-type saying struct {
+// activity is a signal and its outcome, over consecutive ticks with the same message.
+type activity struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
 	// Kind is idle, refused, an order's side, or the venue's result.
@@ -54,17 +54,17 @@ type saying struct {
 	Text string `json:"text"`
 }
 
-// say adds a saying. If the last one differs only in its numbers, it is extended.
-func (p *Page) say(s saying) {
+// addActivity adds an activity. If the last one differs only in its numbers, it is extended.
+func (p *Page) addActivity(s activity) {
 	s.Text = plain(s.Text)
-	if len(p.sayings) > 0 && p.sayings[0].Kind == s.Kind && wording(p.sayings[0].Text) == wording(s.Text) {
-		p.sayings[0].To, p.sayings[0].Text = s.To, s.Text
+	if len(p.activities) > 0 && p.activities[0].Kind == s.Kind && wording(p.activities[0].Text) == wording(s.Text) {
+		p.activities[0].To, p.activities[0].Text = s.To, s.Text
 		return
 	}
-	if len(p.sayings) == mostSayings {
-		p.sayings = p.sayings[:mostSayings-1]
+	if len(p.activities) == maxActivities {
+		p.activities = p.activities[:maxActivities-1]
 	}
-	p.sayings = append([]saying{s}, p.sayings...)
+	p.activities = append([]activity{s}, p.activities...)
 }
 
 // why returns a tick's signal and its outcome, without the tick's number.
@@ -126,8 +126,8 @@ func (p *Page) text(whole bool) ([]byte, error) {
 }
 
 func (p *Page) contents(s *report.Status) *contents {
-	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Sayings: p.sayings, Ledger: ledgerFacts(s)}
-	c.Mood, c.State = state(s)
+	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Ledger: ledgerFacts(s)}
+	c.Level, c.State = state(s)
 	if t := p.last; t != nil {
 		c.Why = plain(why(t))
 		c.Guards = guards(t)
@@ -137,7 +137,7 @@ func (p *Page) contents(s *report.Status) *contents {
 }
 
 // state returns in one sentence what the agent does.
-func state(s *report.Status) (mood, text string) {
+func state(s *report.Status) (level, text string) {
 	r := s.Report
 	switch {
 	case r == nil:
@@ -155,7 +155,7 @@ func state(s *report.Status) (mood, text string) {
 		return "warn", "Ordered to sell what it holds, and to buy nothing"
 	case r.OpenIntent:
 		return "good", "Trading: it waits for the venue's word on an order"
-	case r.Position.ExitOwed:
+	case r.Position.ExitPending:
 		return "warn", "Selling: it tries at every tick until nothing is held"
 	case r.Position.Quantity != "0":
 		return "good", "Trading: it holds " + r.Position.Quantity
@@ -180,8 +180,8 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	equity := fact{Name: "Equity", Value: f.Equity.String(), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	all := []fact{price, position, equity}
-	if r != nil && r.Position.Realised != "" {
-		all = append(all, fact{Name: "Realised", Value: r.Position.Realised, Small: "burned: " + r.Position.Burned})
+	if r != nil && r.Position.RealizedPnL != "" {
+		all = append(all, fact{Name: "Realised", Value: r.Position.RealizedPnL, Small: "burned: " + r.Position.Burned})
 	}
 	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
 }
@@ -196,10 +196,10 @@ func signed(v fixed.Value) string {
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 
 // guards returns the verdict on a buy of each guard, the strategy and the position.
-func guards(t *core.Tick) []judgement {
+func guards(t *core.Tick) []check {
 	f, q, m := t.Facts, &t.Quarantine, &t.Facts.Market
 	left := func(ticks uint64, why string) string { return core.Ticks(ticks) + " left: " + why }
-	all := []judgement{
+	all := []check{
 		{"Prices", f.Fresh.OK, fmt.Sprintf("%d of %d sources agree", f.Fresh.Quorum, len(t.Obs.Quotes))},
 		{"Quarantine", !q.Active, "none"},
 		{"Anomalies", !f.Echo, "none lately"},
@@ -223,8 +223,8 @@ func guards(t *core.Tick) []judgement {
 }
 
 // sources returns each source's price at the last tick, and why the price is unusable, if it is.
-func sources(all []report.Source) []judgement {
-	rows := make([]judgement, len(all))
+func sources(all []report.Source) []check {
+	rows := make([]check, len(all))
 	for i, s := range all {
 		text := s.Price
 		switch {
@@ -236,7 +236,7 @@ func sources(all []report.Source) []judgement {
 			// A price that was published during the tick has a negative age.
 			text += fmt.Sprintf(", %v old", time.Duration(max(*s.AgeMillis, 0))*time.Millisecond)
 		}
-		rows[i] = judgement{Name: plain(s.Name), OK: s.OK, Text: plain(text)}
+		rows[i] = check{Name: plain(s.Name), OK: s.OK, Text: plain(text)}
 	}
 	return rows
 }

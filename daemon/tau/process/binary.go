@@ -121,7 +121,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	var out, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, line[0], append(line[1:], "--version")...)
 	cmd.Dir, cmd.Env = dir, environment()
-	cmd.Stderr = &limited{w: &stderr, left: showSaid}
+	cmd.Stderr = &limited{w: &stderr, left: showOutput}
 	cmd.Stdout = &limited{w: &out, left: maxVersion + 1}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -148,7 +148,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 		return "", fmt.Errorf("%s --version: expected a version, found no output", path)
 	case out.Len() > maxVersion:
 		return "", fmt.Errorf("%s --version: expected at most %d bytes, found more, from %.40q", path, maxVersion, version)
-	case saysError(version) || strings.ContainsFunc(version, func(r rune) bool { return r < ' ' || r == 0x7f }):
+	case reportsError(version) || strings.ContainsFunc(version, func(r rune) bool { return r < ' ' || r == 0x7f }):
 		return "", fmt.Errorf("%s --version: expected one line with a version, found %q", path, version)
 	}
 	return version, nil

@@ -21,7 +21,7 @@ type child struct {
 	stdin *os.File      // nil if the binary reads a spec file
 	fed   chan struct{} // closed when everything has been written to stdin
 	done  chan struct{} // closed when the process has ended and all of its output was read
-	out   said
+	out   outputTail
 
 	mu     sync.Mutex
 	ended  bool          // after that, its PID may be reused
@@ -212,10 +212,10 @@ func (c *child) halt() error {
 	return errors.Join(errs...)
 }
 
-// said keeps the tail of a process's output. It calls onError for the first line that contains
+// outputTail keeps the tail of a process's output. It calls onError for the first line that contains
 // "Error". The binary exits with code 0 after most errors, and does not exit at all after some. So
 // its output is the only evidence.
-type said struct {
+type outputTail struct {
 	mu      sync.Mutex
 	kept    []byte
 	line    []byte
@@ -224,18 +224,18 @@ type said struct {
 }
 
 const (
-	keepSaid = 4096 // how many printed bytes are kept
-	showSaid = 500  // how many of them a message shows
-	maxLine  = 1024 // how many bytes of a line are searched
+	keepOutput = 4096 // how many printed bytes are kept
+	showOutput = 500  // how many of them a message shows
+	maxLine    = 1024 // how many bytes of a line are searched
 )
 
 // Write implements io.Writer. It never fails, so the binary never gets a signal because it prints.
-func (s *said) Write(p []byte) (int, error) {
+func (s *outputTail) Write(p []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.kept = append(s.kept, p...)
-	if n := len(s.kept); n > keepSaid {
-		s.kept = append(s.kept[:0], s.kept[n-keepSaid:]...)
+	if n := len(s.kept); n > keepOutput {
+		s.kept = append(s.kept[:0], s.kept[n-keepOutput:]...)
 	}
 	for _, b := range p {
 		switch {
@@ -248,32 +248,32 @@ func (s *said) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-func (s *said) endLine() {
+func (s *outputTail) endLine() {
 	line := strings.TrimSpace(plain(s.line))
 	s.line = s.line[:0]
-	if !s.found && saysError(line) {
+	if !s.found && reportsError(line) {
 		s.found = true
 		s.onError(line)
 	}
 }
 
 // finish searches a last line that has no trailing newline.
-func (s *said) finish() {
+func (s *outputTail) finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.endLine()
 }
 
 // tail returns what was printed, for a message about the process's exit.
-func (s *said) tail() string {
+func (s *outputTail) tail() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	text := strings.TrimSpace(plain(s.kept))
 	if text == "" {
 		return ", having printed nothing"
 	}
-	if n := len(text); n > showSaid {
-		text = "..." + strings.ToValidUTF8(text[n-showSaid:], "")
+	if n := len(text); n > showOutput {
+		text = "..." + strings.ToValidUTF8(text[n-showOutput:], "")
 	}
 	return fmt.Sprintf(", having printed %q", text)
 }
@@ -285,4 +285,4 @@ var (
 
 func plain(b []byte) string { return strings.ToValidUTF8(string(colour.ReplaceAll(b, nil)), "\uFFFD") }
 
-func saysError(line string) bool { return wordError.MatchString(line) }
+func reportsError(line string) bool { return wordError.MatchString(line) }

@@ -33,14 +33,14 @@ func (f *failure) Error() string { return f.text }
 
 // answer converts the failure to an order status. The order is Refused only if the request was
 // never sent, or if the exchange stated definitively that it did nothing.
-func (f *failure) answer() venue.Answer {
+func (f *failure) answer() venue.OrderStatus {
 	switch {
 	case !f.sent:
-		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + f.text}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text}
 	case f.rejected:
-		return venue.Answer{Result: core.Rejected, Reason: f.text, Replay: f.replay}
+		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Replay: f.replay}
 	}
-	return venue.Answer{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
 }
 
 // The lists below hold prefixes of the exchange's documented errors, grouped by what they mean for

@@ -26,10 +26,10 @@ const (
 	// A query costs up to 3 of the lowest tier's 15 calls, and the budget refills by only one call
 	// every 3 s.
 	missingPause = 5 * time.Second
-	// leastLead and mostLead bound an order's deadline from now. The exchange accepts 2 to 60 s;
+	// minLead and maxLead bound an order's deadline from now. The exchange accepts 2 to 60 s;
 	// the margin covers network latency.
-	leastLead = 2500 * time.Millisecond
-	mostLead  = 55 * time.Second
+	minLead = 2500 * time.Millisecond
+	maxLead = 55 * time.Second
 	// listsLag is how long a new order may be missing in the exchange's lists.
 	listsLag = 10 * time.Second
 	// idLength is the length of a client order ID: 32 hex digits, the exchange's short form of a
@@ -39,9 +39,9 @@ const (
 	remembered = 64
 )
 
-// looks are the delays before each poll of an accepted order. An immediate-or-cancel order closes
+// pollDelays are the delays before each poll of an accepted order. An immediate-or-cancel order closes
 // immediately, but is listed as closed a moment later.
-var looks = []time.Duration{0, 100 * time.Millisecond, 400 * time.Millisecond}
+var pollDelays = []time.Duration{0, 100 * time.Millisecond, 400 * time.Millisecond}
 
 // Venue trades one pair. It is not safe for concurrent use.
 type Venue struct {
@@ -55,7 +55,7 @@ type Venue struct {
 	pausedUntil time.Time
 	renewedAt   time.Time
 	sent        []string             // the last client order IDs
-	askAgain    map[string]time.Time // when to query again for an order that the exchange did not list
+	retryAt     map[string]time.Time // when to query again for an order that the exchange did not list
 }
 
 var (
@@ -71,7 +71,7 @@ func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Venue{config: c, client: client, begun: now(), askAgain: map[string]time.Time{}}, nil
+	return &Venue{config: c, client: client, begun: now(), retryAt: map[string]time.Time{}}, nil
 }
 
 // Name implements venue.Venue.
@@ -80,7 +80,7 @@ func (*Venue) Name() string { return "kraken" }
 // Account implements venue.Venue. It returns the balances not held by open orders, and the
 // exchange's clock.
 func (v *Venue) Account(ctx context.Context) core.Account {
-	if err := v.resting(); err != nil {
+	if err := v.checkRateLimit(); err != nil {
 		return core.Account{Err: err.Error()}
 	}
 	now := v.client.now()
@@ -126,8 +126,8 @@ func (v *Venue) paused(f *failure) *failure {
 	return f
 }
 
-// resting returns an error during the rate-limit pause.
-func (v *Venue) resting() error {
+// checkRateLimit returns an error during the rate-limit pause.
+func (v *Venue) checkRateLimit() error {
 	if v.client.now().Before(v.pausedUntil) {
 		return fmt.Errorf("asked too often: no question before %s", v.pausedUntil.UTC().Format(time.TimeOnly))
 	}
@@ -182,7 +182,7 @@ func (v *Venue) Renew(ctx context.Context) error {
 	if age := now.Sub(v.renewedAt); v.config.DeadMan == 0 || !v.renewedAt.IsZero() && 0 <= age && age < v.config.DeadMan/4 {
 		return nil
 	}
-	if err := v.resting(); err != nil {
+	if err := v.checkRateLimit(); err != nil {
 		return fmt.Errorf("dead man's switch: %w", err)
 	}
 	var set struct {

@@ -114,25 +114,25 @@ func TestAnOrderIsFilledAsFarAsTheBookGoes(t *testing.T) {
 	for name, test := range map[string]struct {
 		side        core.Side
 		qty, limit  string
-		want        venue.Answer
+		want        venue.OrderStatus
 		base, quote string
 	}{
-		"a buy at the best price": {core.Buy, "0.1", "2005", venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.1"),
+		"a buy at the best price": {core.Buy, "0.1", "2005", venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.1"),
 			Price: val("2001"), Fee: val("0.52026")}}}, "1.1", "799.37974"},
-		"a buy over two levels": {core.Buy, "0.0025", "2002.009", venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.0025"),
+		"a buy over two levels": {core.Buy, "0.0025", "2002.009", venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.0025"),
 			Price: val("2001.2"), Fee: val("0.01301")}}},
 			"1.0025", "994.98399"},
-		"a sell": {core.Sell, "0.5", "1998.999", venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.5"),
+		"a sell": {core.Sell, "0.5", "1998.999", venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.5"),
 			Price: val("1999"), Fee: val("2.5987")}}}, "0.5", "1996.9013"},
-		"a buy that finds nobody": {core.Buy, "0.1", "2000.99", venue.Answer{Result: core.Cancelled, Reason: "canceled: IOC order canceled"},
+		"a buy that finds nobody": {core.Buy, "0.1", "2000.99", venue.OrderStatus{Result: core.Cancelled, Reason: "canceled: IOC order canceled"},
 			"1", "1000"},
-		"a sell that finds nobody": {core.Sell, "0.1", "1999.001", venue.Answer{Result: core.Cancelled, Reason: "canceled: IOC order canceled"},
+		"a sell that finds nobody": {core.Sell, "0.1", "1999.001", venue.OrderStatus{Result: core.Cancelled, Reason: "canceled: IOC order canceled"},
 			"1", "1000"},
-		"a sell at any price": {core.Sell, "0.1", "0", venue.Answer{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.1"),
+		"a sell at any price": {core.Sell, "0.1", "0", venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{{Qty: val("0.1"),
 			Price: val("1999"), Fee: val("0.51974")}}}, "0.9", "1199.38026"},
-		"a buy of more than is paid": {core.Buy, "0.6", "2005", venue.Answer{Result: core.Rejected, Reason: "EOrder:Insufficient funds"}, "1",
+		"a buy of more than is paid": {core.Buy, "0.6", "2005", venue.OrderStatus{Result: core.Rejected, Reason: "EOrder:Insufficient funds"}, "1",
 			"1000"},
-		"a quantity finer than the pair's is rounded down": {core.Buy, "0.100000009", "2005", venue.Answer{Result: core.Filled,
+		"a quantity finer than the pair's is rounded down": {core.Buy, "0.100000009", "2005", venue.OrderStatus{Result: core.Filled,
 			Fills: []core.Fill{{Qty: val("0.1"), Price: val("2001"), Fee: val("0.52026")}}}, "1.1", "799.37974"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -164,13 +164,13 @@ func TestASellOfADustyPartIsFilledInPart(t *testing.T) {
 func TestASellThatIsTooSmallIsLeft(t *testing.T) {
 	for name, test := range map[string]struct {
 		qty, limit string
-		want       venue.Answer
+		want       venue.OrderStatus
 	}{
-		"too small a quantity": {"0.0019", "1990", venue.Answer{Result: core.Dust,
+		"too small a quantity": {"0.0019", "1990", venue.OrderStatus{Result: core.Dust,
 			Reason: "0.0019 stays there: the exchange takes no order below 0.002"}},
-		"worth too little": {"0.0024", "1990", venue.Answer{Result: core.Dust,
+		"worth too little": {"0.0024", "1990", venue.OrderStatus{Result: core.Dust,
 			Reason: "0.0024 stays there: the exchange takes no order worth less than 5"}},
-		"worth enough, but not at its limit": {"0.1", "0.01", venue.Answer{Result: core.Rejected, Reason: "EOrder:Cost minimum not met"}},
+		"worth enough, but not at its limit": {"0.1", "0.01", venue.OrderStatus{Result: core.Rejected, Reason: "EOrder:Cost minimum not met"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMarket(t, func(o *krakentest.Options) { o.CostMinimum = val("5") })

@@ -295,7 +295,7 @@ type mortal struct {
 	before, after bool
 }
 
-func (m *mortal) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (m *mortal) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if m.before {
 		panic(killed{})
 	}

@@ -14,14 +14,14 @@ import (
 )
 
 // Do implements venue.Venue. It submits the order once, then polls its status.
-func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	var form url.Values
 	err := v.learnPair(ctx)
 	if err == nil {
 		form, err = v.form(o)
 	}
 	if err != nil {
-		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error()}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	if v.remember(o.ID) {
 		return v.Query(ctx, o)
@@ -30,27 +30,27 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	var p placed
 	if f := v.paused(v.client.private(ctx, "AddOrder", form, &p)); f != nil {
 		if o.Side == core.Sell && f.rejected && f.tooSmall {
-			return v.leave(ctx, o, f)
+			return v.writeOffDust(ctx, o, f)
 		}
 		return f.answer()
 	}
 	if len(p.TxIDs) != 1 || p.TxIDs[0] == "" {
-		return venue.Answer{Result: core.Ambiguous, Reason: fmt.Sprintf("expected one name that the exchange gave the order, found %d",
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("expected one name that the exchange gave the order, found %d",
 			len(p.TxIDs))}
 	}
 	return v.look(ctx, o, p.TxIDs[0])
 }
 
-// leave handles a sell that the exchange rejected as too small. The coins are written off as dust
+// writeOffDust handles a sell that the exchange rejected as too small. The coins are written off as dust
 // only if the pair's metadata agrees. leave fetches the metadata again, because the minimum may
 // change.
-func (v *Venue) leave(ctx context.Context, o venue.Order, f *failure) venue.Answer {
+func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) venue.OrderStatus {
 	v.pair = nil
 	if err := v.learnPair(ctx); err != nil {
 		return f.answer()
 	}
 	if why := v.pair.tooSmall(o.Qty, o.Reference); why != "" {
-		return venue.Answer{Result: core.Dust, Reason: fmt.Sprintf("%s stays there: %s", o.Qty, why)}
+		return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s stays there: %s", o.Qty, why)}
 	}
 	return f.answer()
 }
@@ -97,21 +97,21 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 // expires, in Unix milliseconds. With 0 it is the latest that the exchange accepts.
 func (v *Venue) deadline(expires int64) (string, error) {
 	now := v.client.now()
-	until := now.Add(mostLead)
+	until := now.Add(maxLead)
 	if expires != 0 && expires < until.UnixMilli() {
 		until = time.UnixMilli(expires)
 	}
-	if lead := until.Sub(now); lead < leastLead {
-		return "", fmt.Errorf("it expires in %v, and the exchange takes no deadline in less than %v", lead.Round(time.Millisecond), leastLead)
+	if lead := until.Sub(now); lead < minLead {
+		return "", fmt.Errorf("it expires in %v, and the exchange takes no deadline in less than %v", lead.Round(time.Millisecond), minLead)
 	}
 	return until.UTC().Format("2006-01-02T15:04:05.000Z"), nil
 }
 
 // look polls an accepted order until it is closed, at most once for each entry of looks. After
 // that, Query takes over.
-func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Answer {
-	last := venue.Answer{Result: core.Pending, Reason: "accepted; what became of it is not known yet"}
-	for _, pause := range looks {
+func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.OrderStatus {
+	last := venue.OrderStatus{Result: core.Pending, Reason: "accepted; what became of it is not known yet"}
+	for _, pause := range pollDelays {
 		select {
 		case <-ctx.Done():
 			return last
@@ -126,7 +126,7 @@ func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Answ
 			continue
 		}
 		if x.ClientID != "" && normal(x.ClientID) != o.ID {
-			return venue.Answer{Result: core.Ambiguous, Reason: "the exchange has the order under another client order ID"}
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange has the order under another client order ID"}
 		}
 		if last = settle(o, &x, v.pair.LotDecimals); last.Result != core.Pending {
 			return last
@@ -137,23 +137,23 @@ func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Answ
 
 // Query implements venue.Venue. It lists open orders first, so that an order that closes between
 // the two calls is found among the closed ones. During a rate-limit pause the order stays pending.
-func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
-	unknown := func(f *failure) venue.Answer {
-		a := venue.Answer{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + f.text, Replay: f.replay}
+func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	unknown := func(f *failure) venue.OrderStatus {
+		a := venue.OrderStatus{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + f.text, Replay: f.replay}
 		if v.paused(f).limited {
 			a.Result = core.Pending
 		}
 		return a
 	}
-	if err := v.resting(); err != nil {
-		return venue.Answer{Result: core.Pending, Reason: err.Error()}
+	if err := v.checkRateLimit(); err != nil {
+		return venue.OrderStatus{Result: core.Pending, Reason: err.Error()}
 	}
-	if at := v.askAgain[o.ID]; v.client.now().Before(at) {
-		return venue.Answer{Result: core.Pending, Reason: "the exchange did not show it, and is asked again at " + at.UTC().Format(time.TimeOnly)}
+	if at := v.retryAt[o.ID]; v.client.now().Before(at) {
+		return venue.OrderStatus{Result: core.Pending, Reason: "the exchange did not show it, and is asked again at " + at.UTC().Format(time.TimeOnly)}
 	}
-	delete(v.askAgain, o.ID)
+	delete(v.retryAt, o.ID)
 	if err := v.learnPair(ctx); err != nil {
-		return venue.Answer{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + err.Error()}
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + err.Error()}
 	}
 	var open openOrders
 	if f := v.client.private(ctx, "OpenOrders", url.Values{"cl_ord_id": {o.ID}}, &open); f != nil {
@@ -179,7 +179,7 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 			return settle(o, &x, v.pair.LotDecimals)
 		}
 	}
-	return venue.Answer{Result: core.Ambiguous, Reason: fmt.Sprintf("the exchange has %d orders under our ID", len(found)), Replay: true}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("the exchange has %d orders under our ID", len(found)), Replay: true}
 }
 
 // absent returns the status of an order that the exchange does not list. The order may still be in
@@ -188,32 +188,32 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 //
 // An order with an unknown deadline (0) can only have been sent by an earlier process. So the time
 // counts from when this process began.
-func (v *Venue) absent(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 	at, from := v.client.now().UnixMilli(), v.begun.UnixMilli()
 	if o.Expires != 0 {
 		var err error
 		if at, err = v.serverTime(ctx); err != nil {
-			return venue.Answer{Result: core.Ambiguous, Reason: "the exchange does not show it, and what its clock says is not known: " +
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange does not show it, and what its clock says is not known: " +
 				err.Error()}
 		}
 		from = o.Expires
 	}
 	if left := time.Duration(from-at)*time.Millisecond + listsLag; left > 0 {
-		v.askAgain[o.ID] = v.client.now().Add(min(left, missingPause))
-		return venue.Answer{Result: core.Pending, Reason: fmt.Sprintf("the exchange does not show it, which is no answer for another %v",
+		v.retryAt[o.ID] = v.client.now().Add(min(left, missingPause))
+		return venue.OrderStatus{Result: core.Pending, Reason: fmt.Sprintf("the exchange does not show it, which is no answer for another %v",
 			left.Round(time.Second))}
 	}
-	return venue.Answer{Result: core.NotFound, Reason: "the exchange has no such order"}
+	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}
 }
 
 // Cancel implements venue.Venue. It cancels the order, then queries its status regardless of the
 // response.
-func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	v.accountAt = time.Time{}
 	var c cancelled
 	f := v.paused(v.client.private(ctx, "CancelOrder", url.Values{"cl_ord_id": {o.ID}}, &c))
 	if f == nil {
-		delete(v.askAgain, o.ID) // the exchange has it
+		delete(v.retryAt, o.ID) // the exchange has it
 	}
 	a := v.Query(ctx, o)
 	if f != nil && !f.gone && !a.Result.Final() {
@@ -222,13 +222,13 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
 	return a
 }
 
-// mostPages bounds how many pages of closed orders are read. A page has 50 orders.
-const mostPages = 40
+// maxPages bounds how many pages of closed orders are read. A page has 50 orders.
+const maxPages = 40
 
 // OrdersSince implements venue.OrderLister. It omits orders without a client order ID: they are not
 // ours.
 func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
-	if err := v.resting(); err != nil {
+	if err := v.checkRateLimit(); err != nil {
 		return nil, err
 	}
 	var ids []string
@@ -256,7 +256,7 @@ func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 	}
 	start := strconv.FormatInt(max(ms/1000-1, 0), 10) // the exchange's start is exclusive
 	for page, seen := 0, int64(0); ; page++ {
-		if page == mostPages {
+		if page == maxPages {
 			return nil, fmt.Errorf("closed orders: expected at most %d since %s, found more", seen, start)
 		}
 		var closed closedOrders

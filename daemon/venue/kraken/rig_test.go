@@ -101,7 +101,7 @@ func (m *market) order(side core.Side, qty, limit string) venue.Order {
 		Expires: m.clock.Now().Add(20 * time.Second).UnixMilli()}}
 }
 
-func (m *market) do(o venue.Order) venue.Answer { return m.venue.Do(m.ctx(), o) }
+func (m *market) do(o venue.Order) venue.OrderStatus { return m.venue.Do(m.ctx(), o) }
 
 func (m *market) ctx() context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)

@@ -13,9 +13,9 @@ import (
 // settle returns the status of our order o, which the exchange describes as x. It returns fills
 // once the exchange has closed the order. If x does not match the order that we submitted, the
 // result is ambiguous and needs manual investigation.
-func settle(o venue.Order, x *order, quantityDecimals int64) venue.Answer {
-	unclear := func(format string, args ...any) venue.Answer {
-		return venue.Answer{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
+func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
+	unclear := func(format string, args ...any) venue.OrderStatus {
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
 	}
 	if x.Descr.Side != string(o.Side) || x.Descr.Type != "limit" {
 		return unclear("expected a limit %s, found another order", o.Side)
@@ -33,7 +33,7 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.Answer {
 	sent = volume
 	switch x.Status {
 	case "pending", "open":
-		return venue.Answer{Result: core.Pending, Reason: "live at the exchange"}
+		return venue.OrderStatus{Result: core.Pending, Reason: "live at the exchange"}
 	case "closed", "canceled", "expired":
 	default:
 		return unclear("expected a documented status, found another text")
@@ -45,7 +45,7 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.Answer {
 	if err != nil || executed > sent || executed < o.Booked.Qty {
 		return unclear("expected an executed quantity from %s to %s, found %s", o.Booked.Qty, sent, x.Executed.words())
 	}
-	a := venue.Answer{Result: core.Partial}
+	a := venue.OrderStatus{Result: core.Partial}
 	switch {
 	case executed == sent:
 		a.Result = core.Filled

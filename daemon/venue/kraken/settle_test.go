@@ -30,47 +30,47 @@ func TestWhatTheExchangeSaysOfAnOrder(t *testing.T) {
 	}
 	for name, test := range map[string]struct {
 		change func(*venue.Order, *order)
-		want   venue.Answer
+		want   venue.OrderStatus
 	}{
-		"closed, filled": {func(*venue.Order, *order) {}, venue.Answer{Result: core.Filled, Fills: one("0.02", "2000.2", "0.10401")}},
-		"live": {func(_ *venue.Order, x *order) { x.Status = "open" }, venue.Answer{Result: core.Pending,
+		"closed, filled": {func(*venue.Order, *order) {}, venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "2000.2", "0.10401")}},
+		"live": {func(_ *venue.Order, x *order) { x.Status = "open" }, venue.OrderStatus{Result: core.Pending,
 			Reason: "live at the exchange"}},
-		"not in the book yet": {func(_ *venue.Order, x *order) { x.Status = "pending" }, venue.Answer{Result: core.Pending,
+		"not in the book yet": {func(_ *venue.Order, x *order) { x.Status = "pending" }, venue.OrderStatus{Result: core.Pending,
 			Reason: "live at the exchange"}},
-		"live, filled in part": {func(_ *venue.Order, x *order) { x.Status, x.Executed = "open", "0.01" }, venue.Answer{Result: core.Pending,
+		"live, filled in part": {func(_ *venue.Order, x *order) { x.Status, x.Executed = "open", "0.01" }, venue.OrderStatus{Result: core.Pending,
 			Reason: "live at the exchange"}},
 		"nothing filled": {func(_ *venue.Order, x *order) {
 			x.Status, x.Reason, x.Executed, x.Cost, x.Fee = "canceled", "IOC order canceled", "0.00000000", "0.00000", "0.00000"
-		}, venue.Answer{Result: core.Cancelled, Reason: "canceled: IOC order canceled"}},
+		}, venue.OrderStatus{Result: core.Cancelled, Reason: "canceled: IOC order canceled"}},
 		"filled in part": {func(_ *venue.Order, x *order) {
 			x.Status, x.Executed, x.Cost, x.Fee = "expired", "0.00500000", "10.00100", "0.02600"
-		}, venue.Answer{Result: core.Partial, Fills: one("0.005", "2000.2", "0.026"), Reason: "expired"}},
+		}, venue.OrderStatus{Result: core.Partial, Fills: one("0.005", "2000.2", "0.026"), Reason: "expired"}},
 		"filled in part, all told": {func(o *venue.Order, x *order) {
 			x.Status, x.Executed, x.Cost, x.Fee = "canceled", "0.00500000", "10.00100", "0.02600"
 			o.Booked = core.Booked{Qty: val("0.005"), Notional: val("10.001"), Fee: val("0.026")}
-		}, venue.Answer{Result: core.Partial, Reason: "canceled"}},
+		}, venue.OrderStatus{Result: core.Partial, Reason: "canceled"}},
 		"the rest of what was told": {func(o *venue.Order, _ *order) {
 			o.Booked = core.Booked{Qty: val("0.01"), Notional: val("20.002"), Fee: val("0.052")}
-		}, venue.Answer{Result: core.Filled, Fills: one("0.01", "2000.2", "0.05201")}},
+		}, venue.OrderStatus{Result: core.Filled, Fills: one("0.01", "2000.2", "0.05201")}},
 		"a price with more digits than there are: the rest is in the fee": {func(_ *venue.Order, x *order) { x.Cost = "40.0040000001" },
-			venue.Answer{Result: core.Filled, Fills: one("0.02", "2000.20000005", "0.10401")}}, // 40.004000001 in all, rounded up
+			venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "2000.20000005", "0.10401")}}, // 40.004000001 in all, rounded up
 		"a cost that the exchange rounded beyond the limit": {func(o *venue.Order, x *order) {
 			o.Qty, x.Volume, x.Executed, x.Cost = val("0.00003"), "0.00003000", "0.00003000", "0.06002" // 0.060015 at the limit
-		}, venue.Answer{Result: core.Filled, Fills: one("0.00003", "2000.5", "0.104015")}},
+		}, venue.OrderStatus{Result: core.Filled, Fills: one("0.00003", "2000.5", "0.104015")}},
 		"a price that is beyond the limit is told as it is": {func(_ *venue.Order, x *order) { x.Cost = "40.02000" },
-			venue.Answer{Result: core.Filled, Fills: one("0.02", "2001", "0.10401")}},
+			venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "2001", "0.10401")}},
 		"a quantity that was rounded to the pair's decimals": {func(o *venue.Order, _ *order) { o.Qty = val("0.020000004") },
-			venue.Answer{Result: core.Filled, Fills: one("0.02", "2000.2", "0.10401")}},
+			venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "2000.2", "0.10401")}},
 		"a sell": {func(o *venue.Order, x *order) {
 			o.Side, x.Descr.Side, o.Limit, x.Cost = core.Sell, "sell", val("1990"), "39.99990"
-		}, venue.Answer{Result: core.Filled, Fills: one("0.02", "1999.995", "0.10401")}},
+		}, venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "1999.995", "0.10401")}},
 		"a fallback exit that sold the account's lower balance": {func(o *venue.Order, x *order) {
 			o.Side, x.Descr.Side, o.Limit, x.Volume, x.Executed, x.Cost = core.Sell, "sell", val("1990"), "0.015", "0.015", "30.00000"
-		}, venue.Answer{Result: core.Filled, Fills: one("0.015", "2000", "0.10401")}},
+		}, venue.OrderStatus{Result: core.Filled, Fills: one("0.015", "2000", "0.10401")}},
 		"a sell that the exchange rounded below the limit": {func(o *venue.Order, x *order) {
 			o.Side, x.Descr.Side, o.Limit = core.Sell, "sell", val("2000.5")
 			o.Qty, x.Volume, x.Executed, x.Cost = val("0.00003"), "0.00003000", "0.00003000", "0.06001" // 0.060015 at the limit
-		}, venue.Answer{Result: core.Filled, Fills: one("0.00003", "2000.5", "0.104015")}},
+		}, venue.OrderStatus{Result: core.Filled, Fills: one("0.00003", "2000.5", "0.104015")}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o, x := bought()

@@ -33,14 +33,14 @@ func (b *bench) sell(id string) venue.Order {
 		60_000}}
 }
 
-func (b *bench) do(o venue.Order) venue.Answer    { return b.Do(context.Background(), o) }
-func (b *bench) query(o venue.Order) venue.Answer { return b.Query(context.Background(), o) }
+func (b *bench) do(o venue.Order) venue.OrderStatus    { return b.Do(context.Background(), o) }
+func (b *bench) query(o venue.Order) venue.OrderStatus { return b.Query(context.Background(), o) }
 
 // find is an id with a fate of that kind.
-func (c *Config) find(t *testing.T, want func(fate) bool) string {
+func (c *Config) find(t *testing.T, want func(scenario) bool) string {
 	t.Helper()
 	for n := range 10_000 {
-		if id := fmt.Sprint("id", n); want(c.fate(id)) {
+		if id := fmt.Sprint("id", n); want(c.scenario(id)) {
 			return id
 		}
 	}
@@ -85,11 +85,11 @@ func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 	c := Config{PartialBps: 10_000, Latency: 100 * time.Millisecond, Gas: 7}
 	for follows, want := range map[bool]core.Result{true: core.Filled, false: core.Partial} {
 		b := newBench(c)
-		o := b.sell(c.find(t, func(f fate) bool { return f.follows == follows }))
+		o := b.sell(c.find(t, func(f scenario) bool { return f.follows == follows }))
 		b.do(o)
 		b.now += 100
 		first := b.query(o)
-		part, err := o.Qty.MulBps(c.fate(o.ID).part, fixed.Floor)
+		part, err := o.Qty.MulBps(c.scenario(o.ID).part, fixed.Floor)
 		if err != nil || len(first.Fills) != 1 || first.Fills[0].Qty != part || first.Gas != 7 || follows != (first.Result == core.Pending) {
 			t.Fatalf("follows %t: expected a part of %s with its gas, found %+v", follows, part, first)
 		}
@@ -140,25 +140,25 @@ func TestARejectedOrderIsRefusedWhenItComes(t *testing.T) {
 func TestAnAmbiguousAnswer(t *testing.T) {
 	c := Config{AmbiguousBps: 10_000, Latency: 100 * time.Millisecond}
 	for name, k := range map[string]struct {
-		fate  func(fate) bool
-		until core.Result
-		then  core.Result
-		wait  func(fate) time.Duration
+		scenario func(scenario) bool
+		until    core.Result
+		then     core.Result
+		wait     func(scenario) time.Duration
 	}{
-		"the reply is lost": {func(f fate) bool { return f.silent > time.Second && !f.lost }, core.Ambiguous, core.Filled,
-			func(f fate) time.Duration { return f.silent }},
-		"the order is lost": {func(f fate) bool { return f.silent > time.Second && f.lost }, core.Ambiguous, core.NotFound,
-			func(f fate) time.Duration { return f.silent }},
-		"it is late": {func(f fate) bool { return f.late > time.Second }, core.NotFound, core.Pending,
-			func(f fate) time.Duration { return f.late }},
+		"the reply is lost": {func(f scenario) bool { return f.silent > time.Second && !f.lost }, core.Ambiguous, core.Filled,
+			func(f scenario) time.Duration { return f.silent }},
+		"the order is lost": {func(f scenario) bool { return f.silent > time.Second && f.lost }, core.Ambiguous, core.NotFound,
+			func(f scenario) time.Duration { return f.silent }},
+		"it is late": {func(f scenario) bool { return f.late > time.Second }, core.NotFound, core.Pending,
+			func(f scenario) time.Duration { return f.late }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBench(c)
-			o := b.sell(c.find(t, k.fate))
+			o := b.sell(c.find(t, k.scenario))
 			if a := b.do(o); a.Result != core.Ambiguous || a.Fills != nil {
 				t.Fatalf("expected no reply, found %+v", a)
 			}
-			wait := k.wait(c.fate(o.ID)).Milliseconds()
+			wait := k.wait(c.scenario(o.ID)).Milliseconds()
 			b.now += wait - 1
 			if a := b.query(o); a.Result != k.until {
 				t.Fatalf("before: expected %s, found %+v", k.until, a)
@@ -180,7 +180,7 @@ func TestAnAmbiguousAnswer(t *testing.T) {
 
 func TestACancelledOrderKeepsWhatItHasGot(t *testing.T) {
 	c := Config{PartialBps: 10_000, Latency: 100 * time.Millisecond}
-	id := c.find(t, func(f fate) bool { return f.follows })
+	id := c.find(t, func(f scenario) bool { return f.follows })
 	for name, k := range map[string]struct {
 		after int64
 		want  core.Result
@@ -211,7 +211,7 @@ func TestTheSharesAreThoseOfTheConfiguration(t *testing.T) {
 	} {
 		var partial, follows, rejected, ambiguous, lost, late int64
 		for n := range orders {
-			f := c.fate(fmt.Sprint("order ", n))
+			f := c.scenario(fmt.Sprint("order ", n))
 			add := func(sum *int64, is bool) {
 				if is {
 					*sum++
@@ -274,10 +274,10 @@ func TestTheSameSeedGivesTheSameAnswers(t *testing.T) {
 			t.Fatalf("%+v, then %+v", x, y)
 		}
 	})
-	fates := func(seed int64) (all []fate) {
+	fates := func(seed int64) (all []scenario) {
 		c := Config{Seed: seed, PartialBps: 5000, RejectBps: 5000, AmbiguousBps: 5000}
 		for n := range 50 {
-			all = append(all, c.fate(fmt.Sprint("order ", n)))
+			all = append(all, c.scenario(fmt.Sprint("order ", n)))
 		}
 		return all
 	}

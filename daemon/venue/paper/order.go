@@ -12,7 +12,7 @@ import (
 // milliseconds.
 type order struct {
 	venue.Order
-	fate fate
+	scenario scenario
 	// comes is when the venue receives it, due when the next part of it is executed, and silent
 	// until when its status is withheld. known is when its price is known: due, or later in a
 	// recorded market.
@@ -26,8 +26,8 @@ type order struct {
 }
 
 // answer returns the state of the order, with the fills that the daemon has not booked yet.
-func (o *order) answer(booked core.Booked) venue.Answer {
-	a := venue.Answer{Result: o.result, Reason: o.reason}
+func (o *order) answer(booked core.Booked) venue.OrderStatus {
+	a := venue.OrderStatus{Result: o.result, Reason: o.reason}
 	if booked.Qty == 0 {
 		a.Gas = o.gas // reported with the first fill
 	}
@@ -38,7 +38,7 @@ func (o *order) answer(booked core.Booked) venue.Answer {
 		case booked.Qty == 0:
 			a.Fills = append(a.Fills, f)
 		default:
-			return venue.Answer{Result: core.Ambiguous, Reason: fmt.Sprintf("%s of a fill of %s is said to be told, which was told in whole",
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("%s of a fill of %s is said to be told, which was told in whole",
 				booked.Qty, f.Qty)}
 		}
 	}

@@ -45,29 +45,29 @@ func (v *Venue) Account(context.Context) core.Account {
 }
 
 // Do implements venue.Venue.
-func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
 	if known := v.orders[o.ID]; known != nil {
 		if known.Side != o.Side || known.Qty != o.Qty || known.Limit != o.Limit {
-			return venue.Answer{Result: core.Rejected, Reason: "duplicate client order id", Replay: true}
+			return venue.OrderStatus{Result: core.Rejected, Reason: "duplicate client order id", Replay: true}
 		}
 		return v.Query(ctx, o)
 	}
-	f := v.config.fate(v.drawnFrom(o.ID, now))
+	f := v.config.scenario(v.drawnFrom(o.ID, now))
 	if !f.lost {
-		known := &order{Order: o, fate: f, result: core.Pending}
+		known := &order{Order: o, scenario: f, result: core.Pending}
 		known.comes = now + f.late.Milliseconds()
 		v.schedule(known, now, known.comes+v.config.Latency.Milliseconds())
 		v.orders[o.ID], v.live = known, append(v.live, known)
 	} else {
-		v.orders[o.ID] = &order{Order: o, fate: f, result: core.NotFound, reason: "it never came"}
+		v.orders[o.ID] = &order{Order: o, scenario: f, result: core.NotFound, reason: "it never came"}
 	}
 	v.forget(o.ID)
 	known := v.orders[o.ID]
 	known.silent = now + f.silent.Milliseconds()
 	v.advance()
 	if f.ambiguous {
-		return venue.Answer{Result: core.Ambiguous, Reason: "no reply"}
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 	}
 	return known.answer(o.Booked)
 }
@@ -90,13 +90,13 @@ func (v *Venue) schedule(o *order, left, arrives int64) {
 }
 
 // Query implements venue.Venue.
-func (v *Venue) Query(_ context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Query(_ context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
 	switch known := v.orders[o.ID]; {
 	case known == nil || now < known.comes:
-		return venue.Answer{Result: core.NotFound, Reason: "the paper venue has not got it"}
+		return venue.OrderStatus{Result: core.NotFound, Reason: "the paper venue has not got it"}
 	case now < known.silent:
-		return venue.Answer{Result: core.Ambiguous, Reason: "no reply"}
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 	default:
 		return known.answer(o.Booked)
 	}
@@ -104,7 +104,7 @@ func (v *Venue) Query(_ context.Context, o venue.Order) venue.Answer {
 
 // Cancel implements venue.Venue. An order that is due cannot be cancelled: only its price is not
 // known yet.
-func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
 	if known := v.orders[o.ID]; known != nil && now >= known.comes && now >= known.silent && now < known.due &&
 		known.result == core.Pending {
@@ -138,14 +138,14 @@ func (v *Venue) execute(o *order) {
 	case o.Expires != 0 && o.due > o.Expires:
 		v.end(o, "expired")
 		return
-	case o.fate.rejected:
+	case o.scenario.rejected:
 		o.result, o.reason = core.Rejected, "rejected"
 		v.drop(o)
 		return
 	}
 	qty := rest
 	if o.filled == 0 {
-		qty = o.fate.first(o.Action)
+		qty = o.scenario.first(o.Action)
 	}
 	fill, err := v.settle(o, qty)
 	if err != nil {
@@ -164,7 +164,7 @@ func (v *Venue) execute(o *order) {
 	case o.Side == core.Burn || o.filled == o.Qty:
 		o.result = core.Filled
 		v.drop(o)
-	case o.fate.follows:
+	case o.scenario.follows:
 		v.schedule(o, o.known, o.known+max(v.config.Latency.Milliseconds(), 1))
 	default:
 		v.end(o, "the rest was cancelled")

@@ -55,7 +55,7 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			v := paper.New(c.config, val(c.base), val(c.quote))
 			got := v.Do(context.Background(), venue.Order{ID: "id", Action: c.action})
-			if want := (venue.Answer{Result: core.Filled, Fills: []core.Fill{c.fill}, Gas: c.config.Gas}); !reflect.DeepEqual(got, want) {
+			if want := (venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{c.fill}, Gas: c.config.Gas}); !reflect.DeepEqual(got, want) {
 				t.Fatalf("expected %+v\nfound    %+v", want, got)
 			}
 			if left := v.Account(context.Background()); left != c.left {
@@ -67,7 +67,7 @@ func TestWhatAnActionDoesToTheBalances(t *testing.T) {
 
 func TestABurnTakesTheAmountAndGas(t *testing.T) {
 	v := paper.New(costs, 0, val("10"))
-	if got, want := v.Do(context.Background(), venue.Order{ID: "id", Action: burn("9.5")}), (venue.Answer{Result: core.Filled,
+	if got, want := v.Do(context.Background(), venue.Order{ID: "id", Action: burn("9.5")}), (venue.OrderStatus{Result: core.Filled,
 		Gas: val("0.5")}); !reflect.DeepEqual(got, want) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
@@ -121,7 +121,7 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 	}
 	want := v.Account(ctx)
 	told := core.Booked{Qty: val("1"), Notional: val("100")}
-	for name, got := range map[string]venue.Answer{
+	for name, got := range map[string]venue.OrderStatus{
 		"the same order again": v.Do(ctx, venue.Order{ID: "id", Action: buy("1", "100", "100")}),
 		"a query":              v.Query(ctx, venue.Order{ID: "id"}),
 		"a cancellation":       v.Cancel(ctx, venue.Order{ID: "id"}),
@@ -130,7 +130,7 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 			t.Errorf("%s: expected what was said first, %+v, found %+v", name, first, got)
 		}
 	}
-	if got := v.Query(ctx, venue.Order{ID: "id", Booked: told}); !reflect.DeepEqual(got, venue.Answer{Result: core.Filled}) {
+	if got := v.Query(ctx, venue.Order{ID: "id", Booked: told}); !reflect.DeepEqual(got, venue.OrderStatus{Result: core.Filled}) {
 		t.Errorf("expected nothing beyond what was told, found %+v", got)
 	}
 	for _, a := range []core.Action{sell("1", "100", "100"), buy("2", "100", "100"), burn("1")} {
@@ -145,7 +145,7 @@ func TestAnIDIsNeverExecutedTwice(t *testing.T) {
 
 func TestAnUnknownIDWasNeverGotten(t *testing.T) {
 	v := paper.New(paper.Config{}, 0, 0)
-	for _, got := range []venue.Answer{v.Query(context.Background(), venue.Order{ID: "id"}), v.Cancel(context.Background(),
+	for _, got := range []venue.OrderStatus{v.Query(context.Background(), venue.Order{ID: "id"}), v.Cancel(context.Background(),
 		venue.Order{ID: "id"})} {
 		if got.Result != core.NotFound || got.Reason == "" {
 			t.Fatalf("%+v", got)

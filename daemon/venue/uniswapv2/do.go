@@ -20,7 +20,7 @@ import (
 
 // Do implements venue.Venue. It sends the order's transaction if the node expects it to succeed and
 // does not have it yet.
-func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	m, err := v.make(ctx, &o)
 	if err == nil {
 		err = v.preflight(ctx, &o, m)
@@ -30,7 +30,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.Answer {
 	case errors.Is(err, errKnown):
 		return v.ask(ctx, &o, false)
 	case err != nil:
-		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
 	}
 	return v.send(ctx, &o, m)
 }
@@ -218,15 +218,15 @@ func (v *Venue) transaction() credential.Transaction {
 
 // send submits the transaction to the node. The result is ambiguous if the node may have accepted
 // the transaction without confirming it.
-func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer {
+func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.OrderStatus {
 	if err := v.allowed(o.Side, m); err != nil {
-		return venue.Answer{Result: core.Rejected, Reason: "not sent: " + err.Error()}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	var hash common.Hash
 	err := v.client.One(ctx, &hash, "eth_sendRawTransaction", m.tx.Raw)
 	if err == nil {
 		v.remember(m)
-		return venue.Answer{Result: core.Pending, Reason: "sent as " + m.tx.Hash.Hex()}
+		return venue.OrderStatus{Result: core.Pending, Reason: "sent as " + m.tx.Hash.Hex()}
 	}
 	result, reason := core.Ambiguous, err.Error()
 	switch evm.FateOf(err) {
@@ -242,7 +242,7 @@ func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.Answer 
 	if result != core.Rejected || evm.Says(err, "underpriced") != "" { // the node has another transaction with this nonce
 		v.remember(m)
 	}
-	return venue.Answer{Result: result, Reason: reason}
+	return venue.OrderStatus{Result: result, Reason: reason}
 }
 
 // known are the phrases with which nodes (geth, erigon, nethermind, besu, reth) report that they

@@ -20,7 +20,7 @@ const fallbackGas = 1
 // Next implements venue.ResendTokens. It returns the ticket for a fallback exit submitted after o,
 // based only on o's last known status. The ticket offers the maximum gas price allowed, because it
 // is used in an emergency at an unknown time.
-func (v *Venue) Next(o venue.Order, _ venue.Answer) string {
+func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	t := v.last
 	if made, err := parseTicket(o.ResendToken); err == nil {
 		t = made
@@ -41,14 +41,14 @@ func (v *Venue) Next(o venue.Order, _ venue.Answer) string {
 
 // askUndated returns the status of a fallback exit. Whether it was submitted is unknown, and so is
 // its hash. It is found by its nonce: see exitIn.
-func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.Answer {
+func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.OrderStatus {
 	if err := v.ready(ctx); err != nil {
 		return pending("%v", err)
 	}
 	t, err := parseTicket(o.ResendToken)
 	switch {
 	case err != nil:
-		return venue.Answer{Result: core.NotFound, Reason: "never sent: " + err.Error()}
+		return venue.OrderStatus{Result: core.NotFound, Reason: "never sent: " + err.Error()}
 	case t.venue != v.market.fingerprint():
 		return ambiguous(errOtherSettings)
 	}
@@ -71,11 +71,11 @@ func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.Answer {
 	case uint64(waiting) > t.nonce:
 		return pending("a transaction with its nonce %d waits to be mined", t.nonce)
 	}
-	return venue.Answer{Result: core.NotFound, Reason: "its nonce is not used"}
+	return venue.OrderStatus{Result: core.NotFound, Reason: "its nonce is not used"}
 }
 
 // findUndated looks for the transaction that used the nonce, among those that spent the base token.
-func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.Answer {
+func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok || final < t.block {
 		return pending("its nonce %d is used, in a block that is not final", t.nonce)
@@ -108,7 +108,7 @@ func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head
 			return v.orderStatus(ctx, &exit, m, false)
 		}
 	}
-	return venue.Answer{Result: core.NotFound, Reason: "another transaction used its nonce"}
+	return venue.OrderStatus{Result: core.NotFound, Reason: "another transaction used its nonce"}
 }
 
 // exitIn reports whether the transaction with this hash and data is the fallback exit o, and

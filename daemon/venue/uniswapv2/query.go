@@ -15,7 +15,7 @@ import (
 )
 
 // Query implements venue.Venue.
-func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
+func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if o.Side == core.Sell && o.Expires == 0 {
 		return v.askUndated(ctx, &o)
 	}
@@ -24,25 +24,27 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.Answer {
 
 // Cancel implements venue.Venue. A submitted transaction cannot be withdrawn, so Cancel only
 // returns its status. The transaction expires at its deadline.
-func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.Answer { return v.ask(ctx, &o, false) }
+func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	return v.ask(ctx, &o, false)
+}
 
 // pending returns a status that leaves the intent open. It is also used if the node is unreachable:
 // the transaction can be looked up by its hash later, and Account reports the outage.
-func pending(format string, args ...any) venue.Answer {
-	return venue.Answer{Result: core.Pending, Reason: fmt.Sprintf(format, args...)}
+func pending(format string, args ...any) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Pending, Reason: fmt.Sprintf(format, args...)}
 }
 
-func ambiguous(err error) venue.Answer {
-	return venue.Answer{Result: core.Ambiguous, Reason: err.Error()}
+func ambiguous(err error) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: err.Error()}
 }
 
-func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.Answer {
+func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.OrderStatus {
 	m, err := v.make(ctx, o)
 	switch {
 	case errors.Is(err, errOtherSettings):
 		return ambiguous(err)
 	case errors.Is(err, errImpossible):
-		return venue.Answer{Result: core.NotFound, Reason: "never sent: " + err.Error()}
+		return venue.OrderStatus{Result: core.NotFound, Reason: "never sent: " + err.Error()}
 	case err != nil:
 		return pending("%v", err)
 	}
@@ -50,7 +52,7 @@ func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.Answ
 }
 
 // orderStatus returns the status of the order's transaction.
-func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *made, resend bool) venue.Answer {
+func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *made, resend bool) venue.OrderStatus {
 	var (
 		chain, nonce hexutil.Uint64
 		found        *receipt
@@ -83,7 +85,7 @@ func (v *Venue) final(head *evm.Head) (uint64, bool) {
 }
 
 // mined returns the status of an order with a receipt: its outcome, once the receipt is final.
-func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, head *evm.Head) venue.Answer {
+func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, head *evm.Head) venue.OrderStatus {
 	if final, ok := v.final(head); !ok || uint64(r.BlockNumber) > final {
 		return pending("in block %d, the newest is %d", r.BlockNumber, head.Number)
 	}
@@ -100,19 +102,19 @@ func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, 
 	}
 	v.next = max(v.next, m.nonce+1)
 	if r.Status != 1 {
-		return venue.Answer{Result: core.Rejected, Gas: gas, Reason: v.whyReverted(m, r, block)}
+		return venue.OrderStatus{Result: core.Rejected, Gas: gas, Reason: v.whyReverted(m, r, block)}
 	}
 	if o.Side == core.Burn {
 		if err := v.market.burned(m, r); err != nil {
 			return ambiguous(err)
 		}
-		return venue.Answer{Result: core.Filled, Gas: gas}
+		return venue.OrderStatus{Result: core.Filled, Gas: gas}
 	}
 	f, err := v.market.fill(o, m, r)
 	if err != nil {
 		return ambiguous(fmt.Errorf("transaction %s: %w", r.TxHash.Hex(), err))
 	}
-	a := venue.Answer{Result: core.Filled, Fills: []core.Fill{f}, Gas: gas}
+	a := venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{f}, Gas: gas}
 	if f.Qty < o.Qty {
 		a.Result, a.Reason = core.Partial, "the rest is less than the token can show, or the token keeps a part"
 	}
@@ -181,7 +183,7 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 
 // missing returns the status of an order without a receipt: pending, no longer executable, or
 // unknown to the node.
-func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.Head, nonce uint64, resend bool) venue.Answer {
+func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.Head, nonce uint64, resend bool) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok {
 		return pending("the chain is at block %d", head.Number)
@@ -218,7 +220,7 @@ func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.
 // lapsed returns the status of an order that can no longer be executed. A node may know of a block
 // before it has the block's receipts. So lapsed also queries the transfers that the order would
 // have made.
-func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint64, spent bool) venue.Answer {
+func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint64, spent bool) venue.OrderStatus {
 	hash := m.tx.Hash
 	moved, err := v.moved(ctx, m, final)
 	switch {
@@ -228,7 +230,7 @@ func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint6
 		return pending("the node has its transfers and not its receipt")
 	}
 	delete(v.looked, hash)
-	a := venue.Answer{Result: core.NotFound, Reason: fmt.Sprintf("its deadline %d passed without it", m.deadline)}
+	a := venue.OrderStatus{Result: core.NotFound, Reason: fmt.Sprintf("its deadline %d passed without it", m.deadline)}
 	if spent {
 		v.next = max(v.next, m.nonce+1)
 		a.Reason = fmt.Sprintf("another transaction used its nonce %d", m.nonce)

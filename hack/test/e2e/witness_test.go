@@ -86,7 +86,7 @@ func TestAnOlderCopyOfTheVolumeIsNotContinued(t *testing.T) {
 	})
 	ready := condition(td, v1alpha1.ConditionReady)
 	t.Logf("halted %.1f s after the start: %s: %s", took.Seconds(), ready.Reason, ready.Message)
-	if ready.Status != metav1.ConditionFalse || !strings.Contains(ready.Message, "rolled back") && td.Status.RefusedHead == nil {
+	if ready.Status != metav1.ConditionFalse || !strings.Contains(ready.Message, "rolled back") && td.Status.RejectedHead == nil {
 		t.Fatalf("expected to be told of the rollback, found %+v", td.Status)
 	}
 	if td.Status.Ledger.Size < shown.Size || digest(t, volume(t, name)) != before {
@@ -113,10 +113,10 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	}
 	up(t, name)
 	td, took := eventually(t, name, 60*time.Second, "refused and halted", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.RefusedHead != nil && td.Status.State == v1alpha1.StateHalted
+		return td.Status.RejectedHead != nil && td.Status.State == v1alpha1.StateHalted
 	})
-	t.Logf("refused %.1f s after the start: %+v", took.Seconds(), *td.Status.RefusedHead)
-	r := td.Status.RefusedHead
+	t.Logf("refused %.1f s after the start: %+v", took.Seconds(), *td.Status.RejectedHead)
+	r := td.Status.RejectedHead
 	if r.Reason != witness.ReasonKeyChanged || r.Key == td.Status.Ledger.Key || !consistent(td, metav1.ConditionFalse) ||
 		condition(td, v1alpha1.ConditionReady).Status != metav1.ConditionFalse {
 		t.Fatalf("expected %s, found %+v", witness.ReasonKeyChanged, td.Status)
@@ -139,7 +139,7 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	swap(t, name, kept)
 	up(t, name)
 	td, took = eventually(t, name, 120*time.Second, "Ready on the right volume", longer(td.Status.Ledger.Size))
-	if td.Status.RefusedHead != nil || !consistent(td, metav1.ConditionTrue) {
+	if td.Status.RejectedHead != nil || !consistent(td, metav1.ConditionTrue) {
 		t.Fatalf("expected the ledger believed again, found %+v", td.Status)
 	}
 	t.Logf("Ready %.1f s after the right volume came back, epoch %d", took.Seconds(), epoch(td))

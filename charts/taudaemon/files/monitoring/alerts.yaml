@@ -16,14 +16,14 @@ spec:
         summary: 'The agent {{ $labels.pod }} refuses to tick: {{ $labels.reason }}'
         description: 'It neither buys nor sells until a person has looked.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonHalted.md
-    - alert: TauDaemonExitOwed
+    - alert: TauDaemonExitPending
       expr: 'taud_exit_owed == 1'
       for: 5m
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has to sell its position, and could not for 5 minutes'
         description: 'A stop, a timeout or a quarantine ordered the exit. It is tried at every tick.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitOwed.md
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitPending.md
     - alert: TauDaemonNoExitPossible
       expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
       for: 3m
@@ -128,13 +128,13 @@ spec:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has been Pending for 20 minutes'
         description: 'It buys nothing. Its pod does not come up, or mode Paper waits until a live position is sold.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPending.md
-    - alert: TauDaemonLedgerRefused
-      expr: 'max by (namespace, name) (taudaemon_ledger_refused) == 1'
+    - alert: TauDaemonLedgerRejected
+      expr: 'max by (namespace, name) (taudaemon_ledger_rejected) == 1'
       labels: {severity: critical}
       annotations:
         summary: 'The operator does not believe the ledger of {{ $labels.namespace }}/{{ $labels.name }}'
         description: 'The ledger does not continue what was witnessed before. The daemon is ordered to halt.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLedgerRefused.md
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLedgerRejected.md
     - alert: TauDaemonReportStale
       expr: 'max by (namespace, name) (taudaemon_state{state="Unknown"}) == 1'
       for: 3m

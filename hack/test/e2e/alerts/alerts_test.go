@@ -80,7 +80,7 @@ func troubles(o *outside) []trouble {
 		},
 		{
 			agent: "forged", cause: "somebody gives its ledger another key", spec: `{}`,
-			alerts: []string{"TauDaemonLedgerRefused"},
+			alerts: []string{"TauDaemonLedgerRejected"},
 			begin: func(t *testing.T, a *agent) {
 				a.restart(t, func(ledger string) {
 					for _, file := range []string{"ledger.key", "ledger.pub", "checkpoint", "manifest"} {
@@ -110,7 +110,7 @@ func troubles(o *outside) []trouble {
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: EXCHANGE, secretRef: {name: kraken}}},
 			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
-			alerts: []string{"TauDaemonExitOwed", "TauDaemonNoExitPossible"},
+			alerts: []string{"TauDaemonExitPending", "TauDaemonNoExitPossible"},
 			begin: func(t *testing.T, _ *agent) {
 				until(t, "a position", func() bool { return o.kraken.Balance("XETH") > 0 })
 				o.exchange.CloseClientConnections()

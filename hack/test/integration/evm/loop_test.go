@@ -296,7 +296,7 @@ type killed struct {
 	armed  *bool
 }
 
-func (k killed) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (k killed) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if o.Side != k.side || !*k.armed {
 		return k.Venue.Do(ctx, o)
 	}

@@ -66,7 +66,7 @@ type asking struct {
 	before *func()
 }
 
-func (v asking) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (v asking) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if do := *v.before; do != nil {
 		*v.before = nil
 		do()

@@ -69,7 +69,7 @@ func (c *trades) order(side core.Side, qty, limit string) venue.Order {
 }
 
 // want fails unless the answer has this result and a reason that contains the text.
-func (c *trades) want(a venue.Answer, result core.Result, text string) venue.Answer {
+func (c *trades) want(a venue.OrderStatus, result core.Result, text string) venue.OrderStatus {
 	c.t.Helper()
 	if a.Result != result || !strings.Contains(a.Reason, text) {
 		c.t.Fatalf("expected %s: %s, found %+v", result, text, a)
@@ -94,7 +94,7 @@ func (c *trades) fills(o venue.Order) core.Fill {
 	return c.filled(c.v.Query(c.ctx, o))
 }
 
-func (c *trades) filled(a venue.Answer) core.Fill {
+func (c *trades) filled(a venue.OrderStatus) core.Fill {
 	c.t.Helper()
 	c.want(a, core.Filled, "")
 	if len(a.Fills) != 1 || a.Gas <= 0 {
@@ -511,7 +511,7 @@ func TestAnExitThatIsAuthorisedInAdvanceIsFoundByItsNonce(t *testing.T) {
 	// Something else uses the nonce of another exit.
 	c.fills(c.order(core.Buy, "2", "102"))
 	next := c.order(core.Sell, "2", "98")
-	asked.ResendToken = c.v.Next(next, venue.Answer{})
+	asked.ResendToken = c.v.Next(next, venue.OrderStatus{})
 	c.fills(next)
 	again.want(again.v.Query(c.ctx, asked), core.NotFound, "another transaction used its nonce")
 }
@@ -524,7 +524,7 @@ func TestAnExitIsFoundAsItLeft(t *testing.T) {
 	for _, test := range []struct{ name, limit, qty string }{{"another limit", "97", "2"}, {"a smaller quantity", "98", "1.5"}} {
 		c.fills(c.order(core.Buy, "2", "105"))
 		exit := c.order(core.Sell, "2", "98")
-		exit.ResendToken = c.v.Next(exit, venue.Answer{})
+		exit.ResendToken = c.v.Next(exit, venue.OrderStatus{})
 		asked := exit
 		asked.Expires = 0
 		exit.Limit, exit.Qty = val(test.limit), val(test.qty)

@@ -55,8 +55,8 @@ const (
 
 // causes has, for each alert, series that differ from the healthy ones.
 var causes = map[string][]string{
-	"TauDaemonHalted":   {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
-	"TauDaemonExitOwed": {`taud_exit_owed{` + agent + `} 1x60`},
+	"TauDaemonHalted":      {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
+	"TauDaemonExitPending": {`taud_exit_owed{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
 	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
@@ -69,7 +69,7 @@ var causes = map[string][]string{
 	"TauDaemonOracleStale":       {`taud_oracle_fresh{` + agent + `} 0x60`},
 	"TauDaemonLeaseThin":         {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
 	"TauDaemonDiskLow":           {`taud_disk_low{` + agent + `} 1x60`},
-	"TauDaemonLedgerRefused":     {`taudaemon_ledger_refused{` + operator + `} 1x60`},
+	"TauDaemonLedgerRejected":    {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded": {`taudaemon_position_unguarded{` + operator + `} 1x60`},
 	"TauDaemonPending":           {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
 	"TauDaemonReportStale":       {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},

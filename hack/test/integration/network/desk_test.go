@@ -196,7 +196,7 @@ type hooked struct {
 	d *desk
 }
 
-func (h hooked) Do(ctx context.Context, o venue.Order) venue.Answer {
+func (h hooked) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if before := h.d.before; before != nil {
 		h.d.before = nil
 		before()

@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// fate is an order's predetermined outcome. It is derived from the seed and the client order id.
-type fate struct {
+// scenario is an order's predetermined outcome. It is derived from the seed and the client order id.
+type scenario struct {
 	rejected bool
 	// part is the share of the quantity that is filled first, in basis points; 10000 is all of it.
 	// The rest follows, or is cancelled.
@@ -23,11 +23,11 @@ type fate struct {
 	late, silent    time.Duration
 }
 
-// minDoubt is the minimum time for which an ambiguous order may be late, or the venue silent about
+// minAmbiguity is the minimum time for which an ambiguous order may be late, or the venue silent about
 // it. It applies if there is no latency to scale by.
-const minDoubt = 2 * time.Second
+const minAmbiguity = 2 * time.Second
 
-func (c *Config) fate(id string) fate {
+func (c *Config) scenario(id string) scenario {
 	var seed [8]byte
 	binary.BigEndian.PutUint64(seed[:], uint64(c.Seed))
 	h := sha256.Sum256(append(seed[:], id...))
@@ -39,12 +39,12 @@ func (c *Config) fate(id string) fate {
 	}
 	hit := func(bps int64) bool { return int64(draw(fixed.BpsScale)) < bps }
 
-	f := fate{part: fixed.BpsScale, rejected: hit(c.RejectBps)}
+	f := scenario{part: fixed.BpsScale, rejected: hit(c.RejectBps)}
 	if partial, part, follows := hit(c.PartialBps), 1+int64(draw(fixed.BpsScale-1)), draw(2) == 0; partial {
 		f.part, f.follows = part, follows
 	}
 	f.ambiguous = hit(c.AmbiguousBps)
-	delay := time.Duration(draw(uint64(max(4*c.Latency, minDoubt).Milliseconds()))) * time.Millisecond
+	delay := time.Duration(draw(uint64(max(4*c.Latency, minAmbiguity).Milliseconds()))) * time.Millisecond
 	switch kind := draw(3); {
 	case !f.ambiguous:
 	case kind == 0:
@@ -58,7 +58,7 @@ func (c *Config) fate(id string) fate {
 }
 
 // first is the quantity that is filled first: at least one unit, and less than all if it is a part.
-func (f *fate) first(a core.Action) fixed.Value {
+func (f *scenario) first(a core.Action) fixed.Value {
 	if f.part == fixed.BpsScale || a.Side == core.Burn || a.Qty <= 1 {
 		return a.Qty
 	}

@@ -18,12 +18,12 @@ import (
 // poll is how often Wait checks for the response.
 const poll = 50 * time.Millisecond
 
-// Given is a request that has been queued for the daemon.
-type Given struct{ path string }
+// Submitted is a request that has been queued for the daemon.
+type Submitted struct{ path string }
 
-// Give queues a request for the daemon that uses dataDir, whether or not it is running. It fails if
+// Submit queues a request for the daemon that uses dataDir, whether or not it is running. It fails if
 // the folder does not exist, because no daemon would ever read a mistyped path.
-func Give(dataDir string, o Request) (*Given, error) {
+func Submit(dataDir string, o Request) (*Submitted, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
@@ -44,13 +44,13 @@ func Give(dataDir string, o Request) (*Given, error) {
 		return nil, err
 	}
 	dir := filepath.Join(dataDir, folder)
-	g := &Given{filepath.Join(dir, fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:])))}
+	g := &Submitted{filepath.Join(dir, fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:])))}
 	temp := g.path + tempEnd
 	if err := os.WriteFile(temp, b, 0o600); err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
 	}
 	for _, path := range []string{dir, temp} {
-		if err := handOver(path, dataDir); err != nil {
+		if err := chownToOwner(path, dataDir); err != nil {
 			return nil, err
 		}
 	}
@@ -60,9 +60,9 @@ func Give(dataDir string, o Request) (*Given, error) {
 	return g, nil
 }
 
-// handOver chowns path to the owner of the data folder when running as root, so that the daemon can
+// chownToOwner chowns path to the owner of the data folder when running as root, so that the daemon can
 // read the request.
-func handOver(path, dataDir string) error {
+func chownToOwner(path, dataDir string) error {
 	if os.Geteuid() != 0 {
 		return nil
 	}
@@ -74,11 +74,11 @@ func handOver(path, dataDir string) error {
 }
 
 // Path returns the path of the request file.
-func (g *Given) Path() string { return g.path + requestEnd }
+func (g *Submitted) Path() string { return g.path + requestEnd }
 
 // Wait blocks until the daemon responds. If ctx is done first, it returns ctx's error and the
 // request stays queued.
-func (g *Given) Wait(ctx context.Context) (Response, error) {
+func (g *Submitted) Wait(ctx context.Context) (Response, error) {
 	look := time.NewTicker(poll)
 	defer look.Stop()
 	for {

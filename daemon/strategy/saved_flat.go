@@ -16,8 +16,8 @@ import (
 // may send it only once, as TradingView does. A long is not persisted, because a stale one must
 // never open a position.
 
-// keptFlat is the last flat that was acknowledged to a sender. It may be in the ledger already.
-type keptFlat struct {
+// savedFlat is the last flat that was acknowledged to a sender. It may be in the ledger already.
+type savedFlat struct {
 	// Tick is the tick that was reported to the sender.
 	Tick uint64 `json:"tick"`
 	// At is when the flat arrived.
@@ -27,7 +27,7 @@ type keptFlat struct {
 
 // keep makes a flat durable. It replaces an earlier one, which asked for the same.
 func (i *Inbox) keep(a *arrived) error {
-	b, err := json.Marshal(keptFlat{i.next.Tick, a.at, a.Proposal})
+	b, err := json.Marshal(savedFlat{i.next.Tick, a.at, a.Proposal})
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (i *Inbox) Restore(tick uint64) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return
 	}
-	var k keptFlat
+	var k savedFlat
 	if err == nil {
 		err = json.Unmarshal(b, &k)
 	}

@@ -14,19 +14,19 @@ import (
 const printed = 30
 
 // Print writes a human-readable table.
-func (f *Found) Print(w io.Writer) error {
+func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	cells := func(all ...string) { fmt.Fprintln(t, strings.Join(all, "\t")+"\t") }
-	cells(slices.Concat([]string{""}, f.Keys, []string{"HELD OUT", "buy and hold", "trips", "won", "drawdown", "searched"})...)
+	cells(slices.Concat([]string{""}, f.Keys, []string{"HELD OUT", "buy and hold", "trades", "won", "drawdown", "searched"})...)
 	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
-		h := &c.HeldOut
+		h := &c.OutOfSample
 		drawdown := percent(h.MaxDrawdownBps)
 		if h.Ended > 0 {
 			drawdown += "*"
 		}
 		cells(slices.Concat([]string{strconv.Itoa(i + 1)}, c.Values, []string{signed(h.Net), signed(h.Hold), strconv.Itoa(h.Trades),
-			strconv.Itoa(h.Won), drawdown, signed(c.Searched.Net)})...)
+			strconv.Itoa(h.Won), drawdown, signed(c.InSample.Net)})...)
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -34,10 +34,10 @@ func (f *Found) Print(w io.Writer) error {
 	if more := len(f.Tried) - printed; more > 0 {
 		fmt.Fprintf(&b, "and %d more: --csv and --json have all\n", more)
 	}
-	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.HeldOut.Ended > 0 }) {
+	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended > 0 }) {
 		b.WriteString("* ended early, by a quarantine that waits for a person: --release-after goes on\n")
 	}
-	fmt.Fprintf(&b, "\nsearched  %s\n", f.Searched)
+	fmt.Fprintf(&b, "\nsearched  %s\n", f.InSample)
 	for _, c := range f.Chosen {
 		fmt.Fprintf(&b, "held out  %s: the best until then (%s) made %s\n", c.Period, describe(f.Keys, c.Values), signed(c.Net))
 	}
@@ -48,18 +48,18 @@ func (f *Found) Print(w io.Writer) error {
 }
 
 // WriteCSV writes all candidates in the order of Tried.
-func (f *Found) WriteCSV(w io.Writer) error {
+func (f *SearchResult) WriteCSV(w io.Writer) error {
 	c := csv.NewWriter(w)
 	header := slices.Clone(f.Keys)
-	for _, part := range []string{"held_out_", "searched_"} {
-		for _, name := range []string{"net", "hold", "trips", "won", "max_drawdown_bps", "ended"} {
+	for _, part := range []string{"out_of_sample_", "in_sample_"} {
+		for _, name := range []string{"net", "hold", "trades", "won", "max_drawdown_bps", "ended"} {
 			header = append(header, part+name)
 		}
 	}
 	_ = c.Write(header) // Flush keeps the error
 	for _, t := range f.Tried {
 		row := slices.Clone(t.Values)
-		for _, r := range []*Result{&t.HeldOut, &t.Searched} {
+		for _, r := range []*Result{&t.OutOfSample, &t.InSample} {
 			row = append(row, r.Net.String(), r.Hold.String(), strconv.Itoa(r.Trades), strconv.Itoa(r.Won),
 				strconv.FormatInt(r.MaxDrawdownBps, 10), strconv.Itoa(r.Ended))
 		}

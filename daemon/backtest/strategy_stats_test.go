@@ -30,7 +30,7 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := (backtest.Answers{Asked: 100, Missing: 50, Why: "it slept"}); s.Strategy == nil || *s.Strategy != want {
+	if want := (backtest.StrategyStats{Requests: 100, Missing: 50, Why: "it slept"}); s.Strategy == nil || *s.Strategy != want {
 		t.Errorf("expected %+v, found %+v", want, s.Strategy)
 	}
 	text, err := json.Marshal(s)
