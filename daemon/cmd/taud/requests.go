@@ -83,7 +83,7 @@ func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Reque
 	if err != nil {
 		return err
 	}
-	given, err := requests.Give(cfg.Paths.DataDir, r)
+	given, err := requests.Submit(cfg.Paths.DataDir, r)
 	if err != nil {
 		return err
 	}

@@ -142,9 +142,9 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 func TestAPersonsHaltInAPod(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	order := func(o requests.Request) *requests.Given {
+	order := func(o requests.Request) *requests.Submitted {
 		t.Helper()
-		g, err := requests.Give(filepath.Join(dir, "data"), o)
+		g, err := requests.Submit(filepath.Join(dir, "data"), o)
 		if err != nil {
 			t.Fatal(err)
 		}
