@@ -43,8 +43,8 @@ var mayImport = map[string][]string{
 	"daemon/core":          {"daemon/fixed"},
 	"daemon/oracle/moment": nil,
 	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
-	"daemon/oracle/remote": {"daemon/core/guard"},
-	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard"},
+	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
+	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
 	// The prover runs core and the specs against an environment of its own. Nothing that trades
 	// imports it.
 	"daemon/prove":        {"daemon/core/...", "daemon/fixed", "daemon/tau"},
@@ -52,16 +52,16 @@ var mayImport = map[string][]string{
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":      {"daemon/connections", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed"},
-	"daemon/connections":   nil,
+	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx"},
+	"daemon/httpx":         nil,
 	"daemon/command":       nil,
-	"daemon/report/notify": {"daemon/credential", "daemon/oracle/remote"},
+	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/httpx", "daemon/loop"},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
-	"daemon/report": {"api/v1alpha1", "daemon/connections", "daemon/lease"},
+	"daemon/report": {"api/v1alpha1", "daemon/httpx", "daemon/lease"},
 	"daemon/lease":  {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
@@ -81,6 +81,8 @@ var mayImport = map[string][]string{
 		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/fixed", "daemon/ledger",
 		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
 	},
+	// The agent wires the packages above into a process.
+	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},
 	"daemon/cmd/taud": {"api/v1alpha1", "config/samples/strategies", "daemon/...", "specs"},
 
 	// The operator checks a configuration and a spec before it touches a pod. Nothing else of the

@@ -27,7 +27,7 @@ type Credential struct {
 }
 
 // Credentials returns the credentials that the configuration names. The list must be whole: taud
-// check, the permissions of files and the redaction of texts go by it.
+// check and the permissions of files go by it.
 func (c *Config) Credentials() (all []Credential) {
 	for i, s := range c.Oracle.Sources {
 		at := element("oracle.sources", i)

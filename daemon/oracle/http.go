@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 	"github.com/taudaemon/taudaemon/daemon/oracle/moment"
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
@@ -28,7 +29,7 @@ type httpSource struct {
 }
 
 func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
-	s := &httpSource{name: name, secret: c.Secret, url: c.URL, headers: c.Headers, client: remote.NewClient()}
+	s := &httpSource{name: name, secret: c.Secret, url: c.URL, headers: c.Headers, client: httpx.NewClient()}
 	for _, p := range []struct {
 		key, text string
 		into      **path

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 	"github.com/taudaemon/taudaemon/daemon/oracle/moment"
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
@@ -52,7 +53,7 @@ func newPyth(name string, c config.PythSource) (Source, error) {
 	query.Set("ids[]", "0x"+c.Feed)
 	query.Set("parsed", "true")
 	at.RawQuery = query.Encode()
-	p := &pyth{name: name, feed: c.Feed, url: at.String(), maxBps: c.MaxConfidenceBps, token: c.TokenFile, client: remote.NewClient()}
+	p := &pyth{name: name, feed: c.Feed, url: at.String(), maxBps: c.MaxConfidenceBps, token: c.TokenFile, client: httpx.NewClient()}
 	if c.Stream {
 		return remote.NewStream(p), nil
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/connections"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
@@ -81,7 +81,7 @@ func Listen(o Options) (*Server, error) {
 		WriteTimeout:      10 * time.Second,
 		IdleTimeout:       time.Minute,
 		MaxHeaderBytes:    8 << 10,
-		ConnState:         new(connections.Bound).Changed,
+		ConnState:         new(httpx.ConnLimit).Changed,
 		ErrorLog:          slog.NewLogLogger(logr.ToSlogHandler(o.Log), slog.LevelDebug),
 	}
 	return s, nil

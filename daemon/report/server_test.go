@@ -21,26 +21,16 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
-// fence is a lease.Leadership that says what it is told to, and keeps what it is given.
+// fence is a lease.Leadership with a fixed margin and error.
 type fence struct {
 	lease.Leadership
-	margin    time.Duration
-	err       error
-	published chan v1alpha1.Report
-	released  chan v1alpha1.Report
+	margin time.Duration
+	err    error
 }
 
-func (f *fence) Epoch() int64                { return 7 }
-func (f *fence) Margin() time.Duration       { return f.margin }
-func (f *fence) Err() error                  { return f.err }
-func (f *fence) Publish(r v1alpha1.Report)   { f.published <- r }
-func (f *fence) Progress()                   {}
-func (f *fence) Commands() v1alpha1.Commands { return v1alpha1.Commands{} }
-func (f *fence) Changed() <-chan struct{}    { return nil }
-func (f *fence) Release(_ context.Context, r v1alpha1.Report) error {
-	f.released <- r
-	return nil
-}
+func (f *fence) Epoch() int64          { return 7 }
+func (f *fence) Margin() time.Duration { return f.margin }
+func (f *fence) Err() error            { return f.err }
 
 func running(tick int64) Snapshot {
 	return Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: tick, Healthy: true, OracleFresh: true}}

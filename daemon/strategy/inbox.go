@@ -24,9 +24,9 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/taudaemon/taudaemon/daemon/connections"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 )
 
 const (
@@ -82,7 +82,7 @@ func NewInbox(listen string, token credential.File, dataDir string, interval tim
 	i.server = &http.Server{
 		Handler:     i,
 		ReadTimeout: sendTime, WriteTimeout: 2 * sendTime, IdleTimeout: time.Minute, MaxHeaderBytes: 8 << 10,
-		ConnState: new(connections.Bound).Changed,
+		ConnState: new(httpx.ConnLimit).Changed,
 		ErrorLog:  slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
 	}
 	return i, nil

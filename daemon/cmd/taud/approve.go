@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -43,13 +44,12 @@ func approveCommand() *cobra.Command {
 			if baseAmount == nil && quoteAmount == nil {
 				return errors.New("expected --base, --quote or both, found neither")
 			}
-			hides := newRedactor(cfg)
-			v, err := uniswapV2Venue(uniswap, cfg.Economics)
+			v, err := agent.UniswapV2Venue(uniswap, cfg.Economics)
 			if err != nil {
-				return hides.error(err)
+				return err
 			}
-			say := func(line string) { fmt.Fprintln(c.OutOrStdout(), hides.Redact(line)) }
-			return hides.error(v.Approve(c.Context(), baseAmount, quoteAmount, say))
+			say := func(line string) { fmt.Fprintln(c.OutOrStdout(), line) }
+			return v.Approve(c.Context(), baseAmount, quoteAmount, say)
 		},
 	}
 	configFlag(c, &file)

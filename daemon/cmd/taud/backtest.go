@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
@@ -64,19 +65,19 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if err != nil {
 		return err
 	}
-	s, err := load(f.config, combinations.settings(0)...)
+	s, err := agent.Load(f.config, combinations.settings(0)...)
 	if err != nil {
 		return err
 	}
-	if s.config.Strategy.Inbox != nil {
+	if s.Config.Strategy.Inbox != nil {
 		return fmt.Errorf("%s: strategy: expected exec, http or the built-in signal, found inbox: a recording has no proposals that were pushed",
 			f.config)
 	}
-	data, err := readRecording(f.data, s.config.Tick.Interval)
+	data, err := readRecording(f.data, s.Config.Tick.Interval)
 	if err != nil {
 		return err
 	}
-	if s.config.Engine.Type == "tau" || s.config.Engine.Type == "both" {
+	if s.Config.Engine.Type == "tau" || s.Config.Engine.Type == "both" {
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, whatever engine.type says")
 	}
 	// A tick leaves much garbage and little live data. Collecting half as often saves about 7 % of
@@ -103,13 +104,13 @@ func readRecording(name string, tick time.Duration) (*backtest.Data, error) {
 }
 
 // single runs one configuration.
-func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *setup, data *backtest.Data) (err error) {
+func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *agent.Setup, data *backtest.Data) (err error) {
 	if f.csv {
 		return errors.New("--csv: expected --set with several values beside it, found none")
 	}
-	o := backtest.Options{Config: s.config, Data: data, Dir: f.ledger, Version: fullVersion(), Specs: s.set, RestartStrategy: f.restart,
+	o := backtest.Options{Config: s.Config, Data: data, Dir: f.ledger, Version: fullVersion(), Specs: s.Texts, RestartStrategy: f.restart,
 		ReleaseAfter: f.releaseAfter}
-	if s := backtestStrategy(s.config, warn); s != nil {
+	if s := backtestStrategy(s.Config, warn); s != nil {
 		o.Strategy = s
 		defer func() { err = errors.Join(err, s.Close()) }()
 	}
@@ -121,7 +122,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *setup
 		return found(err)
 	}
 	if f.report != "" {
-		if err := writeReport(f.report, s.config.Name, result, o.Watch); err != nil {
+		if err := writeReport(f.report, s.Config.Name, result, o.Watch); err != nil {
 			return err
 		}
 	}
@@ -134,8 +135,8 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *setup
 // backtestStrategy returns the configured strategy, or nil for the built-in signal. On a virtual
 // clock a slow response is never late, so a slow machine does not change the result. For the same
 // reason a program that exited is restarted immediately.
-func backtestStrategy(c *config.Config, warn io.Writer) ownStrategy {
-	s := newStrategy(c, backtestAnswer, stderrLog(warn))
+func backtestStrategy(c *config.Config, warn io.Writer) agent.Strategy {
+	s := agent.NewStrategy(c, backtestAnswer, stderrLog(warn))
 	if program, ok := s.(*strategy.Exec); ok {
 		program.Pause = 0
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/engine"
@@ -24,19 +25,19 @@ func checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check", Short: "Say in words what the configuration means, and what is wrong with it; start nothing", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			s, err := load(file)
+			s, err := agent.Load(file)
 			if err == nil {
-				err = engine.Check(s.config)
+				err = engine.Check(s.Config)
 			}
 			if err != nil {
 				return err
 			}
-			for _, w := range s.warnings(c.Context()) {
+			for _, w := range warnings(c.Context(), s) {
 				fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
 			}
 			p := &printer{w: c.OutOrStdout()}
 			p.line("%s is good", file)
-			for _, line := range s.meaning(c.Context()) {
+			for _, line := range meaning(c.Context(), s) {
 				p.line("%-12s %s", line[0], line[1])
 			}
 			return p.err
@@ -47,8 +48,8 @@ func checkCommand() *cobra.Command {
 }
 
 // meaning describes what the configuration does, as pairs of a topic and a text.
-func (s *setup) meaning(ctx context.Context) [][2]string {
-	c := s.config
+func meaning(ctx context.Context, s *agent.Setup) [][2]string {
+	c := s.Config
 	orders := "on the " + c.Venue.Kind + " venue, with real money"
 	if c.Mode == config.ModePaper {
 		orders = "on paper: no order leaves this program"
@@ -75,13 +76,13 @@ func (s *setup) meaning(ctx context.Context) [][2]string {
 		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Oracle.MinQuorum)},
 		{"a tick", "every " + c.Tick.Interval.String()},
 		{"strategy", strategy},
-		{"a buy", s.buyInWords(ctx)},
+		{"a buy", buyInWords(ctx, s)},
 		{"a round trip", roundTrip(c)},
 		{"held", fmt.Sprintf("at most %s, for at most %d ticks, which take %v", c.Risk.MaxPositionQty, c.Risk.MaxPositionTicks,
 			time.Duration(c.Risk.MaxPositionTicks)*c.Tick.Interval)},
 		{"stops", stops(&c.Risk)},
 		{"burned", burned},
-		{"kernel", s.specs.Info().SpecName + ", " + s.specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
+		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
 	if h := c.Written.TradingHours; h != nil {
 		lines = append(lines, [2]string{"hours", fmt.Sprintf("nothing is bought but from %s to %s, %s", h.From, h.To, h.TimeZone)})
@@ -118,12 +119,12 @@ func stops(r *config.Risk) string {
 func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).String() + " %" }
 
 // buyInWords describes one buy, and its notional if a price is known here.
-func (s *setup) buyInWords(ctx context.Context) string {
-	text := "is " + s.config.Economics.TradeQty.String()
-	if k, ok := s.config.Venue.Live.(*config.KrakenVenue); ok {
+func buyInWords(ctx context.Context, s *agent.Setup) string {
+	text := "is " + s.Config.Economics.TradeQty.String()
+	if k, ok := s.Config.Venue.Live.(*config.KrakenVenue); ok {
 		text += " on " + k.Pair
 	}
-	if worth, source := s.buyWorth(ctx); source != "" {
+	if worth, source := buyWorth(ctx, s); source != "" {
 		text += fmt.Sprintf(", worth %s at the first price of %s", worth, source)
 	}
 	return text
@@ -131,13 +132,13 @@ func (s *setup) buyInWords(ctx context.Context) string {
 
 // buyWorth returns the notional of one buy at the first price of a source, and the name of that
 // source. The name is empty if no source has a price without a network.
-func (s *setup) buyWorth(ctx context.Context) (worth fixed.Value, source string) {
-	for i, configured := range s.config.Oracle.Sources {
+func buyWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, source string) {
+	for i, configured := range s.Config.Oracle.Sources {
 		if configured.Replay == nil && configured.Simulated == nil {
 			continue
 		}
-		quote := oracle.Gather(ctx, s.sources[i:i+1], 1, time.Now().UnixMilli())[0]
-		if worth, err := s.config.Economics.TradeQty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
+		quote := oracle.Gather(ctx, s.Sources[i:i+1], 1, time.Now().UnixMilli())[0]
+		if worth, err := s.Config.Economics.TradeQty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
 			return worth, configured.Name
 		}
 	}
@@ -151,12 +152,12 @@ const (
 )
 
 // warnings returns what the user should know before the daemon trades, one line each.
-func (s *setup) warnings(ctx context.Context) []string {
-	c := s.config
+func warnings(ctx context.Context, s *agent.Setup) []string {
+	c := s.Config
 	all := slices.Clone(c.Warnings)
-	if worth, source := s.buyWorth(ctx); c.Economics.TradeQty < leastQuantity || source != "" && worth < leastWorth {
+	if worth, source := buyWorth(ctx, s); c.Economics.TradeQty < leastQuantity || source != "" && worth < leastWorth {
 		all = append(all, fmt.Sprintf("economics.trade_qty: a buy %s, which is below the minimum of any exchange; write \"0.5\" for half a unit, "+
-			"because an integer counts units of 1/%d", s.buyInWords(ctx), c.Written.Economics.Scale))
+			"because an integer counts units of 1/%d", buyInWords(ctx, s), c.Written.Economics.Scale))
 	}
 	if own := c.Strategy.Exec; len(own) > 0 {
 		program := own[0]

@@ -23,10 +23,4 @@
 // (POD_UID set), run does not exit on errors that a restart cannot fix: it halts, keeps serving,
 // and reports why. Outside a pod, a manually halted run exits with 0, and a start while that halt
 // is in force exits with 2.
-//
-// # Credentials
-//
-// Credentials come from files that the configuration names, and are read by the venue or source
-// that needs them. Log, records, reports and the status page go through a redactor that knows them
-// too. An exchange or a node may echo what it was sent.
 package main

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -21,52 +19,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
-
-// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon says so, and
-// starts when the ledger is closed.
-func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
-	dir, ledgerDir := ticked(t, 12)
-	other, _, err := ledger.Open(ledgerDir, ledger.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := podDaemon(t, dir, api)
-	defer func() { d.hangUp() }()
-	var l *loop.Loop
-	started := make(chan error, 1)
-	go func() {
-		var err error
-		l, err = d.start(t.Context())
-		started <- err
-	}()
-	const why = "another process has the ledger open, and this one starts when it is closed"
-	waitFor(t, "the reason in the report", func() bool {
-		r := api.report(t)
-		return r.Reason == string(loop.HaltLedgerLocked) && strings.HasPrefix(r.Message, why)
-	})
-	answer, err := http.Get("http://" + d.server.Addr().String() + "/readyz")
-	if err != nil {
-		t.Fatal(err)
-	}
-	body, _ := io.ReadAll(answer.Body)
-	answer.Body.Close()
-	if answer.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), why) {
-		t.Errorf("/readyz: expected 503 and the reason, found %d %s", answer.StatusCode, body)
-	}
-	if err := other.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-started; err != nil {
-		t.Fatalf("expected the daemon to start, found %v", err)
-	}
-	if err := d.end(t.Context(), l, nil); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // testAPI is the environment variable that names a file with the way to a test's API server.
 const testAPI = "TAUD_TEST_API"

@@ -71,7 +71,11 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 // would have no effect.
 func TestAChangedPaperBalanceIsRefused(t *testing.T) {
 	dir := folder(t, func(s string) string { return s })
-	tickUntil(t, dir, 2)
+	config := filepath.Join(dir, "taud.toml")
+	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+	exited(t, taud(t, "halt", "--config", config))
+	end()
+	exited(t, taud(t, "release", "--config", config))
 	changed := folder(t, func(s string) string { return s + "[venue.paper]\nquote_balance = \"500\"\n" })
 	if err := os.Rename(filepath.Join(changed, "taud.toml"), filepath.Join(dir, "taud.toml")); err != nil {
 		t.Fatal(err)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -12,10 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	requests "github.com/taudaemon/taudaemon/daemon/command"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
@@ -134,66 +130,5 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	_, out, _ = exited(t, taud(t, "ledger", "show", ledgerDir, "--kind", "command", "--json"))
 	if n := strings.Count(out, `"local":true`); n != 4 {
 		t.Fatalf("expected the records of 4 orders, found %d: %s", n, out)
-	}
-}
-
-// TestAPersonsHaltInAPod keeps the process, which reports it, until a release waits; the next boot
-// takes that up.
-func TestAPersonsHaltInAPod(t *testing.T) {
-	dir, ledgerDir := ticked(t, 12)
-	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	order := func(o requests.Request) *requests.Submitted {
-		t.Helper()
-		g, err := requests.Submit(filepath.Join(dir, "data"), o)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return g
-	}
-	halt := order(requests.Request{Halt: "maintenance"})
-	d := podDaemon(t, dir, api)
-	l, err := d.start(t.Context())
-	var ordered *loop.HaltError
-	if !errors.As(err, &ordered) || ordered.Reason != loop.HaltOrdered {
-		t.Fatalf("expected the halt that was ordered before the start, found %v", err)
-	}
-	if a, err := halt.Wait(t.Context()); err != nil || !a.Done {
-		t.Fatalf("%+v %v", a, err)
-	}
-	_, head := headOf(t, ledgerDir)
-	ended := make(chan error)
-	go func() { ended <- d.end(t.Context(), l, ordered) }()
-	for api.report(t).Phase != v1alpha1.PhaseHalted {
-		time.Sleep(10 * time.Millisecond)
-	}
-	if r := api.report(t); r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
-		r.Ledger.Head != head.Head || r.Tick == 0 {
-		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
-	}
-	release := order(requests.Request{Release: true})
-	if err := <-ended; !errors.Is(err, errAgain) {
-		t.Fatalf("expected to boot anew, found %v", err)
-	}
-	if result, _ := headOf(t, ledgerDir); result.Head.Leaf.String() != head.Head {
-		t.Fatalf("a halted ledger was written to: %+v, then %+v", head, result.Head)
-	}
-
-	d = podDaemon(t, dir, api)
-	d.bootID = "next"
-	if l, err = d.start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	stopped := make(chan error)
-	ctx, stop := context.WithCancel(t.Context())
-	go func() { stopped <- d.end(ctx, l, l.Run(ctx)) }()
-	if a, err := release.Wait(t.Context()); err != nil || a.Text != "the halt is ended: maintenance" {
-		t.Fatalf("%+v %v", a, err)
-	}
-	stop()
-	if err := <-stopped; err != nil {
-		t.Fatal(err)
-	}
-	if _, err := ledger.Verify(ledgerDir, ledger.VerifyOptions{}); err != nil {
-		t.Fatal(err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -139,7 +140,7 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, c combin
 			return fmt.Errorf("--set tick.interval_ms: expected one value, because each price of %s lasts a tick; found several", f.data)
 		}
 		candidate := backtest.Candidate{Config: one}
-		if candidate.Specs, err = readSpecs(one); err != nil {
+		if candidate.Specs, err = agent.ReadSpecs(one); err != nil {
 			return err
 		}
 		for _, set := range settings {

@@ -5,23 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/url"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 )
 
 // MaxDocumentBytes is the largest response that is read.
 const MaxDocumentBytes = 64 << 10
 
-const (
-	maxRedirects   = 3
-	connectTimeout = 5 * time.Second
-	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
-)
+// requestTimeout applies to a caller whose ctx has no deadline.
+const requestTimeout = 30 * time.Second
 
 // LongestWait caps the delay that a server can request.
 const LongestWait = 10 * time.Minute
@@ -29,39 +25,6 @@ const LongestWait = 10 * time.Minute
 // DefaultWait is the wait after "too many requests" without Retry-After. Hermes sends no such
 // header, and blocks the client for a minute.
 const DefaultWait = time.Minute
-
-// NewClient returns an HTTP client with its own connection pool, so that a hanging source cannot
-// starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
-// because another host would see the URL's and the header's credentials.
-func NewClient() *http.Client {
-	return &http.Client{
-		CheckRedirect: checkRedirect,
-		Transport: &http.Transport{
-			Proxy:                  http.ProxyFromEnvironment,
-			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
-			TLSHandshakeTimeout:    connectTimeout,
-			MaxResponseHeaderBytes: MaxDocumentBytes,
-			MaxIdleConns:           1,
-			IdleConnTimeout:        2 * time.Minute,
-			ForceAttemptHTTP2:      true,
-		},
-	}
-}
-
-var errRedirect = errors.New("redirect")
-
-func checkRedirect(next *http.Request, via []*http.Request) error {
-	first := via[0].URL
-	switch {
-	case len(via) > maxRedirects:
-		return fmt.Errorf("%w: expected at most %d, found more", errRedirect, maxRedirects)
-	case next.URL.Host != first.Host:
-		return fmt.Errorf("%w: expected the same host, found another one", errRedirect) // its name may be a part of a credential
-	case first.Scheme == "https" && next.URL.Scheme != "https":
-		return fmt.Errorf("%w: expected https, found another scheme", errRedirect)
-	}
-	return nil
-}
 
 // Get fetches a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
 // It is 0 if no header gives the time of the response, and is also returned with an HTTP status
@@ -152,40 +115,13 @@ func retryAfter(h http.Header) (wait time.Duration, ok bool) {
 	return until.Sub(now), true
 }
 
-// Worded converts an HTTP client's error to a failure. It copies only known parts, because the
-// error's own text contains the URL.
+// Worded converts an HTTP client's error to a failure that does not contain the URL.
 func Worded(err error) *Failure {
-	var (
-		inner  *url.Error
-		number syscall.Errno
-		lookup *net.DNSError
-	)
-	if errors.As(err, &inner) {
-		err = inner.Err
-	}
-	broken := func(detail string) *Failure { return &Failure{Code: Connect, Detail: detail, Passing: true} }
-	switch {
-	case errors.Is(err, errRedirect):
+	switch err = httpx.Cause(err); {
+	case errors.Is(err, httpx.ErrRedirect):
 		return &Failure{Code: Redirect, Detail: strings.TrimPrefix(err.Error(), "redirect: ")}
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return &Failure{Code: Deadline}
-	case errors.As(err, &lookup):
-		return broken("the host's name is not resolved")
-	case errors.As(err, &number):
-		return broken(number.Error())
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return broken("the answer was cut")
-	case isTimeout(err):
+	case errors.Is(err, context.DeadlineExceeded):
 		return &Failure{Code: Deadline}
 	}
-	return broken("the request failed (" + typeName(err) + ")")
-}
-
-func isTimeout(err error) bool {
-	var timeout interface{ Timeout() bool }
-	return errors.As(err, &timeout) && timeout.Timeout()
-}
-
-func typeName(err error) string {
-	return strings.TrimPrefix(fmt.Sprintf("%T", err), "*")
+	return &Failure{Code: Connect, Detail: err.Error(), Passing: true}
 }

@@ -10,6 +10,8 @@ import (
 	"net/url"
 	"testing"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 )
 
 func TestTheServersClockIsItsDateUnlessTheAnswerIsOld(t *testing.T) {
@@ -68,7 +70,7 @@ func TestHowLongToWait(t *testing.T) {
 				w.WriteHeader(c.status)
 			}))
 			defer server.Close()
-			_, clock, f := Get(t.Context(), NewClient(), server.URL, nil)
+			_, clock, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
 			if c.want.Detail = fmt.Sprintf("expected 200, found %d", c.status); f == nil || *f != c.want || clock == 0 {
 				t.Fatalf("expected %+v and a clock, found %+v, %d", c.want, f, clock)
 			}

@@ -13,12 +13,12 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
 )
 
 const (
-	// waiting is the capacity of the queue.
-	waiting = 64
+	// queueSize is the capacity of the queue.
+	queueSize = 64
 	// tryFor is how long one notification is retried.
 	tryFor = 15 * time.Minute
 	// postTimeout bounds one request.
@@ -37,8 +37,8 @@ type Notification struct {
 	Time time.Time `json:"time"`
 }
 
-// Notifier posts notifications to one URL, in order.
-type Notifier struct {
+// webhook posts notifications to one URL, in order.
+type webhook struct {
 	secret  credential.Dir
 	url     string
 	headers map[string]string
@@ -51,58 +51,58 @@ type Notifier struct {
 	failed  error // of the last notification; read it only after ended is closed
 }
 
-// New returns a notifier. url and headers may have a $(KEY) of the Secret, which is read at every
-// request.
-func New(secret credential.Dir, url string, headers map[string]string, log logr.Logger) *Notifier {
-	return start(&Notifier{secret: secret, url: url, headers: headers, log: log, pause: time.Second})
+// newWebhook starts a webhook. url and headers may have a $(KEY) of the Secret, which is read at
+// every request.
+func newWebhook(secret credential.Dir, url string, headers map[string]string, log logr.Logger) *webhook {
+	return start(&webhook{secret: secret, url: url, headers: headers, log: log, pause: time.Second})
 }
 
-func start(n *Notifier) *Notifier {
+func start(w *webhook) *webhook {
 	var ctx context.Context
-	ctx, n.stop = context.WithCancel(context.Background())
-	n.client, n.queue, n.ended = remote.NewClient(), make(chan Notification, waiting), make(chan struct{})
+	ctx, w.stop = context.WithCancel(context.Background())
+	w.client, w.queue, w.ended = httpx.NewClient(), make(chan Notification, queueSize), make(chan struct{})
 	go func() {
-		defer close(n.ended)
-		for notification := range n.queue {
-			if n.failed = n.deliver(ctx, &notification); n.failed != nil {
-				n.log.Info("news were not delivered", "event", notification.Event, "why", n.failed.Error())
+		defer close(w.ended)
+		for notification := range w.queue {
+			if w.failed = w.deliver(ctx, &notification); w.failed != nil {
+				w.log.Info("a notification was not delivered", "event", notification.Event, "why", w.failed.Error())
 			}
 		}
 	}()
-	return n
+	return w
 }
 
 // Send queues a notification. It never blocks.
-func (n *Notifier) Send(notification Notification) {
+func (w *webhook) Send(notification Notification) {
 	select {
-	case n.queue <- notification:
+	case w.queue <- notification:
 	default:
-		n.log.Info("news were dropped, because too many wait", "event", notification.Event, "waiting", waiting)
+		w.log.Info("a notification was dropped, because the queue is full", "event", notification.Event, "queued", queueSize)
 	}
 }
 
 // Close waits for at most d until the queue is drained, and reports whether the last one arrived.
 // Send must not be called afterwards.
-func (n *Notifier) Close(d time.Duration) (arrived bool) {
-	close(n.queue)
+func (w *webhook) Close(d time.Duration) (arrived bool) {
+	close(w.queue)
 	select {
-	case <-n.ended:
+	case <-w.ended:
 	case <-time.After(d):
 	}
-	n.stop()
-	<-n.ended
-	return n.failed == nil
+	w.stop()
+	<-w.ended
+	return w.failed == nil
 }
 
 // deliver posts a notification until the service accepts it or rejects it permanently.
-func (n *Notifier) deliver(ctx context.Context, notification *Notification) error {
+func (w *webhook) deliver(ctx context.Context, notification *Notification) error {
 	body, err := json.Marshal(notification)
 	if err != nil {
 		return err
 	}
-	pauses := &backoff.ExponentialBackOff{InitialInterval: n.pause, RandomizationFactor: 0.5, Multiplier: 2, MaxInterval: time.Minute}
+	pauses := &backoff.ExponentialBackOff{InitialInterval: w.pause, RandomizationFactor: 0.5, Multiplier: 2, MaxInterval: time.Minute}
 	_, _ = backoff.Retry(ctx, func() (struct{}, error) {
-		last := n.post(ctx, body)
+		last := w.post(ctx, body)
 		if last == nil || err == nil || ctx.Err() == nil { // an interrupted attempt has no useful error
 			err = last
 		}
@@ -112,10 +112,10 @@ func (n *Notifier) deliver(ctx context.Context, notification *Notification) erro
 }
 
 // post sends one request. Its errors include neither the URL nor the service's response.
-func (n *Notifier) post(ctx context.Context, body []byte) error {
+func (w *webhook) post(ctx context.Context, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, postTimeout)
 	defer cancel()
-	address, header, err := n.secret.Request(n.url, n.headers)
+	address, header, err := w.secret.Request(w.url, w.headers)
 	if err != nil {
 		return err // the owner of the Secret may fix it meanwhile
 	}
@@ -126,9 +126,9 @@ func (n *Notifier) post(ctx context.Context, body []byte) error {
 	header.Set("Content-Type", "application/json")
 	header.Set("User-Agent", "taud")
 	request.Header = header
-	response, err := n.client.Do(request)
+	response, err := w.client.Do(request)
 	if err != nil {
-		return remote.Worded(err)
+		return httpx.Cause(err)
 	}
 	_ = response.Body.Close()
 	switch status := response.StatusCode; {

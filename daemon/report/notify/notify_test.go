@@ -72,7 +72,7 @@ func (l *logged) String() string {
 }
 
 // notifier has the service's URL in a Secret with these allowed hosts.
-func notifier(t *testing.T, url, hosts string) (*Notifier, *logged) {
+func notifier(t *testing.T, url, hosts string) (*webhook, *logged) {
 	t.Helper()
 	dir, l := t.TempDir(), &logged{}
 	for name, text := range map[string]string{"url": url + "/services/" + hidden, credential.AllowedHosts: hosts} {
@@ -80,7 +80,7 @@ func notifier(t *testing.T, url, hosts string) (*Notifier, *logged) {
 			t.Fatal(err)
 		}
 	}
-	return start(&Notifier{secret: credential.Dir(dir), url: "$(url)", log: funcr.New(l.add, funcr.Options{}), pause: time.Millisecond}), l
+	return start(&webhook{secret: credential.Dir(dir), url: "$(url)", log: funcr.New(l.add, funcr.Options{}), pause: time.Millisecond}), l
 }
 
 func TestNewsArriveInOrderAlsoAfterFailures(t *testing.T) {
@@ -126,7 +126,7 @@ func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
 	n, l := notifier(t, s.URL, "127.0.0.1")
 	sent := make(chan struct{})
 	go func() {
-		for range waiting + 10 {
+		for range queueSize + 10 {
 			n.Send(Notification{Event: "opened"})
 		}
 		close(sent)
@@ -141,7 +141,7 @@ func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
 	}
 	close(s.hold)
 	n.Close(time.Minute)
-	if len(s.taken) < waiting || len(s.taken) > waiting+1 {
+	if len(s.taken) < queueSize || len(s.taken) > queueSize+1 {
 		t.Errorf("expected the news that had room, found %d", len(s.taken))
 	}
 }

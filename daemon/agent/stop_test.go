@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"context"
@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -29,7 +31,7 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	put(t, secret, credential.Token, "abc")
-	_, err := load(file)
+	_, err := Load(file)
 	if err == nil || !strings.Contains(err.Error(), "expected api.example in allowed-hosts") {
 		t.Fatalf("expected a credential that may not be used, found %v", err)
 	}
@@ -42,7 +44,7 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	if !h.Released() {
 		t.Error("expected the halt to end after the Secret was changed")
 	}
-	if _, err := load(file); err != nil {
+	if _, err := Load(file); err != nil {
 		t.Errorf("expected the daemon to start, found %v", err)
 	}
 	if h := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}); h.Released != nil {
@@ -65,7 +67,6 @@ sources = [{ name = "a", http = { url = "https://api.example", price = "$.p" } }
 	lease := newLease(nil)
 	lease.annotate(v1alpha1.AnnotationReleased, "") // another daemon may still act
 	d := podDaemon(t, dir, lease)
-	d.hides.Store(newRedactor(d.config))
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
 	_, err := d.start(ctx)
@@ -98,7 +99,7 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 	}
 
 	d := podDaemon(t, dir, newLease(nil)) // a new Lease has no report
-	d.config.Mode = config.ModeLive       // without a venue
+	d.Config.Mode = config.ModeLive       // without a venue
 	_, err = d.start(t.Context())
 	var halt *loop.HaltError
 	if !errors.As(err, &halt) {
@@ -144,4 +145,65 @@ func TestAFirstBootAsksAnUnreachableVenueAgain(t *testing.T) {
 			t.Error("expected another try after a minute, found none")
 		}
 	})
+}
+
+// TestAPersonsHaltInAPod keeps the process, which reports it, until a release waits; the next boot
+// takes that up.
+func TestAPersonsHaltInAPod(t *testing.T) {
+	dir, ledgerDir := ticked(t, 12)
+	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
+	order := func(o command.Request) *command.Submitted {
+		t.Helper()
+		g, err := command.Submit(filepath.Join(dir, "data"), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return g
+	}
+	halt := order(command.Request{Halt: "maintenance"})
+	d := podDaemon(t, dir, api)
+	l, err := d.start(t.Context())
+	var ordered *loop.HaltError
+	if !errors.As(err, &ordered) || ordered.Reason != loop.HaltOrdered {
+		t.Fatalf("expected the halt that was ordered before the start, found %v", err)
+	}
+	if a, err := halt.Wait(t.Context()); err != nil || !a.Done {
+		t.Fatalf("%+v %v", a, err)
+	}
+	_, head := headOf(t, ledgerDir)
+	ended := make(chan error)
+	go func() { ended <- d.end(t.Context(), l, ordered) }()
+	for api.report(t).Phase != v1alpha1.PhaseHalted {
+		time.Sleep(10 * time.Millisecond)
+	}
+	if r := api.report(t); r.Reason != string(loop.HaltOrdered) || !strings.Contains(r.Message, "maintenance") || r.Ledger == nil ||
+		r.Ledger.Head != head.Head || r.Tick == 0 {
+		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
+	}
+	release := order(command.Request{Release: true})
+	if err := <-ended; !errors.Is(err, errAgain) {
+		t.Fatalf("expected to boot anew, found %v", err)
+	}
+	if result, _ := headOf(t, ledgerDir); result.Head.Leaf.String() != head.Head {
+		t.Fatalf("a halted ledger was written to: %+v, then %+v", head, result.Head)
+	}
+
+	d = podDaemon(t, dir, api)
+	d.bootID = "next"
+	if l, err = d.start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	stopped := make(chan error)
+	ctx, stop := context.WithCancel(t.Context())
+	go func() { stopped <- d.end(ctx, l, l.Run(ctx)) }()
+	if a, err := release.Wait(t.Context()); err != nil || a.Text != "the halt is ended: maintenance" {
+		t.Fatalf("%+v %v", a, err)
+	}
+	stop()
+	if err := <-stopped; err != nil {
+		t.Fatal(err)
+	}
+	if _, err := ledger.Verify(ledgerDir, ledger.VerifyOptions{}); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -1,4 +1,4 @@
-package main
+package httpx
 
 import (
 	"crypto/x509"

@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"bytes"
@@ -128,15 +128,14 @@ level = "debug"
 func showAll(t *testing.T, dir string, ticks int) *shown {
 	t.Helper()
 	out := &shown{}
-	s, err := load(filepath.Join(dir, "taud.toml"))
+	s, err := Load(filepath.Join(dir, "taud.toml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
-	d.hides.Store(newRedactor(s.config))
+	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
 	d.level.Set(slog.LevelDebug)
-	d.log = logging.New(&redacting{out, d.hides.Load}, d.level)
+	d.log = logging.New(out, d.level)
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}
@@ -403,37 +402,5 @@ native_price = 2000
 				t.Errorf("expected %s to show, found %.3000s", c.expect, out.text.String())
 			}
 		})
-	}
-}
-
-// TestTheRedactorTakesOutEveryFormAndWhatIsLeftOfOne, and nothing else; also of a credential that
-// was replaced while the daemon runs.
-func TestTheRedactorTakesOutEveryFormAndWhatIsLeftOfOne(t *testing.T) {
-	dir := t.TempDir()
-	path := filepath.Join(dir, "secret")
-	put(t, dir, "secret", apiSecret)
-	r := &redactor{files: []*secretFile{{path: path}}}
-	for what, form := range formsOf(apiSecret) {
-		if got := r.Redact("before " + form + " after"); strings.Contains(got, form) || !strings.HasPrefix(got,
-			"before ***") || !strings.HasSuffix(got, " after") {
-			t.Errorf("%s: found %q", what, got)
-		}
-		if got := r.Redact("cut: " + form[:len(form)/2] + "..."); got != "cut: ***..." {
-			t.Errorf("half of %s: found %q", what, got)
-		}
-	}
-	const plain = "EOrder:Insufficient funds; c2VjcmV0 is the beginning of many"
-	if got := r.Redact(plain); got != plain {
-		t.Errorf("expected a text without a credential as it is, found %q", got)
-	}
-	put(t, dir, "secret", apiKey)
-	if got := r.Redact(apiKey + " " + apiSecret); strings.Contains(got, apiKey) || strings.Contains(got, apiSecret) {
-		t.Errorf("after the file was replaced: %q", got)
-	}
-	if err := os.Remove(path); err != nil {
-		t.Fatal(err)
-	}
-	if got := r.Redact(apiKey); got != "***" {
-		t.Errorf("after the file was removed: %q", got)
 	}
 }

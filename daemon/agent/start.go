@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"cmp"
@@ -10,12 +10,10 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/spf13/cobra"
 	"golang.org/x/sys/unix"
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
@@ -31,6 +29,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -40,37 +39,17 @@ import (
 // defaultListen is the address of a daemon in a pod whose configuration can't be read.
 const defaultListen = ":8080"
 
-func runCommand() *cobra.Command {
-	var file, level, listen string
-	c := &cobra.Command{
-		Use: "run", Short: "Tick until SIGTERM", Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			for {
-				if err := run(c.Context(), file, level, listen); !errors.Is(err, errAgain) {
-					return err
-				}
-			}
-		},
-	}
-	configFlag(c, &file)
-	c.Flags().StringVar(&level, "log-level", "", "debug, info, warn or error; before TAUD_LOG and [log] level")
-	c.Flags().StringVar(&listen, "listen", "", "the address of the page and the metrics, such as 127.0.0.1:8081; before [report] listen")
-	return c
+// Setup is what is read before anything is started or written.
+type Setup struct {
+	Config *config.Config
+	// Texts are the nine specs, and Specs their engines.
+	Texts   [contract.Count]core.Spec
+	Specs   *engine.Set
+	Sources []oracle.Source
 }
 
-func configFlag(c *cobra.Command, file *string) {
-	c.Flags().StringVar(file, "config", "taud.toml", "the configuration file")
-}
-
-// setup is what is read before anything is started or written.
-type setup struct {
-	config  *config.Config
-	set     [contract.Count]core.Spec
-	specs   *engine.Set
-	sources []oracle.Source
-}
-
-func load(file string, settings ...config.Setting) (*setup, error) {
+// Load reads and checks a configuration and its specs.
+func Load(file string, settings ...config.Setting) (*Setup, error) {
 	c, err := config.Load(file, settings...)
 	if err != nil {
 		return nil, err
@@ -78,7 +57,7 @@ func load(file string, settings ...config.Setting) (*setup, error) {
 	if err := c.CheckFiles(); err != nil {
 		return nil, err
 	}
-	set, err := readSpecs(c)
+	set, err := ReadSpecs(c)
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +75,7 @@ func load(file string, settings ...config.Setting) (*setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &setup{config: c, set: set, specs: nine, sources: sources}, nil
+	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
 }
 
 // runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,
@@ -108,9 +87,9 @@ func runDir(c *config.Config) string {
 	return filepath.Join(c.Paths.DataDir, "taud-run")
 }
 
-// readSpecs reads the kernel and the supporting specs. If specs_root holds one of the supporting
+// ReadSpecs reads the kernel and the supporting specs. If specs_root holds one of the supporting
 // specs, it must hold all. If it holds none, the bundled ones are used.
-func readSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
+func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 	read := specs.FS.ReadFile
 	for id := range contract.Supporting {
 		if _, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, id.File())); err == nil {
@@ -126,8 +105,9 @@ func readSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 
 // daemon is one run. How far startup got determines how it can report an error.
 type daemon struct {
-	*setup            // nil until the configuration was read
+	*Setup            // nil until the configuration was read
 	file       string // the configuration
+	version    string
 	log        logr.Logger
 	level      *slog.LevelVar
 	obeys      logLevel // level, or what the operator orders
@@ -139,19 +119,16 @@ type daemon struct {
 	leadership lease.Leadership
 	// strategy is the user-supplied strategy, and pushes the push-based one; nil for the built-in
 	// signal.
-	strategy ownStrategy
+	strategy Strategy
 	pushes   *strategy.Inbox
 	// api is the pod's Lease; nil outside Kubernetes.
 	api   lease.API
 	inbox *requests.Inbox
 	// notifier sends notifications; nil if none are configured.
-	notifier *notifier
-	// hides removes the configuration's credentials from texts; nil until the configuration was
-	// read.
-	hides  atomic.Pointer[redactor]
-	known  remembered
-	waits  string // what startup is waiting for, as last logged
-	ledger *ledger.Ledger
+	notifier *notify.Notifier
+	known    remembered
+	waits    string // what startup is waiting for, as last logged
+	ledger   *ledger.Ledger
 	// found is the origin of a ledger that was not accepted.
 	found string
 	// locked is set if this run has the ledger's lock, or had it and found the ledger unusable.
@@ -162,50 +139,70 @@ type daemon struct {
 	lastBoot *core.Boot
 }
 
-// leaseFromEnv finds the pod's Lease. A test has an API server of its own.
-var leaseFromEnv = lease.FromEnv
+// Options configure Run.
+type Options struct {
+	// File is the path of the configuration.
+	File string
+	// LogLevel and Listen override the configuration unless they are empty.
+	LogLevel, Listen string
+	// Version is the program's version, for the boot record and the metrics.
+	Version string
+	// Warnings returns what to log about a valid configuration before the first tick.
+	Warnings func(context.Context, *Setup) []string
+	// Lease finds the pod's Lease, as lease.FromEnv does.
+	Lease func(getenv func(string) string) (api lease.API, podUID string, err error)
+}
 
-func run(ctx context.Context, file, levelFlag, listenFlag string) error {
-	d := &daemon{file: file, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+// Run runs the agent until ctx is done. It starts over within the process after the Lease is lost
+// or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError.
+func Run(ctx context.Context, o Options) error {
+	for {
+		if err := run(ctx, &o); !errors.Is(err, errAgain) {
+			return err
+		}
+	}
+}
+
+func run(ctx context.Context, o *Options) error {
+	d := &daemon{file: o.File, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
 	d.obeys.own = d.level
 	newLog := logging.New
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(&redacting{os.Stdout, d.hides.Load}, &d.obeys)
+	d.log = newLog(os.Stdout, &d.obeys)
 	logging.SetDefault(d.log)
 	defer func() {
 		if d.hangUp != nil {
 			d.hangUp()
 		}
 	}()
-	api, _, err := leaseFromEnv(os.Getenv)
+	api, _, err := o.Lease(os.Getenv)
 	if err != nil {
 		return d.refuse(ctx, loop.HaltNoLease, err)
 	}
 	d.api = api
 
-	s, err := load(file)
+	s, err := Load(o.File)
 	if err == nil {
-		d.setup = s
-		d.hides.Store(newRedactor(s.config))
+		d.Setup = s
 		var l slog.Level
-		if l, err = logging.Choose(levelFlag, os.Getenv(logging.EnvLevel), s.config.Log.Level); err == nil {
+		if l, err = logging.Choose(o.LogLevel, os.Getenv(logging.EnvLevel), s.Config.Log.Level); err == nil {
 			d.level.Set(l)
 		}
 	}
 	if err != nil {
 		return d.refuse(ctx, loop.HaltInvalidConfig, err)
 	}
-	for _, w := range s.warnings(ctx) {
+	for _, w := range o.Warnings(ctx, s) {
 		logging.Warn(d.log, w)
 	}
-	if err := d.listen(ctx, cmp.Or(listenFlag, s.config.Report.Listen), s.config.Tick.Interval); err != nil {
+	if err := d.listen(ctx, cmp.Or(o.Listen, s.Config.Report.Listen), s.Config.Tick.Interval); err != nil {
 		return err
 	}
-	if i := s.config.Strategy.Inbox; i != nil {
+	if i := s.Config.Strategy.Inbox; i != nil {
 		//nolint:contextcheck // it outlives the signal
-		d.pushes, err = strategy.NewInbox(i.Listen, i.Token, s.config.Paths.DataDir, s.config.Tick.Interval, d.log.WithName("inbox"))
+		d.pushes, err = strategy.NewInbox(i.Listen, i.Token, s.Config.Paths.DataDir, s.Config.Tick.Interval, d.log.WithName("inbox"))
 		if err != nil {
 			return err
 		}
@@ -213,10 +210,10 @@ func run(ctx context.Context, file, levelFlag, listenFlag string) error {
 	}
 	l, err := d.start(ctx)
 	if err == nil {
-		d.log.Info("ticking", "version", fullVersion(), "every", s.config.Tick.Interval, "epoch", d.leadership.Epoch(),
-			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.specs.Info().SpecDigest, "venue", l.Venue.Name())
+		d.log.Info("ticking", "version", d.version, "every", s.Config.Tick.Interval, "epoch", d.leadership.Epoch(),
+			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Venue.Name())
 		if err = l.Run(ctx); d.haltedManually(err) {
-			d.notifier.ended(err, d.clean)
+			d.notifier.Stopped(err)
 			d.log.Info("halted by a person: taud release ends it, and the next start goes on", "why", err.Error())
 			err = nil
 		}
@@ -235,7 +232,7 @@ func labels[T ~string](values ...T) []string {
 
 func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration) (err error) {
 	options := report.Options{
-		Listen: addr, Interval: interval, Version: fullVersion(), Log: d.log.WithName("http"),
+		Listen: addr, Interval: interval, Version: d.version, Log: d.log.WithName("http"),
 		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
@@ -248,8 +245,8 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 	}
 	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
 	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only shows why it halted
-	if d.setup != nil {
-		shown.Name, shown.LedgerDir = d.config.Name+", "+string(d.config.Mode), d.config.Paths.LedgerDir
+	if d.Setup != nil {
+		shown.Name, shown.LedgerDir = d.Config.Name+", "+string(d.Config.Mode), d.Config.Paths.LedgerDir
 	}
 	d.page = page.New(shown)
 	d.server.Handle("GET /{$}", d.page.Document())
@@ -271,8 +268,8 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 // starts the engine, takes the Lease, writes the boot record, and runs startup reconciliation of
 // open orders with the venue.
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
-	c := d.config
-	d.notifier = newNotifier(c, d.log) //nolint:contextcheck // the last news leave after the signal to stop
+	c := d.Config
+	d.notifier = notify.New(c, d.log) //nolint:contextcheck // the last notifications are sent after the signal to stop
 	recovery, err := d.waitForLedger(ctx)
 	if err != nil {
 		return nil, err
@@ -295,15 +292,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")
-	nine, err := engine.Start(ctx, c, d.set, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
+	nine, err := engine.Start(ctx, c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {
 		return nil, cmp.Or[error](ctx.Err(), &loop.HaltError{Reason: loop.HaltEngineState, Err: err})
 	}
-	d.specs = nine
+	d.Specs = nine
 	// A wrong credential is detected before the wait for the Lease, which may last minutes. The
 	// venue is recreated after that: it reads the credentials then, and measures time from then on.
 	if _, err := newLiveVenue(c); err != nil {
-		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: d.hides.Load().error(err)}
+		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: err}
 	}
 	if err := d.acquire(ctx); err != nil {
 		return nil, err
@@ -312,8 +309,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if why := d.leadership.Commands().Halt; why != "" {
 		return nil, &loop.HaltError{Reason: loop.HaltOrdered, Err: errors.New(why)}
 	}
-	boot := core.Boot{Version: fullVersion(), Name: c.Name, PodUID: d.podUID, BootID: d.bootID, Mode: string(c.Mode), Market: c.Venue.Market(),
-		Specs: d.set}
+	boot := core.Boot{Version: d.version, Name: c.Name, PodUID: d.podUID, BootID: d.bootID, Mode: string(c.Mode), Market: c.Venue.Market(),
+		Specs: d.Texts}
 	if d.api != nil {
 		boot.LeaseMS = c.Report.LeaseDuration.Milliseconds()
 	}
@@ -325,33 +322,34 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
 	}
-	d.strategy = newStrategy(c, c.Strategy.Timeout, d.log)
+	d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
 	parts := loop.Parts{
-		Config: c, Specs: d.specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
-		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Redact: d.clean,
+		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
+		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
 			if live, err := newLiveVenue(c); live != nil || err != nil {
-				return live, d.hides.Load().error(err)
+				return live, err
 			}
 			return paperVenue(c, s, first)
 		},
 	}
 	if d.notifier != nil {
-		d.notifier.last, parts.OnTick = recovered.State, d.notifier.tick
+		d.notifier.Resume(&recovered.State)
+		parts.OnTick = d.notifier.Tick
 	}
 	return loop.New(ctx, parts, recovered)
 }
 
-// ownStrategy is a user-supplied strategy, which must be closed.
-type ownStrategy interface {
+// Strategy is a user-supplied strategy, which must be closed.
+type Strategy interface {
 	loop.Strategy
 	io.Closer
 }
 
-// newStrategy returns the configured strategy, or nil if there is none to call. A request waits for
+// NewStrategy returns the configured strategy, or nil if there is none to call. A request waits for
 // at most timeout.
-func newStrategy(c *config.Config, timeout time.Duration, log logr.Logger) ownStrategy {
+func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strategy {
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
 		return strategy.NewExec(strategy.Program{Command: s.Exec, Dir: s.Dir, Timeout: timeout, Pause: time.Second,
@@ -362,11 +360,8 @@ func newStrategy(c *config.Config, timeout time.Duration, log logr.Logger) ownSt
 	return nil
 }
 
-// clean removes credentials from a text of a venue or source.
-func (d *daemon) clean(text string) string { return d.hides.Load().Redact(text) }
-
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-	return oracle.Gather(ctx, d.sources, tick, ms)
+	return oracle.Gather(ctx, d.Sources, tick, ms)
 }
 
 // marks returns the ledger's low-disk-space thresholds. On a small disk they are a share of it, so
@@ -424,8 +419,8 @@ func (d *daemon) leaseOptions() lease.Options {
 		LedgerLocked: d.locked, LedgerEpoch: d.epoch, OtherDuration: lease.MaxDuration,
 		Attest: d.attest, Log: d.log.WithName("lease"), Waiting: d.server.Waiting,
 	}
-	if d.setup != nil {
-		o.Duration, o.ReportInterval = d.config.Report.LeaseDuration, d.config.Report.Interval
+	if d.Setup != nil {
+		o.Duration, o.ReportInterval = d.Config.Report.LeaseDuration, d.Config.Report.Interval
 	}
 	if d.lastBoot != nil {
 		o.OtherDuration = time.Duration(d.lastBoot.LeaseMS) * time.Millisecond

@@ -1,4 +1,4 @@
-package main
+package httpx
 
 import (
 	"crypto/x509"
@@ -10,13 +10,14 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// envCertificates names a folder with certificates that are trusted besides the public ones. The
+// EnvCADir names a folder with certificates that are trusted besides the public ones. The
 // operator sets it.
-const envCertificates = "TAUD_CA_DIR"
+const EnvCADir = "TAUD_CA_DIR"
 
-// trust sets the root certificates. The image is empty, so the public ones are embedded in the
-// program. They are used only if the machine has none of its own.
-func trust(dir string) error {
+// SetRoots sets the process's root certificates: the public ones, and those in dir if it is not
+// empty. The image is empty, so the public ones are embedded in the program. These roots are used
+// only if the machine has none of its own.
+func SetRoots(dir string) error {
 	roots := x509.NewCertPool()
 	for root := range bundle.Roots() {
 		certificate, err := x509.ParseCertificate(root.Certificate)
@@ -31,7 +32,7 @@ func trust(dir string) error {
 	}
 	if dir != "" {
 		if err := addCertificates(roots, dir); err != nil {
-			return fmt.Errorf("%s: %w", envCertificates, err)
+			return fmt.Errorf("%s: %w", EnvCADir, err)
 		}
 	}
 	x509.SetFallbackRoots(roots)

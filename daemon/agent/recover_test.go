@@ -1,12 +1,14 @@
-package main
+package agent
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -106,11 +108,11 @@ func (l *oneLease) report(t *testing.T) (r v1alpha1.Report) {
 // podDaemon is a daemon in a pod, on the folder of a configuration.
 func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 	t.Helper()
-	s, err := load(filepath.Join(dir, "taud.toml"))
+	s, err := Load(filepath.Join(dir, "taud.toml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
+	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}
@@ -128,11 +130,11 @@ func ticked(t *testing.T, records int) (dir, ledgerDir string) {
 // tickUntil runs the daemon of a folder until its ledger has so many records or more.
 func tickUntil(t *testing.T, dir string, records int) {
 	t.Helper()
-	s, err := load(filepath.Join(dir, "taud.toml"))
+	s, err := Load(filepath.Join(dir, "taud.toml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{setup: s, level: new(slog.LevelVar), bootID: "before"}
+	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "before"}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}
@@ -353,5 +355,48 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	}
 	if after, _ := headOf(t, ledgerDir); after.Head != before.Head {
 		t.Errorf("the ledger was written to: %+v, then %+v", before.Head, after.Head)
+	}
+}
+
+// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon says so, and
+// starts when the ledger is closed.
+func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
+	dir, ledgerDir := ticked(t, 12)
+	other, _, err := ledger.Open(ledgerDir, ledger.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
+	d := podDaemon(t, dir, api)
+	defer func() { d.hangUp() }()
+	var l *loop.Loop
+	started := make(chan error, 1)
+	go func() {
+		var err error
+		l, err = d.start(t.Context())
+		started <- err
+	}()
+	const why = "another process has the ledger open, and this one starts when it is closed"
+	waitFor(t, "the reason in the report", func() bool {
+		r := api.report(t)
+		return r.Reason == string(loop.HaltLedgerLocked) && strings.HasPrefix(r.Message, why)
+	})
+	answer, err := http.Get("http://" + d.server.Addr().String() + "/readyz")
+	if err != nil {
+		t.Fatal(err)
+	}
+	body, _ := io.ReadAll(answer.Body)
+	answer.Body.Close()
+	if answer.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), why) {
+		t.Errorf("/readyz: expected 503 and the reason, found %d %s", answer.StatusCode, body)
+	}
+	if err := other.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-started; err != nil {
+		t.Fatalf("expected the daemon to start, found %v", err)
+	}
+	if err := d.end(t.Context(), l, nil); err != nil {
+		t.Fatal(err)
 	}
 }

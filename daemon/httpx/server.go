@@ -1,5 +1,4 @@
-// Package connections bounds the open connections of an HTTP server.
-package connections
+package httpx
 
 import (
 	"net"
@@ -8,24 +7,25 @@ import (
 	"sync"
 )
 
-// most is the maximum number of connections that a server keeps open. Each takes about 20 KiB.
-const most = 128
+// maxConnections is the maximum number of connections that a server keeps open. Each takes about
+// 20 KiB.
+const maxConnections = 128
 
-// Bound bounds the open connections of a server. It closes the oldest to admit a new one, so that a
-// connection flood cannot lock clients out. A short request on a new connection is served within
-// milliseconds.
-type Bound struct {
+// ConnLimit limits the open connections of a server. It closes the oldest to admit a new one, so
+// that a connection flood cannot lock clients out. A short request on a new connection is served
+// within milliseconds.
+type ConnLimit struct {
 	mu   sync.Mutex
 	open []net.Conn // oldest first
 }
 
 // Changed is the server's http.Server.ConnState.
-func (c *Bound) Changed(conn net.Conn, state http.ConnState) {
+func (c *ConnLimit) Changed(conn net.Conn, state http.ConnState) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch state {
 	case http.StateNew:
-		if len(c.open) == most {
+		if len(c.open) == maxConnections {
 			_ = c.open[0].Close() // the server notices, and reports it as closed
 			c.open = slices.Delete(c.open, 0, 1)
 		}

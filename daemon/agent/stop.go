@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"context"
@@ -14,7 +14,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
-	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 // errAgain ends a run after which the same process must start over.
@@ -45,10 +44,10 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 // end ends a run: on request, after the loss of the Lease, or halted. It closes sources, engines
 // and ledger. It returns errAgain if the daemon must start over.
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
-	d.notifier.ended(err, d.clean)
-	defer d.notifier.leave()
-	if d.setup != nil { // before a halt, which may last indefinitely
-		if err := oracle.Close(d.sources); err != nil {
+	d.notifier.Stopped(err)
+	defer d.notifier.Close()
+	if d.Setup != nil { // before a halt, which may last indefinitely
+		if err := oracle.Close(d.Sources); err != nil {
 			d.log.Error(err, "the sources were not closed in order")
 		}
 	}
@@ -64,9 +63,9 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 		}
 		d.pushes = nil
 	}
-	if d.setup != nil && d.specs != nil {
+	if d.Setup != nil && d.Specs != nil {
 		defer func() {
-			if err := d.specs.Close(); err != nil {
+			if err := d.Specs.Close(); err != nil {
 				d.log.Error(err, "the engines were not closed in order")
 			}
 		}()
@@ -81,7 +80,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	var halt *loop.HaltError
 	switch {
 	case errors.As(err, &halt) && d.podUID != "":
-		if report.Halt(ctx, d.halted(l, halt)) {
+		if stayHalted(ctx, d.halted(l, halt)) {
 			return errAgain
 		}
 		return nil
@@ -93,8 +92,6 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	case err != nil && ctx.Err() != nil && l == nil:
 		d.log.Info("asked to stop before the first tick")
 		err = nil
-	case errors.As(err, &halt):
-		return found(err)
 	case err != nil:
 		return err
 	}
@@ -114,7 +111,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 // halted returns the halt with the last known state. The report keeps the ledger's head that was
 // reported last, so that the head of a corrupt ledger is never accepted. If the operator ordered
 // the halt, the report shows the current head: the operator must see it to withdraw the command.
-func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
+func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 	r := d.known.report
 	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && d.leadership.Commands().Halt != "" // otherwise a manual halt
 	switch {
@@ -123,8 +120,8 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) report.Halted {
 	case ordered && d.ledger.Head().Size > 0:
 		r.Ledger = loop.LedgerHead(d.ledger)
 	}
-	r.Reason, r.Message = string(halt.Reason), d.clean(halt.Err.Error())
-	h := report.Halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
+	r.Reason, r.Message = string(halt.Reason), halt.Err.Error()
+	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
 	if l != nil && halt.Reason == loop.HaltOrdered && !ordered {
 		h.Released = d.inbox.Released
 	}

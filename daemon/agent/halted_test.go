@@ -1,8 +1,10 @@
-package report
+package agent
 
 import (
 	"context"
 	"errors"
+	"io"
+	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -10,15 +12,16 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// halt runs Halt until the returned function is called, which waits for its end.
-func halt(h Halted) (stop func()) {
+// halt runs stayHalted until the returned function is called, which waits for its end.
+func halt(h halted) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		Halt(ctx, h)
+		stayHalted(ctx, h)
 	}()
 	return func() {
 		cancel()
@@ -37,16 +40,16 @@ func newFence() *fence {
 func TestHaltReportsAndAnswersUntilItsEnd(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		give func(*Halted, *fence)
+		give func(*halted, *fence)
 	}{
-		{"with the tenure of the loop that failed", func(h *Halted, f *fence) { h.Leadership = f }},
-		{"with one that it gets itself", func(h *Halted, f *fence) {
+		{"with the tenure of the loop that failed", func(h *halted, f *fence) { h.Leadership = f }},
+		{"with one that it gets itself", func(h *halted, f *fence) {
 			h.Acquire = func(context.Context) (lease.Leadership, error) { return f, nil }
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, f := start(t), newFence()
-			h := Halted{Report: damaged(), Server: s}
+			h := halted{Report: damaged(), Server: s}
 			c.give(&h, f)
 			stop := halt(h)
 			for range 2 { // again and again, or the report would go stale
@@ -81,7 +84,7 @@ func TestHaltAnswersWithoutALease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := start(t)
 			waiting := make(chan struct{})
-			h := Halted{Report: damaged(), Server: s}
+			h := halted{Report: damaged(), Server: s}
 			if acquire == nil {
 				close(waiting)
 			} else {
@@ -90,7 +93,7 @@ func TestHaltAnswersWithoutALease(t *testing.T) {
 					return acquire(ctx)
 				}
 			}
-			s.Set(Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "LedgerDamaged", Message: "segment 0, offset 9"}})
+			s.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseHalted, Reason: "LedgerDamaged", Message: "segment 0, offset 9"}})
 			stop := halt(h)
 			<-waiting
 			if code, body := get(t, s, "/readyz"); code != 503 || !strings.HasPrefix(body, "halted: LedgerDamaged") {
@@ -120,7 +123,9 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 			again := make(chan bool)
 			ctx, cancel := context.WithCancel(context.Background())
 			defer cancel()
-			go func() { again <- Halt(ctx, Halted{Report: damaged(), Server: s, Leadership: f, Ordered: test.ordered}) }()
+			go func() {
+				again <- stayHalted(ctx, halted{Report: damaged(), Server: s, Leadership: f, Ordered: test.ordered})
+			}()
 			<-f.published
 			<-f.published // it stays as long as the order does
 			f.commands.Store(&v1alpha1.Commands{})
@@ -143,7 +148,7 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 func TestAHaltGetsItsLeaseBack(t *testing.T) {
 	s, lost, next := start(t), newFence(), newFence()
 	lost.err = lease.ErrLost
-	stop := halt(Halted{Report: damaged(), Server: s, Leadership: lost,
+	stop := halt(halted{Report: damaged(), Server: s, Leadership: lost,
 		Acquire: func(context.Context) (lease.Leadership, error) { return next, nil }})
 	if r := <-next.published; r.Reason != "LedgerDamaged" || r.Epoch != 7 {
 		t.Errorf("expected the reason under the new epoch, found %+v", r)
@@ -154,7 +159,7 @@ func TestAHaltGetsItsLeaseBack(t *testing.T) {
 
 // TestAPersonMayReleaseAHaltThatWaitsForItsLease: the wait may take eleven minutes.
 func TestAPersonMayReleaseAHaltThatWaitsForItsLease(t *testing.T) {
-	again := Halt(t.Context(), Halted{
+	again := stayHalted(t.Context(), halted{
 		Report: damaged(), Server: start(t), Released: func() bool { return true },
 		Acquire: func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
 	})
@@ -168,7 +173,7 @@ func TestAPersonsHaltEndsWhenItIsReleased(t *testing.T) {
 	var released atomic.Bool
 	again := make(chan bool)
 	go func() {
-		again <- Halt(t.Context(), Halted{Report: damaged(), Server: s, Leadership: f, Released: released.Load})
+		again <- stayHalted(t.Context(), halted{Report: damaged(), Server: s, Leadership: f, Released: released.Load})
 	}()
 	<-f.published
 	<-f.published // it stays until then
@@ -179,4 +184,57 @@ func TestAPersonsHaltEndsWhenItIsReleased(t *testing.T) {
 	if r := <-f.released; r.Phase != v1alpha1.PhaseHalted {
 		t.Errorf("released with %+v", r)
 	}
+}
+
+// fence is a lease.Leadership that says what it is told to, and keeps what it is given.
+type fence struct {
+	lease.Leadership
+	margin    time.Duration
+	err       error
+	published chan v1alpha1.Report
+	released  chan v1alpha1.Report
+}
+
+func (f *fence) Epoch() int64                { return 7 }
+func (f *fence) Margin() time.Duration       { return f.margin }
+func (f *fence) Err() error                  { return f.err }
+func (f *fence) Publish(r v1alpha1.Report)   { f.published <- r }
+func (f *fence) Commands() v1alpha1.Commands { return v1alpha1.Commands{} }
+func (f *fence) Changed() <-chan struct{}    { return nil }
+func (f *fence) Release(_ context.Context, r v1alpha1.Report) error {
+	f.released <- r
+	return nil
+}
+
+// start gives a server on a free port that stops with the test.
+func start(t *testing.T) *report.Server {
+	t.Helper()
+	s, err := report.Listen(report.Options{Listen: "127.0.0.1:0", Interval: time.Second, Version: "v0"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan error, 1)
+	go func() { done <- s.Serve(ctx) }()
+	t.Cleanup(func() {
+		cancel()
+		if err := <-done; err != nil {
+			t.Error(err)
+		}
+	})
+	return s
+}
+
+func get(t *testing.T, s *report.Server, path string) (int, string) {
+	t.Helper()
+	resp, err := http.Get("http://" + s.Addr().String() + path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	b, err := io.ReadAll(resp.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return resp.StatusCode, string(b)
 }

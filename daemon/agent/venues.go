@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"encoding/json"
@@ -22,7 +22,7 @@ func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	case *config.KrakenVenue:
 		return kraken.New(*v, loop.SystemClock().Wall)
 	case *config.UniswapV2Venue:
-		return uniswapV2Venue(v, c.Economics)
+		return UniswapV2Venue(v, c.Economics)
 	}
 	if c.Mode != config.ModePaper { // never simulate what should be real
 		return nil, fmt.Errorf("venue: expected one that this program can trade on in mode %s, found %q", c.Mode, c.Venue.Kind)
@@ -67,8 +67,8 @@ func paperVenue(c *config.Config, s *core.State, first bool) (venue.Venue, error
 	return paper.New(paper.Configured(c, loop.SystemClock().Wall), s.Position.Qty, quote), nil
 }
 
-// uniswapV2Venue reads the account's key. The node is contacted later.
-func uniswapV2Venue(u *config.UniswapV2Venue, e config.Economics) (*uniswapv2.Venue, error) {
+// UniswapV2Venue returns the configured venue. It reads the account's key, and makes no request.
+func UniswapV2Venue(u *config.UniswapV2Venue, e config.Economics) (*uniswapv2.Venue, error) {
 	return uniswapv2.New(uniswapv2.Config{
 		RPCURL: u.RPCURL, Secret: u.Secret, ChainID: u.ChainID,
 		Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account, BurnAddress: u.BurnAddress,

@@ -1,4 +1,4 @@
-package main
+package agent
 
 import (
 	"context"
@@ -160,7 +160,7 @@ func pause(ctx context.Context) bool {
 // is one exception: the user has accepted another origin, and the folder has the ledger of that
 // origin.
 func (d *daemon) openLedger() (*ledger.Recovery, error) {
-	dir := d.config.Paths.LedgerDir
+	dir := d.Config.Paths.LedgerDir
 	if err := ledger.MoveDown(dir, d.ofThisMode); err != nil {
 		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
 	}
@@ -184,7 +184,7 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 		d.log.Info("a ledger of another origin, which a person has accepted", "known", origin, "origin", name)
 	}
 	opened, recovery, err := ledger.Open(dir, ledger.Options{
-		SegmentBytes: d.config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: marks(d.config),
+		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: marks(d.Config),
 	})
 	damaged := errors.As(err, new(*ledger.CorruptionError))
 	d.locked = err == nil || damaged || errors.As(err, new(*replay.RulesError))
@@ -219,7 +219,7 @@ func (d *daemon) accepted() bool {
 // ofThisMode reports whether a ledger's boot record is of the configured mode.
 func (d *daemon) ofThisMode(r *ledger.Record) bool {
 	var boot core.Boot
-	return json.Unmarshal(r.Body(), &boot) == nil && boot.Mode == string(d.config.Mode)
+	return json.Unmarshal(r.Body(), &boot) == nil && boot.Mode == string(d.Config.Mode)
 }
 
 // attest signs a report. Without an open ledger, the report repeats an earlier one and has its

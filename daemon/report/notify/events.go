@@ -1,4 +1,4 @@
-package main
+package notify
 
 import (
 	"errors"
@@ -12,15 +12,14 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
 // lateExit is the number of ticks after which a pending exit triggers a notification.
 const lateExit = 10
 
-// notifier sends notifications about the agent to the user. A nil notifier sends none.
-type notifier struct {
-	send         func(notify.Notification)
+// Notifier sends notifications about the agent to the user. A nil Notifier sends none.
+type Notifier struct {
+	send         func(Notification)
 	close        func(time.Duration) (arrived bool)
 	agent        string
 	last         core.State      // at the end of the last tick, or before the first one
@@ -32,21 +31,24 @@ type notifier struct {
 	ticked   bool
 }
 
-// newNotifier returns nil if the configuration names no service.
-func newNotifier(c *config.Config, log logr.Logger) *notifier {
+// New returns a Notifier, or nil if the configuration names no webhook.
+func New(c *config.Config, log logr.Logger) *Notifier {
 	if c.Notify == nil {
 		return nil
 	}
-	n := notify.New(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
-	return &notifier{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
+	n := newWebhook(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
+	return &Notifier{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
 }
 
-func (n *notifier) post(event, format string, args ...any) {
-	n.send(notify.Notification{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
+func (n *Notifier) post(event, format string, args ...any) {
+	n.send(Notification{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
 }
 
-// tick sends notifications for what changed since the last tick. It serves as loop.Parts.OnTick.
-func (n *notifier) tick(_ *core.Observation, _ *core.Decision, now *core.State) {
+// Resume sets the recovered state, with which the first tick is compared.
+func (n *Notifier) Resume(s *core.State) { n.last = *s }
+
+// Tick sends notifications for what changed since the last tick. It serves as loop.Parts.OnTick.
+func (n *Notifier) Tick(_ *core.Observation, _ *core.Decision, now *core.State) {
 	if !n.ticked {
 		n.ticked = true
 		_ = os.Remove(n.haltFile) // it usually does not exist
@@ -75,22 +77,22 @@ func (n *notifier) tick(_ *core.Observation, _ *core.Decision, now *core.State) 
 	}
 }
 
-// ended sends a halt notification, if err is a halt. The text must have no credentials. A daemon
-// that systemd restarts repeatedly notifies of the same halt only once.
-func (n *notifier) ended(err error, clean func(string) string) {
+// Stopped sends a halt notification, if err is a halt. A daemon that systemd restarts repeatedly
+// notifies of the same halt only once.
+func (n *Notifier) Stopped(err error) {
 	var halt *loop.HaltError
 	if n == nil || !errors.As(err, &halt) {
 		return
 	}
-	if told, _ := os.ReadFile(n.haltFile); string(told) == string(halt.Reason) {
+	if notified, _ := os.ReadFile(n.haltFile); string(notified) == string(halt.Reason) {
 		return
 	}
-	n.post("halted", "halted, and does nothing until a person looks: %s", clean(halt.Error()))
+	n.post("halted", "halted, and does nothing until a person looks: %s", halt)
 	n.halt = halt.Reason
 }
 
-// leave closes the notifier when all notifications are sent, or after a few seconds.
-func (n *notifier) leave() {
+// Close returns when all notifications are sent, or after a few seconds.
+func (n *Notifier) Close() {
 	if n != nil && n.close(5*time.Second) && n.halt != "" {
 		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the notification is repeated
 	}

@@ -1,4 +1,4 @@
-package report
+package agent
 
 import (
 	"context"
@@ -9,12 +9,13 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// Halted is a daemon that must not tick.
-type Halted struct {
+// halted is a daemon that must not tick.
+type halted struct {
 	// Report is the last known state. Its Reason is one word, such as LedgerDamaged. Its Message
-	// states what was expected and found, where, and what to do. Halt sets phase, health and time.
+	// states what was expected and found, where, and what to do. stayHalted sets phase, health and time.
 	Report v1alpha1.Report
 	// Detail is shown by /statusz.
 	Detail any
@@ -25,7 +26,7 @@ type Halted struct {
 	// a retry timer can end it.
 	Released func() bool
 	// Server keeps serving during the halt. Required.
-	Server *Server
+	Server *report.Server
 	// Leadership that is held already; nil if there is none.
 	Leadership lease.Leadership
 	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
@@ -43,13 +44,13 @@ const (
 	releaseTime = 5 * time.Second
 )
 
-// Halt keeps serving and reporting until ctx is done, and does nothing else. No restart hides the
-// reason, and the user can exec into the pod. Halt holds the Lease, so that no other daemon takes
+// stayHalted keeps serving and reporting until ctx is done, and does nothing else. No restart hides the
+// reason, and the user can exec into the pod. stayHalted holds the Lease, so that no other daemon takes
 // over the account during the investigation, and releases it on return.
 //
 // An ordered halt ends when the command is withdrawn, and any other when Released returns true.
-// Halt then returns true, and the daemon must start over.
-func Halt(ctx context.Context, h Halted) (again bool) {
+// stayHalted then returns true, and the daemon must start over.
+func stayHalted(ctx context.Context, h halted) (again bool) {
 	if h.Log.GetSink() == nil {
 		h.Log = logr.Discard()
 	}
@@ -106,14 +107,14 @@ func Halt(ctx context.Context, h Halted) (again bool) {
 }
 
 // show gives the server the report as of now, and returns it.
-func (h *Halted) show() v1alpha1.Report {
+func (h *halted) show() v1alpha1.Report {
 	h.Report.UnixMilli = time.Now().UnixMilli()
-	h.Server.Set(Snapshot{Report: h.Report, Detail: h.Detail})
+	h.Server.Set(report.Snapshot{Report: h.Report, Detail: h.Detail})
 	return h.Report
 }
 
 // acquire returns a Leadership, or nil if none can be obtained.
-func (h *Halted) acquire(ctx context.Context) lease.Leadership {
+func (h *halted) acquire(ctx context.Context) lease.Leadership {
 	t, err := h.Acquire(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -125,7 +126,7 @@ func (h *Halted) acquire(ctx context.Context) lease.Leadership {
 }
 
 // over reports whether the halt has ended.
-func (h *Halted) over() bool {
+func (h *halted) over() bool {
 	switch {
 	case h.Ordered && h.Leadership != nil && h.Leadership.Err() == nil && h.Leadership.Commands().Halt == "":
 		h.Log.Info("the order to halt was taken back: the daemon begins anew")

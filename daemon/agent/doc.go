@@ -1,0 +1,23 @@
+// Package agent is the lifecycle of the daemon's process. [Run] loads the configuration, recovers
+// the ledger, takes the Lease, runs the loop, and then stops or stays halted.
+//
+//	start.go    wiring, in the order of startup
+//	recover.go  what the Lease knows of earlier daemons, and opening the ledger against it
+//	stop.go     closing, releasing the Lease, and deciding whether to start over
+//	halted.go   serving and reporting while the agent must not tick
+//
+// # Guarantees
+//
+// No record is written and no order is submitted before the Lease is held. The ledger is opened
+// only if it is consistent with the highest head known outside it, unless the user has accepted
+// another ledger.
+//
+// In a pod, the process does not exit on an error that a restart cannot fix. It halts, keeps
+// serving, and reports why. After losing the Lease it closes the ledger and starts over within the
+// process, which avoids the container's restart backoff. See docs/architecture.md for the fencing
+// rules.
+//
+// # Limitations
+//
+// Outside Kubernetes, only the ledger's file lock keeps a second daemon from trading.
+package agent

@@ -1,0 +1,87 @@
+package httpx
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"syscall"
+	"time"
+)
+
+const (
+	maxRedirects   = 3
+	maxHeaderBytes = 64 << 10
+	connectTimeout = 5 * time.Second
+)
+
+// NewClient returns an HTTP client with its own connection pool, so that a hanging server cannot
+// starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
+// because another host would see the URL's and the header's credentials.
+func NewClient() *http.Client {
+	return &http.Client{
+		CheckRedirect: checkRedirect,
+		Transport: &http.Transport{
+			Proxy:                  http.ProxyFromEnvironment,
+			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
+			TLSHandshakeTimeout:    connectTimeout,
+			MaxResponseHeaderBytes: maxHeaderBytes,
+			MaxIdleConns:           1,
+			IdleConnTimeout:        2 * time.Minute,
+			ForceAttemptHTTP2:      true,
+		},
+	}
+}
+
+// ErrRedirect is wrapped by the error for a redirect that a client does not follow.
+var ErrRedirect = errors.New("redirect")
+
+func checkRedirect(next *http.Request, via []*http.Request) error {
+	first := via[0].URL
+	switch {
+	case len(via) > maxRedirects:
+		return fmt.Errorf("%w: expected at most %d, found more", ErrRedirect, maxRedirects)
+	case next.URL.Host != first.Host:
+		return fmt.Errorf("%w: expected the same host, found another one", ErrRedirect) // its name may be a part of a credential
+	case first.Scheme == "https" && next.URL.Scheme != "https":
+		return fmt.Errorf("%w: expected https, found another scheme", ErrRedirect)
+	}
+	return nil
+}
+
+// Cause reduces an HTTP client's error to one that is safe to show. It copies only known parts,
+// because the error's own text contains the URL and may quote the server. A timeout or cancellation
+// becomes context.DeadlineExceeded, and a denied redirect wraps ErrRedirect.
+func Cause(err error) error {
+	var (
+		inner  *url.Error
+		number syscall.Errno
+	)
+	if errors.As(err, &inner) {
+		err = inner.Err
+	}
+	switch {
+	case errors.Is(err, ErrRedirect):
+		return err
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return context.DeadlineExceeded
+	case errors.As(err, new(*net.DNSError)):
+		return errors.New("the host's name is not resolved")
+	case errors.As(err, &number):
+		return number
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return errors.New("the answer was cut")
+	case isTimeout(err):
+		return context.DeadlineExceeded
+	}
+	return fmt.Errorf("the request failed (%s)", strings.TrimPrefix(fmt.Sprintf("%T", err), "*"))
+}
+
+func isTimeout(err error) bool {
+	var timeout interface{ Timeout() bool }
+	return errors.As(err, &timeout) && timeout.Timeout()
+}

@@ -1,0 +1,8 @@
+// Package httpx hardens the daemon's HTTP clients and servers.
+//
+// A client from [NewClient] never follows a redirect that would disclose a credential, and [Cause]
+// turns its errors into ones without the URL or the server's text. [ConnLimit] bounds a server's
+// memory under a connection flood. [SetRoots] provides root certificates in an empty image.
+//
+// The package does not limit the size of a response body or the duration of a request. Callers do.
+package httpx
