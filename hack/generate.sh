@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # hack/generate.sh generates what follows from Go types: the deepcopy code, the CRD, the manager's
-# ClusterRole, and the page about the keys of taud.toml. It copies the CRD, the rights, the
-# alerts and the dashboards into the Helm chart, because a chart can only read its own files.
+# ClusterRole, and the CRD's reference page. It copies the CRD, the RBAC rules, the alerts and the
+# dashboards into the Helm chart, because a chart can only read its own files.
 #
 #   hack/generate.sh           writes them into the tree
 #   hack/generate.sh --check   writes nothing; exit 1 with the names of the files that differ
@@ -44,7 +44,7 @@ api=./api/v1alpha1
 "$work/controller-gen" rbac:roleName=taudaemon-manager paths=./controllers output:rbac:dir=config/rbac
 cd "$root"
 mkdir -p "$work/tree/docs"
-go run ./hack/configdoc daemon/config >"$work/tree/docs/configuration.md"
+go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/docs/configuration.md"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"
 cp "$work/tree"/config/crd/bases/*.yaml config/crd/user_roles.yaml "$files/"
