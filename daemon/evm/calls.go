@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 )
@@ -27,17 +28,17 @@ type Head struct {
 	BaseFee *hexutil.Big `json:"baseFeePerGas"`
 }
 
-// AskHead returns the request for a block's header. The block is Latest or a number's Tag. If the
+// HeadCall returns the request for a block's header. The block is Latest or a number's Tag. If the
 // node does not have it, into stays nil.
-func AskHead(tag string, into **Head) *Call {
+func HeadCall(tag string, into **Head) *Call {
 	return &Call{Method: "eth_getBlockByNumber", Args: []any{tag, false}, Result: into}
 }
 
 // Tag returns the name of the block with that number.
 func Tag(number uint64) string { return hexutil.EncodeUint64(number) }
 
-// AskChainID returns the request for the chain ID.
-func AskChainID(into *hexutil.Uint64) *Call { return &Call{Method: "eth_chainId", Result: into} }
+// ChainIDCall returns the request for the chain ID.
+func ChainIDCall(into *hexutil.Uint64) *Call { return &Call{Method: "eth_chainId", Result: into} }
 
 // Read is a read-only contract call, with methods that decode its result.
 type Read struct {
@@ -46,8 +47,8 @@ type Read struct {
 	data   hexutil.Bytes
 }
 
-// AskContract returns a call of a contract method at the newest block.
-func AskContract(contract common.Address, m *Method, args ...any) *Read {
+// ContractCall returns a call of a contract method at the newest block.
+func ContractCall(contract common.Address, m *Method, args ...any) *Read {
 	r := &Read{method: m}
 	r.Call = Call{
 		Method: "eth_call", Result: &r.data,
@@ -56,48 +57,38 @@ func AskContract(contract common.Address, m *Method, args ...any) *Read {
 	return r
 }
 
-// Values returns the returned values, in the order of the method's outputs. An address is a number
-// too. It is an error if the call failed or the response is malformed. An address without a
-// contract returns no data.
-func (r *Read) Values() ([]*big.Int, error) {
+// Values returns the method's outputs in order, with the Go types of package abi: an integer of
+// more than 64 bits is a *big.Int. It is an error if the call failed or the response is malformed.
+// An address without a contract returns no data.
+func (r *Read) Values() ([]any, error) {
 	switch {
 	case r.Err != nil:
 		return nil, r.Err
 	case len(r.data) == 0:
-		return nil, fmt.Errorf("%s: expected an answer, found none: check that the address has such a contract on this chain", r.method.name)
+		return nil, fmt.Errorf("%s: expected return data, found none: check that the address has such a contract on this chain", r.method.abi.Name)
 	}
 	values, ok := r.method.unpack(r.data)
 	if !ok {
-		return nil, fmt.Errorf("%s: expected an answer of its form, found %d bytes of another one", r.method.name, len(r.data))
+		return nil, fmt.Errorf("%s: expected return data of its output types, found %d malformed bytes", r.method.abi.Name, len(r.data))
 	}
 	return values, nil
 }
 
-// Uint returns the first of Values.
-func (r *Read) Uint() (*big.Int, error) {
-	values, err := r.Values()
-	if err != nil {
-		return nil, err
-	}
-	return values[0], nil
-}
+// Uint returns the first of Values, which must be an integer of more than 64 bits.
+func (r *Read) Uint() (*big.Int, error) { return first[*big.Int](r) }
 
-// Small returns the first of Values, which must be a uint8.
-func (r *Read) Small() (uint8, error) {
-	n, err := r.Uint()
-	if err != nil {
-		return 0, err
-	}
-	return uint8(n.Uint64()), nil
-}
+// Uint8 returns the first of Values, which must be a uint8.
+func (r *Read) Uint8() (uint8, error) { return first[uint8](r) }
 
 // Address returns the first of Values, which must be an address.
-func (r *Read) Address() (common.Address, error) {
-	n, err := r.Uint()
+func (r *Read) Address() (common.Address, error) { return first[common.Address](r) }
+
+func first[T any](r *Read) (value T, err error) {
+	values, err := r.Values()
 	if err != nil {
-		return common.Address{}, err
+		return value, err
 	}
-	return common.BigToAddress(n), nil
+	return values[0].(T), nil
 }
 
 // Methods of an ERC-20 token.
@@ -139,6 +130,9 @@ var reverts = []string{
 	"TransferHelper::transferFrom: transferFrom failed",
 }
 
+// panicMethod decodes the revert data of a failed assertion. Solidity's panic codes fit a byte.
+var panicMethod = NewMethod("Panic(uint256)", "uint8")
+
 // RevertReason returns why a contract reverted a call or a gas estimate, and "" if it gave no
 // reason. A reason that is not one of Uniswap's is not quoted, because a contract's text is
 // untrusted.
@@ -148,15 +142,15 @@ func RevertReason(err error) string {
 	if !errors.As(err, &e) || json.Unmarshal(e.data, &data) != nil {
 		return ""
 	}
-	if rest, ok := bytes.CutPrefix(data, panicMethod.id); ok {
+	if rest, ok := bytes.CutPrefix(data, panicMethod.abi.ID); ok {
 		if code, ok := panicMethod.unpack(rest); ok {
 			return fmt.Sprintf("the contract's own check failed (Panic %#x)", code[0])
 		}
 		return ""
 	}
-	reason, ok := unpackError(data)
+	reason, err := abi.UnpackRevert(data)
 	switch {
-	case !ok:
+	case err != nil:
 		return ""
 	case slices.Contains(reverts, reason):
 		return reason

@@ -18,35 +18,36 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// MaxAnswerBytes is the largest response that a Client reads. It bounds the memory that a node can
+// MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node can
 // make the daemon allocate. The largest responses needed are headers of blocks with thousands of
 // transactions.
-const MaxAnswerBytes = 1 << 20
+const MaxResponseBytes = 1 << 20
 
 const (
 	connectTimeout = 5 * time.Second
 	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
 )
 
-// Fate classifies a failed request by whether the node may have acted on it.
-type Fate string
+// ErrorKind classifies a failed request by whether the node may have acted on it.
+type ErrorKind string
 
 const (
 	// NotSent means that the request was never sent.
-	NotSent Fate = "not sent"
-	// TurnedAway means an HTTP status from 300 to 499, such as 401 or 429. The node did not process
+	NotSent ErrorKind = "not sent"
+	// HTTPError means an HTTP status from 300 to 499, such as 401 or 429. The node did not process
 	// the request.
-	TurnedAway Fate = "turned away"
-	// Lost means that the request may have arrived. Whether the node acted on it is not known.
-	Lost Fate = "no answer"
-	// Answered means that the node returned an error.
-	Answered Fate = "refused"
+	HTTPError ErrorKind = "HTTP error"
+	// NoResponse means that the request may have arrived, but no usable response did. Whether the
+	// node acted on it is not known.
+	NoResponse ErrorKind = "no response"
+	// RPCError means that the node returned a JSON-RPC error.
+	RPCError ErrorKind = "rejected"
 )
 
 // Error describes why a call has no result. It includes neither the node's URL nor the node's
 // message.
 type Error struct {
-	Fate Fate
+	Kind ErrorKind
 	// Method is the call's method, such as eth_call. For a failed batch it is that of the first
 	// call.
 	Method string
@@ -64,23 +65,22 @@ type Error struct {
 	data    json.RawMessage // what the node added to it, such as the reason of a revert
 }
 
-// Error returns the method, the fate and the text.
-func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Method, e.Fate, e.Text) }
+// Error returns the method, the kind and the text.
+func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Method, e.Kind, e.Text) }
 
-// FateOf returns the fate of the request that err is about. It is Lost for an error that is not a
-// Client's.
-func FateOf(err error) Fate {
+// KindOf returns the kind of a Client's error, and NoResponse for any other error.
+func KindOf(err error) ErrorKind {
 	var e *Error
 	if errors.As(err, &e) {
-		return e.Fate
+		return e.Kind
 	}
-	return Lost
+	return NoResponse
 }
 
-// Says returns the first of these phrases that the node's message contains, and "" if it contains
-// none. The phrases are in lower case. This is the only way to inspect a node's message, which is
-// never exposed.
-func Says(err error, phrases ...string) string {
+// MatchMessage returns the first of these phrases that the node's message contains, and "" if it
+// contains none. The phrases are in lower case. This is the only way to inspect a node's message,
+// which is never exposed.
+func MatchMessage(err error, phrases ...string) string {
 	var e *Error
 	if !errors.As(err, &e) {
 		return ""
@@ -135,18 +135,13 @@ type Call struct {
 	Err error
 }
 
-// One makes a single call.
-func (c *Client) One(ctx context.Context, result any, method string, args ...any) error {
-	return c.Do(ctx, &Call{Method: method, Args: args, Result: result})
-}
-
 // Do sends all calls in one batch, and sets each one's Err. It returns the first error, in the
 // order of the calls.
 func (c *Client) Do(ctx context.Context, calls ...*Call) error {
 	for _, call := range calls {
-		call.Err = &Error{Method: call.Method, Fate: Lost, Text: "the node answered without this call"}
+		call.Err = &Error{Method: call.Method, Kind: NoResponse, Text: "the batch response omits this call"}
 	}
-	if e := c.ask(ctx, calls); e != nil {
+	if e := c.roundTrip(ctx, calls); e != nil {
 		e.Method = calls[0].Method
 		for _, call := range calls {
 			call.Err = e
@@ -160,16 +155,16 @@ func (c *Client) Do(ctx context.Context, calls ...*Call) error {
 	return nil
 }
 
-// question is a call on the wire (JSON-RPC 2.0).
-type question struct {
+// request is a call on the wire (JSON-RPC 2.0).
+type request struct {
 	Version string `json:"jsonrpc"`
 	ID      int    `json:"id"`
 	Method  string `json:"method"`
 	Params  []any  `json:"params"`
 }
 
-// answer is the node's response to a call. A null result is valid, and means not found.
-type answer struct {
+// response is the node's response to a call. A null result is valid, and means not found.
+type response struct {
 	ID     int             `json:"id"`
 	Result json.RawMessage `json:"result"`
 	Error  *struct {
@@ -179,93 +174,93 @@ type answer struct {
 	} `json:"error"`
 }
 
-// ask sends one request and decodes the responses. An error applies to all calls.
-func (c *Client) ask(ctx context.Context, calls []*Call) *Error {
+// roundTrip sends one request and decodes the responses. An error applies to all calls.
+func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 	if ctx.Err() != nil {
-		return &Error{Fate: NotSent, Text: "the deadline had passed", Timeout: true}
+		return &Error{Kind: NotSent, Text: "the deadline had passed", Timeout: true}
 	}
-	questions := make([]question, len(calls))
+	requests := make([]request, len(calls))
 	for i, call := range calls {
-		questions[i] = question{"2.0", i + 1, call.Method, append([]any{}, call.Args...)}
+		requests[i] = request{"2.0", i + 1, call.Method, append([]any{}, call.Args...)}
 	}
-	var wire any = questions
-	if len(questions) == 1 {
-		wire = questions[0] // some nodes accept transactions only outside a batch
+	var wire any = requests
+	if len(requests) == 1 {
+		wire = requests[0] // some nodes accept transactions only outside a batch
 	}
 	body, err := json.Marshal(wire)
 	if err != nil {
-		return &Error{Fate: NotSent, Text: "the call cannot be encoded"}
+		return &Error{Kind: NotSent, Text: "the call cannot be encoded"}
 	}
 	address, err := c.secret.URL(c.url)
 	if err != nil {
-		return &Error{Fate: NotSent, Text: err.Error(), Credential: err}
+		return &Error{Kind: NotSent, Text: err.Error(), Credential: err}
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
-		return &Error{Fate: NotSent, Text: "the URL cannot be used"}
+		return &Error{Kind: NotSent, Text: "the URL cannot be used"}
 	}
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("Accept", "application/json")
-	request.Header.Set("User-Agent", "taud")
-	response, err := c.http.Do(request)
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("Accept", "application/json")
+	req.Header.Set("User-Agent", "taud")
+	resp, err := c.http.Do(req)
 	if err != nil {
 		return failure(err)
 	}
-	defer func() { _ = response.Body.Close() }()
-	if status := response.StatusCode; status != http.StatusOK {
-		e := &Error{Fate: Lost, Code: status, Text: fmt.Sprintf("expected HTTP status 200, found %d", status)}
+	defer func() { _ = resp.Body.Close() }()
+	if status := resp.StatusCode; status != http.StatusOK {
+		e := &Error{Kind: NoResponse, Code: status, Text: fmt.Sprintf("expected HTTP status 200, found %d", status)}
 		if 300 <= status && status < 500 && status != http.StatusRequestTimeout {
-			e.Fate = TurnedAway
+			e.Kind = HTTPError
 		}
 		return e
 	}
-	body, err = io.ReadAll(io.LimitReader(response.Body, MaxAnswerBytes+1))
+	body, err = io.ReadAll(io.LimitReader(resp.Body, MaxResponseBytes+1))
 	switch {
 	case err != nil:
 		return failure(err)
-	case len(body) > MaxAnswerBytes:
-		return &Error{Fate: Lost, Text: fmt.Sprintf("expected an answer of at most %d bytes, found more", MaxAnswerBytes)}
+	case len(body) > MaxResponseBytes:
+		return &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a response of at most %d bytes, found more", MaxResponseBytes)}
 	}
-	return take(body, calls)
+	return decode(body, calls)
 }
 
-// take matches each call with its response. It decodes no more responses than there are calls.
-func take(body []byte, calls []*Call) *Error {
-	unread := &Error{Fate: Lost, Text: fmt.Sprintf("expected a JSON-RPC answer to each call, found %d bytes of another form", len(body))}
-	answers := json.NewDecoder(bytes.NewReader(body))
+// decode matches each call with its response. It decodes no more responses than there are calls.
+func decode(body []byte, calls []*Call) *Error {
+	malformed := &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a JSON-RPC response to each call, found %d malformed bytes", len(body))}
+	decoder := json.NewDecoder(bytes.NewReader(body))
 	list := bytes.HasPrefix(bytes.TrimSpace(body), []byte("["))
 	if !list && len(calls) > 1 {
-		return unread
+		return malformed
 	}
 	if list {
-		_, _ = answers.Token() // the bracket
+		_, _ = decoder.Token() // the bracket
 	}
 	for range calls {
-		if list && !answers.More() {
+		if list && !decoder.More() {
 			break
 		}
-		var a answer
-		if answers.Decode(&a) != nil {
-			return unread
+		var r response
+		if decoder.Decode(&r) != nil {
+			return malformed
 		}
-		if 1 <= a.ID && a.ID <= len(calls) {
-			calls[a.ID-1].take(&a)
+		if 1 <= r.ID && r.ID <= len(calls) {
+			calls[r.ID-1].setResult(&r)
 		}
 	}
 	return nil
 }
 
-func (call *Call) take(a *answer) {
+func (call *Call) setResult(r *response) {
 	switch {
-	case a.Error != nil:
+	case r.Error != nil:
 		call.Err = &Error{
-			Method: call.Method, Fate: Answered, Code: a.Error.Code, Text: fmt.Sprintf("error %d, with a text of %d bytes", a.Error.Code,
-				len(a.Error.Message)),
-			message: strings.ToLower(a.Error.Message), data: a.Error.Data,
+			Method: call.Method, Kind: RPCError, Code: r.Error.Code, Text: fmt.Sprintf("error %d, with a message of %d bytes", r.Error.Code,
+				len(r.Error.Message)),
+			message: strings.ToLower(r.Error.Message), data: r.Error.Data,
 		}
-	case a.Result == nil || json.Unmarshal(a.Result, call.Result) != nil:
-		call.Err = &Error{Method: call.Method, Fate: Lost,
-			Text: fmt.Sprintf("expected a result of the call's form, found %d bytes of another one", len(a.Result))}
+	case r.Result == nil || json.Unmarshal(r.Result, call.Result) != nil:
+		call.Err = &Error{Method: call.Method, Kind: NoResponse,
+			Text: fmt.Sprintf("expected a result of the method's type, found %d malformed bytes", len(r.Result))}
 	default:
 		call.Err = nil
 	}
@@ -283,21 +278,21 @@ func failure(err error) *Error {
 	)
 	switch {
 	case errors.As(err, &lookup):
-		return &Error{Fate: NotSent, Text: "the host's name is not resolved"}
+		return &Error{Kind: NotSent, Text: "the host's name is not resolved"}
 	case errors.As(err, &cert):
-		return &Error{Fate: NotSent, Text: "the host's certificate is not trusted"}
+		return &Error{Kind: NotSent, Text: "the host's certificate is not trusted"}
 	case errors.As(err, &dial) && dial.Op == "dial":
 		text := "no connection"
 		if errors.As(err, &number) {
 			text += ": " + number.Error()
 		}
-		return &Error{Fate: NotSent, Text: text}
+		return &Error{Kind: NotSent, Text: text}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled), errors.As(err, &timeout) && timeout.Timeout():
-		return &Error{Fate: Lost, Text: "none by the deadline", Timeout: true}
+		return &Error{Kind: NoResponse, Text: "deadline exceeded", Timeout: true}
 	case errors.As(err, &number):
-		return &Error{Fate: Lost, Text: "the connection broke: " + number.Error()}
+		return &Error{Kind: NoResponse, Text: "the connection broke: " + number.Error()}
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return &Error{Fate: Lost, Text: "the answer was cut"}
+		return &Error{Kind: NoResponse, Text: "the response was truncated"}
 	}
-	return &Error{Fate: Lost, Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")"}
+	return &Error{Kind: NoResponse, Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")"}
 }

@@ -51,13 +51,13 @@ func (s *chainlink) Name() string { return s.name }
 // Fetch implements remote.Fetcher.
 func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	began := time.Now()
-	round, decimals := evm.AskContract(s.feed, latestRoundData), evm.AskContract(s.feed, evm.Decimals)
-	head, failure := s.node.ask(ctx, round, decimals)
+	round, decimals := evm.ContractCall(s.feed, latestRoundData), evm.ContractCall(s.feed, evm.Decimals)
+	head, failure := s.node.read(ctx, round, decimals)
 	q := answered(nowMS, began, 0)
 	if failure != nil {
 		return q, failure
 	}
-	d, err := decimals.Small()
+	d, err := decimals.Uint8()
 	if err != nil {
 		return q, callFailure(err)
 	}
@@ -68,35 +68,36 @@ func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 	if err != nil {
 		return q, callFailure(err)
 	}
-	if failure := judge(values[0], values[1], values[3], values[4], uint64(head.Time)); failure != nil {
+	roundID, answer, updatedAt, answeredIn := values[0].(*big.Int), values[1].(*big.Int), values[3].(*big.Int), values[4].(*big.Int)
+	if failure := checkRound(roundID, answer, updatedAt, answeredIn, uint64(head.Time)); failure != nil {
 		return q, failure
 	}
-	if q.Price, err = evm.FromUnits(values[1], d, fixed.Floor); err != nil {
+	if q.Price, err = evm.FromUnits(answer, d, fixed.Floor); err != nil {
 		return q, remote.Failed(remote.Price, err)
 	}
 	if q.Price == 0 {
 		return q, &remote.Failure{Code: remote.Price, Detail: "expected at least 0.000000001, found less", Answered: true}
 	}
 	s.decimals.Store(int64(d))
-	q.Published = values[3].Int64() * 1000
+	q.Published = updatedAt.Int64() * 1000
 	return q, nil
 }
 
-// judge returns why a round is unusable, or nil. A valid round has a price above 0 that was
+// checkRound returns why a round is unusable, or nil. A valid round has a price above 0 that was
 // answered in the same round, and was updated by the newest block.
-func judge(roundID, answer, updatedAt, answeredIn *big.Int, newest uint64) *remote.Failure {
-	refused := func(code remote.Code, format string, args ...any) *remote.Failure {
+func checkRound(roundID, answer, updatedAt, answeredIn *big.Int, newest uint64) *remote.Failure {
+	invalid := func(code remote.Code, format string, args ...any) *remote.Failure {
 		return &remote.Failure{Code: code, Detail: fmt.Sprintf(format, args...), Answered: true}
 	}
 	switch {
 	case answer.Sign() <= 0:
-		return refused(remote.Price, "expected an answer above 0, found %s", answer)
+		return invalid(remote.Price, "expected an answer above 0, found %s", answer)
 	case answeredIn.Cmp(roundID) < 0:
-		return refused(remote.Price, "expected an answer of round %s, found that of round %s", roundID, answeredIn)
+		return invalid(remote.Price, "expected an answer of round %s, found that of round %s", roundID, answeredIn)
 	case updatedAt.Sign() == 0:
-		return refused(remote.Time, "expected a finished round, found round %s without a time", roundID)
+		return invalid(remote.Time, "expected a finished round, found round %s without a time", roundID)
 	case !updatedAt.IsUint64() || updatedAt.Uint64() > newest:
-		return refused(remote.Time, "expected a time no later than the newest block's, %d, found %s", newest, updatedAt)
+		return invalid(remote.Time, "expected a time no later than the newest block's, %d, found %s", newest, updatedAt)
 	}
 	return nil
 }

@@ -27,14 +27,14 @@ func newNode(url string, secret credential.Dir, chainID int64) (*node, error) {
 	return &node{client, chainID}, nil
 }
 
-// ask fetches the newest block and these contract reads in one batch. It fails if the node serves
+// read fetches the newest block and these contract reads in one batch. It fails if the node serves
 // another chain. Each read carries its own error.
-func (n *node) ask(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.Failure) {
+func (n *node) read(ctx context.Context, reads ...*evm.Read) (*evm.Head, *remote.Failure) {
 	var (
 		chain hexutil.Uint64
 		head  *evm.Head
 	)
-	calls := []*evm.Call{evm.AskChainID(&chain), evm.AskHead(evm.Latest, &head)}
+	calls := []*evm.Call{evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head)}
 	for _, r := range reads {
 		calls = append(calls, &r.Call)
 	}
@@ -65,11 +65,11 @@ func callFailure(err error) *remote.Failure {
 		return remote.Failed(remote.Credentials, e.Credential)
 	case e.Timeout:
 		return &remote.Failure{Code: remote.Deadline}
-	case e.Code == http.StatusTooManyRequests && e.Fate == evm.TurnedAway:
+	case e.Code == http.StatusTooManyRequests && e.Kind == evm.HTTPError:
 		return &remote.Failure{Code: remote.RateLimit, Detail: e.Text, After: remote.DefaultWait}
-	case e.Fate == evm.TurnedAway:
+	case e.Kind == evm.HTTPError:
 		f.Code, f.Passing = remote.Status, false
-	case e.Fate == evm.Answered:
+	case e.Kind == evm.RPCError:
 		f.Code, f.Passing = remote.Node, false
 	}
 	return f

@@ -56,12 +56,12 @@ func (s *uniswapV2) Name() string { return s.name }
 // Fetch implements remote.Fetcher.
 func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) {
 	began := time.Now()
-	t, failure := s.learn(ctx)
+	t, failure := s.loadTokens(ctx)
 	if failure != nil {
 		return answered(nowMS, began, 0), failure
 	}
-	reserves := evm.AskContract(s.pair, evm.GetReserves)
-	head, failure := s.node.ask(ctx, reserves)
+	reserves := evm.ContractCall(s.pair, evm.GetReserves)
+	head, failure := s.node.read(ctx, reserves)
 	q := answered(nowMS, began, 0)
 	if failure != nil {
 		return q, failure
@@ -70,7 +70,7 @@ func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 	if err != nil {
 		return q, callFailure(err)
 	}
-	base, quote := values[0], values[1]
+	base, quote := values[0].(*big.Int), values[1].(*big.Int)
 	if !t.baseFirst {
 		base, quote = quote, base
 	}
@@ -85,7 +85,7 @@ func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 
 // price returns the price of a unit of base, rounded down.
 func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Value, *remote.Failure) {
-	refused := func(format string, args ...any) *remote.Failure {
+	invalid := func(format string, args ...any) *remote.Failure {
 		return &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf(format, args...), Answered: true}
 	}
 	least, err := evm.ToUnits(minReserve, t.quote, fixed.Ceil)
@@ -93,7 +93,7 @@ func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Valu
 		return 0, remote.Failed(remote.Price, err)
 	}
 	if base.Sign() == 0 || quote.Sign() == 0 || quote.Cmp(least) < 0 {
-		return 0, refused("expected reserves of both tokens, of quote at least %s units, found %s of base and %s of quote", least, base, quote)
+		return 0, invalid("expected reserves of both tokens, of quote at least %s units, found %s of base and %s of quote", least, base, quote)
 	}
 	price, err := evm.ToValue(evm.MulDiv(fixed.Floor,
 		[]*big.Int{quote, big.NewInt(fixed.Scale), evm.Pow10(t.base)}, []*big.Int{base, evm.Pow10(t.quote)}))
@@ -101,18 +101,18 @@ func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Valu
 		return 0, remote.Failed(remote.Price, err)
 	}
 	if price == 0 {
-		return 0, refused("expected at least 0.000000001, found less")
+		return 0, invalid("expected at least 0.000000001, found less")
 	}
 	return price, nil
 }
 
-// learn returns the pair's tokens and their decimals. It fetches them once.
-func (s *uniswapV2) learn(ctx context.Context) (*tokens, *remote.Failure) {
+// loadTokens returns the pair's tokens and their decimals. It fetches them once.
+func (s *uniswapV2) loadTokens(ctx context.Context) (*tokens, *remote.Failure) {
 	if t := s.tokens.Load(); t != nil {
 		return t, nil
 	}
-	token0, token1 := evm.AskContract(s.pair, evm.Token0), evm.AskContract(s.pair, evm.Token1)
-	if _, failure := s.node.ask(ctx, token0, token1); failure != nil {
+	token0, token1 := evm.ContractCall(s.pair, evm.Token0), evm.ContractCall(s.pair, evm.Token1)
+	if _, failure := s.node.read(ctx, token0, token1); failure != nil {
 		return nil, failure
 	}
 	first, err := token0.Address()
@@ -131,12 +131,12 @@ func (s *uniswapV2) learn(ctx context.Context) (*tokens, *remote.Failure) {
 		return nil, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a pair of %s, found one of %s and %s", s.base.Hex(),
 			second.Hex(), first.Hex())}
 	}
-	base, quote := evm.AskContract(first, evm.Decimals), evm.AskContract(second, evm.Decimals)
-	if _, failure := s.node.ask(ctx, base, quote); failure != nil {
+	base, quote := evm.ContractCall(first, evm.Decimals), evm.ContractCall(second, evm.Decimals)
+	if _, failure := s.node.read(ctx, base, quote); failure != nil {
 		return nil, failure
 	}
-	if t.base, err = base.Small(); err == nil {
-		t.quote, err = quote.Small()
+	if t.base, err = base.Uint8(); err == nil {
+		t.quote, err = quote.Uint8()
 	}
 	if err != nil {
 		return nil, callFailure(err)

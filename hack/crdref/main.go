@@ -75,8 +75,7 @@ func printObject(path string, object schema) {
 			value = "`" + string(field.Default.Raw) + "`"
 		}
 		description := defaultSentence.ReplaceAllString(strings.Join(strings.Fields(field.Description), " "), "")
-		fmt.Printf("| `%s` | %s | %s | %s | %s |\n", name, kind, value, escape(strings.Join(valid, "; ")),
-			escape(strings.TrimPrefix(description, name+": ")))
+		fmt.Printf("| `%s` | %s | %s | %s | %s |\n", name, kind, value, escape(strings.Join(valid, "; ")), escape(description))
 	}
 	for _, name := range names {
 		if inner := element(object.Properties[name]); hasTable(name, inner) {

@@ -46,9 +46,9 @@ func (v *Venue) Approve(ctx context.Context, base, quote *fixed.Value, progress 
 }
 
 func (v *Venue) approve(ctx context.Context, name string, token common.Address, want *big.Int, progress func(string)) error {
-	asked := v.askAllowance(token)
-	_ = v.client.Do(ctx, &asked.Call) // Uint has the error
-	is, err := asked.Uint()
+	read := v.allowanceCall(token)
+	_ = v.client.Do(ctx, &read.Call) // Uint has the error
+	is, err := read.Uint()
 	if err != nil {
 		return err
 	}
@@ -70,9 +70,9 @@ func (v *Venue) approve(ctx context.Context, name string, token common.Address, 
 			return fmt.Errorf("transaction %s: %w", hash.Hex(), err)
 		}
 	}
-	asked = v.askAllowance(token)
-	_ = v.client.Do(ctx, &asked.Call)
-	if is, err = asked.Uint(); err == nil && is.Cmp(want) != 0 {
+	read = v.allowanceCall(token)
+	_ = v.client.Do(ctx, &read.Call)
+	if is, err = read.Uint(); err == nil && is.Cmp(want) != 0 {
 		err = fmt.Errorf("expected an allowance of %s units, found %s", want, is)
 	}
 	if err == nil {
@@ -88,12 +88,9 @@ func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (c
 		head                       *evm.Head
 		tip                        hexutil.Big
 	)
-	if err := v.client.Do(ctx, evm.AskChainID(&chain), v.askNonce(evm.Latest, &nonce), v.askNonce("pending", &waiting), evm.AskHead(evm.Latest,
-		&head),
-		&evm.Call{Method: "eth_maxPriorityFeePerGas", Result: &tip}, &evm.Call{Method: "eth_estimateGas", Result: &gas,
-			Args: []any{map[string]any{
-				"from": v.market.account, "to": to, "input": hexutil.Bytes(data),
-			}}}); err != nil {
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce), v.nonceCall("pending", &waiting),
+		evm.HeadCall(evm.Latest, &head), &evm.Call{Method: "eth_maxPriorityFeePerGas", Result: &tip},
+		v.estimateCall(to, data, &gas)); err != nil {
 		if reason := evm.RevertReason(err); reason != "" {
 			err = fmt.Errorf("it would revert: %s", reason)
 		}
@@ -111,16 +108,13 @@ func (v *Venue) transact(ctx context.Context, to common.Address, data []byte) (c
 	case head == nil || head.BaseFee == nil:
 		return common.Hash{}, errors.New("expected a newest block with a base fee (EIP-1559), found none")
 	}
-	most, price := fees(head.BaseFee.ToInt(), tip.ToInt(), v.mostPrice(), nil)
-	tx, err := v.key.Sign(evm.Transaction{
-		ChainID: v.market.chainID, Nonce: uint64(nonce), Tip: most, Price: price, To: to, Data: data,
-		Gas: min(uint64(gas), mostGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale,
-	})
+	t := &ticket{nonce: uint64(nonce), gas: min(uint64(gas), maxGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale}
+	t.tip, t.price = fees(head.BaseFee.ToInt(), tip.ToInt(), v.maxGasPrice(), nil)
+	tx, err := v.market.sign(v.key, t, to, data)
 	if err != nil {
 		return common.Hash{}, err
 	}
-	var hash common.Hash
-	return tx.Hash, v.client.One(ctx, &hash, "eth_sendRawTransaction", tx.Raw)
+	return tx.Hash(), v.client.Send(ctx, tx)
 }
 
 // await polls until the transaction's receipt is final, or ctx is done.
@@ -128,7 +122,7 @@ func (v *Venue) await(ctx context.Context, hash common.Hash) error {
 	for {
 		var head *evm.Head
 		var r *receipt
-		if err := v.client.Do(ctx, askReceipt(hash, &r), evm.AskHead(evm.Latest, &head)); err == nil && r != nil && head != nil {
+		if err := v.client.Do(ctx, receiptCall(hash, &r), evm.HeadCall(evm.Latest, &head)); err == nil && r != nil && head != nil {
 			if final, ok := v.final(head); ok && uint64(r.BlockNumber) <= final {
 				if r.Status != 1 {
 					return errors.New("reverted")

@@ -21,14 +21,14 @@ import (
 // Do implements venue.Venue. It sends the order's transaction if the node expects it to succeed and
 // does not have it yet.
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	m, err := v.make(ctx, &o)
+	m, err := v.build(ctx, &o)
 	if err == nil {
 		err = v.preflight(ctx, &o, m)
 	}
 	var used *usedError
 	switch {
 	case errors.Is(err, errKnown):
-		return v.ask(ctx, &o, false)
+		return v.query(ctx, &o, false)
 	case err != nil:
 		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Replay: errors.As(err, &used)}
 	}
@@ -47,17 +47,17 @@ func (e *usedError) Error() string {
 	return fmt.Sprintf("expected the account's next nonce to be the ticket's %d, found %d", e.expected, e.found)
 }
 
-// make returns the order's transaction. It first loads the chain's metadata if necessary.
-func (v *Venue) make(ctx context.Context, o *venue.Order) (*made, error) {
+// build returns the order's transaction. It first loads the chain's metadata if necessary.
+func (v *Venue) build(ctx context.Context, o *venue.Order) (*orderTx, error) {
 	if err := v.ready(ctx); err != nil {
 		return nil, err
 	}
-	return v.market.make(o, v.key)
+	return v.market.build(o, v.key)
 }
 
 // preflight returns an error if the transaction would not succeed. It runs before submission. For a
 // buy it also checks that the position could be sold again.
-func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *made) error {
+func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *orderTx) error {
 	var (
 		chain, nonce, gas hexutil.Uint64
 		head              *evm.Head
@@ -65,13 +65,11 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *made) error {
 		held              *struct{}
 		account           = v.market.account
 	)
-	balance := evm.AskContract(m.spends, evm.BalanceOf, account)
-	baseAllowed, quoteAllowed := v.askAllowance(v.market.base), v.askAllowance(v.market.quote)
-	estimate := &evm.Call{Method: "eth_estimateGas", Result: &gas, Args: []any{map[string]any{
-		"from": account, "to": m.tx.To, "input": hexutil.Bytes(m.tx.Data),
-	}}}
+	balance := evm.ContractCall(m.spends, evm.BalanceOf, account)
+	baseAllowed, quoteAllowed := v.allowanceCall(v.market.base), v.allowanceCall(v.market.quote)
+	estimate := v.estimateCall(*m.tx.To(), m.tx.Data(), &gas)
 	others := []*evm.Call{
-		evm.AskChainID(&chain), evm.AskHead(evm.Latest, &head), v.askNonce(evm.Latest, &nonce), askKnown(m, &held),
+		evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce), transactionCall(m, &held),
 		{Method: "eth_getBalance", Args: []any{account, evm.Latest}, Result: &native}, &balance.Call, &baseAllowed.Call, &quoteAllowed.Call,
 	}
 	_ = v.client.Do(ctx, append(others, estimate)...)
@@ -94,7 +92,7 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *made) error {
 	if err := v.inTime(m, head); err != nil {
 		return err
 	}
-	if err := enough(o, m, v.mostPrice(), native.ToInt(), balance, baseAllowed, quoteAllowed); err != nil {
+	if err := enough(o, m, v.maxGasPrice(), native.ToInt(), balance, baseAllowed, quoteAllowed); err != nil {
 		return err
 	}
 	if estimate.Err != nil {
@@ -106,16 +104,21 @@ func (v *Venue) preflight(ctx context.Context, o *venue.Order, m *made) error {
 	return v.enoughGas(m, uint64(gas))
 }
 
-func askKnown(m *made, into **struct{}) *evm.Call {
-	return &evm.Call{Method: "eth_getTransactionByHash", Args: []any{m.tx.Hash}, Result: into}
+func transactionCall(m *orderTx, into **struct{}) *evm.Call {
+	return &evm.Call{Method: "eth_getTransactionByHash", Args: []any{m.tx.Hash()}, Result: into}
 }
 
-func (v *Venue) askAllowance(token common.Address) *evm.Read {
-	return evm.AskContract(token, evm.Allowance, v.market.account, v.market.router)
+func (v *Venue) estimateCall(to common.Address, data []byte, into *hexutil.Uint64) *evm.Call {
+	tx := map[string]any{"from": v.market.account, "to": to, "input": hexutil.Bytes(data)}
+	return &evm.Call{Method: "eth_estimateGas", Args: []any{tx}, Result: into}
+}
+
+func (v *Venue) allowanceCall(token common.Address) *evm.Read {
+	return evm.ContractCall(token, evm.Allowance, v.market.account, v.market.router)
 }
 
 // inTime returns an error if the next block cannot include the transaction.
-func (v *Venue) inTime(m *made, head *evm.Head) error {
+func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 	if err := v.current(head); err != nil {
 		return err
 	}
@@ -123,19 +126,19 @@ func (v *Venue) inTime(m *made, head *evm.Head) error {
 		return fmt.Errorf("expected a deadline no earlier than the next block's time, %d, found %d", next, m.deadline)
 	}
 	if m.price.Cmp(head.BaseFee.ToInt()) < 0 {
-		return fmt.Errorf("expected a base fee of at most %s, the ticket's or the configured most for a unit of gas, found %s", m.price,
+		return fmt.Errorf("expected a base fee of at most %s, the ticket's or the configured maximum gas price, found %s", m.price,
 			head.BaseFee.ToInt())
 	}
 	return nil
 }
 
 // enough returns an error if the account has too little of the native coin or of the token, or the
-// router too small an allowance. A buy also needs the gas of its exit, at mostPrice: gas may cost
+// router too small an allowance. A buy also needs the gas of its exit, at maxGasPrice: gas may cost
 // that much when the exit is submitted.
-func enough(o *venue.Order, m *made, mostPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read) error {
+func enough(o *venue.Order, m *orderTx, maxGasPrice, native *big.Int, balance, baseAllowed, quoteAllowed *evm.Read) error {
 	gas, what := new(big.Int).Mul(new(big.Int).SetUint64(m.gas), m.price), ""
 	if o.Side == core.Buy {
-		gas.Add(gas, new(big.Int).Mul(new(big.Int).SetUint64(m.gas+fallbackGas), mostPrice))
+		gas.Add(gas, new(big.Int).Mul(new(big.Int).SetUint64(m.gas+fallbackGas), maxGasPrice))
 		what = ", its exit's included"
 	}
 	if native.Cmp(gas) < 0 {
@@ -145,13 +148,13 @@ func enough(o *venue.Order, m *made, mostPrice, native *big.Int, balance, baseAl
 		what  string
 		read  *evm.Read
 		least *big.Int
-	}{{"balance", balance, m.most}}
+	}{{"balance", balance, m.maxIn}}
 	switch o.Side {
 	case core.Buy:
-		checks = append(checks, check{"allowance of the quote token", quoteAllowed, m.most}, check{"allowance of the base token, for the exit,",
-			baseAllowed, m.gets})
+		checks = append(checks, check{"allowance of the quote token", quoteAllowed, m.maxIn},
+			check{"allowance of the base token, for the exit,", baseAllowed, m.minOut})
 	case core.Sell:
-		checks = append(checks, check{"allowance of the base token", baseAllowed, m.most})
+		checks = append(checks, check{"allowance of the base token", baseAllowed, m.maxIn})
 	case core.Burn:
 	}
 	for _, c := range checks {
@@ -174,18 +177,18 @@ type check = struct {
 
 // enoughGas returns an error if the ticket's limit does not cover the node's estimate and the
 // margin. Then the next ticket has a limit that does.
-func (v *Venue) enoughGas(m *made, estimate uint64) error {
-	need := min(estimate, mostGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale
+func (v *Venue) enoughGas(m *orderTx, estimate uint64) error {
+	need := min(estimate, maxGas) * uint64(bpsScale+v.config.GasMarginBps) / bpsScale
 	if need <= m.gas {
 		return nil
 	}
-	v.need = min(max(v.need, need), mostGas)
+	v.need = min(max(v.need, need), maxGas)
 	return fmt.Errorf("expected a gas limit of at least %d (the node's estimate of %d and the margin), found the ticket's %d; the next one "+
 		"has more", need, estimate, m.gas)
 }
 
 // allowed returns an error if the owner of the account's key does not allow the transaction.
-func (v *Venue) allowed(side core.Side, m *made) error {
+func (v *Venue) allowed(side core.Side, m *orderTx) error {
 	node, err := v.config.Secret.URL(v.config.RPCURL)
 	if err != nil {
 		return err
@@ -196,7 +199,7 @@ func (v *Venue) allowed(side core.Side, m *made) error {
 	t := v.transaction()
 	if side != core.Sell {
 		var err error
-		if t.Spends, err = evm.FromUnits(m.most, v.market.quoteDecimals, fixed.Ceil); err != nil {
+		if t.Spends, err = evm.FromUnits(m.maxIn, v.market.quoteDecimals, fixed.Ceil); err != nil {
 			return err
 		}
 	}
@@ -218,28 +221,27 @@ func (v *Venue) transaction() credential.Transaction {
 
 // send submits the transaction to the node. The result is ambiguous if the node may have accepted
 // the transaction without confirming it.
-func (v *Venue) send(ctx context.Context, o *venue.Order, m *made) venue.OrderStatus {
+func (v *Venue) send(ctx context.Context, o *venue.Order, m *orderTx) venue.OrderStatus {
 	if err := v.allowed(o.Side, m); err != nil {
 		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
-	var hash common.Hash
-	err := v.client.One(ctx, &hash, "eth_sendRawTransaction", m.tx.Raw)
+	err := v.client.Send(ctx, m.tx)
 	if err == nil {
 		v.remember(m)
-		return venue.OrderStatus{Result: core.Pending, Reason: "sent as " + m.tx.Hash.Hex()}
+		return venue.OrderStatus{Result: core.Pending, Reason: "sent as " + m.tx.Hash().Hex()}
 	}
 	result, reason := core.Ambiguous, err.Error()
-	switch evm.FateOf(err) {
-	case evm.NotSent, evm.TurnedAway:
+	switch evm.KindOf(err) {
+	case evm.NotSent, evm.HTTPError:
 		result = core.Rejected
-	case evm.Answered:
-		var words string
-		if result, words = verdict(err); words != "" {
-			reason += ", which has the words " + strconv.Quote(words)
+	case evm.RPCError:
+		var phrase string
+		if result, phrase = classify(err); phrase != "" {
+			reason += ", which contains " + strconv.Quote(phrase)
 		}
-	case evm.Lost:
+	case evm.NoResponse:
 	}
-	if result != core.Rejected || evm.Says(err, "underpriced") != "" { // the node has another transaction with this nonce
+	if result != core.Rejected || evm.MatchMessage(err, "underpriced") != "" { // the node has another transaction with this nonce
 		v.remember(m)
 	}
 	return venue.OrderStatus{Result: result, Reason: reason}
@@ -260,15 +262,15 @@ var rejections = []string{
 	"does not exist/is not available", "nonce too high", "gapped",
 }
 
-// verdict returns the status of a transaction for which the node returned an error, and the
-// matching phrase. It is Refused only if the node is known not to have accepted the transaction.
+// classify returns the status of a transaction for which the node returned an error, and the
+// matching phrase. It is Rejected only if the node is known not to have accepted the transaction.
 // "nonce too low" is ambiguous, because the transaction may have been mined since.
-func verdict(err error) (core.Result, string) {
-	if words := evm.Says(err, known...); words != "" {
-		return core.Pending, words
+func classify(err error) (core.Result, string) {
+	if phrase := evm.MatchMessage(err, known...); phrase != "" {
+		return core.Pending, phrase
 	}
-	if words := evm.Says(err, rejections...); words != "" {
-		return core.Rejected, words
+	if phrase := evm.MatchMessage(err, rejections...); phrase != "" {
+		return core.Rejected, phrase
 	}
 	return core.Ambiguous, ""
 }

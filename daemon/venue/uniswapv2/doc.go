@@ -24,12 +24,12 @@
 // # Order status
 //
 // [Venue.Do] first simulates the transaction on the node and estimates its gas. A transaction that
-// would revert is Refused and never submitted. So is a buy whose exit could not be paid or is not
+// would revert is Rejected and never submitted. So is a buy whose exit could not be paid or is not
 // approved, and anything that the key's owner does not allow (package credential).
 //
 // A submitted order is Pending until its receipt has the configured number of confirmations,
 // counting its own block. Then its fills come from the receipt's Transfer logs, once, with the gas.
-// A transaction that reverted is Refused, with its gas.
+// A transaction that reverted is Rejected, with its gas.
 //
 // An order is NotFound only if it can no longer be executed. That means that another transaction
 // used its nonce, or its deadline passed, in a block with enough confirmations. The node must also

@@ -22,8 +22,8 @@ const fallbackGas = 1
 // is used in an emergency at an unknown time.
 func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	t := v.last
-	if made, err := parseTicket(o.ResendToken); err == nil {
-		t = made
+	if parsed, err := parseTicket(o.ResendToken); err == nil {
+		t = parsed
 	}
 	if t == nil || v.pair == nil {
 		return ""
@@ -32,16 +32,16 @@ func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	// Reuse the nonce of a transaction that is not known to be mined, so that at most one of the
 	// two executes.
 	next.nonce = max(next.nonce, v.next)
-	next.tip, next.price = raised(t.tip), v.mostPrice()
+	next.tip, next.price = raised(t.tip), v.maxGasPrice()
 	next.tip = smaller(next.tip, next.price)
 	next.gas = v.need + fallbackGas
 	next.feeBuy, next.feeSell, next.venue = v.config.FeeBpsBuy, v.config.FeeBpsSell, v.market.fingerprint()
 	return next.String()
 }
 
-// askUndated returns the status of a fallback exit. Whether it was submitted is unknown, and so is
+// queryFallback returns the status of a fallback exit. Whether it was submitted is unknown, and so is
 // its hash. It is found by its nonce: see exitIn.
-func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.OrderStatus {
+func (v *Venue) queryFallback(ctx context.Context, o *venue.Order) venue.OrderStatus {
 	if err := v.ready(ctx); err != nil {
 		return pending("%v", err)
 	}
@@ -56,8 +56,8 @@ func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.OrderStatu
 		chain, nonce, waiting hexutil.Uint64
 		head                  *evm.Head
 	)
-	if err := v.client.Do(ctx, evm.AskChainID(&chain), v.askNonce(evm.Latest, &nonce), v.askNonce("pending", &waiting), evm.AskHead(evm.Latest,
-		&head)); err != nil {
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), v.nonceCall(evm.Latest, &nonce), v.nonceCall("pending", &waiting),
+		evm.HeadCall(evm.Latest, &head)); err != nil {
 		return pending("%v", err)
 	}
 	if err := v.rightChain(chain); err != nil {
@@ -67,21 +67,21 @@ func (v *Venue) askUndated(ctx context.Context, o *venue.Order) venue.OrderStatu
 	case head == nil:
 		return pending("the node has no newest block")
 	case uint64(nonce) > t.nonce:
-		return v.findUndated(ctx, o, t, head)
+		return v.findFallback(ctx, o, t, head)
 	case uint64(waiting) > t.nonce:
 		return pending("a transaction with its nonce %d waits to be mined", t.nonce)
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "its nonce is not used"}
 }
 
-// findUndated looks for the transaction that used the nonce, among those that spent the base token.
-func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.OrderStatus {
+// findFallback looks for the transaction that used the nonce, among those that spent the base token.
+func (v *Venue) findFallback(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok || final < t.block {
 		return pending("its nonce %d is used, in a block that is not final", t.nonce)
 	}
 	var nonceThen hexutil.Uint64
-	if err := v.client.Do(ctx, v.askNonce(evm.Tag(final), &nonceThen)); err != nil {
+	if err := v.client.Do(ctx, v.nonceCall(evm.Tag(final), &nonceThen)); err != nil {
 		return pending("%v", err)
 	}
 	if uint64(nonceThen) <= t.nonce {
@@ -116,21 +116,18 @@ func (v *Venue) findUndated(ctx context.Context, o *venue.Order, t *ticket, head
 // the ledger may have a later limit than the one that the exit was submitted with. So exitIn signs
 // the data with the ticket, and compares the hashes. It sets o's quantity and expiry to those in
 // the data.
-func (v *Venue) exitIn(o *venue.Order, t *ticket, hash common.Hash, data []byte) (*made, bool) {
-	const selector, word, arguments = 4, 32, 5
-	if len(data) < selector+arguments*word {
+func (v *Venue) exitIn(o *venue.Order, t *ticket, hash common.Hash, data []byte) (*orderTx, bool) {
+	args, err := sellMethod.Arguments(data)
+	if err != nil {
 		return nil, false
 	}
-	argument := func(n int) *big.Int { return new(big.Int).SetBytes(data[selector+n*word : selector+(n+1)*word]) }
-	m := &made{ticket: t, spends: v.market.base, most: argument(0), gets: argument(1), deadline: argument(4).Uint64()}
-	var err error
-	m.tx, err = v.key.Sign(evm.Transaction{
-		ChainID: v.market.chainID, Nonce: t.nonce, Tip: t.tip, Price: t.price, Gas: t.gas, To: v.market.router, Data: data,
-	})
-	if err != nil || m.tx.Hash != hash {
+	m := &orderTx{ticket: t, spends: v.market.base, maxIn: args[0].(*big.Int), minOut: args[1].(*big.Int)}
+	m.deadline = args[4].(*big.Int).Uint64()
+	m.tx, err = v.market.sign(v.key, t, v.market.router, data)
+	if err != nil || m.tx.Hash() != hash {
 		return nil, false
 	}
 	o.Expires = int64(m.deadline) * 1000
-	o.Qty, err = evm.FromUnits(m.most, v.market.baseDecimals, fixed.Ceil)
+	o.Qty, err = evm.FromUnits(m.maxIn, v.market.baseDecimals, fixed.Ceil)
 	return m, err == nil
 }

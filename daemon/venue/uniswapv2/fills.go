@@ -8,6 +8,7 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/evm"
@@ -53,7 +54,7 @@ func (l *logEntry) UnmarshalJSON(text []byte) error {
 
 // transferTopic is the first topic of an ERC-20's Transfer(address from, address to, uint256
 // value).
-var transferTopic = evm.Keccak([]byte("Transfer(address,address,uint256)"))
+var transferTopic = crypto.Keccak256Hash([]byte("Transfer(address,address,uint256)"))
 
 // gained returns the account's net inflow of the token, according to the receipt's logs.
 func (r *receipt) gained(token, account common.Address) *big.Int {
@@ -77,12 +78,12 @@ func (r *receipt) gained(token, account common.Address) *big.Int {
 // up to 1e-9, and what was received is rounded down. The price excludes the pool's fee. It is
 // rounded in our favor, so that it is beyond the limit only if the swap was. The fee is the
 // remainder.
-func (m *market) fill(o *venue.Order, made *made, r *receipt) (core.Fill, error) {
+func (m *market) fill(o *venue.Order, tx *orderTx, r *receipt) (core.Fill, error) {
 	base, quote := r.gained(m.base, m.account), r.gained(m.quote, m.account)
-	fee, paid, got := made.feeBuy, new(big.Int).Neg(quote), base
+	fee, paid, got := tx.feeBuy, new(big.Int).Neg(quote), base
 	rounding := fixed.Floor // of the price
 	if o.Side == core.Sell {
-		fee, paid, got = made.feeSell, new(big.Int).Neg(base), quote
+		fee, paid, got = tx.feeSell, new(big.Int).Neg(base), quote
 		rounding = fixed.Ceil
 	}
 	if paid.Sign() <= 0 || got.Sign() <= 0 {
@@ -140,9 +141,9 @@ func (m *market) charge(f core.Fill, quote *big.Int, r fixed.Rounding) (core.Fil
 }
 
 // burned checks that a successful burn took exactly its amount.
-func (m *market) burned(made *made, r *receipt) error {
-	if got := r.gained(m.quote, m.account); new(big.Int).Neg(got).Cmp(made.most) != 0 {
-		return fmt.Errorf("expected a transfer of %s units of the quote token, found %s", made.most, new(big.Int).Neg(got))
+func (m *market) burned(tx *orderTx, r *receipt) error {
+	if got := r.gained(m.quote, m.account); new(big.Int).Neg(got).Cmp(tx.maxIn) != 0 {
+		return fmt.Errorf("expected a transfer of %s units of the quote token, found %s", tx.maxIn, new(big.Int).Neg(got))
 	}
 	return nil
 }

@@ -89,9 +89,9 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 	}
 }
 
-// TestAnOrderLeavesOnlyAsTheKeysOwnerAllows: whoever may edit a TauDaemon can name any router and
-// burn address, and any quantity.
-func TestAnOrderLeavesOnlyAsTheKeysOwnerAllows(t *testing.T) {
+// TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows: an editor of a TauDaemon can name any router
+// and burn address, and any quantity.
+func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 	dir := t.TempDir()
 	m := testMarket(18, 6)
 	for name, text := range map[string]string{
@@ -102,15 +102,15 @@ func TestAnOrderLeavesOnlyAsTheKeysOwnerAllows(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	asked := 0
-	node := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { asked++ }))
+	requests := 0
+	node := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests++ }))
 	t.Cleanup(node.Close)
 	for _, c := range []struct {
 		name       string
 		side       core.Side
 		qty, limit string
 		change     func(*market)
-		want       string // of a refusal; empty if the order is given to the node
+		want       string // of a denial; empty if the order is submitted
 	}{
 		{"a buy", core.Buy, "1", "2000", nil, ""},
 		{"a buy of more than an order may take", core.Buy, "2", "2000", nil, "in max-order"},
@@ -128,7 +128,7 @@ func TestAnOrderLeavesOnlyAsTheKeysOwnerAllows(t *testing.T) {
 				c.change(&market)
 			}
 			o := order(&market, c.side, c.qty, c.limit)
-			tx, err := market.make(o, testKey)
+			tx, err := market.build(o, testKey)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -138,14 +138,14 @@ func TestAnOrderLeavesOnlyAsTheKeysOwnerAllows(t *testing.T) {
 			}
 			v := &Venue{config: Config{RPCURL: node.URL, ChainID: 1, KeyFile: credential.File(filepath.Join(dir, "key"))}, market: market,
 				client: client}
-			before := asked
+			before := requests
 			a := v.send(t.Context(), o, tx)
-			if c.want == "" && asked == before {
-				t.Errorf("expected the node to be given it, found %+v", a)
+			if c.want == "" && requests == before {
+				t.Errorf("expected it to be submitted, found %+v", a)
 			}
-			if c.want != "" && (asked != before || a.Result != core.Rejected || !strings.HasPrefix(a.Reason,
+			if c.want != "" && (requests != before || a.Result != core.Rejected || !strings.HasPrefix(a.Reason,
 				"not sent: ") || !strings.Contains(a.Reason, c.want)) {
-				t.Errorf("expected nothing to be sent for %q, found %+v after %d requests", c.want, a, asked-before)
+				t.Errorf("expected nothing to be sent for %q, found %+v after %d requests", c.want, a, requests-before)
 			}
 		})
 	}

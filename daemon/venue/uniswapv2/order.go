@@ -7,6 +7,8 @@ import (
 	"math/big"
 
 	"github.com/ethereum/go-ethereum/common"
+	"github.com/ethereum/go-ethereum/core/types"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/evm"
@@ -42,17 +44,17 @@ func (m *market) fingerprint() string {
 		burn = m.burnTo.Hex()
 	}
 	text := fmt.Sprint(m.chainID, m.router.Hex(), m.base.Hex(), m.quote.Hex(), m.account.Hex(), burn, m.baseDecimals, m.quoteDecimals)
-	return hex.EncodeToString(evm.Keccak([]byte(text)).Bytes()[:8])
+	return hex.EncodeToString(crypto.Keccak256([]byte(text))[:8])
 }
 
-// made is an order's transaction.
-type made struct {
+// orderTx is an order's transaction.
+type orderTx struct {
 	*ticket
-	tx *evm.Signed
-	// spends is the token that leaves the account, most is the maximum amount spent, and gets is a
+	tx *types.Transaction
+	// spends is the token that the account pays with, maxIn the maximum amount paid, and minOut a
 	// swap's minimum output.
-	spends     common.Address
-	most, gets *big.Int
+	spends        common.Address
+	maxIn, minOut *big.Int
 	// deadline in Unix seconds of the chain's time; 0 for a burn, which has none.
 	deadline uint64
 }
@@ -67,9 +69,9 @@ var (
 		"is settled")
 )
 
-// make returns the order's transaction, with the same bytes at every call. An error wraps
+// build returns the order's transaction, with the same bytes at every call. An error wraps
 // errImpossible or errOtherSettings.
-func (m *market) make(o *venue.Order, key *evm.Key) (*made, error) {
+func (m *market) build(o *venue.Order, key *evm.Key) (*orderTx, error) {
 	t, err := parseTicket(o.ResendToken)
 	switch {
 	case errors.Is(err, errNoTicket):
@@ -77,7 +79,7 @@ func (m *market) make(o *venue.Order, key *evm.Key) (*made, error) {
 	case err != nil || t.venue != m.fingerprint():
 		return nil, errOtherSettings
 	}
-	out := &made{ticket: t}
+	out := &orderTx{ticket: t}
 	var to common.Address
 	var data []byte
 	if o.Side == core.Burn {
@@ -88,16 +90,23 @@ func (m *market) make(o *venue.Order, key *evm.Key) (*made, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errImpossible, err)
 	}
-	out.tx, err = key.Sign(evm.Transaction{ChainID: m.chainID, Nonce: t.nonce, Tip: t.tip, Price: t.price, Gas: t.gas, To: to, Data: data})
+	out.tx, err = m.sign(key, t, to, data)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errImpossible, err)
 	}
 	return out, nil
 }
 
+// sign returns the transaction that calls the contract with the ticket's nonce, fees and gas limit.
+func (m *market) sign(key *evm.Key, t *ticket, contract common.Address, data []byte) (*types.Transaction, error) {
+	return key.Sign(&types.DynamicFeeTx{
+		ChainID: m.chainID, Nonce: t.nonce, GasTipCap: t.tip, GasFeeCap: t.price, Gas: t.gas, To: &contract, Data: data,
+	})
+}
+
 // burn is a transfer of the quote token: the amount is rounded down, so never more is burned than
 // was ordered.
-func (m *market) burn(o *venue.Order, out *made) (to common.Address, data []byte, err error) {
+func (m *market) burn(o *venue.Order, out *orderTx) (to common.Address, data []byte, err error) {
 	amount, err := evm.ToUnits(o.Qty, m.quoteDecimals, fixed.Floor)
 	if err == nil && amount.Sign() == 0 {
 		err = fmt.Errorf("expected at least one unit of a token of %d decimals, found %s", m.quoteDecimals, o.Qty)
@@ -105,7 +114,7 @@ func (m *market) burn(o *venue.Order, out *made) (to common.Address, data []byte
 	if err != nil {
 		return to, nil, err
 	}
-	out.spends, out.most = m.quote, amount
+	out.spends, out.maxIn = m.quote, amount
 	if m.burnTo == nil {
 		return m.quote, burnMethod.Pack(amount), nil
 	}
@@ -114,7 +123,7 @@ func (m *market) burn(o *venue.Order, out *made) (to common.Address, data []byte
 
 const bpsScale = 10_000
 
-func (m *market) swap(o *venue.Order, out *made) (to common.Address, data []byte, err error) {
+func (m *market) swap(o *venue.Order, out *orderTx) (to common.Address, data []byte, err error) {
 	if out.deadline = uint64(max(o.Expires, 0)) / 1000; out.deadline == 0 {
 		return to, nil, errors.New("expected an order with a deadline, found none")
 	}
@@ -127,20 +136,20 @@ func (m *market) swap(o *venue.Order, out *made) (to common.Address, data []byte
 		return to, nil, err
 	}
 	if qty.Sign() == 0 || o.Side == core.Buy && exact != o.Qty {
-		return to, nil, fmt.Errorf("expected a quantity that a token of %d decimals can show, found %s", m.baseDecimals, o.Qty)
+		return to, nil, fmt.Errorf("expected a quantity that a token of %d decimals can represent, found %s", m.baseDecimals, o.Qty)
 	}
 	deadline := new(big.Int).SetUint64(out.deadline)
 	switch o.Side {
 	case core.Sell:
 		least := larger(m.worth(qty, o.Limit, bpsScale-out.feeSell, bpsScale, fixed.Ceil), big.NewInt(1))
-		out.spends, out.most, out.gets = m.base, qty, least
+		out.spends, out.maxIn, out.minOut = m.base, qty, least
 		data = sellMethod.Pack(qty, least, []common.Address{m.base, m.quote}, m.account, deadline)
 	case core.Buy:
 		most := m.worth(qty, o.Limit, bpsScale, bpsScale-out.feeBuy, fixed.Floor)
 		if most.Sign() == 0 {
 			return to, nil, fmt.Errorf("expected a limit above 0, found %s", o.Limit)
 		}
-		out.spends, out.most, out.gets = m.quote, most, qty
+		out.spends, out.maxIn, out.minOut = m.quote, most, qty
 		data = buyMethod.Pack(qty, most, []common.Address{m.quote, m.base}, m.account, deadline)
 	case core.Burn:
 		fallthrough

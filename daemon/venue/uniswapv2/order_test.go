@@ -133,35 +133,32 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 			"4032096288", "2000000000000000000"},
 		{"a token of 8 decimals", 8, 18, core.Sell, "0.12345678", "30000", "12345678", "3692592289800000000000", "12345678",
 			"3692592289800000000000"}, // 3703.7034 * 0.997
-		{"a sell of what the token cannot show leaves it", 6, 18, core.Sell, "1.0000009", "1", "1000000", "997000000000000000", "1000000",
+		{"a sell leaves the dust below the token's precision", 6, 18, core.Sell, "1.0000009", "1", "1000000", "997000000000000000", "1000000",
 			"997000000000000000"},
 		{"quote of no decimals", 18, 0, core.Buy, "1", "10", "1000000000000000000", "10", "10", "1000000000000000000"}, // 10.03 down
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := testMarket(c.base, c.quote)
-			made, err := m.make(order(m, c.side, c.qty, c.limit), testKey)
+			made, err := m.build(order(m, c.side, c.qty, c.limit), testKey)
 			if err != nil {
 				t.Fatal(err)
 			}
-			args := arguments(t, made.tx.Data, "uint256", "uint256", "address[]", "address", "uint256")
+			args := arguments(t, made.tx.Data(), "uint256", "uint256", "address[]", "address", "uint256")
 			path, selector := []common.Address{m.base, m.quote}, "38ed1739"
 			if c.side == core.Buy {
 				path, selector = []common.Address{m.quote, m.base}, "8803dbee"
 			}
 			if args[0].(*big.Int).Cmp(whole(c.first)) != 0 || args[1].(*big.Int).Cmp(whole(c.second)) != 0 || args[3] != m.account ||
-				args[4].(*big.Int).Int64() != 1_700_000_000 || hex.EncodeToString(made.tx.Data[:4]) != selector {
-				t.Fatalf("found %x %v", made.tx.Data[:4], args)
+				args[4].(*big.Int).Int64() != 1_700_000_000 || hex.EncodeToString(made.tx.Data()[:4]) != selector {
+				t.Fatalf("found %x %v", made.tx.Data()[:4], args)
 			}
 			if got := args[2].([]common.Address); len(got) != 2 || got[0] != path[0] || got[1] != path[1] || made.spends != path[0] {
 				t.Fatalf("found path %v, spends %s", got, made.spends)
 			}
-			if made.most.Cmp(whole(c.wantSpends)) != 0 || made.gets.Cmp(whole(c.wantGets)) != 0 || made.deadline != 1_700_000_000 {
-				t.Fatalf("found %s for %s", made.most, made.gets)
+			if made.maxIn.Cmp(whole(c.wantSpends)) != 0 || made.minOut.Cmp(whole(c.wantGets)) != 0 || made.deadline != 1_700_000_000 {
+				t.Fatalf("found %s for %s", made.maxIn, made.minOut)
 			}
-			tx := new(types.Transaction)
-			if err := tx.UnmarshalBinary(made.tx.Raw); err != nil {
-				t.Fatal(err)
-			}
+			tx := made.tx
 			if tx.Type() != types.DynamicFeeTxType || tx.Nonce() != 7 || tx.Gas() != 500_000 || tx.GasFeeCap().Int64() != 30_000_000_000 ||
 				tx.GasTipCap().Int64() != 1_000_000_000 || *tx.To() != m.router || tx.Value().Sign() != 0 || tx.ChainId().Int64() != 1 {
 				t.Fatalf("found %+v", tx)
@@ -173,42 +170,42 @@ func TestWhatAnOrderComesToOnTheChain(t *testing.T) {
 func TestABurnSendsTheQuoteTokenAwayOrCallsItsBurn(t *testing.T) {
 	m := testMarket(18, 6)
 	o := order(m, core.Burn, "1.9999999", "0")
-	made, err := m.make(o, testKey)
+	made, err := m.build(o, testKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := arguments(t, made.tx.Data, "address", "uint256")
-	if made.tx.To != m.quote || args[0] != *m.burnTo || args[1].(*big.Int).Int64() != 1_999_999 || made.deadline != 0 {
+	args := arguments(t, made.tx.Data(), "address", "uint256")
+	if *made.tx.To() != m.quote || args[0] != *m.burnTo || args[1].(*big.Int).Int64() != 1_999_999 || made.deadline != 0 {
 		t.Fatalf("found %v", args)
 	}
 	m.burnTo = nil
-	if _, err := m.make(o, testKey); !errors.Is(err, errOtherSettings) {
+	if _, err := m.build(o, testKey); !errors.Is(err, errOtherSettings) {
 		t.Fatalf("another way to burn gives another transaction: found %v", err)
 	}
 	o.ResendToken = testTicket(m).String()
-	made, err = m.make(o, testKey)
+	made, err = m.build(o, testKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if args := arguments(t, made.tx.Data, "uint256"); made.tx.To != m.quote || args[0].(*big.Int).Int64() != 1_999_999 ||
-		hex.EncodeToString(made.tx.Data[:4]) != "42966c68" {
-		t.Fatalf("found %x", made.tx.Data)
+	if args := arguments(t, made.tx.Data(), "uint256"); *made.tx.To() != m.quote || args[0].(*big.Int).Int64() != 1_999_999 ||
+		hex.EncodeToString(made.tx.Data()[:4]) != "42966c68" {
+		t.Fatalf("found %x", made.tx.Data())
 	}
 }
 
 func TestTheSameOrderIsTheSameTransaction(t *testing.T) {
 	m := testMarket(18, 6)
-	first, err := m.make(order(m, core.Sell, "2", "1990"), testKey)
+	first, err := m.build(order(m, core.Sell, "2", "1990"), testKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := m.make(order(m, core.Sell, "2", "1990"), testKey)
-	if err != nil || first.tx.Hash != again.tx.Hash {
-		t.Fatalf("found %s and %s, %v", first.tx.Hash, again.tx.Hash, err)
+	again, err := m.build(order(m, core.Sell, "2", "1990"), testKey)
+	if err != nil || first.tx.Hash() != again.tx.Hash() {
+		t.Fatalf("found %s and %s, %v", first.tx.Hash(), again.tx.Hash(), err)
 	}
 	// A fixed text: another release must give the same bytes.
 	const want = "0x26b2c2e19578bcd85c3812e7bc516c4571b8448194d9d002dce462f3b862d482"
-	if got := first.tx.Hash.Hex(); got != want {
+	if got := first.tx.Hash().Hex(); got != want {
 		t.Errorf("expected %s, found %s", want, got)
 	}
 	for name, change := range map[string]func(*venue.Order){
@@ -221,7 +218,7 @@ func TestTheSameOrderIsTheSameTransaction(t *testing.T) {
 	} {
 		o := order(m, core.Sell, "2", "1990")
 		change(o)
-		if other, err := m.make(o, testKey); err != nil || other.tx.Hash == first.tx.Hash {
+		if other, err := m.build(o, testKey); err != nil || other.tx.Hash() == first.tx.Hash() {
 			t.Errorf("another %s gives the same transaction: %v", name, err)
 		}
 	}
@@ -248,7 +245,7 @@ func TestWhatCannotBeATransactionWasNeverOne(t *testing.T) {
 	} {
 		o := order(m, core.Sell, "1", "2000")
 		c.change(o)
-		if _, err := m.make(o, testKey); !errors.Is(err, c.want) {
+		if _, err := m.build(o, testKey); !errors.Is(err, c.want) {
 			t.Errorf("%s: expected %v, found %v", name, c.want, err)
 		}
 	}
@@ -295,7 +292,7 @@ func TestFillsAreExact(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			m := testMarket(c.base, c.quote)
 			o := order(m, c.side, c.qty, c.limit)
-			made, err := m.make(o, testKey)
+			made, err := m.build(o, testKey)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -323,23 +320,23 @@ func TestAFillMovesExactlyWhatTheChainMoved(t *testing.T) {
 		}
 		o.Qty = step * fixed.Value(rapid.Int64Range(1, 1_000_000).Draw(t, "quantity"))
 		o.Limit = fixed.Value(rapid.Int64Range(1, 1e12).Draw(t, "limit"))
-		made, err := m.make(o, testKey)
+		made, err := m.build(o, testKey)
 		if errors.Is(err, errImpossible) {
 			t.Skip("not sent")
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		bound := made.gets // of a sell, the least quote; it may bring up to twice as much
+		bound := made.minOut // of a sell, the least quote; it may bring up to twice as much
 		if o.Side == core.Buy {
-			bound = made.most
+			bound = made.maxIn
 		}
 		share := rapid.Int64Range(0, 1_000_000).Draw(t, "share")
 		quote := new(big.Int).Quo(new(big.Int).Mul(bound, big.NewInt(share)), big.NewInt(1_000_000))
-		base, rounding := made.gets, fixed.Ceil
+		base, rounding := made.minOut, fixed.Ceil
 		if o.Side == core.Sell {
 			quote.Add(quote, bound)
-			base, rounding = made.most, fixed.Floor
+			base, rounding = made.maxIn, fixed.Floor
 		} else {
 			quote = larger(quote, big.NewInt(1))
 		}
@@ -393,15 +390,15 @@ func TestATransferDoesNotGoUnseen(t *testing.T) {
 func TestAReceiptThatShowsNoSwapIsNoFill(t *testing.T) {
 	m := testMarket(18, 6)
 	o := order(m, core.Sell, "2", "1990")
-	made, err := m.make(o, testKey)
+	made, err := m.build(o, testKey)
 	if err != nil {
 		t.Fatal(err)
 	}
 	stranger := common.HexToAddress("0x99")
 	for name, r := range map[string]*receipt{
-		"no logs":        {Status: 1},
-		"only what left": {Status: 1, Logs: []logEntry{logOf(m.base, m.account, pool, big.NewInt(1e18))}},
-		"somebody else's": {Status: 1, Logs: []logEntry{logOf(m.base, stranger, pool, big.NewInt(1e18)), logOf(m.quote, pool, stranger,
+		"no logs":         {Status: 1},
+		"only an outflow": {Status: 1, Logs: []logEntry{logOf(m.base, m.account, pool, big.NewInt(1e18))}},
+		"another account's": {Status: 1, Logs: []logEntry{logOf(m.base, stranger, pool, big.NewInt(1e18)), logOf(m.quote, pool, stranger,
 			big.NewInt(1))}},
 		"the other way round": swapReceipt(m, core.Buy, big.NewInt(1e18), big.NewInt(1e9)),
 		"another token's": {Status: 1, Logs: []logEntry{logOf(stranger, m.account, pool, big.NewInt(1e18)), logOf(m.quote, pool, m.account,

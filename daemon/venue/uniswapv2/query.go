@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/big"
 
 	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
@@ -17,15 +18,15 @@ import (
 // Query implements venue.Venue.
 func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if o.Side == core.Sell && o.Expires == 0 {
-		return v.askUndated(ctx, &o)
+		return v.queryFallback(ctx, &o)
 	}
-	return v.ask(ctx, &o, o.Resend)
+	return v.query(ctx, &o, o.Resend)
 }
 
 // Cancel implements venue.Venue. A submitted transaction cannot be withdrawn, so Cancel only
 // returns its status. The transaction expires at its deadline.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return v.ask(ctx, &o, false)
+	return v.query(ctx, &o, false)
 }
 
 // pending returns a status that leaves the intent open. It is also used if the node is unreachable:
@@ -38,8 +39,8 @@ func ambiguous(err error) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: err.Error()}
 }
 
-func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.OrderStatus {
-	m, err := v.make(ctx, o)
+func (v *Venue) query(ctx context.Context, o *venue.Order, resend bool) venue.OrderStatus {
+	m, err := v.build(ctx, o)
 	switch {
 	case errors.Is(err, errOtherSettings):
 		return ambiguous(err)
@@ -52,14 +53,14 @@ func (v *Venue) ask(ctx context.Context, o *venue.Order, resend bool) venue.Orde
 }
 
 // orderStatus returns the status of the order's transaction.
-func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *made, resend bool) venue.OrderStatus {
+func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *orderTx, resend bool) venue.OrderStatus {
 	var (
 		chain, nonce hexutil.Uint64
 		found        *receipt
 		head         *evm.Head
 	)
-	if err := v.client.Do(ctx, evm.AskChainID(&chain), askReceipt(m.tx.Hash, &found), v.askNonce(evm.Latest, &nonce), evm.AskHead(evm.Latest,
-		&head)); err != nil {
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), receiptCall(m.tx.Hash(), &found), v.nonceCall(evm.Latest, &nonce),
+		evm.HeadCall(evm.Latest, &head)); err != nil {
 		return pending("%v", err)
 	}
 	if err := v.rightChain(chain); err != nil {
@@ -74,7 +75,7 @@ func (v *Venue) orderStatus(ctx context.Context, o *venue.Order, m *made, resend
 	return v.missing(ctx, o, m, head, uint64(nonce), resend)
 }
 
-func askReceipt(hash common.Hash, into **receipt) *evm.Call {
+func receiptCall(hash common.Hash, into **receipt) *evm.Call {
 	return &evm.Call{Method: "eth_getTransactionReceipt", Args: []any{hash}, Result: into}
 }
 
@@ -85,12 +86,12 @@ func (v *Venue) final(head *evm.Head) (uint64, bool) {
 }
 
 // mined returns the status of an order with a receipt: its outcome, once the receipt is final.
-func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, head *evm.Head) venue.OrderStatus {
+func (v *Venue) mined(ctx context.Context, o *venue.Order, m *orderTx, r *receipt, head *evm.Head) venue.OrderStatus {
 	if final, ok := v.final(head); !ok || uint64(r.BlockNumber) > final {
 		return pending("in block %d, the newest is %d", r.BlockNumber, head.Number)
 	}
 	var block *evm.Head
-	if err := v.client.Do(ctx, evm.AskHead(evm.Tag(uint64(r.BlockNumber)), &block)); err != nil {
+	if err := v.client.Do(ctx, evm.HeadCall(evm.Tag(uint64(r.BlockNumber)), &block)); err != nil {
 		return pending("%v", err)
 	}
 	if block == nil || block.Hash != r.BlockHash {
@@ -116,7 +117,7 @@ func (v *Venue) mined(ctx context.Context, o *venue.Order, m *made, r *receipt, 
 	}
 	a := venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{f}, Gas: gas}
 	if f.Qty < o.Qty {
-		a.Result, a.Reason = core.Partial, "the rest is less than the token can show, or the token keeps a part"
+		a.Result, a.Reason = core.Partial, "the remainder is below the token's precision, or the token charges a transfer fee"
 	}
 	return a
 }
@@ -127,15 +128,15 @@ const usedUp = 95
 
 // whyReverted returns the reason for a revert. If it ran out of gas, it also raises the next gas
 // limit.
-func (v *Venue) whyReverted(m *made, r *receipt, block *evm.Head) string {
+func (v *Venue) whyReverted(m *orderTx, r *receipt, block *evm.Head) string {
 	switch {
 	case uint64(r.GasUsed) >= m.gas/100*usedUp: // a 64th is withheld from inner calls and stays unused
-		v.need = min(max(v.need, 2*m.gas), mostGas)
+		v.need = min(max(v.need, 2*m.gas), maxGas)
 		return fmt.Sprintf("reverted: it ran out of gas, %d of %d were used; the next has twice as much", r.GasUsed, m.gas)
 	case m.deadline != 0 && uint64(block.Time) > m.deadline:
 		return fmt.Sprintf("reverted: mined at %d, after its deadline %d", block.Time, m.deadline)
 	}
-	return "reverted: the price had moved beyond the limit, or the router refused"
+	return "reverted: the price had moved beyond the limit, or the router rejected the swap"
 }
 
 // gas returns a receipt's gas cost, in quote units. Without a configured price of the native coin
@@ -159,7 +160,7 @@ func (v *Venue) gas(ctx context.Context, o *venue.Order, r *receipt) (fixed.Valu
 
 // spot is the pool's price, rounded up.
 func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
-	token0, reserves := evm.AskContract(*v.pair, evm.Token0), evm.AskContract(*v.pair, evm.GetReserves)
+	token0, reserves := evm.ContractCall(*v.pair, evm.Token0), evm.ContractCall(*v.pair, evm.GetReserves)
 	if err := v.client.Do(ctx, &token0.Call, &reserves.Call); err != nil {
 		return 0, err
 	}
@@ -171,7 +172,7 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 	if err != nil {
 		return 0, err
 	}
-	base, quote := values[0], values[1]
+	base, quote := values[0].(*big.Int), values[1].(*big.Int)
 	if first != v.market.base {
 		base, quote = quote, base
 	}
@@ -183,7 +184,7 @@ func (v *Venue) spot(ctx context.Context) (fixed.Value, error) {
 
 // missing returns the status of an order without a receipt: pending, no longer executable, or
 // unknown to the node.
-func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.Head, nonce uint64, resend bool) venue.OrderStatus {
+func (v *Venue) missing(ctx context.Context, o *venue.Order, m *orderTx, head *evm.Head, nonce uint64, resend bool) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok {
 		return pending("the chain is at block %d", head.Number)
@@ -194,15 +195,15 @@ func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.
 		again     *receipt
 		known     *struct{}
 	)
-	if err := v.client.Do(ctx, evm.AskHead(evm.Tag(final), &then), v.askNonce(evm.Tag(final), &nonceThen), askReceipt(m.tx.Hash, &again),
-		askKnown(m, &known)); err != nil {
+	if err := v.client.Do(ctx, evm.HeadCall(evm.Tag(final), &then), v.nonceCall(evm.Tag(final), &nonceThen), receiptCall(m.tx.Hash(), &again),
+		transactionCall(m, &known)); err != nil {
 		return pending("%v", err)
 	}
 	spent := uint64(nonceThen) > m.nonce
 	expired := then != nil && m.deadline != 0 && uint64(then.Time) > m.deadline
 	switch {
 	case then == nil || again != nil:
-		return pending("the chain moved while it was asked")
+		return pending("the chain advanced during the query")
 	case spent || expired:
 		return v.lapsed(ctx, o, m, final, spent)
 	case nonce > m.nonce:
@@ -214,14 +215,14 @@ func (v *Venue) missing(ctx context.Context, o *venue.Order, m *made, head *evm.
 		return pending("the node does not know it; it may be mined until its deadline or until its nonce is used")
 	}
 	a := v.send(ctx, o, m)
-	return pending("the node did not know it, and was given it again: %s: %s", a.Result, a.Reason)
+	return pending("the node did not know it, so it was resubmitted: %s: %s", a.Result, a.Reason)
 }
 
 // lapsed returns the status of an order that can no longer be executed. A node may know of a block
 // before it has the block's receipts. So lapsed also queries the transfers that the order would
 // have made.
-func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *made, final uint64, spent bool) venue.OrderStatus {
-	hash := m.tx.Hash
+func (v *Venue) lapsed(ctx context.Context, o *venue.Order, m *orderTx, final uint64, spent bool) venue.OrderStatus {
+	hash := m.tx.Hash()
 	moved, err := v.moved(ctx, m, final)
 	switch {
 	case err != nil:
@@ -249,8 +250,8 @@ const logsAtOnce = 1_000
 
 // moved reports whether the transaction spent anything from the account in a block after its
 // ticket's, up to the final one. If the range is long, it resumes at the next call.
-func (v *Venue) moved(ctx context.Context, m *made, final uint64) (bool, error) {
-	hash := m.tx.Hash
+func (v *Venue) moved(ctx context.Context, m *orderTx, final uint64) (bool, error) {
+	hash := m.tx.Hash()
 	found := false
 	err := v.transfers(ctx, m.spends, max(m.block, v.looked[hash]), final, func(tx common.Hash) { found = found || tx == hash },
 		func(next uint64) {
@@ -272,7 +273,7 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 			"fromBlock": evm.Tag(from), "toBlock": evm.Tag(to), "address": token,
 			"topics": []common.Hash{transferTopic, common.BytesToHash(v.market.account[:])},
 		}}})
-		if err != nil && evm.FateOf(err) == evm.Answered && span > 1 {
+		if err != nil && evm.KindOf(err) == evm.RPCError && span > 1 {
 			span /= 10
 			continue
 		}
@@ -290,7 +291,7 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 
 // gasOfOthers returns, once, the gas spent by our abandoned transactions with this nonce, which
 // would otherwise never be booked. It returns false if none of them used the nonce.
-func (v *Venue) gasOfOthers(ctx context.Context, o *venue.Order, m *made) (sum fixed.Value, ours bool, err error) {
+func (v *Venue) gasOfOthers(ctx context.Context, o *venue.Order, m *orderTx) (sum fixed.Value, ours bool, err error) {
 	kept := v.sent[:0:0]
 	for _, s := range v.sent {
 		if s.nonce != m.nonce {
@@ -298,7 +299,7 @@ func (v *Venue) gasOfOthers(ctx context.Context, o *venue.Order, m *made) (sum f
 			continue
 		}
 		var r *receipt
-		if err := v.client.Do(ctx, askReceipt(s.tx.Hash, &r)); err != nil {
+		if err := v.client.Do(ctx, receiptCall(s.tx.Hash(), &r)); err != nil {
 			return 0, false, err
 		}
 		if r == nil {

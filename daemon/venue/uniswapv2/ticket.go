@@ -61,14 +61,14 @@ const (
 
 // fees returns what the next transaction pays for a unit of gas, at most the cap. replaced is an
 // earlier transaction of the same nonce that may still be pending, or nil.
-func fees(baseFee, suggestedTip, mostPrice *big.Int, replaced *ticket) (tip, price *big.Int) {
+func fees(baseFee, suggestedTip, maxGasPrice *big.Int, replaced *ticket) (tip, price *big.Int) {
 	tip = new(big.Int).Set(suggestedTip)
 	price = new(big.Int).Mul(baseFee, big.NewInt(baseFeeFactor))
 	price.Add(price, tip)
 	if replaced != nil {
 		tip, price = larger(tip, raised(replaced.tip)), larger(price, raised(replaced.price))
 	}
-	price = smaller(price, mostPrice)
+	price = smaller(price, maxGasPrice)
 	return smaller(tip, price), price
 }
 

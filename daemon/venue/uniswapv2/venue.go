@@ -55,8 +55,8 @@ const (
 	// firstGas is the gas limit until an estimate requires more. A first swap was estimated at
 	// 476,000; with the default margin that is within it.
 	firstGas = 1_200_000
-	// mostGas caps a transaction's gas limit, whatever the node estimates.
-	mostGas = 16_000_000
+	// maxGas caps a transaction's gas limit, whatever the node estimates.
+	maxGas = 16_000_000
 )
 
 // Venue trades one pair through a router. Only the loop calls it, so it has no lock.
@@ -76,7 +76,7 @@ type Venue struct {
 	last *ticket
 	next uint64
 	// sent are the last transactions that this process may have submitted.
-	sent []*made
+	sent []*orderTx
 	// looked records up to which block a transaction is known to have made no transfer.
 	looked map[common.Hash]uint64
 }
@@ -150,12 +150,12 @@ func (v *Venue) ready(ctx context.Context) error {
 	}
 	m := v.market
 	var chain hexutil.Uint64
-	baseDecimals, quoteDecimals := evm.AskContract(m.base, evm.Decimals), evm.AskContract(m.quote, evm.Decimals)
-	factory, weth := evm.AskContract(m.router, factoryMethod), evm.AskContract(m.router, wethMethod)
-	asked := evm.AskChainID(&chain)
+	baseDecimals, quoteDecimals := evm.ContractCall(m.base, evm.Decimals), evm.ContractCall(m.quote, evm.Decimals)
+	factory, weth := evm.ContractCall(m.router, factoryMethod), evm.ContractCall(m.router, wethMethod)
+	chainCall := evm.ChainIDCall(&chain)
 	var head *evm.Head
-	if err := v.client.Do(ctx, asked, evm.AskHead(evm.Latest, &head), &baseDecimals.Call, &quoteDecimals.Call, &factory.Call,
-		&weth.Call); asked.Err != nil {
+	if err := v.client.Do(ctx, chainCall, evm.HeadCall(evm.Latest, &head), &baseDecimals.Call, &quoteDecimals.Call, &factory.Call,
+		&weth.Call); chainCall.Err != nil {
 		return err
 	}
 	if err := v.rightChain(chain); err != nil {
@@ -188,11 +188,11 @@ func (v *Venue) ready(ctx context.Context) error {
 	if units, err := evm.ToUnits(v.config.TradeQty, m.baseDecimals, fixed.Floor); err != nil {
 		return err
 	} else if exact, err := evm.FromUnits(units, m.baseDecimals, fixed.Floor); err != nil || exact != v.config.TradeQty {
-		return fmt.Errorf("expected a trade quantity that a token of %d decimals can show, found %s", m.baseDecimals, v.config.TradeQty)
+		return fmt.Errorf("expected a trade quantity that a token of %d decimals can represent, found %s", m.baseDecimals, v.config.TradeQty)
 	}
-	getPair := evm.AskContract(factoryAddress, getPairMethod, m.base, m.quote)
+	getPair := evm.ContractCall(factoryAddress, getPairMethod, m.base, m.quote)
 	var past *evm.Head
-	_ = v.client.Do(ctx, &getPair.Call, evm.AskHead(evm.Tag(uint64(max(int64(head.Number)-averageOver, 1))), &past)) // Address has the error
+	_ = v.client.Do(ctx, &getPair.Call, evm.HeadCall(evm.Tag(uint64(max(int64(head.Number)-averageOver, 1))), &past)) // Address has the error
 	pair, err := getPair.Address()
 	switch {
 	case err != nil:
@@ -212,7 +212,7 @@ func (v *Venue) ready(ctx context.Context) error {
 const averageOver = 64
 
 func decimals(name string, r *evm.Read) (uint8, error) {
-	n, err := r.Small()
+	n, err := r.Uint8()
 	if err == nil && n > evm.MaxDecimals {
 		err = fmt.Errorf("expected at most %d decimals, found %d", evm.MaxDecimals, n)
 	}
@@ -249,8 +249,8 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 		head         *evm.Head
 		tip          hexutil.Big
 	)
-	base, quote := evm.AskContract(m.base, evm.BalanceOf, m.account), evm.AskContract(m.quote, evm.BalanceOf, m.account)
-	if err := v.client.Do(ctx, evm.AskChainID(&chain), evm.AskHead(evm.Latest, &head), v.askNonce(evm.Latest, &nonce),
+	base, quote := evm.ContractCall(m.base, evm.BalanceOf, m.account), evm.ContractCall(m.quote, evm.BalanceOf, m.account)
+	if err := v.client.Do(ctx, evm.ChainIDCall(&chain), evm.HeadCall(evm.Latest, &head), v.nonceCall(evm.Latest, &nonce),
 		&evm.Call{Method: "eth_maxPriorityFeePerGas", Result: &tip}, &base.Call, &quote.Call); err != nil {
 		return a, err
 	}
@@ -270,7 +270,7 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 		nonce: uint64(nonce), gas: v.need, block: uint64(head.Number), feeBuy: v.config.FeeBpsBuy, feeSell: v.config.FeeBpsSell,
 		venue: m.fingerprint(),
 	}
-	t.tip, t.price = fees(head.BaseFee.ToInt(), tip.ToInt(), v.mostPrice(), v.waiting(t.nonce))
+	t.tip, t.price = fees(head.BaseFee.ToInt(), tip.ToInt(), v.maxGasPrice(), v.waiting(t.nonce))
 	a.ResendToken = t.String()
 	v.last, v.next = &t, t.nonce
 	return a, nil
@@ -304,26 +304,26 @@ func balance(name string, r *evm.Read, decimals uint8) (fixed.Value, error) {
 	return b, nil
 }
 
-func (v *Venue) askNonce(tag string, into *hexutil.Uint64) *evm.Call {
+func (v *Venue) nonceCall(tag string, into *hexutil.Uint64) *evm.Call {
 	return &evm.Call{Method: "eth_getTransactionCount", Args: []any{v.market.account, tag}, Result: into}
 }
 
-func (v *Venue) mostPrice() *big.Int {
+func (v *Venue) maxGasPrice() *big.Int {
 	return new(big.Int).Mul(big.NewInt(v.config.MaxGasPriceGwei), gwei)
 }
 
-// mostSent is how many transactions are remembered: far more than can be pending at once.
-const mostSent = 32
+// maxSent is how many transactions are remembered: far more than can be pending at once.
+const maxSent = 32
 
 // remember records that the node may have the transaction.
-func (v *Venue) remember(m *made) {
+func (v *Venue) remember(m *orderTx) {
 	for _, s := range v.sent {
-		if s.tx.Hash == m.tx.Hash {
+		if s.tx.Hash() == m.tx.Hash() {
 			return
 		}
 	}
 	v.sent = append(v.sent, m)
-	if len(v.sent) > mostSent {
+	if len(v.sent) > maxSent {
 		v.sent = v.sent[1:]
 	}
 }

@@ -184,15 +184,15 @@ func run(dir, name string, args ...string) ([]byte, error) {
 	}
 	cmd := exec.Command(path, args...)
 	cmd.Dir, cmd.WaitDelay = dir, time.Second
-	var out, said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &said
+	var out, stderr bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &stderr
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
 	late := time.AfterFunc(5*time.Minute, func() { _ = cmd.Process.Kill() })
 	defer late.Stop()
 	if err := cmd.Wait(); err != nil {
-		return nil, fmt.Errorf("%s %s: %w\n%s", name, args[0], err, said.Bytes())
+		return nil, fmt.Errorf("%s %s: %w\n%s", name, args[0], err, stderr.Bytes())
 	}
 	return out.Bytes(), nil
 }

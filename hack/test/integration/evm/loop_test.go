@@ -64,7 +64,7 @@ type agent struct {
 	*chain
 	dir   string
 	price string // the price of all sources; "" means none
-	// feeds, if configured, are asked instead.
+	// feeds, if configured, are queried instead.
 	feeds  []oracle.Source
 	change func(*uniswapv2.Config)
 	wrap   func(venue.Venue) venue.Venue
@@ -174,7 +174,7 @@ func (a *agent) until(what string, blocks int, holds func() bool) {
 			return
 		}
 	}
-	a.t.Fatalf("%s: not in 20 ticks: %+v, outcomes %+v, quarantine %+v, refused %q, anomalies %v", what, a.state.Position, a.outcomes(),
+	a.t.Fatalf("%s: not in 20 ticks: %+v, outcomes %+v, quarantine %+v, denied %q, anomalies %v", what, a.state.Position, a.outcomes(),
 		a.state.Quarantine, a.tick.Denied, a.tick.Anomalies)
 }
 
@@ -223,7 +223,7 @@ func (a *agent) settled(transactions uint64) {
 	for _, o := range a.outcomes() {
 		gas += o.Gas
 	}
-	// The ledger books a burn as ordered. The transfer leaves out what the token cannot show, which
+	// The ledger books a burn as ordered. The transfer leaves out what the token cannot represent, which
 	// is less than a unit of its six decimals.
 	if dust := acc.Quote - a.state.Cash - gas; dust < 0 || dust >= val("0.000001") || dust > 0 && a.state.Burned == 0 {
 		a.t.Fatalf("the account has %s quote, the ledger %s and %s of gas", acc.Quote, a.state.Cash, gas)
@@ -240,7 +240,7 @@ func (a *agent) wantQuarantine(code core.Code, manual bool) {
 	}
 }
 
-// pump lets somebody else buy, so that the pool's price rises.
+// pump lets another trader buy, so that the pool's price rises.
 func (a *agent) pump() {
 	a.t.Helper()
 	a.sends(a.owner, a.quote, approve.Pack(a.router, times(10_000, pow6)))
@@ -261,7 +261,7 @@ func TestARoundTripAndItsBurnOnTheChain(t *testing.T) {
 	if !soldAndFinal(a) {
 		t.Fatalf("burned before the sell was final: %+v", a.outcomes())
 	}
-	a.price = "" // no other trip begins
+	a.price = "" // no other trade begins
 	a.until("its end", 1, a.flat)
 	var sides []string
 	for _, o := range a.outcomes() {
@@ -339,7 +339,7 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 					a.blocks(2)
 				}
 				a.boot()
-				a.price = "" // the exit of this trip, and no other trip
+				a.price = "" // the exit of this trade, and no other trade
 				sent := uint64(map[core.Side]int{core.Buy: 1, core.Sell: 2, core.Burn: 3}[side])
 				switch {
 				case side == core.Buy && before: // the order is not sent any more, and ends by its deadline
@@ -358,7 +358,7 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 					a.until("the exit", 2, a.flat)
 					sent = 2
 				default:
-					a.until("the end of the trip", 2, func() bool { return a.flat() && a.state.Burned > 0 })
+					a.until("the end of the trade", 2, func() bool { return a.flat() && a.state.Burned > 0 })
 					sent = 3
 				}
 				a.settled(sent)
@@ -378,7 +378,7 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 	}
 }
 
-func TestALostReplyQuarantinesUntilAPersonSaysSoAndTheFillIsKept(t *testing.T) {
+func TestALostReplyQuarantinesUntilAManualReleaseAndTheFillIsKept(t *testing.T) {
 	c := startUniswap(t)
 	p := newProxy(t, c.url)
 	a := newAgent(c)
@@ -413,7 +413,7 @@ func TestANodeThatIsAwayWhileAPositionIsHeldIsAQuarantineAndTheExitFollows(t *te
 	a.ticks(3, 1)
 	a.wantQuarantine(core.VenueUnreachable, false)
 	if !a.holding() || a.state.Exit == "" {
-		t.Fatalf("expected the position kept and its exit owed, found %+v %q", a.state.Position, a.state.Exit)
+		t.Fatalf("expected the position kept and its exit pending, found %+v %q", a.state.Position, a.state.Exit)
 	}
 	p.on(pass)
 	a.until("the exit", 2, a.flat)
@@ -429,7 +429,7 @@ func TestASellThatRevertsIsTriedAgainUntilThePositionIsFlat(t *testing.T) {
 	a.until("a position", 2, a.holding)
 	a.sends(a.owner, a.base, approve.Pack(a.router, times(1_000, ether)))
 	a.until("a sell", 0, func() bool { return a.state.Open != nil && a.state.Open.Side == core.Sell })
-	// Somebody sells much in the same block, before the agent.
+	// Another trader sells much in the same block, before the agent.
 	front := a.sign(a.owner, a.nonce(a.owner), 50, &a.router, nil,
 		swapIn.Pack(times(200, ether), one, []common.Address{a.base, a.quote}, addressOf(a.owner), forever))
 	a.must(a.Client().SendTransaction(context.Background(), front))

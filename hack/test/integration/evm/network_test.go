@@ -23,10 +23,10 @@ import (
 
 // Faults of the network, by toxiproxy's names.
 var (
-	cutAnswer = func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }
-	noAnswer  = func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }
-	lateReply = func(l *network.Link) { l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000}) }
-	trickle   = func(l *network.Link) {
+	cutResponse = func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }
+	noResponse  = func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }
+	lateReply   = func(l *network.Link) { l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000}) }
+	trickle     = func(l *network.Link) {
 		l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 	}
 	halfReply   = func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }
@@ -38,26 +38,26 @@ var (
 type trouble struct {
 	name string
 	// accepted happens when the node has the transaction, before its reply. leaving happens after
-	// the answers to all questions that come before. before happens before the first question.
+	// the responses to all earlier requests. before happens before the first request.
 	// Exactly one is set.
 	accepted, leaving, before func(l *network.Link)
 	reason                    core.Code
-	says                      string
-	// arrives says that the node gets the transaction later, and mines it.
+	message                   string
+	// arrives means that the node gets the transaction later, and mines it.
 	arrives bool
 }
 
 var troubles = []trouble{
-	{name: "the reply is cut off after the node had it", accepted: cutAnswer, reason: core.OrderAmbiguous, says: "the answer was cut"},
-	{name: "the reply never comes", accepted: noAnswer, reason: core.OrderAmbiguous, says: "none by the deadline"},
-	{name: "the reply takes ten seconds", accepted: lateReply, reason: core.OrderAmbiguous, says: "none by the deadline"},
-	{name: "the reply trickles", accepted: trickle, reason: core.OrderAmbiguous, says: "none by the deadline"},
-	{name: "the reply ends in the middle", accepted: halfReply, reason: core.OrderAmbiguous, says: "the answer was cut"},
+	{name: "the reply is cut off after the node had it", accepted: cutResponse, reason: core.OrderAmbiguous, message: "the response was truncated"},
+	{name: "the reply never comes", accepted: noResponse, reason: core.OrderAmbiguous, message: "deadline exceeded"},
+	{name: "the reply takes ten seconds", accepted: lateReply, reason: core.OrderAmbiguous, message: "deadline exceeded"},
+	{name: "the reply trickles", accepted: trickle, reason: core.OrderAmbiguous, message: "deadline exceeded"},
+	{name: "the reply ends in the middle", accepted: halfReply, reason: core.OrderAmbiguous, message: "the response was truncated"},
 	{name: "the transaction takes ten seconds", leaving: lateRequest, arrives: true, reason: core.OrderAmbiguous,
-		says: "none by the deadline"},
-	{name: "the connection breaks under it", leaving: cutRequest, reason: core.OrderAmbiguous, says: "the answer was cut"},
-	{name: "nobody listens any more", before: (*network.Link).Down, reason: core.OrderRefused, says: "not sent: "},
-	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRefused, says: "not sent: "},
+		message: "deadline exceeded"},
+	{name: "the connection breaks under it", leaving: cutRequest, reason: core.OrderAmbiguous, message: "the response was truncated"},
+	{name: "nobody listens any more", before: (*network.Link).Down, reason: core.OrderRefused, message: "not sent: "},
+	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRefused, message: "not sent: "},
 }
 
 // asking calls a function once, before an order reaches the venue.
@@ -115,13 +115,13 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 		before = func() { tr.before(l) }
 	}
 	if side == core.Sell {
-		a.price = "120" // somebody else pays more, so the agent sells
+		a.price = "120" // another trader pays more, so the agent sells
 		a.pump()
 	}
 	a.until("an outcome", 0, func() bool { return len(a.outcomes()) > told })
 	first := a.outcomes()[told]
-	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRefused) || !strings.Contains(first.Reason, tr.says) {
-		t.Fatalf("expected a %s, and %q, found %+v", side, tr.says, first)
+	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRefused) || !strings.Contains(first.Reason, tr.message) {
+		t.Fatalf("expected a %s, and %q, found %+v", side, tr.message, first)
 	}
 	if tr.accepted != nil {
 		a.blocks(1) // before the order's deadline, also on a slow machine
@@ -150,9 +150,9 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	}
 	a.until("a flat account", 2, a.flat)
 	if tr.reason.AlwaysManual() {
-		a.wantQuarantine(tr.reason, true) // until a person acknowledges it
+		a.wantQuarantine(tr.reason, true) // until the user acknowledges it
 	} else {
-		a.until("another trip", 2, func() bool { return !a.state.Quarantine.Active && a.holding() })
+		a.until("another trade", 2, func() bool { return !a.state.Quarantine.Active && a.holding() })
 	}
 	a.price = ""
 	a.until("its end", 2, a.flat)
@@ -176,18 +176,18 @@ func (a *agent) mined() (n uint64) {
 	return n
 }
 
-// TestWhateverTheNetworkDoesToASourceOnAChainItSaysSoAndComesBack polls a Chainlink feed and a
+// TestWhateverTheNetworkDoesToASourceOnAChainItIsReportedAndRecovers polls a Chainlink feed and a
 // pair. Their node is behind a broken network.
-func TestWhateverTheNetworkDoesToASourceOnAChainItSaysSoAndComesBack(t *testing.T) {
+func TestWhateverTheNetworkDoesToASourceOnAChainItIsReportedAndRecovers(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		do   func(l *network.Link)
 		want string
 	}{
-		{"the answer takes ten seconds", lateReply, "deadline"},
-		{"the answer never comes", noAnswer, "deadline"},
-		{"the answer trickles", trickle, "deadline"},
-		{"the answer ends in the middle", halfReply, "connect: the answer was cut"},
+		{"the response takes ten seconds", lateReply, "deadline"},
+		{"the response never comes", noResponse, "deadline"},
+		{"the response trickles", trickle, "deadline"},
+		{"the response ends in the middle", halfReply, "connect: the response was truncated"},
 		{"the connection breaks", cutRequest, "connect: the "},
 		{"nobody listens any more", (*network.Link).Down, "connect: no connection: connection refused"},
 		{"the name is gone", (*network.Link).Forget, "connect: the host's name is not resolved"},

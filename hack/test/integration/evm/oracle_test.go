@@ -29,7 +29,7 @@ func source(t *testing.T, c config.Source) oracle.Source {
 	return sources[0]
 }
 
-// poll asks the source at the time of the newest block.
+// poll queries the source at the time of the newest block.
 func (c *chain) poll(s oracle.Source) guard.Quote {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
@@ -37,7 +37,7 @@ func (c *chain) poll(s oracle.Source) guard.Quote {
 	return s.Poll(ctx, 1, int64(c.head().Time)*1000)
 }
 
-func TestAChainlinkFeedIsReadAndItsRoundsAreJudged(t *testing.T) {
+func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 	c := startNode(t)
 	feed := c.deploy("Aggregator", word(uint8(8)))
 	set := func(round, answer, updated, answeredIn int64) {
@@ -54,13 +54,13 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreJudged(t *testing.T) {
 		want                               string // part of the reason; "" expects a price
 	}{
 		{"a price", round, 200_012_345_678, now, round, ""},
-		{"a price that is old is said with its time: the guard judges it", round, 200_012_345_678, now - 86_400, round, ""},
+		{"an old price is reported with its time: the guard checks it", round, 200_012_345_678, now - 86_400, round, ""},
 		{"nothing", round, 0, now, round, "price: expected an answer above 0, found 0"},
 		{"less than nothing", round, -1, now, round, "price: expected an answer above 0, found -1"},
 		{"an answer carried over from an earlier round", round, 200_012_345_678, now, round - 1, "price: expected an answer of round"},
 		{"an unfinished round", round, 200_012_345_678, 0, round, "time: expected a finished round"},
 		{"a time that is not yet", round, 200_012_345_678, now + 86_400, round, "time: expected a time no later than the newest block's"},
-		{"no round at all", 0, 0, 0, 0, "node: error 3, with a text of 35 bytes"},
+		{"no round at all", 0, 0, 0, 0, "node: error 3, with a message of 35 bytes"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			set(test.round, test.answer, test.updated, test.answeredIn)
@@ -79,7 +79,7 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreJudged(t *testing.T) {
 	if q := c.poll(s); q.Err != "" {
 		t.Fatalf("found %+v", q)
 	}
-	c.sends(c.owner, feed, setDecimals.Pack(big.NewInt(18)))
+	c.sends(c.owner, feed, setDecimals.Pack(uint8(18)))
 	if q := c.poll(s); !strings.HasPrefix(q.Err, "price: expected a feed of 8 decimals, found 18") {
 		t.Fatalf("a feed that changed its decimals: found %+v", q)
 	}
@@ -92,7 +92,7 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreJudged(t *testing.T) {
 			"price: expected a feed of 6 decimals, found 18"},
 		"another chain": {func(s *config.ChainlinkSource) { s.ChainID = 1 }, "node: expected chain 1, found 1337"},
 		"no contract": {func(s *config.ChainlinkSource) { s.Feed = addressOf(c.owner).Hex() },
-			"node: decimals: expected an answer, found none"},
+			"node: decimals: expected return data, found none"},
 		"nobody there": {func(s *config.ChainlinkSource) { s.RPCURL = "http://127.0.0.1:1" }, "connect: no connection"},
 	} {
 		changed := *chainlink
@@ -116,7 +116,7 @@ func TestAPairsSpotPriceIsReadInItsTokensUnits(t *testing.T) {
 	if q := c.poll(source(t, config.Source{UniswapV2: &other})); q.Err != "" || q.Price != val("0.01") {
 		t.Fatalf("found %+v", q)
 	}
-	// Somebody with enough capital can move this price. So it is only one source of a quorum.
+	// An attacker with enough capital can move this price. So it is only one source of a quorum.
 	c.sends(c.owner, c.quote, approve.Pack(c.router, times(50_000, pow6)))
 	c.sends(c.owner, c.router, swapIn.Pack(times(50_000, pow6), one, []common.Address{c.quote, c.base}, addressOf(c.owner), forever))
 	if q := c.poll(s); q.Err != "" || q.Price < val("224") || q.Price > val("225") {

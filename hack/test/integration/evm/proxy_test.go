@@ -11,14 +11,14 @@ import (
 	"testing"
 )
 
-// fault says what a proxy does with a request.
+// fault is what a proxy does with a request.
 type fault int
 
 const (
 	pass      fault = iota
-	loseReply       // the node gets the request, and its answer is lost
+	loseReply       // the node gets the request, and its response is lost
 	cut             // the connection breaks before the node gets the request
-	gateway         // the answer is 502
+	gateway         // the response is 502
 )
 
 // proxy stands before a node. It applies a fault to requests with one of the given methods.
@@ -31,7 +31,7 @@ type proxy struct {
 	methods          []string
 	seen             map[string]int
 	// hooks are called once, by the method of a request. The node has answered then, but the caller
-	// has no answer yet.
+	// has no response yet.
 	hooks map[string]func()
 }
 
@@ -56,7 +56,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	methods := methodsOf(body)
 	f := p.of(methods)
 	var status int
-	var answer []byte
+	var reply []byte
 	if f == pass || f == loseReply {
 		response, err := http.Post(p.node, "application/json", bytes.NewReader(body))
 		if err != nil {
@@ -64,7 +64,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		status = response.StatusCode
-		if answer, err = io.ReadAll(response.Body); err != nil {
+		if reply, err = io.ReadAll(response.Body); err != nil {
 			p.t.Error(err)
 		}
 		_ = response.Body.Close()
@@ -74,7 +74,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case pass:
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(status)
-		_, _ = w.Write(answer)
+		_, _ = w.Write(reply)
 	case gateway:
 		w.WriteHeader(http.StatusBadGateway)
 	case loseReply, cut:

@@ -68,7 +68,7 @@ func (c *trades) order(side core.Side, qty, limit string) venue.Order {
 	}}
 }
 
-// want fails unless the answer has this result and a reason that contains the text.
+// want fails unless the status has this result and a reason that contains the text.
 func (c *trades) want(a venue.OrderStatus, result core.Result, text string) venue.OrderStatus {
 	c.t.Helper()
 	if a.Result != result || !strings.Contains(a.Reason, text) {
@@ -134,13 +134,13 @@ func TestABuyASellAndABurnThroughTheRealRouter(t *testing.T) {
 	buy := c.order(core.Buy, "2", "101")
 	c.does(buy)
 	c.want(c.v.Query(c.ctx, buy), core.Pending, "waits to be mined")
-	c.want(c.v.Do(c.ctx, buy), core.Pending, "waits to be mined") // the same order again is a question, and is not sent again
+	c.want(c.v.Do(c.ctx, buy), core.Pending, "waits to be mined") // the same order again is a query, and is not sent again
 	c.Commit()
 	c.want(c.v.Query(c.ctx, buy), core.Pending, "in block")
 	c.want(c.v.Cancel(c.ctx, buy), core.Pending, "in block")
 	c.Commit()
-	answer := c.v.Query(c.ctx, buy)
-	fill := c.filled(answer)
+	status := c.v.Query(c.ctx, buy)
+	fill := c.filled(status)
 	after := c.v.Account(c.ctx)
 	// The price is 100, and the slippage that of 2 out of 1,000. x*y=k gives 200.4008..., and 0.3 %
 	// of the payment goes to the pool.
@@ -151,8 +151,8 @@ func TestABuyASellAndABurnThroughTheRealRouter(t *testing.T) {
 	if cost+fill.Fee != before.Quote-after.Quote {
 		t.Fatalf("expected %s paid, found %+v", before.Quote-after.Quote, fill)
 	}
-	if spent := new(big.Int).Sub(native, c.native()); answer.Gas != inQuote(spent) {
-		t.Fatalf("expected gas worth %s, found %s", inQuote(spent), answer.Gas)
+	if spent := new(big.Int).Sub(native, c.native()); status.Gas != inQuote(spent) {
+		t.Fatalf("expected gas worth %s, found %s", inQuote(spent), status.Gas)
 	}
 
 	before = after
@@ -189,12 +189,12 @@ func TestTheWrappedCoinForATokenThatBurnsItself(t *testing.T) {
 	c.sends(c.owner, c.quote, transfer.Pack(addressOf(c.trader), times(10_000, ether)))
 	v := c.trading(func(s *uniswapv2.Config) { s.NativePrice, s.BurnAddress, s.TradeQty = 0, "", val("0.5") })
 
-	var said []string
+	var progress []string
 	tenThousand := val("10000")
 	ten := val("10")
 	approving := make(chan error, 1)
 	go func() {
-		approving <- v.v.Approve(v.ctx, &ten, &tenThousand, func(s string) { said = append(said, s) })
+		approving <- v.v.Approve(v.ctx, &ten, &tenThousand, func(s string) { progress = append(progress, s) })
 	}()
 	for waiting := true; waiting; {
 		select {
@@ -205,8 +205,8 @@ func TestTheWrappedCoinForATokenThatBurnsItself(t *testing.T) {
 			c.Commit()
 		}
 	}
-	if len(said) != 4 || !strings.Contains(said[1], "the allowance is 10000000000000000000 units") {
-		t.Fatalf("found %q", said)
+	if len(progress) != 4 || !strings.Contains(progress[1], "the allowance is 10000000000000000000 units") {
+		t.Fatalf("found %q", progress)
 	}
 
 	o := v.order(core.Buy, "0.5", "2020")
@@ -243,7 +243,7 @@ func TestAReplyThatIsLostIsAmbiguousAndThenFound(t *testing.T) {
 		o := v.order(core.Buy, "2", "103")
 		sent := p.count("eth_sendRawTransaction")
 		p.on(f, "eth_sendRawTransaction")
-		v.want(v.v.Do(v.ctx, o), core.Ambiguous, "no answer")
+		v.want(v.v.Do(v.ctx, o), core.Ambiguous, "no response")
 		p.on(pass)
 		if n := p.count("eth_sendRawTransaction") - sent; n != 1 {
 			t.Fatalf("expected one try, found %d", n)
@@ -262,13 +262,13 @@ func TestAReplyThatIsLostIsAmbiguousAndThenFound(t *testing.T) {
 		c.blocks(2)
 		v.filled(v.v.Query(v.ctx, o))
 	}
-	p.on(cut) // the node does not answer
-	if a := v.v.Account(v.ctx); !strings.Contains(a.Err, "the answer was cut") || a.ResendToken != "" {
+	p.on(cut) // the node does not respond
+	if a := v.v.Account(v.ctx); !strings.Contains(a.Err, "the response was truncated") || a.ResendToken != "" {
 		t.Fatalf("found %+v", a)
 	}
 }
 
-func TestATransactionThatIsDroppedIsGivenToTheNodeAgainAsItWas(t *testing.T) {
+func TestATransactionThatIsDroppedIsResubmittedUnchanged(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	c.fills(c.order(core.Buy, "2", "101"))
 	sell := c.order(core.Sell, "2", "98")
@@ -276,7 +276,7 @@ func TestATransactionThatIsDroppedIsGivenToTheNodeAgainAsItWas(t *testing.T) {
 	c.Rollback()
 	c.want(c.v.Query(c.ctx, sell), core.Pending, "the node does not know it")
 	sell.Resend = true
-	c.want(c.v.Query(c.ctx, sell), core.Pending, "was given it again: pending")
+	c.want(c.v.Query(c.ctx, sell), core.Pending, "was resubmitted: pending")
 	c.want(c.v.Query(c.ctx, sell), core.Pending, "waits to be mined")
 	c.blocks(2)
 	c.filled(c.v.Query(c.ctx, sell))
@@ -327,7 +327,7 @@ func TestAnOrderThatCannotBeExecutedAnyMoreIsNotFound(t *testing.T) {
 	if a := c.want(c.v.Query(c.ctx, sell), core.NotFound, "another transaction used its nonce 3"); !a.Replay || a.Gas != 0 {
 		t.Fatalf("found %+v", a)
 	}
-	// If the order was not sent yet, it is refused.
+	// If the order was not sent yet, it is rejected.
 	late := c.order(core.Sell, "2", "98")
 	c.mines(c.trader, &to, big.NewInt(1), nil)
 	if a := c.want(c.v.Do(c.ctx, late), core.Rejected, "not sent: expected the account's next nonce to be the ticket's 4, found 5"); !a.Replay {
@@ -335,7 +335,7 @@ func TestAnOrderThatCannotBeExecutedAnyMoreIsNotFound(t *testing.T) {
 	}
 
 	// A sell that is not mined in time is given up. The next one has the same nonce and a higher
-	// price. If somebody then brings the old one back, it reverts. Its gas is booked with the sell
+	// price. If the old one is then resubmitted, it reverts. Its gas is booked with the sell
 	// that it made impossible.
 	first := c.order(core.Sell, "2", "98")
 	old := c.does(first)
@@ -355,7 +355,7 @@ func TestAnOrderThatCannotBeExecutedAnyMoreIsNotFound(t *testing.T) {
 	c.fills(c.order(core.Sell, "2", "98"))
 }
 
-func TestARevertIsARefusalWithItsGas(t *testing.T) {
+func TestARevertIsARejectionWithItsGas(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	c.fills(c.order(core.Buy, "2", "101"))
 
@@ -382,7 +382,7 @@ func TestARevertIsARefusalWithItsGas(t *testing.T) {
 	}
 }
 
-func TestGasThatWasEstimatedTooLowIsARefusalAndTheNextHasMore(t *testing.T) {
+func TestGasThatWasEstimatedTooLowIsARejectionAndTheNextHasMore(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	c.fills(c.order(core.Buy, "2", "101"))
 	c.sends(c.owner, c.base, greedyAfter.Pack(c.head().Number.Add(c.head().Number, big.NewInt(1))))
@@ -437,7 +437,7 @@ func TestWhatCannotSucceedIsNotSent(t *testing.T) {
 	}
 }
 
-// TestABuyNeedsTheGasOfItsExitAtTheHighestPrice: the base fee may rise until the exit leaves, and
+// TestABuyNeedsTheGasOfItsExitAtTheHighestPrice: the base fee may rise until the exit is sent, and
 // the fallback exit always offers the highest price.
 func TestABuyNeedsTheGasOfItsExitAtTheHighestPrice(t *testing.T) {
 	c := startUniswap(t).trading(func(s *uniswapv2.Config) { s.MaxGasPriceGwei = 10_000 }) // 12 coins for 1,200,000 gas
@@ -449,7 +449,7 @@ func TestABuyNeedsTheGasOfItsExitAtTheHighestPrice(t *testing.T) {
 	c.does(c.order(core.Buy, "2", "101"))
 }
 
-func TestSettingsThatDoNotFitTheChainAreSaid(t *testing.T) {
+func TestSettingsThatDoNotFitTheChainAreReported(t *testing.T) {
 	c := startUniswap(t)
 	for _, test := range []struct {
 		name   string
@@ -457,10 +457,10 @@ func TestSettingsThatDoNotFitTheChainAreSaid(t *testing.T) {
 		want   string
 	}{
 		{"another chain", func(s *uniswapv2.Config) { s.ChainID = 1 }, "expected a node of chain 1, found one of chain 1337"},
-		{"a router that is none", func(s *uniswapv2.Config) { s.Router = addressOf(c.owner).Hex() }, "factory: expected an answer, found none"},
+		{"a router that is none", func(s *uniswapv2.Config) { s.Router = addressOf(c.owner).Hex() }, "factory: expected return data, found none"},
 		{"a router that is another contract", func(s *uniswapv2.Config) { s.Router = c.base.Hex() }, "router " + c.base.Hex()},
 		{"a token that is none", func(s *uniswapv2.Config) { s.Quote = addressOf(c.owner).Hex() },
-			"quote token: decimals: expected an answer, found none"},
+			"quote token: decimals: expected return data, found none"},
 		{"tokens without a pair", func(s *uniswapv2.Config) { s.Quote = c.weth.Hex() }, "expected a pair of"},
 		{"no price of the native coin", func(s *uniswapv2.Config) { s.NativePrice = 0 },
 			"expected a native price, or the wrapped native coin " + c.weth.Hex()},
@@ -485,53 +485,53 @@ func TestSettingsThatDoNotFitTheChainAreSaid(t *testing.T) {
 	}
 }
 
-// TestAnExitThatIsAuthorisedInAdvanceIsFoundByItsNonce asks for an exit of which nobody knows
-// whether and when it left.
+// TestAnExitThatIsAuthorisedInAdvanceIsFoundByItsNonce queries an exit without knowing whether
+// and when it was submitted.
 func TestAnExitThatIsAuthorisedInAdvanceIsFoundByItsNonce(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	buy := c.order(core.Buy, "2", "101")
 	c.does(buy)
 	c.blocks(2)
-	answer := c.v.Query(c.ctx, buy)
-	c.filled(answer)
+	status := c.v.Query(c.ctx, buy)
+	c.filled(status)
 	exit := venue.Order{ID: "exit", Action: core.Action{Side: core.Sell, Qty: val("2"), Limit: val("98"), Reference: val("100"),
-		ResendToken: c.v.Next(buy, answer)}}
-	asked := exit // the deadline is made when the order leaves
-	c.want(c.v.Query(c.ctx, asked), core.NotFound, "its nonce is not used")
+		ResendToken: c.v.Next(buy, status)}}
+	queried := exit // the deadline is made when the order is submitted
+	c.want(c.v.Query(c.ctx, queried), core.NotFound, "its nonce is not used")
 
 	exit.Expires = int64(c.head().Time+60) * 1000
 	c.does(exit)
 	again := c.trading(nil) // another process
-	again.want(again.v.Query(c.ctx, asked), core.Pending, "a transaction with its nonce 3 waits")
+	again.want(again.v.Query(c.ctx, queried), core.Pending, "a transaction with its nonce 3 waits")
 	c.Commit()
-	again.want(again.v.Query(c.ctx, asked), core.Pending, "in a block that is not final")
+	again.want(again.v.Query(c.ctx, queried), core.Pending, "in a block that is not final")
 	c.Commit()
-	again.filled(again.v.Query(c.ctx, asked))
+	again.filled(again.v.Query(c.ctx, queried))
 
 	// Something else uses the nonce of another exit.
 	c.fills(c.order(core.Buy, "2", "102"))
 	next := c.order(core.Sell, "2", "98")
-	asked.ResendToken = c.v.Next(next, venue.OrderStatus{})
+	queried.ResendToken = c.v.Next(next, venue.OrderStatus{})
 	c.fills(next)
-	again.want(again.v.Query(c.ctx, asked), core.NotFound, "another transaction used its nonce")
+	again.want(again.v.Query(c.ctx, queried), core.NotFound, "another transaction used its nonce")
 }
 
-// TestAnExitIsFoundAsItLeft: a ledger that fails may have kept the last tick, which moved the
-// exit's limit. The exit then left with the limit before. It also sells no more than the account
-// held.
-func TestAnExitIsFoundAsItLeft(t *testing.T) {
+// TestAnExitIsFoundAsItWasSubmitted: a ledger that fails may have kept the last tick, which moved the
+// exit's limit. The exit was then submitted with the earlier limit. It also sells no more than
+// the account held.
+func TestAnExitIsFoundAsItWasSubmitted(t *testing.T) {
 	c := startUniswap(t).trading(nil)
 	for _, test := range []struct{ name, limit, qty string }{{"another limit", "97", "2"}, {"a smaller quantity", "98", "1.5"}} {
 		c.fills(c.order(core.Buy, "2", "105"))
 		exit := c.order(core.Sell, "2", "98")
 		exit.ResendToken = c.v.Next(exit, venue.OrderStatus{})
-		asked := exit
-		asked.Expires = 0
+		queried := exit
+		queried.Expires = 0
 		exit.Limit, exit.Qty = val(test.limit), val(test.qty)
 		c.does(exit)
 		c.blocks(2)
 		again := c.trading(nil) // another process
-		if fill := again.filled(again.v.Query(again.ctx, asked)); fill.Qty != exit.Qty {
+		if fill := again.filled(again.v.Query(again.ctx, queried)); fill.Qty != exit.Qty {
 			t.Errorf("%s: expected a fill of %s, found %+v", test.name, exit.Qty, fill)
 		}
 	}
