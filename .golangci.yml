@@ -15,6 +15,7 @@ linters:
     - forbidigo
     - gocritic
     - godot
+    - lll
     - makezero
     - misspell
     - nilerr
@@ -52,6 +53,8 @@ linters:
           msg: "no float on the way from a price to a decision or a record"
         - pattern: ^time\.(Now|Since|Until)$
           msg: "pure packages have no clock"
+    lll:
+      line-length: 160
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -78,6 +81,8 @@ linters:
         linters: [unused]
       - source: defer .*\.Close\(\) # what was written is closed by hand
         linters: [errcheck]
+      - source: ^\s*// \+|`|"[^"]{100,}" # a marker, a raw string or a long literal can't be wrapped
+        linters: [lll]
       - path: _test\.go
         linters: [forbidigo, noctx, unparam, errcheck]
 formatters:

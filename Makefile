@@ -72,7 +72,7 @@ bench-scale: ## The operator beside the StatefulSet controller, with 1000 resour
 ##@ Build it
 .PHONY: build
 build: ## The programs, into bin/
-	@mkdir -p bin && GOGC=400 GOMEMLIMIT=1GiB go build -ldflags "-s -w -funcalign=16" -o bin/ ./daemon/cmd/... ./controllers/cmd/...
+	@mkdir -p bin && GOGC=400 GOMEMLIMIT=1GiB go build -ldflags "-s -w" -o bin/ ./daemon/cmd/... ./controllers/cmd/...
 
 .PHONY: image
 image: ## The images of operator and daemon, bin/taudaemon.tar and bin/taud.tar, without a container engine
@@ -85,7 +85,7 @@ release: ## All that users of a version need, into bin/release; VERSION=v1.2.3 R
 
 .PHONY: screenshots
 screenshots: build ## Pictures of the daemon's page in every state, into bin/screenshots and docs; needs chromium
-	@go run ./hack/screenshots
+	@go run -C hack/test/integration ./browser/screenshots -taud $(CURDIR)/bin/taud -out $(CURDIR)/bin/screenshots
 	@cp bin/screenshots/trading-1280.webp docs/page.webp
 
 .PHONY: generate

@@ -105,7 +105,7 @@ func TestAnAgentThatWentToPaperHasNoRightToItsOldAccount(t *testing.T) {
 	second := first.neighbour()
 	second.running(onUniswap(account))
 
-	// An earlier operator left the label on the Lease.
+	// An editor of the Lease puts the label back.
 	lease.Labels[desired.LabelAccount] = digest
 	first.must(first.c.Update(first.ctx, lease))
 	first.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive })

@@ -18,9 +18,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node can
-// make the daemon allocate. The largest responses needed are headers of blocks with thousands of
-// transactions.
+// MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node
+// can make the daemon allocate. The largest responses needed are headers of blocks with thousands
+// of transactions.
 const MaxResponseBytes = 1 << 20
 
 const (

@@ -158,15 +158,18 @@ func TestAnAddressWithoutAContractReturnsNoData(t *testing.T) {
 }
 
 func TestTheReasonOfARevertIsRead(t *testing.T) {
+	const (
+		errorString = "0x08c379a0" + "0000000000000000000000000000000000000000000000000000000000000020"
+		zeros       = "000000000000000000000000000000000000000000000000000000000000"
+		expired     = "556e69737761705632526f757465723a20455850495245440000000000000000"
+		mySecret    = "6d79207365637265740000000000000000000000000000000000000000000000"
+	)
 	for data, want := range map[string]string{
-		"0x08c379a00000000000000000000000000000000000000000000000000000000000000020" + // Error("UniswapV2Router: EXPIRED")
-			"0000000000000000000000000000000000000000000000000000000000000018556e69737761705632526f757465723a20455850495245440000000000000000": "UniswapV2Router: EXPIRED",
-		"0x08c379a00000000000000000000000000000000000000000000000000000000000000020" + // Error("my secret")
-			"00000000000000000000000000000000000000000000000000000000000000096d79207365637265740000000000000000000000000000000000000000000000": "a reason of 9 bytes that is none of Uniswap's",
-		// Error with a text that is longer than the data, and Panic(0x11)
-		"0x08c379a0000000000000000000000000000000000000000000000000000000000000002000000000000000000000000000000000000000000000000000000000000000ff": "",
-		"0x4e487b710000000000000000000000000000000000000000000000000000000000000011":                                                                 "the contract's own check failed (Panic 0x11)",
-		"0x4e487b71ff00000000000000000000000000000000000000000000000000000000000011":                                                                 "", // no code
+		errorString + zeros + "0018" + expired:  "UniswapV2Router: EXPIRED",
+		errorString + zeros + "0009" + mySecret: "a reason of 9 bytes that is none of Uniswap's",
+		errorString + zeros + "00ff":            "", // the text is longer than the data
+		"0x4e487b7100" + zeros + "11":           "the contract's own check failed (Panic 0x11)",
+		"0x4e487b71ff" + zeros + "11":           "", // no panic code
 	} {
 		err := getChainID(t, node(t, 200, `[{"jsonrpc":"2.0","id":1,"error":{"code":3,"message":"execution reverted","data":"`+data+`"}}]`), time.Minute)
 		if reason := evm.RevertReason(err); reason != want {

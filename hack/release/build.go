@@ -49,7 +49,7 @@ func (r *release) build() error {
 	}
 	for _, p := range platforms {
 		fmt.Fprintf(os.Stderr, "building %v for %s/%s\n", p.programs, p.os, p.arch)
-		args := []string{"build", "-ldflags", "-s -w -funcalign=16 -X main.version=" + r.version, "-o", r.program(p, "") + "/"}
+		args := []string{"build", "-ldflags", "-s -w -X main.version=" + r.version, "-o", r.program(p, "") + "/"}
 		for _, name := range p.programs {
 			args = append(args, packages[name])
 		}

@@ -39,8 +39,8 @@ func (v *Venue) Next(o venue.Order, _ venue.OrderStatus) string {
 	return next.String()
 }
 
-// queryFallback returns the status of a fallback exit. Whether it was submitted is unknown, and so is
-// its hash. It is found by its nonce: see exitIn.
+// queryFallback returns the status of a fallback exit. Whether it was submitted is unknown, and so
+// is its hash. It is found by its nonce: see exitIn.
 func (v *Venue) queryFallback(ctx context.Context, o *venue.Order) venue.OrderStatus {
 	if err := v.ready(ctx); err != nil {
 		return pending("%v", err)
@@ -74,7 +74,8 @@ func (v *Venue) queryFallback(ctx context.Context, o *venue.Order) venue.OrderSt
 	return venue.OrderStatus{Result: core.NotFound, Reason: "its nonce is not used"}
 }
 
-// findFallback looks for the transaction that used the nonce, among those that spent the base token.
+// findFallback looks for the transaction that used the nonce, among those that spent the base
+// token.
 func (v *Venue) findFallback(ctx context.Context, o *venue.Order, t *ticket, head *evm.Head) venue.OrderStatus {
 	final, ok := v.final(head)
 	if !ok || final < t.block {

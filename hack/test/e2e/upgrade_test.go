@@ -63,8 +63,6 @@ func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
 	t.Parallel()
 	const ns, atOnce = "upgrade", 3
 	m := openMarket(t, 0)
-	// The chart before knows no class, so the same chart gets other values. hack/test/e2e/install
-	// upgrades from the chart before.
 	upgrade := func(values string, flags ...string) {
 		t.Helper()
 		helm(t, append([]string{"upgrade", "upgrade", "charts/taudaemon", "--namespace", ns, "--wait", "--timeout", "3m", "--set", values},

@@ -327,10 +327,13 @@ func TestTheChartIsADependencyWithACondition(t *testing.T) {
 	}
 }
 
-func TestTheChartUpgradesTheOneBefore(t *testing.T) {
+func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	access := []string{"--kubeconfig", envtest.KubeConfig(t), "--namespace", "taudaemon-system"}
-	must(t, append(access, "install", "taudaemon", "testdata/before", "--create-namespace")...)
-	must(t, append(access, "upgrade", "taudaemon", chart, "--set", "crds.install=false")...)
+	must(t, append(access, "install", "taudaemon", chart, "--create-namespace", "--set", "crds.install=false")...)
+	// The version is in labels, so the API server rejects the upgrade if one of them is in a selector.
+	dir := t.TempDir()
+	must(t, "package", chart, "--version", "9.0.0", "--app-version", "9.0.0", "--destination", dir)
+	must(t, append(access, "upgrade", "taudaemon", dir+"/taudaemon-9.0.0.tgz", "--reset-then-reuse-values", "--set", "image.tag=next")...)
 	// The hook's Job would need a cluster with nodes.
 	must(t, append(access, "uninstall", "taudaemon", "--no-hooks")...)
 }

@@ -223,8 +223,8 @@ func (a *agent) settled(transactions uint64) {
 	for _, o := range a.outcomes() {
 		gas += o.Gas
 	}
-	// The ledger books a burn as ordered. The transfer leaves out what the token cannot represent, which
-	// is less than a unit of its six decimals.
+	// The ledger books a burn as ordered. The transfer leaves out what the token cannot represent,
+	// which is less than a unit of its six decimals.
 	if dust := acc.Quote - a.state.Cash - gas; dust < 0 || dust >= val("0.000001") || dust > 0 && a.state.Burned == 0 {
 		a.t.Fatalf("the account has %s quote, the ledger %s and %s of gas", acc.Quote, a.state.Cash, gas)
 	}

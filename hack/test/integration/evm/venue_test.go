@@ -516,8 +516,8 @@ func TestAnExitThatIsAuthorisedInAdvanceIsFoundByItsNonce(t *testing.T) {
 	again.want(again.v.Query(c.ctx, queried), core.NotFound, "another transaction used its nonce")
 }
 
-// TestAnExitIsFoundAsItWasSubmitted: a ledger that fails may have kept the last tick, which moved the
-// exit's limit. The exit was then submitted with the earlier limit. It also sells no more than
+// TestAnExitIsFoundAsItWasSubmitted: a ledger that fails may have kept the last tick, which moved
+// the exit's limit. The exit was then submitted with the earlier limit. It also sells no more than
 // the account held.
 func TestAnExitIsFoundAsItWasSubmitted(t *testing.T) {
 	c := startUniswap(t).trading(nil)

@@ -1,7 +1,7 @@
 // Command screenshots takes pictures of the daemon's page in each state: at the start, trading, in
 // quarantine, halted, and after 100,000 ticks.
 //
-//	go run ./hack/screenshots -taud bin/taud -out bin/screenshots
+//	make screenshots
 //
 // The ticks are those of a backtest with the strategy of taud init, over the recorded prices.
 package main
@@ -27,7 +27,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
-	"github.com/taudaemon/taudaemon/hack/browser"
+	"github.com/taudaemon/taudaemon/hack/test/integration/browser"
 )
 
 // silentAt is the tick at which the prices stop for a while, which leads to a quarantine.
@@ -71,7 +71,7 @@ func take(ctx context.Context, taud, out string) (err error) {
 		{name: "start", waiting: "replaying the ledger"},
 		{name: "trading", until: func(t *core.Tick) bool { return t.Tick == 700 }},
 		{name: "quarantined", until: func(t *core.Tick) bool { return t.Quarantine.Active && t.Quarantine.Since+8 < t.Tick }},
-		{name: "halted", until: func(t *core.Tick) bool { return t.Tick == 1300 }, halted: "a person ordered it: the strategy is changed"},
+		{name: "halted", until: func(t *core.Tick) bool { return t.Tick == 1300 }, halted: "halted manually to change the strategy"},
 		{name: "long", until: func(*core.Tick) bool { return false }, whole: true},
 	} {
 		if err := s.take(ctx, b, ran, filepath.Join(work, s.name), out); err != nil {
@@ -154,7 +154,7 @@ func (s *scene) take(ctx context.Context, b *browser.Browser, ran, dir, out stri
 		last = t.Tick
 		server.Set(report.Snapshot{Report: s.report(t, led), Sources: sources(t)})
 	}
-	return s.pictures(ctx, b, "http://"+server.Addr().String()+"/", last, out)
+	return s.pictures(b, "http://"+server.Addr().String()+"/", last, out)
 }
 
 // play commits the records of the run in dir to a ledger until a tick.
@@ -194,7 +194,7 @@ func (s *scene) report(t *core.Tick, led *ledger.Ledger) v1alpha1.Report {
 	return r
 }
 
-// sources returns what the loop would say of the run's only source.
+// sources returns what the loop would report for the run's only source.
 func sources(t *core.Tick) []report.Source {
 	q := t.Obs.Quotes[0]
 	s := report.Source{Name: q.Source, OK: t.Facts.Fresh.OK, Why: cmp.Or(q.Err, t.Facts.Fresh.Reason)}
@@ -204,36 +204,36 @@ func sources(t *core.Tick) []report.Source {
 	return []report.Source{s}
 }
 
-func (s *scene) pictures(ctx context.Context, b *browser.Browser, address string, tick uint64, out string) error {
+func (s *scene) pictures(b *browser.Browser, address string, tick uint64, out string) error {
 	ready := `document.getElementById("state").textContent !== "Connecting to the daemon"`
 	if tick > 0 {
 		ready = fmt.Sprintf(`document.getElementById("cards").textContent.endsWith("Tick%d") && document.querySelector("#charts svg")`, tick)
 	}
-	for _, width := range []int{1280, 390} {
+	for _, width := range []int64{1280, 390} {
 		for _, dark := range []bool{false, true} {
 			if err := b.Open(address, width, 800, dark); err != nil {
 				return err
 			}
-			if err := b.Until(ctx, ready); err != nil {
+			if err := b.Until(ready); err != nil {
 				return err
 			}
-			if s.whole { // the charts are drawn anew
-				if err := b.Eval(`document.querySelector("#charts svg").id = "old"; document.getElementById("whole").click()`, nil); err != nil {
+			if s.whole { // the charts are redrawn
+				if err := b.Eval(`document.querySelector("#charts svg").id = "old"; document.getElementById("whole").click()`); err != nil {
 					return err
 				}
-				if err := b.Until(ctx, `!document.getElementById("old")`); err != nil {
+				if err := b.Until(`!document.getElementById("old")`); err != nil {
 					return err
 				}
 			}
 			file := filepath.Join(out, fmt.Sprintf("%s-%d%s.webp", s.name, width, map[bool]string{true: "-dark"}[dark]))
-			if err := b.Picture(file); err != nil {
+			if err := b.Screenshot(file); err != nil {
 				return err
 			}
 			fmt.Println(file)
 		}
 	}
-	if len(b.Complaints) > 0 {
-		return fmt.Errorf("the browser complains: %s", strings.Join(b.Complaints, "\n"))
+	if problems := b.Problems(); len(problems) > 0 {
+		return fmt.Errorf("the browser reported: %s", strings.Join(problems, "\n"))
 	}
 	return b.Open("about:blank", 1280, 800, false) // the daemon ends, and the page would miss it
 }

@@ -1,0 +1,109 @@
+// Package browser drives a headless Chromium with chromedp, to test the daemon's page and to take
+// screenshots of it. It is in the integration module because the DevTools bindings are slow to
+// compile.
+package browser
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"sync"
+
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/page"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+)
+
+// ErrNotInstalled means that no browser was found.
+var ErrNotInstalled = errors.New("expected chromium or google-chrome, found neither: on Debian, apt-get install chromium")
+
+// Browser is a running Chromium with one tab.
+type Browser struct {
+	tab context.Context // chromedp identifies a tab by its context
+
+	mu       sync.Mutex
+	problems []string
+}
+
+// Start starts a Chromium, which runs until Close or until ctx is done.
+func Start(ctx context.Context) (*Browser, error) {
+	b := &Browser{}
+	tab, cancel := chromedp.NewContext(ctx, chromedp.WithListener(b.record),
+		chromedp.WithAllocatorOptions(chromedp.DisableGPU, chromedp.Flag("hide-scrollbars", true)))
+	if err := chromedp.Do(tab); err != nil {
+		cancel()
+		if errors.Is(err, exec.ErrNotFound) {
+			return nil, ErrNotInstalled
+		}
+		return nil, err
+	}
+	b.tab = tab
+	return b, nil
+}
+
+// Close stops the browser and removes its profile.
+func (b *Browser) Close() error { return chromedp.Cancel(b.tab) }
+
+func (b *Browser) record(event any) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	switch e := event.(type) {
+	case *log.EventEntryAdded:
+		b.problems = append(b.problems, e.Entry.Text)
+	case *runtime.EventExceptionThrown:
+		b.problems = append(b.problems, (&chromedp.ExceptionError{ExceptionDetails: e.ExceptionDetails}).Error())
+	}
+}
+
+// Problems returns the uncaught exceptions so far, and what the browser logged, such as violations
+// of the content security policy.
+func (b *Browser) Problems() []string {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.problems)
+}
+
+// Open loads a URL in a viewport of that size, with a light or a dark color scheme.
+func (b *Browser) Open(url string, width, height int64, dark bool) error {
+	scheme := &emulation.MediaFeature{Name: "prefers-color-scheme", Value: "light"}
+	if dark {
+		scheme.Value = "dark"
+	}
+	media := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{scheme}}
+	if _, err := chromedp.Call(b.tab, emulation.SetEmulatedMedia, media); err != nil {
+		return err
+	}
+	return chromedp.Do(b.tab, chromedp.EmulateViewport(width, height), chromedp.Navigate(url))
+}
+
+// Eval runs JavaScript in the page.
+func (b *Browser) Eval(script string) error {
+	return chromedp.Do(b.tab, chromedp.Evaluate[chromedp.Void](script))
+}
+
+// Until waits until a JavaScript expression is truthy, or the context of Start is done.
+func (b *Browser) Until(expression string) error {
+	if err := chromedp.Do(b.tab, chromedp.Poll[chromedp.Void](expression, chromedp.WithPollingTimeout(0))); err != nil {
+		return fmt.Errorf("wait for %s: %w", expression, err)
+	}
+	return nil
+}
+
+// Press presses keys, which are characters or constants of chromedp's package kb.
+func (b *Browser) Press(keys string) error { return chromedp.Do(b.tab, chromedp.KeyEvent(keys)) }
+
+// Screenshot writes the whole page to a WebP file, a format that chromedp.FullScreenshot lacks.
+func (b *Browser) Screenshot(file string) error {
+	shot, err := chromedp.Call(b.tab, page.CaptureScreenshot, page.CaptureScreenshotParams{
+		Format: page.CaptureScreenshotFormatWebp, Quality: new(int64(80)), CaptureBeyondViewport: new(true),
+	})
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(file, shot.Data, 0o600)
+}
