@@ -214,7 +214,7 @@ func probe(path string, period, failures int32) *applycore.ProbeApplyConfigurati
 // Default requests and memory limit of the daemon's container.
 const (
 	ownCPU          = "20m"
-	ownMemory       = 32 << 20
+	ownMemory       = 64 << 20 // a paper agent was measured at 39 MiB resident
 	ownMemoryAtMost = 128 << 20
 )
 

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: ea1e3164ed0388fd6ffe676404f7285ea169e0e4b9a0e497eb2fa4cbe69acd58
+    taudaemon.io/template-digest: 3108b5fcd700e1063a4302fd5bb73938dcf1bf5e6983c7235bf5abd3eb63c1f6
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -65,7 +65,7 @@ spec:
         memory: 128Mi
       requests:
         cpu: 20m
-        memory: 32Mi
+        memory: 64Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

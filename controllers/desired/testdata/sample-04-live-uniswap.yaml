@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 4555a24abefa6a00d88ee854f5f9cb2e05e115f732705abf4d434e5020a665e2
+    taudaemon.io/template-digest: bc4a73f590bbfac6e7a85d28233bd5b74b9fee0f6477f6d8f64abe6be253b510
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -65,7 +65,7 @@ spec:
         memory: 416Mi
       requests:
         cpu: 20m
-        memory: 32Mi
+        memory: 64Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

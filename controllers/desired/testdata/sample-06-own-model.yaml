@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 117df0454012d40fb8bdb56cd6b4ba57947998be2228646ce259870aa17bf01f
+    taudaemon.io/template-digest: 0636021750d7b2dadf78aaddf0752e5312f64fb2e2bfa39515f9b6383c97c9f9
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -65,7 +65,7 @@ spec:
         memory: 128Mi
       requests:
         cpu: 20m
-        memory: 32Mi
+        memory: 64Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

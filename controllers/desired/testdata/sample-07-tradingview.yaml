@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 0d999c50958568ceaf2301799fcc0c2727e1620a160f5c669f4f79b475b5440f
+    taudaemon.io/template-digest: 31a296253bce4519f03f359360afdec94728f4326bf7dc8c0e936e46b53ab069
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -68,7 +68,7 @@ spec:
         memory: 128Mi
       requests:
         cpu: 20m
-        memory: 32Mi
+        memory: 64Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

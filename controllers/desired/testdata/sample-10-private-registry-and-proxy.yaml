@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: bc2919fd7fc7b62d9a092ebb1b3d6b6d7d6b6252c69c982e01297a639d7d87e9
+    taudaemon.io/template-digest: 4bb16e291ebe1cd155ebc1723a6afb4603c90c21057ab938db7d9ee7d94bf67a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -69,7 +69,7 @@ spec:
         memory: 128Mi
       requests:
         cpu: 20m
-        memory: 32Mi
+        memory: 64Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: bbf841f8f6556e21748526fc2adcab8e5cf031d5de066e586571b43a44312c3f
+    taudaemon.io/template-digest: 0179e2b7068a75e14d401bda14fd0c47fac3596992fc5d693e0d9c08b15c73a6
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -67,7 +67,7 @@ spec:
         memory: 1568Mi
       requests:
         cpu: 500m
-        memory: 1040Mi
+        memory: 1072Mi
     securityContext:
       allowPrivilegeEscalation: false
       capabilities:
