@@ -61,19 +61,22 @@ var mayImport = map[string][]string{
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
-	"daemon/report": {"api/v1alpha1", "daemon/httpx", "daemon/lease"},
-	"daemon/lease":  {"api/v1alpha1"},
+	"daemon/report": {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/httpx", "daemon/lease", "daemon/ledger", "daemon/logging",
+		"daemon/loop"},
+	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page":    {"api/v1alpha1", "daemon/core", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture"},
 	// engine is the one package that knows where a spec runs.
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
-	"daemon/replay": {"daemon/core", "daemon/engine", "daemon/ledger", "daemon/tau"},
+	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
+	// Execution knows the venue's interface, and neither the loop nor the ledger.
+	"daemon/execution": {"daemon/config", "daemon/core", "daemon/fixed", "daemon/replay", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
-	// implementation of either.
+	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"api/v1alpha1", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/fixed",
-		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/replay", "daemon/report/...", "daemon/strategy", "daemon/venue",
+		"daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution",
+		"daemon/lease", "daemon/ledger", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
@@ -196,6 +199,8 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 		{"core does no I/O", misplaced, graph(module + "daemon/core -> " + module + "daemon/ledger"), "daemon/core imports daemon/ledger"},
 		{"the loop knows no venue by name", misplaced, graph(module + "daemon/loop -> " + module + "daemon/venue/paper"),
 			"daemon/loop imports daemon/venue/paper"},
+		{"the loop knows no subscriber", misplaced, graph(module + "daemon/loop -> " + module + "daemon/report"),
+			"daemon/loop imports daemon/report"},
 		{"the operator does not trade", misplaced, graph(module + "controllers/desired -> " + module + "daemon/core"),
 			"controllers/desired imports daemon/core"},
 		{"only the report speaks the wire type", misplaced, graph(module + "daemon/oracle/http -> " + module + "api/v1alpha1"),

@@ -221,12 +221,3 @@ func (d *daemon) ofThisMode(r *ledger.Record) bool {
 	var boot core.Boot
 	return json.Unmarshal(r.Body(), &boot) == nil && boot.Mode == string(d.Config.Mode)
 }
-
-// attest signs a report. Without an open ledger, the report repeats an earlier one and has its
-// signature.
-func (d *daemon) attest(r *v1alpha1.Report, from int64) error {
-	if d.ledger == nil {
-		return nil
-	}
-	return loop.Attest(d.ledger, r, from)
-}

@@ -112,6 +112,7 @@ type daemon struct {
 	level      *slog.LevelVar
 	obeys      logLevel // level, or what the operator orders
 	server     *report.Server
+	reporter   *report.Reporter // nil until the loop is created
 	page       *page.Page
 	hangUp     func() // stops the server, and frees its address
 	bootID     string
@@ -211,7 +212,7 @@ func run(ctx context.Context, o *Options) error {
 	l, err := d.start(ctx)
 	if err == nil {
 		d.log.Info("ticking", "version", d.version, "every", s.Config.Tick.Interval, "epoch", d.leadership.Epoch(),
-			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Venue.Name())
+			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Executor.Venue.Name())
 		if err = l.Run(ctx); d.haltedManually(err) {
 			d.notifier.Stopped(err)
 			d.log.Info("halted by a person: taud release ends it, and the next start goes on", "why", err.Error())
@@ -318,27 +319,29 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		boot.Torn, boot.Kept = t.Bytes, t.Kept
 		d.log.Info("a torn tail was cut from the ledger", "segment", t.Segment, "offset", t.Offset, "bytes", t.Bytes, "kept", t.Kept)
 	}
-	bars, err := loop.ReadBars(c.Paths.LedgerDir, d.ledger.Head().Size, &c.Strategy)
+	bars, err := replay.ReadBars(c.Paths.LedgerDir, d.ledger.Head().Size, &c.Strategy)
 	if err != nil {
 		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
 	}
 	d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
-	parts := loop.Parts{
-		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, Server: d.server, WatchDisk: true,
+	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
+	d.notifier.Resume(&recovered.State)
+	return loop.New(ctx, loop.Parts{
+		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
+		OnIdle: d.reporter.Publish, Metrics: d.server.Metrics(),
+		OnTick: func(e *loop.TickEvent) {
+			d.notifier.Tick(e)
+			d.reporter.Tick(e)
+		},
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
 			if live, err := newLiveVenue(c); live != nil || err != nil {
 				return live, err
 			}
 			return paperVenue(c, s, first)
 		},
-	}
-	if d.notifier != nil {
-		d.notifier.Resume(&recovered.State)
-		parts.OnTick = d.notifier.Tick
-	}
-	return loop.New(ctx, parts, recovered)
+	}, recovered)
 }
 
 // Strategy is a user-supplied strategy, which must be closed.

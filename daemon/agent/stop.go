@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 // errAgain ends a run after which the same process must start over.
@@ -101,7 +102,7 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	last := d.known.report // what an earlier process reported is still what is known of the ledger
 	last.Phase, last.Reason, last.Message = v1alpha1.PhaseStopped, "", ""
 	if l != nil {
-		last = l.Report(v1alpha1.PhaseStopped)
+		last = d.reporter.Report(l.Status(), v1alpha1.PhaseStopped)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
@@ -116,9 +117,9 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && d.leadership.Commands().Halt != "" // otherwise a manual halt
 	switch {
 	case l != nil:
-		r = l.Report(v1alpha1.PhaseHalted)
+		r = d.reporter.Report(l.Status(), v1alpha1.PhaseHalted)
 	case ordered && d.ledger.Head().Size > 0:
-		r.Ledger = loop.LedgerHead(d.ledger)
+		r.Ledger = report.LedgerHead(d.ledger)
 	}
 	r.Reason, r.Message = string(halt.Reason), halt.Err.Error()
 	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}

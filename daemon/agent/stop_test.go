@@ -91,7 +91,7 @@ func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
 		t.Fatal(err)
 	}
 	holdsNothing := func() bool {
-		r := l.Report(v1alpha1.PhaseRunning)
+		r := before.reporter.Report(l.Status(), v1alpha1.PhaseRunning)
 		return r.Position.Quantity == "0" && r.Tick < 1000
 	}
 	if err := before.end(t.Context(), l, l.Drive(t.Context(), holdsNothing, func() string { return "it has bought" })); err != nil {

@@ -145,9 +145,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: specs, Gather: f.gather, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Leadership: user,
 		Clock: f.clock(), Log: logr.Discard(),
-		OnTick: func(obs *core.Observation, d *core.Decision, s *core.State) {
-			book.tick(obs, d, s)
-			user.look(s, obs.MS)
+		OnTick: func(e *loop.TickEvent) {
+			book.tick(e.Obs, e.Decision, e.State)
+			user.look(e.State, e.Obs.MS)
 		},
 		NewVenue: func(*core.State, bool) (venue.Venue, error) { return book.over(paperVenue(c, f)), nil },
 		Boot:     core.Boot{Version: o.Version, Name: c.Name, BootID: "backtest", Mode: string(c.Mode), Specs: o.Specs},

@@ -135,9 +135,7 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if o.ReduceOnly {
 		f.Risk.NoEntry = "the operator ordered to buy nothing for now"
 	}
-	if p.Strategy.Kind != "" {
-		f.propose(p, s, o)
-	}
+	f.Propose(p, s, o)
 
 	cost, err := guard.BuyCost(p.Costs, p.TradeQty, f.Price)
 	f.failed("cost of a buy", err)

@@ -65,10 +65,16 @@ func (s StrategyState) IsZero() bool {
 // maxSeen is the number of proposal IDs kept for deduplication.
 const maxSeen = 256
 
-// propose translates the strategy's proposals into market bits. Long sets the bits that let the
+// Propose translates the strategy's proposals into market bits. Long sets the bits that let the
 // specs enter, and Flat sets the bit that makes the kernel exit. A proposal therefore cannot bypass
 // the freshness, cooldown, risk, quarantine, funds, nonce or Lease checks.
-func (f *Facts) propose(p *Params, s *State, o *Observation) {
+//
+// Assess calls it. If o.Proposal is set afterwards, calling it again gives the facts that a second
+// Assess would. It does nothing for the built-in signal.
+func (f *Facts) Propose(p *Params, s *State, o *Observation) {
+	if p.Strategy.Kind == "" {
+		return
+	}
 	f.strategy = s.Strategy
 	if len(o.Pushed) > 0 {
 		f.Want, f.WantWhy, f.Counted = f.strategy.choose(o.Pushed)

@@ -164,13 +164,13 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 		// All is well again. The operator orders to sell the position, and the daemon does.
 		price, leadership.margin = "100", time.Hour
 		leadership.commands = v1alpha1.Commands{Flatten: true}
-		for n := 0; r.loop.state.Open != nil || r.loop.state.Position.Qty != 0 || r.loop.startup.String() != ""; n++ {
+		for n := 0; r.loop.state.Open != nil || r.loop.state.Position.Qty != 0 || r.loop.Executor.Reconciling() != ""; n++ {
 			if n == 400 {
 				for _, o := range m.sent {
 					rt.Logf("%s %s %s: %+v", o.ID, o.Side, o.Qty, m.Query(context.Background(), venue.Order{ID: o.ID}))
 				}
 				rt.Fatalf("not settled: open %+v, position %+v, asking for %q, refused %q", r.loop.state.Open, r.loop.state.Position,
-					r.loop.startup.String(), r.loop.last.record.Denied)
+					r.loop.Executor.Reconciling(), r.record().Denied)
 			}
 			r.must(r.ticks(1))
 		}

@@ -28,8 +28,8 @@ type operator struct {
 // operator witnessed.
 func (r *rig) reported(from int64) *v1alpha1.Report {
 	r.t.Helper()
-	rep := r.loop.Report(v1alpha1.PhaseRunning)
-	r.must(Attest(r.ledger, &rep, from))
+	rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
+	r.must(r.reporter.Attest(r.ledger, &rep, from))
 	return &rep
 }
 
@@ -207,9 +207,9 @@ func TestOnlyTheLedgersOwnHeadIsSigned(t *testing.T) {
 		"no record":      func(l *v1alpha1.LedgerReport) { l.Size = 0 },
 		"too many":       func(l *v1alpha1.LedgerReport) { l.Size++ },
 	} {
-		rep := r.loop.Report(v1alpha1.PhaseRunning)
+		rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
 		change(rep.Ledger)
-		if err := Attest(r.ledger, &rep, 1); err == nil || rep.Ledger.Signature != "" {
+		if err := r.reporter.Attest(r.ledger, &rep, 1); err == nil || rep.Ledger.Signature != "" {
 			t.Errorf("%s: expected no signature, found %+v, %v", name, rep.Ledger, err)
 		}
 	}

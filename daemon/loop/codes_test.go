@@ -120,7 +120,7 @@ func (l *lab) begin() {
 		return engine.New(engines)
 	}
 	l.must(l.rig.begin())
-	l.loop.Venue = &faulty{l.market, l}
+	l.loop.Executor.Venue = &faulty{l.market, l}
 	l.disk = &fullDisk{Ledger: l.loop.Ledger}
 	l.loop.Ledger = l.disk
 	wall, gather := l.loop.Clock.Wall, l.loop.Gather
@@ -149,7 +149,7 @@ func (l *lab) heal() {
 func (l *lab) step() core.Tick {
 	l.t.Helper()
 	l.must(l.ticks(1))
-	return l.loop.last.record
+	return *l.record()
 }
 
 // flip inverts one output of a monitor.
@@ -354,7 +354,7 @@ func TestAnOrderThatFails(t *testing.T) {
 			l.heal()
 			for n := 0; held && l.market.ours() > 0; n++ {
 				if n > 4 {
-					t.Fatalf("what was bought is not sold: %+v", l.loop.last.record)
+					t.Fatalf("what was bought is not sold: %+v", l.record())
 				}
 				l.step()
 			}
@@ -373,7 +373,7 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	for !sold(l.step()) {
 	}
 	if l.loop.state.Position != held || !has(l.step(), core.OrderRefused) {
-		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.loop.state.Position, l.loop.last.record.Anomalies)
+		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.loop.state.Position, l.record().Anomalies)
 	}
 	l.account = nil
 	l.step()
@@ -435,7 +435,7 @@ func (l *lab) recovers(c core.Code) {
 		}
 	}
 	if q := l.loop.state.Quarantine; q.Active != c.AlwaysManual() {
-		l.t.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.loop.last.record.Anomalies)
+		l.t.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.record().Anomalies)
 	}
 	l.leadership.commands.Acknowledge = l.loop.state.Quarantine.Incident
 	for n := 0; ; n++ {

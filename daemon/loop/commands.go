@@ -157,7 +157,7 @@ func (l *Loop) checkPosition(obs *core.Observation) error {
 		l.Log.Info("coins that the account lacks are written off", "qty", missing.Qty.String(), "price", missing.Price.String())
 		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: missing})
 	case obs.MS-l.missingSince >= core.GoneAfterMS:
-		l.event(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release this incident "+
+		l.raise(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release this incident "+
 			"by its name to write them off", missing.Qty, l.state.Position.Qty))
 	}
 	return nil

@@ -1,6 +1,7 @@
 // Package loop is the I/O shell around package core. It gathers a tick's inputs, runs the specs,
-// commits records and submits orders. Start reading at Loop.tick, which has the nine steps. All
-// risk decisions are made in core.
+// commits records and has package execution submit orders. Start reading at tick.go, which has the
+// nine steps. All risk decisions are made in core. Every tick ends with a [TickEvent], from which
+// status, metrics, notifications and backtest results are derived.
 //
 //	recovered, err := replay.Recover(dir, found)  // rebuild the state from the ledger
 //	l, err := loop.New(ctx, parts, recovered)     // boot record and startup reconciliation
@@ -16,9 +17,8 @@
 // Exits do not depend on the engine. An order's time to live starts after the specs have run, and
 // an engine that is down yields a tick without a verdict, which sells.
 //
-// An order is submitted once. If its status is unknown, the venue is polled until it is known: see
-// venue.go. A failed ledger write halts the daemon, after at most one pre-authorized exit: see
-// fallback.go.
+// A failed ledger write halts the daemon, after at most one pre-authorized exit. The Lease is
+// renewed only while the loop's goroutine makes progress.
 //
 // A daemon that is asked to stop keeps its position, with one exception. With onStop: Flatten, it
 // waits up to 15 s to see whether its Lease or its namespace is being deleted too. If so, it sells
@@ -34,7 +34,6 @@
 //
 // # Limitations
 //
-// A request that is in flight when the process dies cannot be recalled. Its intent stays open in
-// the ledger and blocks new risk until the venue reports its status. The loop trusts the venue's
-// final report. See docs/venues.md for what each venue guarantees.
+// A subscriber that blocks holds up the loop. See package execution for what is and is not
+// guaranteed about orders.
 package loop

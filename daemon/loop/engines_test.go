@@ -132,7 +132,7 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 			}
 			for n := 0; r.loop.state.Position.Qty == 0; n++ {
 				if n == 30 {
-					t.Fatalf("no trade in 30 ticks after it: %+v", r.loop.last.record)
+					t.Fatalf("no trade in 30 ticks after it: %+v", r.record())
 				}
 				r.must(r.ticks(1))
 			}
@@ -152,9 +152,9 @@ func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 	r.must(r.begin())
 	r.must(r.ticks(4))
 	if q := r.loop.state.Quarantine; q.Reason != core.EngineDisagreement || !q.Manual || r.loop.state.Position.Qty != 0 {
-		t.Fatalf("%+v %+v", q, r.loop.last.record.Anomalies)
+		t.Fatalf("%+v %+v", q, r.record().Anomalies)
 	}
-	t.Log(r.loop.last.record.NoVerdict)
+	t.Log(r.record().NoVerdict)
 	r.must(r.ticks(20))
 	if !r.loop.state.Quarantine.Active {
 		t.Fatal("released without an acknowledgement")

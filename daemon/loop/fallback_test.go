@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
@@ -54,9 +55,9 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 				r.breaks = nil
 				r.must(r.begin())
 				r.must(r.ticks(1))
-				for n := 0; r.loop.startup.String() != "" || r.loop.state.Open != nil; n++ {
+				for n := 0; r.loop.Executor.Reconciling() != "" || r.loop.state.Open != nil; n++ {
 					if n > 5 {
-						t.Fatalf("%s: still asking for %s, open %+v", when, r.loop.startup.String(), r.loop.state.Open)
+						t.Fatalf("%s: still asking for %s, open %+v", when, r.loop.Executor.Reconciling(), r.loop.state.Open)
 					}
 					if len(m.sent) != sent {
 						t.Fatalf("%s: %+v left before it was known what had left", when, m.sent[sent:])
@@ -153,7 +154,7 @@ func TestWhatAnExitsOutcomeAuthorisesLeavesOnce(t *testing.T) {
 	}
 	for range 40 {
 		r.must(r.ticks(1))
-		if r.loop.state.Open == nil && r.loop.startup.String() == "" {
+		if r.loop.state.Open == nil && r.loop.Executor.Reconciling() == "" {
 			r.settled()
 		}
 	}
@@ -182,10 +183,10 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 			r.market.Venue = paper.New(paper.Config{}, 0, 0)
 		}, "the venue holds nothing to sell"},
 		"an order of an earlier process may be live": {func(r *rig) {
-			r.loop.startup.fallback, r.loop.startup.until = r.loop.state.Fallback.ID, 1<<60
+			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
 		}, "has not said yet"},
 		"an order is open, and the venue does not say": {func(r *rig) {
-			r.loop.Venue = &silent{Venue: r.market}
+			r.loop.Executor.Venue = &silent{Venue: r.market}
 			open := core.Intent{Action: core.Action{Side: core.Sell, Qty: r.loop.state.Position.Qty, Expires: 1 << 60}, Seq: 1, ID: "open"}
 			r.loop.state.Open = &open
 		}, "may be live"},
@@ -193,7 +194,8 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 			buy := core.Action{Side: core.Buy, Qty: r.loop.state.Position.Qty, Limit: 1 << 50, Expires: 1 << 60}
 			open := core.Intent{Action: buy, Seq: 1, ID: "open"}
 			r.loop.state.Open, r.loop.state.Fallback, r.loop.state.Position = &open, nil, core.Position{}
-			r.loop.startup.intent, r.loop.Venue = open.ID, filledWhenCancelled{r.market}
+			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
+			r.loop.Executor.Venue = filledWhenCancelled{r.market}
 		}, "has not said yet"},
 		"none was authorised": {func(r *rig) { r.loop.state.Fallback = nil }, "no exit was authorised"},
 	} {
@@ -239,7 +241,7 @@ func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 
 func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 	r := holdingRig(t)
-	r.loop.Venue, r.loop.Clock.Within = slowBalance{r.loop.Venue}, nil
+	r.loop.Executor.Venue, r.loop.Clock.Within = slowBalance{r.loop.Executor.Venue}, nil
 	synctest.Test(t, func(t *testing.T) {
 		err := r.loop.exitIfLedgerFailed(&HaltError{HaltCommitFailed, errors.New("the disk failed")})
 		if held := r.market.ours(); held != 0 {
@@ -271,8 +273,8 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 		}
 		r.crash()
 		r.must(r.begin())
-		if asked := r.loop.startup.fallback != ""; asked == orderly {
-			t.Fatalf("orderly %t: asking for %q", orderly, r.loop.startup.fallback)
+		if asked := r.loop.Executor.Reconciling() != ""; asked == orderly {
+			t.Fatalf("orderly %t: asking for %q", orderly, r.loop.Executor.Reconciling())
 		}
 		r.price = func(uint64) string { return "" } // it must be sold
 		r.must(r.ticks(1))
@@ -281,7 +283,7 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 		}
 		for n := 0; r.market.ours() != 0; n++ {
 			if n > 3 {
-				t.Fatalf("not sold: %+v", r.loop.last.record)
+				t.Fatalf("not sold: %+v", r.record())
 			}
 			r.must(r.ticks(1))
 		}
@@ -312,9 +314,9 @@ func TestAnOrderlyStopForgetsNoExit(t *testing.T) {
 	r.crash()
 	r.market = m
 	r.must(r.begin())
-	for n := 0; r.loop.state.Open != nil || r.loop.startup.String() != ""; n++ {
+	for n := 0; r.loop.state.Open != nil || r.loop.Executor.Reconciling() != ""; n++ {
 		if n > 5 {
-			t.Fatalf("still asking for %q, open %+v", r.loop.startup.String(), r.loop.state.Open)
+			t.Fatalf("still asking for %q, open %+v", r.loop.Executor.Reconciling(), r.loop.state.Open)
 		}
 		r.must(r.ticks(1))
 	}
@@ -375,8 +377,8 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 			if c.venue.err != nil {
 				sent := len(m.sent)
 				r.must(r.ticks(5))
-				if !strings.Contains(r.loop.last.record.Obs.Reconciling, "busy") || len(m.sent) != sent {
-					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.loop.last.record.Obs.Reconciling, m.sent[sent:])
+				if !strings.Contains(r.record().Obs.Reconciling, "busy") || len(m.sent) != sent {
+					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.record().Obs.Reconciling, m.sent[sent:])
 				}
 				// A stop does not resolve the question. An answer does.
 				r.must(r.loop.shutdown(context.Background(), "asked to stop"))
@@ -384,18 +386,18 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 				c.venue.err, c.venue.since = nil, 0
 				r.must(r.begin())
 				r.must(r.ticks(1))
-				if c.venue.since == 0 || r.loop.startup.since != 0 {
-					t.Fatalf("%+v", r.loop.startup)
+				if c.venue.since == 0 || strings.Contains(r.loop.Executor.Reconciling(), "orders since") {
+					t.Fatalf("%+v", r.loop.Executor.Reconciling())
 				}
 			}
 			found := core.Code("")
-			for _, a := range r.loop.last.record.Anomalies {
+			for _, a := range r.record().Anomalies {
 				if a.Code == core.OrderAmbiguous {
 					found = a.Code
 				}
 			}
 			if found != c.want || r.loop.state.Quarantine.Manual != (c.want != "") {
-				t.Fatalf("expected %q, found %v", c.want, r.loop.last.record.Anomalies)
+				t.Fatalf("expected %q, found %v", c.want, r.record().Anomalies)
 			}
 			r.replayed()
 			r.crash()

@@ -1,5 +1,12 @@
 package loop
 
+import (
+	"errors"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/execution"
+)
+
 // HaltReason is a machine-readable code for why the daemon is halted. It appears in reports.
 type HaltReason string
 
@@ -59,3 +66,26 @@ func (e *HaltError) Error() string { return string(e.Reason) + ": " + e.Err.Erro
 
 // Unwrap returns the cause.
 func (e *HaltError) Unwrap() error { return e.Err }
+
+// asHalt converts the Executor's own error to a *HaltError. A failed commit is one already.
+func asHalt(err error) error {
+	if inconsistent, ok := errors.AsType[*execution.InconsistentError](err); ok {
+		return &HaltError{HaltOutcomeRefused, inconsistent}
+	}
+	return err
+}
+
+// exitIfLedgerFailed submits the fallback exit if err is a failed ledger write, and adds the result
+// to the returned error for the halt report. The next process reconciles the exit with the venue.
+func (l *Loop) exitIfLedgerFailed(err error) error {
+	halt, ok := errors.AsType[*HaltError](err)
+	if !ok || halt.Reason != HaltCommitFailed && halt.Reason != HaltLedgerPoisoned {
+		return err
+	}
+	result := l.Executor.ExitWithoutLedger(l.requests.halt != "" || l.Leadership.Commands().Halt != "")
+	if result == "" {
+		return err
+	}
+	l.Log.Error(err, "the ledger failed", "then", result)
+	return &HaltError{halt.Reason, fmt.Errorf("%w; %s", halt.Err, result)}
+}

@@ -28,17 +28,17 @@ func (l *Loop) checkSpace() {
 	s, err := l.Ledger.Space()
 	switch {
 	case err != nil:
-		l.event(core.DiskLow, "free space of the ledger's disk: "+err.Error())
+		l.raise(core.DiskLow, "free space of the ledger's disk: "+err.Error())
 	case s.Stop:
-		l.event(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the stop mark", s.Free>>20))
+		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the stop mark", s.Free>>20))
 	case s.Warn && !l.diskLow:
-		l.event(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning mark", s.Free>>20))
+		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning mark", s.Free>>20))
 	}
 	l.diskLow = err != nil || s.Warn
 }
 
-// event queues an anomaly for the next tick.
-func (l *Loop) event(c core.Code, detail string) {
+// raise queues an anomaly for the next tick.
+func (l *Loop) raise(c core.Code, detail string) {
 	l.events = append(l.events, core.Anomaly{Code: c, Detail: detail})
 }
 
@@ -86,7 +86,7 @@ func (l *Loop) scrub(ctx context.Context) {
 func (l *Loop) takeDamage() {
 	select {
 	case err := <-l.damage:
-		l.event(core.LedgerDamaged, err.Error())
+		l.raise(core.LedgerDamaged, err.Error())
 	default:
 	}
 	if err := l.Ledger.SealError(); err != nil && !errors.Is(err, l.sealError) {

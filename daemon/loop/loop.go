@@ -13,10 +13,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/execution"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
-	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -32,7 +32,14 @@ type Clock struct {
 	Within func(context.Context, time.Duration) (context.Context, context.CancelFunc)
 }
 
-func (c Clock) within(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+// Now returns the time of Wall.
+func (c *Clock) Now() time.Time { return c.Wall() }
+
+// Uptime returns the time of Boot.
+func (c *Clock) Uptime() time.Duration { return c.Boot() }
+
+// WithTimeout adds a timeout on this clock to a context.
+func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 	if c.Within == nil {
 		return context.WithTimeout(ctx, d)
 	}
@@ -54,8 +61,8 @@ type Ledger interface {
 	Prune(ctx context.Context, o ledger.PruneOptions) (ledger.Pruned, error)
 }
 
-// Parts holds the loop's dependencies. All are required except Strategy, Bars, Inbox, Server,
-// OnTick, WatchDisk, Local and Redact.
+// Parts holds the loop's dependencies. All are required except Strategy, Bars, Inbox, WatchDisk,
+// OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
@@ -81,17 +88,15 @@ type Parts struct {
 	// WatchDisk raises an anomaly when disk space runs low. Backtests leave it off, because their
 	// ledgers can be regenerated.
 	WatchDisk bool
-	// Server exposes status and metrics; nil in a backtest.
-	Server *report.Server
-	// OnTick is called at the end of every tick. It must not modify or retain its arguments.
-	OnTick func(*core.Observation, *core.Decision, *core.State)
-	Clock  Clock
-	Log    logr.Logger
+	// OnTick is called at the end of every tick. OnIdle is called between the ticks of Run, at each
+	// heartbeat and whenever the operator's commands change. Both run on the loop's goroutine.
+	OnTick  func(*TickEvent)
+	OnIdle  func(Status)
+	Metrics Metrics
+	Clock   Clock
+	Log     logr.Logger
 	// Local delivers manual requests from this machine.
 	Local *command.Inbox
-	// Redact removes credentials from a string. It is applied to all text from the venue and the
-	// sources.
-	Redact func(string) string
 	// Boot is the boot record. The loop fills in rules, parameters, engine and baseline.
 	Boot core.Boot
 }
@@ -99,30 +104,28 @@ type Parts struct {
 // Loop is the tick loop. Create one with New.
 type Loop struct {
 	Parts
-	Venue venue.Venue
+	// Executor manages the orders. It is nil if New returned a manual halt without any request.
+	Executor *execution.Executor
 
 	state   core.State
 	boot    core.Boot
 	bootSeq uint64
 
-	startup  startupReconciliation
 	requests requests
 	ended    error  // why the loop stopped
 	body     []byte // reusable buffer for the tick's record
 
-	events      []core.Anomaly  // found by the loop since the last tick
-	damage      chan error      // found by the scrubber
-	snapshots   chan int64      // Unix times in milliseconds of written snapshots, for the pruner
-	diskLow     bool            // free space was below the warning threshold at the last tick; already reported
-	poor        bool            // the account cannot pay for a buy; already logged
-	sealError   error           // the last one logged
-	outcomes    map[string]bool // IDs of open intents that have an outcome record
-	flatten     bool            // as in the last command record
-	deleted     bool            // the resource is deleted, and its position must be sold first
-	reconciling bool            // startup reconciliation was in progress at the last tick
+	events      []core.Anomaly // found by the loop since the last tick
+	damage      chan error     // found by the scrubber
+	snapshots   chan int64     // Unix times in milliseconds of written snapshots, for the pruner
+	diskLow     bool           // free space was below the warning threshold at the last tick; already reported
+	sealError   error          // the last one logged
+	flatten     bool           // as in the last command record
+	deleted     bool           // the resource is deleted, and its position must be sold first
+	reconciling bool           // startup reconciliation was in progress at the last tick
 	lastWall    time.Time
 	lastBoot    time.Duration
-	last        lastTick
+	last        TickEvent
 	// commitTook is how long the last commit took.
 	commitTook time.Duration
 	// missingSince is when coins went missing from the account, in Unix milliseconds, or 0.
@@ -138,9 +141,7 @@ type Loop struct {
 // not tick. Unless new requests are pending, New then writes nothing and does not contact the
 // venue.
 func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error) {
-	l := &Loop{
-		Parts: p, state: recovered.State, boot: p.Boot, outcomes: map[string]bool{}, damage: make(chan error, 1), snapshots: make(chan int64, 1),
-	}
+	l := &Loop{Parts: p, state: recovered.State, boot: p.Boot, damage: make(chan error, 1), snapshots: make(chan int64, 1)}
 	if l.Bars == nil {
 		l.Bars = strategy.NewBars(max(p.Config.Strategy.Every, 1), p.Config.Strategy.History)
 	}
@@ -154,22 +155,25 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 		l.boot = *recovered.Boot
 		return l, manualHaltError(why)
 	}
-	var err error
-	if l.Venue, err = p.NewVenue(&l.state, first); err != nil {
+	v, err := p.NewVenue(&l.state, first)
+	if err != nil {
 		return nil, &HaltError{HaltVenueFailed, err}
 	}
-	ctx, cancel := p.Clock.within(ctx, p.Config.Tick.Deadline)
+	l.Executor = execution.New(execution.Deps{
+		State: &l.state, Commit: l.commitOutcome, Margin: func() time.Duration { return l.Leadership.Margin() },
+		Raise: l.raise, OnOutcome: l.countOrder, Venue: v, Params: &l.boot.Params, Tick: &p.Config.Tick, Clock: &l.Clock, Log: p.Log,
+	})
+	ctx, cancel := p.Clock.WithTimeout(ctx, p.Config.Tick.Deadline)
 	defer cancel()
 	if err := l.writeBoot(ctx, first); err != nil {
 		return nil, err
 	}
-	l.last.record.Quarantine = l.state.Quarantine // do not log a recovered quarantine as new
-	l.startup = newStartupReconciliation(recovered, p.Boot.Torn > 0, l.Venue, p.Clock.Wall(), l.fallbackLife())
+	l.Executor.Reconcile(recovered, p.Boot.Torn > 0)
 	if err := p.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{HaltEngineState, err}
 	}
 	for range 2 { // the first response may reveal a fallback exit to query
-		if err := l.pollVenue(ctx); err != nil {
+		if err := asHalt(l.Executor.Poll(ctx)); err != nil {
 			return nil, err
 		}
 	}
@@ -188,8 +192,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 // writeBoot commits the boot record of this process's start.
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, Params(l.Config), "sha256:"+l.Config.Digest
-	l.boot.Baseline = l.Venue.Account(ctx)
-	l.boot.Baseline.Err = l.redacted(l.boot.Baseline.Err)
+	l.boot.Baseline = l.Executor.Venue.Account(ctx)
 	if first && l.boot.Baseline.Err != "" {
 		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's balances: %s", l.boot.Baseline.Err)}
 	}
@@ -221,12 +224,4 @@ func marketName(name string) string {
 		return "the paper venue"
 	}
 	return name
-}
-
-// redacted returns s without credentials.
-func (l *Loop) redacted(s string) string {
-	if l.Redact == nil || s == "" {
-		return s
-	}
-	return l.Redact(s)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/execution"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
@@ -84,7 +85,7 @@ func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
 	r.must(r.begin())
 	r.must(r.ticks(2))
 	r.venue = func(v venue.Venue) venue.Venue { return v }
-	r.loop.Venue = dies{r.loop.Venue}
+	r.loop.Executor.Venue = dies{r.loop.Executor.Venue}
 	func() {
 		defer func() { recover() }() // the crash itself
 		r.now += time.Second
@@ -95,7 +96,7 @@ func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
 	r.must(r.begin())
 	// The order may still arrive. "Not found" counts only after the venue would drop it.
 	for n := 0; r.loop.state.Open != nil; n++ {
-		if late := r.clock().Wall().UnixMilli() > r.loop.state.Open.Expires+maxVenueSkew.Milliseconds(); late || n > 9 {
+		if late := r.clock().Wall().UnixMilli() > r.loop.state.Open.Expires+execution.MaxVenueSkew.Milliseconds(); late || n > 9 {
 			t.Fatalf("expected the intent settled when it had expired, found %+v", r.loop.state)
 		}
 		r.must(r.ticks(1))
@@ -229,7 +230,7 @@ func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
 	if r.loop.state.Position.Qty != 0 || r.loop.state.Released != "q9" {
 		t.Fatalf("%+v", r.loop.state)
 	}
-	if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
+	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
 		t.Fatalf("%+v", rep)
 	}
 }
@@ -239,7 +240,7 @@ func TestAReportSaysWhyASourceDoesNotCountWhileTheOthersSuffice(t *testing.T) {
 	l.quotes = func(q []guard.Quote) { q[2].Price, q[2].Err = 0, "connect: connection refused" }
 	l.step()
 	const want = "s0, s1; not s2 (connect: connection refused)"
-	if rep := l.loop.Report(v1alpha1.PhaseRunning); !rep.OracleFresh || rep.FreshSources != want {
+	if rep := l.reporter.Report(l.loop.Status(), v1alpha1.PhaseRunning); !rep.OracleFresh || rep.FreshSources != want {
 		t.Errorf("expected fresh prices and %q, found %t and %q", want, rep.OracleFresh, rep.FreshSources)
 	}
 }
@@ -250,11 +251,11 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: v1alpha1.Commands{ReduceOnly: true}}
 	r.leadership = f
 	r.must(r.begin())
-	if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly || rep.Decision != "" {
+	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.ReduceOnly || rep.Decision != "" {
 		t.Errorf("before the first tick: expected a daemon that rests and has decided nothing, found %+v", rep)
 	}
 	r.must(r.ticks(10))
-	rep := r.loop.Report(v1alpha1.PhaseRunning)
+	rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
 	if rep.Position.Quantity != "0" || rep.OpenIntent || !strings.Contains(rep.Decision, "the operator ordered to buy nothing") ||
 		rep.FreshSources != "s0, s1, s2" || rep.Anomaly != nil {
 		t.Errorf("expected no position, and a decision that says why, found %+v", rep)
@@ -262,7 +263,7 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	f.commands.ReduceOnly = false
 	for range 10 {
 		r.must(r.ticks(1))
-		if rep := r.loop.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly && rep.Position.Quantity != "0" {
+		if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.ReduceOnly && rep.Position.Quantity != "0" {
 			return
 		}
 	}
@@ -304,7 +305,7 @@ func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {
 	if !r.loop.commandsWait() {
 		t.Error("the halt waits for the beat")
 	}
-	r.loop.Venue = deaf{r.loop.Venue, t}
+	r.loop.Executor.Venue = deaf{r.loop.Executor.Venue, t}
 	r.loop.Gather = func(context.Context, uint64, int64) []guard.Quote { t.Error("the sources were asked"); return nil }
 	var halt *HaltError
 	if err := r.ticks(1); !errors.As(err, &halt) || halt.Reason != HaltOrdered ||
@@ -317,7 +318,7 @@ func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {
 	if len(recs) != before+1 || recs[before].Kind != ledger.KindCommand || c.Halt != f.commands.Halt {
 		t.Fatalf("expected one record more, of the command, found %d more, the last %+v", len(recs)-before, c)
 	}
-	if rep := r.loop.Report(v1alpha1.PhaseHalted); rep.Position.Quantity == "0" || rep.Ledger.Size != int64(len(recs)) {
+	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity == "0" || rep.Ledger.Size != int64(len(recs)) {
 		t.Errorf("expected position and head as they are, found %+v %+v", rep.Position, rep.Ledger)
 	}
 	r.crash()
@@ -354,7 +355,7 @@ func TestAClockStepAndAnOverrunAreAnomaliesOfTheNextTick(t *testing.T) {
 	r.must(r.ticks(2))
 	r.loop.Clock.Wall = func() time.Time { return time.UnixMilli(1_700_000_000_000).Add(r.now + time.Minute) }
 	r.must(r.ticks(1))
-	if a := r.loop.last.record.Anomalies; len(a) != 1 || a[0].Code != core.ClockStep {
+	if a := r.record().Anomalies; len(a) != 1 || a[0].Code != core.ClockStep {
 		t.Fatalf("%+v", a)
 	}
 	gather := r.loop.Gather
@@ -365,7 +366,7 @@ func TestAClockStepAndAnOverrunAreAnomaliesOfTheNextTick(t *testing.T) {
 	r.must(r.ticks(1))
 	r.loop.Gather = gather
 	r.must(r.ticks(1))
-	if a := r.loop.last.record.Anomalies; len(a) != 1 || a[0].Code != core.TickOverrun {
+	if a := r.record().Anomalies; len(a) != 1 || a[0].Code != core.TickOverrun {
 		t.Fatalf("%+v", a)
 	}
 }
@@ -375,7 +376,7 @@ func TestALedgerThatFailsEndsTheTickingBeforeAnythingLeaves(t *testing.T) {
 	r.must(r.begin())
 	r.must(r.ticks(2))
 	r.must(r.ledger.Close())
-	r.loop.Venue = dies{r.loop.Venue} // an order would panic
+	r.loop.Executor.Venue = dies{r.loop.Executor.Venue} // an order would panic
 	err := r.ticks(1)
 	var halt *HaltError
 	if !errors.As(err, &halt) {

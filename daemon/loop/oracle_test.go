@@ -192,7 +192,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				if ordered := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced; ordered != held || held && tick.Exit != c.exit {
 					t.Fatalf("held %t: expected a forced exit (%s) if anything is held, found %+v, exit %q", held, c.exit, tick.Act, tick.Exit)
 				}
-				for i, s := range r.loop.last.sources {
+				for i, s := range r.sourceStatus() {
 					if s.OK != (c.why[i] == "") || !strings.HasPrefix(s.Why, c.why[i]) {
 						t.Errorf("held %t: source %s: expected %q, found %+v", held, s.Name, c.why[i], s)
 					}
@@ -241,7 +241,7 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 			if !tick.Healthy || tick.Quarantine.Active || tick.Facts.Fresh.Quorum != 2 || tick.Facts.Price != fixed.MustParse("100") {
 				t.Fatalf("expected a quorum of the other two, found %+v, facts %+v", tick, tick.Facts)
 			}
-			if s := r.loop.last.sources[1]; s.OK != (c.why == "") || !strings.HasPrefix(s.Why, c.why) {
+			if s := r.sourceStatus()[1]; s.OK != (c.why == "") || !strings.HasPrefix(s.Why, c.why) {
 				t.Fatalf("expected %q, found %+v", c.why, s)
 			}
 		})
@@ -254,6 +254,10 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 	r, state := oracleRig(t, "min_quorum = 2\n")
 	defer r.crash()
 	state[0].oldMS, state[0].aheadMS, state[2].status = 700, 9000, 404
+	type solution struct {
+		RoundTripBps, BreakEven, Target, Size, Why string
+		TargetPasses                               bool
+	}
 	status := func() (s struct {
 		Sources []struct {
 			Name, Price, Why        string
@@ -264,7 +268,7 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 		Solver solution
 	}) {
 		t.Helper()
-		answer, err := http.Get("http://" + r.loop.Server.Addr().String() + "/statusz")
+		answer, err := http.Get("http://" + r.reporter.Addr + "/statusz")
 		r.must(err)
 		defer answer.Body.Close()
 		r.must(json.NewDecoder(answer.Body).Decode(&s))

@@ -108,7 +108,7 @@ func TestAPersonsHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	if want := []core.Command{{Halt: "the exchange is down for maintenance", Local: true}}; !slices.Equal(r.orders(), want) {
 		t.Errorf("expected %+v, found %+v", want, r.orders())
 	}
-	if rep := r.loop.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Ledger.Size != int64(before+3) {
+	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Ledger.Size != int64(before+3) {
 		t.Errorf("%+v %+v", rep.Position, rep.Ledger)
 	}
 	r.replayed()
@@ -120,7 +120,7 @@ func TestAPersonsHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	for range 2 {
 		size := len(r.bytes())
 		haltOrderedBy(t, r.begin(), "which taud release ends")
-		if rep := r.loop.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 || rep.Ledger.Size != int64(before+3) ||
+		if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 || rep.Ledger.Size != int64(before+3) ||
 			rep.ConfigDigest == "" {
 			t.Errorf("expected what is known, found %+v", rep)
 		}
@@ -322,7 +322,7 @@ func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	r.must(r.begin())
 	r.must(r.ticks(3))
 	if r.loop.state.Open == nil {
-		t.Fatalf("expected an open order, found %+v", r.loop.last.record)
+		t.Fatalf("expected an open order, found %+v", r.record())
 	}
 	r.order(data, command.Request{Halt: "stop"})
 	haltOrderedBy(t, r.ticks(1), "stop")
@@ -365,7 +365,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 		t.Helper()
 		for range 10 {
 			if r.must(r.ticks(1)); r.loop.state.Position.Qty != 0 {
-				t.Fatalf("%s: expected nothing held, found %s: %s", when, r.loop.state.Position.Qty, r.loop.last.record.Why())
+				t.Fatalf("%s: expected nothing held, found %s: %s", when, r.loop.state.Position.Qty, r.record().Why())
 			}
 		}
 	}
@@ -380,7 +380,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	}
 	for tries := 0; r.loop.state.Position.Qty == 0; tries++ {
 		if r.must(r.ticks(1)); tries > 20 {
-			t.Fatalf("expected a buy within 20 ticks after the release: %s", r.loop.last.record.Why())
+			t.Fatalf("expected a buy within 20 ticks after the release: %s", r.record().Why())
 		}
 	}
 	r.replayed()

@@ -51,7 +51,7 @@ func TestNoSpecIsAskedWhileOneIsNotReady(t *testing.T) {
 	}
 	r.loop.Config.Tick.Deadline = time.Second
 	r.must(r.ticks(1))
-	if tick := r.loop.last.record; !strings.Contains(tick.NoVerdict, "still starting") || r.loop.state.Position.Qty != 0 {
+	if tick := r.record(); !strings.Contains(tick.NoVerdict, "still starting") || r.loop.state.Position.Qty != 0 {
 		t.Errorf("want a sell without a verdict, got %s", tick.Why())
 	}
 	after := doubles(t, mark)

@@ -113,7 +113,7 @@ func TestOldSegmentsArePrunedBesideTheTicksAndTheLedgerGoesOn(t *testing.T) {
 	if found.Pruned != r.verified().Pruned || found.Records+found.Pruned+found.Passed != head || len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
 	}
-	if a := r.loop.last.record.Anomalies; len(a) > 0 {
+	if a := r.record().Anomalies; len(a) > 0 {
 		t.Errorf("expected no anomaly of it, found %+v", a)
 	}
 	// Records that were kept for an earlier start may go now. Nothing old is left after that.

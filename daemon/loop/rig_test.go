@@ -2,8 +2,10 @@ package loop
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -23,7 +26,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
-	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
@@ -84,11 +86,11 @@ type rig struct {
 	// recovered is the state that engines must start from.
 	recovered *core.State
 	inbox     *command.Inbox
-	redact    func(string) string
 	// strategy and pushes are a strategy of the user's own. It trades with the long-hold kernel.
 	strategy Strategy
 	pushes   *strategy.Inbox
 	loop     *Loop
+	reporter Reporting
 	ledger   *ledger.Ledger
 }
 
@@ -132,24 +134,16 @@ func (r *rig) begin() error {
 		r.t.Fatal(err)
 	}
 	r.t.Cleanup(func() { r.must(nine.Close()) })
-	server, err := report.Listen(report.Options{Listen: "127.0.0.1:0", Interval: time.Second})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(context.Background())
-	r.t.Cleanup(stop)
-	if !r.live {
-		go server.Serve(ctx) // only its port is wanted
-	}
 	leadership := r.leadership
 	if leadership == nil {
 		leadership = lease.NewUnfenced(int64(found.HighestEpoch) + 1)
 	}
+	r.reporter = NewReporting(r.t, leadership, led, &recovered.State, !r.live)
 	var broken Ledger = led
 	if r.breaks != nil {
 		r.breaks.Ledger, broken = led, r.breaks
 	}
-	past, err := ReadBars(r.dir, led.Head().Size, &cfg.Strategy)
+	past, err := replay.ReadBars(r.dir, led.Head().Size, &cfg.Strategy)
 	if err != nil {
 		r.t.Fatal(err)
 	}
@@ -158,8 +152,8 @@ func (r *rig) begin() error {
 		boot.Torn = found.TornTail.Bytes
 	}
 	r.loop, err = New(context.Background(), Parts{
-		Config: cfg, Specs: nine, Gather: r.gather, Ledger: broken, Local: r.inbox, Redact: r.redact, Strategy: r.strategy, Bars: past,
-		Inbox: r.pushes, Leadership: leadership, Server: server,
+		Config: cfg, Specs: nine, Gather: r.gather, Ledger: broken, Local: r.inbox, Strategy: r.strategy, Bars: past,
+		Inbox: r.pushes, Leadership: leadership, OnTick: r.reporter.Tick, OnIdle: r.reporter.Publish, Metrics: r.reporter.Metrics,
 		WatchDisk: true, Log: logr.Discard(), Clock: r.clock(),
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
 			cash := s.Cash
@@ -371,4 +365,49 @@ func stride() int {
 		return 3
 	}
 	return 1
+}
+
+// Reporting is what these tests use of packages report and agent. Both import this package, so
+// only the external test in reporting_test.go can provide it.
+type Reporting struct {
+	Tick    func(*TickEvent)
+	Publish func(Status)
+	Report  func(Status, v1alpha1.Phase) v1alpha1.Report
+	Attest  func(*ledger.Ledger, *v1alpha1.Report, int64) error
+	Metrics Metrics
+	Addr    string // of the HTTP server
+}
+
+// NewReporting is set by reporting_test.go. The server responds only if serve is true.
+var NewReporting func(t testing.TB, l lease.Leadership, led *ledger.Ledger, recovered *core.State, serve bool) Reporting
+
+// record returns the record of this loop's last tick, with the state after its order.
+func (r *rig) record() *core.Tick {
+	e := &r.loop.last
+	if e.Obs == nil {
+		return &core.Tick{}
+	}
+	return new(core.NewTick(e.Obs, &e.Verdicts, e.State, e.Decision))
+}
+
+type sourceStatus struct {
+	Name, Why string
+	OK        bool
+}
+
+// sourceStatus returns the sources as /statusz shows them.
+func (r *rig) sourceStatus() []sourceStatus {
+	r.t.Helper()
+	response, err := http.Get("http://" + r.reporter.Addr + "/statusz")
+	r.must(err)
+	defer response.Body.Close()
+	var status struct{ Sources []sourceStatus }
+	r.must(json.NewDecoder(response.Body).Decode(&status))
+	return status.Sources
+}
+
+// ledgerFailed reports whether err is a failed ledger write.
+func ledgerFailed(err error) bool {
+	halt, ok := errors.AsType[*HaltError](err)
+	return ok && (halt.Reason == HaltCommitFailed || halt.Reason == HaltLedgerPoisoned)
 }

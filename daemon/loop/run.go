@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
 const (
@@ -19,6 +18,10 @@ const (
 	// maxEngineWait is how long ticks may be skipped while the engine restarts. The liveness probe
 	// fails after a minute without a tick.
 	maxEngineWait = 30 * time.Second
+	// pollPause is the initial delay for polling the venue between ticks. It grows by a factor of
+	// 1.5 up to maxPollPause, to respect the exchanges' rate limits.
+	pollPause    = time.Second
+	maxPollPause = 30 * time.Second
 )
 
 // Run ticks until ctx is done, then shuts down gracefully. The position is kept, unless the
@@ -40,8 +43,8 @@ func (l *Loop) Run(ctx context.Context) error {
 		if err := l.once(ctx); err != nil {
 			return err
 		}
-		pause := askPause
-		ask, atRisk := time.After(pause), l.leaseAtRisk()
+		pause := pollPause
+		poll, atRisk := time.After(pause), l.leaseAtRisk()
 		for waiting := true; waiting; {
 			select {
 			case <-ctx.Done():
@@ -49,53 +52,60 @@ func (l *Loop) Run(ctx context.Context) error {
 			case <-beat.C:
 				waiting = l.waitsForEngine()
 			case <-alive.C:
-				l.publish()
+				l.heartbeat()
 				waiting = !l.commandsWait()
 			case <-l.Leadership.Changed():
-				l.publish() // the operator may be waiting for confirmation of reduce-only mode
+				l.heartbeat() // the operator may be waiting for confirmation of reduce-only mode
 				waiting = l.Leadership.Err() == nil && !l.commandsWait()
 			case <-atRisk:
-				waiting = !l.holds() || l.leaseState() == core.LeaseHeld
+				waiting = !l.Executor.Exposed() || l.leaseState() == core.LeaseHeld
 				atRisk = l.leaseAtRisk()
-			case <-ask:
-				exitWaits, err := l.askBetweenTicks(ctx)
+			case <-poll:
+				exitWaits, err := l.pollBetweenTicks(ctx)
 				if err != nil {
 					return err
 				}
 				waiting = !exitWaits
-				pause = min(pause+pause/2, maxAskPause)
-				ask = time.After(pause)
+				pause = min(pause+pause/2, maxPollPause)
+				poll = time.After(pause)
 			}
 		}
 	}
 }
 
+// pollBetweenTicks polls unresolved orders. It reports whether all are now resolved and an exit was
+// waiting for that, in which case the next tick must start immediately.
+func (l *Loop) pollBetweenTicks(ctx context.Context) (exitWaits bool, err error) {
+	if l.Executor.Resolved() || l.Leadership.Err() != nil {
+		return false, nil
+	}
+	ctx, cancel := l.Clock.WithTimeout(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
+	defer cancel()
+	l.ended = l.exitIfLedgerFailed(asHalt(l.Executor.Poll(ctx))) //nolint:contextcheck // an order has a deadline of its own
+	exitWaits = l.Executor.Resolved() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.last.Decision.Denied != "")
+	return exitWaits, l.ended
+}
+
 // waitsForEngine reports whether to skip a tick that would only fail because an engine process is
 // restarting. A tick is never skipped while a position is open or an order is unresolved.
 func (l *Loop) waitsForEngine() bool {
-	return !l.holds() && l.startup.String() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
+	return !l.Executor.Exposed() && l.Executor.Reconciling() == "" && l.Specs.Restarting() && l.Clock.Boot()-l.lastBoot < maxEngineWait
 }
 
 // leaseAtRisk returns a channel that fires when the Lease will be about to expire, assuming no
 // renewal. The position must be sold then, because the next scheduled tick may be too late. The
 // channel is nil if there is no position or open order, or if ExitOnLeaseRisk is off.
 func (l *Loop) leaseAtRisk() <-chan time.Time {
-	if !l.boot.Params.ExitOnLeaseRisk || !l.holds() {
+	if !l.boot.Params.ExitOnLeaseRisk || !l.Executor.Exposed() {
 		return nil
 	}
 	return time.After(max(l.Leadership.Margin()-l.thinMargin(), sellPause))
 }
 
-// holds reports whether a position is held, or an order is open.
-func (l *Loop) holds() bool { return l.state.Position.Qty > 0 || l.state.Open != nil }
-
 // leaseLost stops the loop after the Lease is lost, without contacting the venue. The shutdown
 // record proves that no fallback exit was submitted, so the next run need not query one.
 func (l *Loop) leaseLost(lost error) error {
-	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
-		Reason: "the Lease was lost", Position: l.state.Position.Qty, Reconciling: l.startup.String(),
-	})
-	if err != nil {
+	if err := l.commitShutdown("the Lease was lost"); err != nil {
 		return err
 	}
 	return lost
@@ -112,7 +122,7 @@ func (l *Loop) stop(ctx context.Context) error {
 // sellIfDeleted sells the position if the resource is being deleted and has onStop: Flatten. It
 // retries until the Lease expires, since a deleted Lease cannot be renewed.
 func (l *Loop) sellIfDeleted(ctx context.Context) error {
-	if !l.Leadership.Commands().FlattenIfDeleted || !l.holds() {
+	if !l.Leadership.Commands().FlattenIfDeleted || !l.Executor.Exposed() {
 		return nil
 	}
 	watching, cancel := context.WithTimeout(ctx, deletionTime)
@@ -125,7 +135,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 		if err := l.once(ctx); err != nil {
 			return err
 		}
-		if !l.holds() {
+		if !l.Executor.Exposed() {
 			return nil
 		}
 		time.Sleep(sellPause)
@@ -161,17 +171,15 @@ func (l *Loop) once(ctx context.Context) error {
 // shutdown stops the loop gracefully. It polls open orders one last time, and writes a snapshot and
 // the shutdown record. The caller releases the Lease.
 func (l *Loop) shutdown(ctx context.Context, reason string) error {
-	ctx, cancel := l.Clock.within(ctx, l.Config.Tick.Deadline)
+	ctx, cancel := l.Clock.WithTimeout(ctx, l.Config.Tick.Deadline)
 	defer cancel()
-	if err := l.pollVenue(ctx); err != nil {
+	if err := asHalt(l.Executor.Poll(ctx)); err != nil {
 		return err
 	}
 	if err := l.commitSnapshot(); err != nil {
 		return err
 	}
-	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
-		Reason: reason, Position: l.state.Position.Qty, Reconciling: l.startup.String(),
-	})
+	err := l.commitShutdown(reason)
 	l.Log.Info("shut down in order", "tick", l.state.Tick, "position", l.state.Position.Qty.String())
 	return err
 }

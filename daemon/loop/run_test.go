@@ -73,7 +73,7 @@ func TestAnExitThatIsDueAfterACrashDoesNotWaitForTheNextTick(t *testing.T) {
 		left := r.market.ours()
 		r.must(stop())
 		if left != 0 {
-			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.loop.last.record.Denied)
+			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.record().Denied)
 		}
 		for _, code := range r.anomalies(from) {
 			if code != core.OracleStale {
@@ -155,7 +155,7 @@ func TestADaemonThatIsToldToEndSellsOnlyIfItsResourceIsDeleted(t *testing.T) {
 				synctest.Wait()
 				begun := time.Now()
 				e.until = begun.Add(30 * time.Second)
-				r.loop.Venue = &away{r.loop.Venue, begun.Add(c.away)}
+				r.loop.Executor.Venue = &away{r.loop.Executor.Venue, begun.Add(c.away)}
 				r.must(stop())
 				if sold := r.market.ours() == 0; sold != c.sold || time.Since(begun) > c.most {
 					t.Errorf("expected sold %t within %v, found %t after %v", c.sold, c.most, sold, time.Since(begun))
@@ -183,7 +183,7 @@ func TestALostLeaseEndsTheTickingWithAShutdownRecord(t *testing.T) {
 		r.crash()
 		r.leadership = nil
 		r.must(r.begin())
-		if open := r.loop.startup.String(); open != "" {
+		if open := r.loop.Executor.Reconciling(); open != "" {
 			t.Errorf("expected nothing to ask, found %s", open)
 		}
 	})
@@ -206,11 +206,11 @@ func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
 			hourly(t, e, func(r *rig) {
 				r.loop.boot.Params.ExitOnLeaseRisk = c.exit
 				e.until = time.Now().Add(30 * time.Second)
-				r.loop.Venue = &away{r.loop.Venue, time.Now().Add(c.away)}
+				r.loop.Executor.Venue = &away{r.loop.Executor.Venue, time.Now().Add(c.away)}
 				stop := r.run()
 				time.Sleep(29 * time.Second)
 				r.must(stop())
-				if left := e.until.Sub(time.UnixMilli(r.loop.last.record.Obs.MS)); c.sold && left > r.loop.thinMargin() {
+				if left := e.until.Sub(time.UnixMilli(r.record().Obs.MS)); c.sold && left > r.loop.thinMargin() {
 					t.Errorf("expected no sale before the margin is thin, found one with %v left", left)
 				}
 				if sold := r.market.ours() == 0; sold != c.sold {

@@ -1,28 +1,17 @@
-// Package report serves the daemon's state: /livez, /readyz, /statusz and /metrics over HTTP. If
-// the daemon must not tick, Halt keeps these endpoints up. The daemon's report to the operator goes
-// through package lease, in the same write that renews the Lease.
+// Package report publishes the daemon's state. A [Server] serves /livez, /readyz, /statusz and
+// /metrics over HTTP. A [Reporter] subscribes to the loop and feeds the server, the log and the
+// operator. The report to the operator goes through package lease, in the same write that renews
+// the Lease.
 //
 // # Usage
 //
 //	srv, err := report.Listen(report.Options{Listen: address, Interval: interval, Log: log})
-//	go srv.Serve(ctx)                       // before recovery: /livez must respond during it
-//	srv.Waiting("recovering the ledger")    // shown by /readyz until the first Set
+//	go srv.Serve(ctx)                     // before recovery: /livez must respond during it
+//	srv.Waiting("recovering the ledger")  // shown by /readyz until the first tick
+//	srv.SetFence(leadership)
 //
-//	api, podUID, err := lease.FromEnv(os.Getenv)
-//	leader, err := lease.Acquire(ctx, options)  // or lease.NewUnfenced without an api
-//	srv.SetFence(leader)
-//
-//	for tick := range ticks {
-//		if leader.Err() != nil { return }   // lost: close the ledger and start over
-//		// ... decide; act only while leader.Margin() covers the action's own deadline; commit ...
-//		srv.Metrics().Tick(took, healthy)
-//		srv.Set(report.Snapshot{Report: r, Equity: equity, Sources: sources, Detail: facts})
-//		leader.Publish(r)                   // without it the Lease is not renewed
-//	}
-//	err = leader.Release(ctx, last)         // last.Phase is v1alpha1.PhaseStopped
-//
-// If the daemon must not tick, it calls Halt instead of the loop. That happens if the ledger is
-// corrupt, a commit failed, or an engine can't start.
+//	r := report.NewReporter(srv, leadership, ledger, &recovered.State, log)
+//	parts.OnTick, parts.OnIdle, parts.Metrics = r.Tick, r.Publish, srv.Metrics()
 //
 // # Guarantees
 //

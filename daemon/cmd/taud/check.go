@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 func checkCommand() *cobra.Command {
@@ -171,7 +172,7 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	if rise, err := solver.RoundTrip(loop.Params(c).Costs); err == nil && c.Strategy.Kind() == "" && 100*c.Signal.TargetBps < rise {
 		all = append(all, fmt.Sprintf("signal.target_bps: a target of %d bps lies below what a round trip costs, %s bps: the profit guard does "+
-			"not pass there", c.Signal.TargetBps, loop.Hundredths(rise)))
+			"not pass there", c.Signal.TargetBps, report.Hundredths(rise)))
 	}
 	return all
 }
@@ -183,7 +184,7 @@ func roundTrip(c *config.Config) string {
 	if err != nil {
 		return "has no known cost: " + err.Error()
 	}
-	text := fmt.Sprintf("costs %s bps of the price: fees %d and %d, slippage up to %d at either end", loop.Hundredths(rise), costs.FeeBpsBuy,
+	text := fmt.Sprintf("costs %s bps of the price: fees %d and %d, slippage up to %d at either end", report.Hundredths(rise), costs.FeeBpsBuy,
 		costs.FeeBpsSell, costs.SlippageBps)
 	if costs.Gas > 0 {
 		text += fmt.Sprintf("; and gas of %s an order", costs.Gas)

@@ -45,15 +45,22 @@ func (n *Notifier) post(event, format string, args ...any) {
 }
 
 // Resume sets the recovered state, with which the first tick is compared.
-func (n *Notifier) Resume(s *core.State) { n.last = *s }
+func (n *Notifier) Resume(s *core.State) {
+	if n != nil {
+		n.last = *s
+	}
+}
 
-// Tick sends notifications for what changed since the last tick. It serves as loop.Parts.OnTick.
-func (n *Notifier) Tick(_ *core.Observation, _ *core.Decision, now *core.State) {
+// Tick sends notifications for what changed since the last tick.
+func (n *Notifier) Tick(e *loop.TickEvent) {
+	if n == nil {
+		return
+	}
 	if !n.ticked {
 		n.ticked = true
 		_ = os.Remove(n.haltFile) // it usually does not exist
 	}
-	before := n.last
+	before, now := n.last, e.State
 	n.last = *now
 	switch held, had := now.Position.Qty, before.Position.Qty; {
 	case had == 0 && held > 0:

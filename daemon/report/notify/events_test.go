@@ -16,7 +16,7 @@ func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	var s core.State
 	expect := func(what string, want ...string) {
 		t.Helper()
-		n.Tick(nil, nil, &s)
+		n.Tick(&loop.TickEvent{Status: loop.Status{State: &s}})
 		if !slices.Equal(told, want) {
 			t.Errorf("%s: expected %q, found %q", what, want, told)
 		}

@@ -24,6 +24,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/specs"
@@ -148,9 +149,9 @@ func (d *desk) depth(tick uint64) fixed.Value {
 	return val("5")
 }
 
-func (d *desk) told(obs *core.Observation, decision *core.Decision, s *core.State) {
-	d.state = *s
-	for _, a := range decision.Anomalies {
+func (d *desk) told(e *loop.TickEvent) {
+	d.state = *e.State
+	for _, a := range e.Decision.Anomalies {
 		d.reasons[a.Code] = true
 	}
 }
@@ -264,9 +265,10 @@ func (d *desk) reconcile() {
 // secretsStayed looks for the credentials in all that was written and logged.
 func (d *desk) secretsStayed() {
 	d.t.Helper()
-	report, err := json.Marshal(d.loop.Report(v1alpha1.PhaseRunning))
+	reporter := report.NewReporter(nil, &d.acks, d.ledger, &d.state, d.loop.Log)
+	reported, err := json.Marshal(reporter.Report(d.loop.Status(), v1alpha1.PhaseRunning))
 	d.must(err)
-	written := map[string]string{"the log": d.log.String(), "the report": string(report)}
+	written := map[string]string{"the log": d.log.String(), "the report": string(reported)}
 	files, err := filepath.Glob(filepath.Join(d.dir, "*"))
 	d.must(err)
 	for _, file := range files {

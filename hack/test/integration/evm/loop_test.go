@@ -114,7 +114,7 @@ func (a *agent) boot() {
 			v, err := uniswapv2.New(s)
 			return a.wrap(v), err
 		},
-		OnTick: func(o *core.Observation, d *core.Decision, s *core.State) { a.seen, a.tick, a.state = *o, *d, *s },
+		OnTick: func(e *loop.TickEvent) { a.seen, a.tick, a.state = *e.Obs, *e.Decision, *e.State },
 		Boot:   core.Boot{Version: "test", Name: "test", BootID: fmt.Sprint("boot", found.HighestEpoch+1), Mode: "live", Specs: set},
 	}, recovered)
 	a.must(err)

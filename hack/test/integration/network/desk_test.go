@@ -264,7 +264,7 @@ func (d *desk) boot() {
 			v, err := kraken.New(*d.config.Venue.Live.(*config.KrakenVenue), time.Now)
 			return hooked{v, d}, err
 		},
-		OnTick: func(_ *core.Observation, _ *core.Decision, s *core.State) { d.state = *s },
+		OnTick: func(e *loop.TickEvent) { d.state = *e.State },
 		Boot: core.Boot{Version: "test", Name: "test", BootID: fmt.Sprint("boot", found.HighestEpoch+1), Mode: "live",
 			Market: d.config.Venue.Market(), Specs: set},
 	}, recovered)

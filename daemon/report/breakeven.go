@@ -1,4 +1,4 @@
-package loop
+package report
 
 import (
 	"encoding/json"
@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 // breakEvenView is the break-even analysis at a tick's price. It is informational only, and is
@@ -20,8 +21,8 @@ type breakEvenView struct {
 	quote    fixed.Value
 }
 
-func newBreakEvenView(p *core.Params, s *core.State, o *core.Observation, f *core.Facts) *breakEvenView {
-	return &breakEvenView{params: p, position: s.Position, price: f.Price, quote: o.Account.Quote}
+func newBreakEvenView(e *loop.TickEvent) *breakEvenView {
+	return &breakEvenView{params: &e.Boot.Params, position: e.State.Position, price: e.Decision.Facts.Price, quote: e.Obs.Account.Quote}
 }
 
 // solution is the JSON form of a breakEvenView, with amounts as decimal strings.

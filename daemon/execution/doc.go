@@ -1,0 +1,17 @@
+// Package execution submits, polls, cancels and reconciles an agent's orders, and submits the
+// fallback exit. It decides nothing: it carries out the open intent in core's state and records
+// what the venue reports. It knows nothing of ticks, so its methods may be called between them.
+//
+// # Guarantees
+//
+// An order is submitted once, and never after the Lease has expired. If its status is unknown, the
+// venue is polled until it is known: see orders.go. The only order without its own intent record is
+// the fallback exit, which an earlier record authorized: see fallback.go.
+//
+// # Limitations
+//
+// The caller must commit an intent before it calls Submit. A request that is in flight when the
+// process dies cannot be recalled. Its intent stays open in the ledger and blocks new risk until
+// the venue reports its status. The venue's final report is trusted. See docs/venues.md for what
+// each venue guarantees.
+package execution

@@ -1,0 +1,120 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// Clock is an Executor's source of time.
+type Clock interface {
+	// Now returns the wall clock's time.
+	Now() time.Time
+	// Uptime returns a monotonic time that includes suspends.
+	Uptime() time.Duration
+	// WithTimeout is context.WithTimeout on this clock.
+	WithTimeout(context.Context, time.Duration) (context.Context, context.CancelFunc)
+}
+
+// Deps is everything that an Executor may use. All fields are required.
+type Deps struct {
+	// State is the agent's state. The Executor changes it only by applying outcomes.
+	State *core.State
+	// Commit makes an outcome record durable, and returns its sequence number. Its errors are passed
+	// on unchanged.
+	Commit func(*core.Outcome) (seq uint64, err error)
+	// Margin returns the time until the Lease expires.
+	Margin func() time.Duration
+
+	// Raise queues an anomaly for the next tick.
+	Raise func(code core.Code, detail string)
+	// OnOutcome is called for each recorded outcome, and for the fallback exit.
+	OnOutcome func(core.Side, core.Result)
+
+	Venue  venue.Venue
+	Params *core.Params
+	Tick   *config.Tick
+	Clock  Clock
+	Log    logr.Logger
+}
+
+// Executor manages an agent's orders at one venue. It is not safe for concurrent use.
+type Executor struct {
+	Deps
+	startup  startupReconciliation
+	outcomes map[string]bool // IDs of open intents that have an outcome record
+}
+
+// New returns an Executor. Call Reconcile before any other method that contacts the venue.
+func New(d Deps) *Executor { return &Executor{Deps: d, outcomes: map[string]bool{}} }
+
+// InconsistentError means that the venue's report contradicts the order in the ledger. The report
+// is not recorded.
+type InconsistentError struct{ error }
+
+// Unwrap returns the cause.
+func (e *InconsistentError) Unwrap() error { return e.error }
+
+// Exposed reports whether a position is held or an order is open.
+func (e *Executor) Exposed() bool { return e.State.Position.Qty > 0 || e.State.Open != nil }
+
+// Resolved reports whether every order has a final status.
+func (e *Executor) Resolved() bool { return e.State.Open == nil && e.Reconciling() == "" }
+
+// Submit submits the open intent, which must be durable, and records its outcome. observed is the
+// Clock's Uptime when the prices behind the intent were requested. The order gets its own deadline,
+// so that a slow source cannot take time from an exit.
+func (e *Executor) Submit(observed time.Duration) error {
+	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
+	defer cancel()
+	open := e.State.Open
+	e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
+		"forced", open.Forced, "why", open.Reason, "id", open.ID)
+	if why := e.tooLate(open.Side, observed); why != "" {
+		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why}, submitted)
+	}
+	return e.recordStatus(open, e.Venue.Do(ctx, venue.OrderOf(open)), submitted)
+}
+
+// tooLate returns why a recorded order must no longer be submitted, or "". A late tick drops its
+// buy, because the price is stale. Sells are always submitted while the Lease is held.
+func (e *Executor) tooLate(side core.Side, observed time.Duration) string {
+	if e.Margin() <= 0 {
+		return "the Lease ran out before it left"
+	}
+	if took := e.Clock.Uptime() - observed; side == core.Buy && took > e.Tick.Deadline {
+		return fmt.Sprintf("the tick took %v, at most %v expected", took.Round(time.Millisecond), e.Tick.Deadline)
+	}
+	return ""
+}
+
+// Cancel cancels the open intent and records its status. It does nothing without the Lease.
+func (e *Executor) Cancel() error {
+	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
+	defer cancel()
+	if e.Margin() <= 0 {
+		return nil
+	}
+	open := e.State.Open
+	return e.recordStatus(open, e.Venue.Cancel(ctx, venue.OrderOf(open)), queried)
+}
+
+// orderTime returns the timeout for an order request that starts now.
+func (e *Executor) orderTime() time.Duration { return min(e.Tick.Deadline, max(e.Margin(), 0)) }
+
+// OrderLife returns the time to live of a tick's order.
+func (e *Executor) OrderLife() time.Duration {
+	return min(max(e.Tick.Interval, e.Tick.Deadline), 2*e.Tick.Deadline)
+}
+
+// Expires returns the expiry, in Unix milliseconds, of an order with the given time to live. It is
+// capped at the Lease's expiry.
+func (e *Executor) Expires(life time.Duration) int64 {
+	return e.Clock.Now().Add(min(life, max(e.Margin(), 0))).UnixMilli()
+}

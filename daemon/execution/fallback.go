@@ -1,0 +1,122 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the rule for a failed ledger write: at most one more order is submitted, the
+// fallback exit. It needs no new record, because its ID and terms were recorded with the last
+// outcome. It sells at most the position, limited to the emergency slippage below the last fresh
+// price in the ledger. It is tried once, so it fails if the market has fallen further. See
+// core/fallback.go for its terms.
+//
+// The exit is submitted only while the Lease is held and every earlier order is resolved. An open
+// order is cancelled first. Uniswap cannot cancel, so there a pending order blocks the exit. See
+// ExitWithoutLedger for the steps.
+//
+// The daemon halts in every case. The next process reconciles the exit with the venue before it
+// submits any other order.
+//
+// No exit is submitted if the daemon has received an operator or manual halt, or if the ledger
+// fails during startup or on the final records of a shutdown.
+
+// fallbackOrder returns the fallback exit as an order to the venue.
+func fallbackOrder(exit *core.FallbackExit, qty fixed.Value, expires int64) venue.Order {
+	o := venue.Order{ID: exit.ID, Action: exit.Action()}
+	o.Qty, o.Expires = qty, expires
+	return o
+}
+
+// ExitWithoutLedger submits the fallback exit if a position is open, no other order can be live and
+// no halt was ordered. It commits nothing. It returns a description of what it did, or "" if there
+// was nothing to do.
+func (e *Executor) ExitWithoutLedger(halted bool) string {
+	if !e.Exposed() {
+		return ""
+	}
+	if halted {
+		return e.kept("a halt was ordered")
+	}
+	if e.Margin() <= 0 {
+		return e.kept("the Lease is lost")
+	}
+	// Reserve half of the remaining lease time for the exit, in case the queries hang.
+	queryCtx, cancel := e.Clock.WithTimeout(context.Background(), min(e.orderTime(), e.Margin()/2))
+	defer cancel()
+	if open := e.State.Open; open != nil && e.Reconciling() == "" {
+		id := open.ID
+		if why := e.cancelWithoutLedger(queryCtx, open); why != "" {
+			return e.kept("order " + id + " may be live: " + why)
+		}
+		e.startup.resolved(id, e.State.Fallback)
+	}
+	if orders := e.Reconciling(); orders != "" {
+		return e.kept("the venue has not said yet what became of " + orders)
+	}
+	exit := e.State.Fallback
+	if e.State.Position.Qty == 0 {
+		return "nothing is held, by the venue's word"
+	}
+	if exit == nil {
+		return e.kept("no exit was authorised")
+	}
+	qty := min(exit.Qty, e.State.Position.Qty)
+	if a := e.Venue.Account(queryCtx); a.Err == "" {
+		qty = min(qty, a.Base)
+	}
+	if qty <= 0 {
+		return e.kept("the venue holds nothing to sell")
+	}
+	return e.submitFallback(exit, qty)
+}
+
+// fallbackLife returns the fallback exit's time to live. After a crash it blocks other orders for
+// that long, so it is kept short: the tick's deadline, raised towards the 5 s that the
+// configuration reserves for an order at Kraken.
+func (e *Executor) fallbackLife() time.Duration {
+	return min(e.OrderLife(), max(e.Tick.Deadline, 5*time.Second))
+}
+
+// submitFallback submits the exit with its own deadline, and returns a description of the result.
+func (e *Executor) submitFallback(exit *core.FallbackExit, qty fixed.Value) string {
+	if e.Margin() <= 0 {
+		return e.kept("the Lease ran out before it left")
+	}
+	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
+	defer cancel()
+	order := fallbackOrder(exit, qty, e.Expires(e.fallbackLife()))
+	a := e.Venue.Do(ctx, order)
+	next, err := e.complete(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, a)
+	if err == nil { // a non-final status is an error, and leaves the position unchanged
+		*e.State = next
+	}
+	e.OnOutcome(core.Sell, a.Result)
+	return fmt.Sprintf("the fallback exit %s of %s was sent: %s %s; the position is now %s by the venue's word, and in the ledger when "+
+		"it has been opened again",
+		exit.ID, qty, a.Result, a.Reason, e.State.Position.Qty)
+}
+
+func (e *Executor) kept(why string) string {
+	return fmt.Sprintf("the position of %s is kept, unguarded: the fallback exit was not sent: %s", e.State.Position.Qty, why)
+}
+
+// cancelWithoutLedger cancels an open order and applies its outcome in memory only. It returns why
+// the order is still unresolved, or "".
+func (e *Executor) cancelWithoutLedger(ctx context.Context, open *core.Intent) (why string) {
+	a, _ := e.interpret(open, e.Venue.Cancel(ctx, venue.OrderOf(open)), queried)
+	if !a.Result.Final() || a.Result == core.NotFound && e.mayStillArrive(open) {
+		return fmt.Sprintf("%s %s", a.Result, a.Reason)
+	}
+	next, err := e.complete(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), a)
+	if err != nil {
+		return err.Error()
+	}
+	*e.State = next
+	return ""
+}

@@ -1,0 +1,315 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the complete rule for an order whose response was lost:
+//
+//  1. The order is recorded as Ambiguous and stays open. A manual quarantine starts.
+//  2. No other order is submitted. If an exit is pending, each tick cancels an open buy or an
+//     expired sell, if the venue supports that.
+//  3. The order is polled at every tick, and between ticks with exponential backoff. If a Uniswap
+//     node does not know a sell or a burn, the same transaction is rebroadcast; it can execute only
+//     once. No other order is ever resubmitted.
+//  4. The final status is booked. "Not found" is final only after the order has expired, because
+//     until then it may still be in flight. Execution waits for MaxVenueSkew past the expiry. A
+//     venue's package may wait longer before it reports NotFound: see its doc.go.
+//
+// If the process dies meanwhile, the next one finds the open order in the ledger and resumes at
+// step 2. It also reconciles orders that the ledger may be missing: see Reconcile.
+// If the process died before step 1 and the venue now reports a status, no manual quarantine
+// starts.
+//
+// Nothing else resolves the order, not even a manual release. If the venue never responds, the
+// agent never sells, and the user must sell at the exchange.
+
+// MaxVenueSkew is the tolerated skew between the venue's clock and ours. An order that expired
+// longer ago than this can no longer execute.
+const MaxVenueSkew = 2 * time.Second
+
+// startupReconciliation tracks the orders, other than the open intent, that a previous process may
+// have submitted. Only the venue can resolve them.
+type startupReconciliation struct {
+	// fallback is the ID of a fallback exit that may have been submitted; empty if there is none.
+	fallback string
+	// until is the Unix time in milliseconds until which a previous process's order may still be in
+	// flight.
+	until int64
+	// intent is the ID of a buy that a previous process left open while flat. The fallback exit
+	// that its outcome authorizes may have been submitted too.
+	intent string
+	// since is the Unix time in milliseconds from which the ledger may be missing orders; 0 if it
+	// is complete. known holds the order IDs that the ledger has since then.
+	since int64
+	known []string
+	// why is the last error from listing the venue's orders.
+	why string
+}
+
+// Reconcile begins startup reconciliation, which Poll then advances. A graceful shutdown leaves
+// nothing to reconcile, unless a buy is open: an even earlier process may have sold its fills. If a
+// torn tail was truncated, the disk may have lost acknowledged writes. All orders since the last
+// outcome are then listed, if the venue supports that.
+func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
+	s := &e.startup
+	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
+	if r.Stopped && !buying {
+		return
+	}
+	s.until = e.Clock.Now().Add(e.fallbackLife() + MaxVenueSkew).UnixMilli()
+	if exit := r.State.Fallback; exit != nil {
+		s.fallback = exit.ID
+	} else if buying {
+		s.intent = r.State.Open.ID
+	}
+	if _, lists := e.Venue.(venue.OrderLister); lists && (torn || r.TornSince) {
+		s.since, s.known = r.SettledMS+1, r.OrderIDs
+	}
+}
+
+// resolved notes that order id has an outcome, which authorizes exit. If a previous process left
+// that order open, the exit may have been submitted too and must be reconciled next.
+func (s *startupReconciliation) resolved(id string, exit *core.FallbackExit) {
+	if id == s.intent && exit != nil {
+		s.fallback, s.intent = exit.ID, ""
+	}
+}
+
+// Reconciling describes the orders still being reconciled, excluding the open intent. It is empty
+// once startup reconciliation is complete.
+func (e *Executor) Reconciling() string {
+	s := &e.startup
+	var open []string
+	if s.fallback != "" {
+		open = append(open, "exit "+s.fallback)
+	}
+	if s.since != 0 {
+		open = append(open, fmt.Sprintf("orders since %d: %s", s.since, s.why))
+	}
+	return strings.Join(open, "; ")
+}
+
+// Reply collects the venue's responses during one poll.
+type Reply struct {
+	// Account holds the balances. Only Observe fetches them.
+	Account core.Account
+
+	fallback, open *venue.OrderStatus // nil if not queried
+	orders         []string
+	ordersErr      error
+	switchErr      error // of the dead man's switch
+}
+
+// query queries every unresolved order: a fallback exit that may have been submitted, then the
+// open intent, then, after a torn tail, the list of all orders. It writes no record.
+func (e *Executor) query(ctx context.Context) (r Reply) {
+	if e.startup.fallback != "" && e.State.Fallback != nil {
+		a := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
+		r.fallback = &a
+	}
+	if open := e.State.Open; open != nil {
+		order := venue.OrderOf(open)
+		order.Resend = e.Margin() > 0
+		a := e.Venue.Query(ctx, order)
+		r.open = &a
+	}
+	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 {
+		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
+	}
+	return r
+}
+
+// Observe fetches order statuses and balances for a tick. It also renews the dead man's switch
+// while there is a position or an open order. It changes no state, so it may run concurrently with
+// other reads. Pass the result to Apply.
+func (e *Executor) Observe(ctx context.Context) Reply {
+	r := e.query(ctx)
+	if v, ok := e.Venue.(venue.DeadMansSwitch); ok && e.Exposed() {
+		r.switchErr = v.Renew(ctx)
+	}
+	r.Account = e.Venue.Account(ctx)
+	return r
+}
+
+// Poll queries unresolved orders and records any changes.
+func (e *Executor) Poll(ctx context.Context) error {
+	r := e.query(ctx)
+	return e.Apply(&r)
+}
+
+// Apply records the venue's responses and advances startup reconciliation.
+func (e *Executor) Apply(r *Reply) error {
+	s := &e.startup
+	if r.switchErr != nil {
+		e.Raise(core.VenueUnreachable, "the dead man's switch was not renewed: "+r.switchErr.Error())
+	}
+	if open := e.State.Open; open != nil && r.open != nil {
+		err := e.recordStatus(open, *r.open, queried)
+		s.resolved(open.ID, e.State.Fallback)
+		if err != nil {
+			return err
+		}
+	}
+	if r.fallback != nil {
+		if err := e.applyFallbackStatus(*r.fallback); err != nil {
+			return err
+		}
+	}
+	if exit := e.State.Fallback; exit == nil || exit.ID != s.fallback {
+		s.fallback = ""
+	}
+	if s.since != 0 {
+		e.compareOrders(r)
+	}
+	return nil
+}
+
+// applyFallbackStatus records the status of a fallback exit that a previous process may have
+// submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
+// buy is open, because the exit sold that buy's fills.
+func (e *Executor) applyFallbackStatus(a venue.OrderStatus) error {
+	exit, open := e.State.Fallback, e.State.Open
+	if exit == nil || open != nil && open.Side == core.Buy {
+		return nil
+	}
+	var sold int64
+	for _, f := range a.Fills {
+		sold += int64(f.Qty)
+	}
+	switch {
+	case a.Result == core.NotFound && e.Clock.Now().UnixMilli() > e.startup.until:
+		e.startup.fallback = "" // it was never submitted
+	case !a.Result.Final() || a.Result == core.NotFound:
+	case sold > int64(e.State.Position.Qty):
+		e.Raise(core.SettlementMismatch,
+			fmt.Sprintf("exit %s sold %s, and the ledger's fills say %s", exit.ID, fixed.Value(sold), e.State.Position.Qty))
+	default:
+		e.Log.Info("a fallback exit had left when the ledger failed", "id", exit.ID, "result", string(a.Result))
+		err := e.record(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, fallbackOrder(exit, exit.Qty, 0), a)
+		// A previous process may have received the same status, failed to record it, and submitted
+		// the exit that it authorizes. So that exit is reconciled next. If the ledger fails now,
+		// this process does not submit it either.
+		e.startup.fallback = ""
+		if next := e.State.Fallback; next != nil {
+			e.startup.fallback = next.ID
+		}
+		return err
+	}
+	return nil
+}
+
+// compareOrders checks the venue's order list against the ledger. An order that the ledger lacks
+// starts a manual quarantine.
+func (e *Executor) compareOrders(r *Reply) {
+	s := &e.startup
+	if r.ordersErr != nil {
+		s.why = r.ordersErr.Error()
+		return
+	}
+	for _, id := range r.orders {
+		if !slices.Contains(s.known, id) {
+			e.Raise(core.OrderAmbiguous,
+				fmt.Sprintf("the venue has order %s since the last outcome, and the ledger whose torn tail was cut has not", id))
+		}
+	}
+	s.since, s.known, s.why = 0, nil, ""
+}
+
+// call is the kind of request that a venue responded to.
+type call int
+
+const (
+	submitted call = iota // submitting the order
+	queried               // querying or cancelling it
+)
+
+// interpret normalizes a response about the open intent, and reports whether it has anything new to
+// record. "Not found" is final only after the order's expiry, because it may still be in flight. In
+// response to the submission itself, "not found" is Ambiguous and not a rejection.
+func (e *Executor) interpret(open *core.Intent, a venue.OrderStatus, c call) (venue.OrderStatus, bool) {
+	switch a.Result {
+	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
+	case core.NotFound:
+		if c == submitted {
+			a.Result, a.Reason = core.Ambiguous, "the venue does not find the order that it was just given: "+a.Reason
+			break
+		}
+		if e.mayStillArrive(open) {
+			return a, false
+		}
+	default:
+		a.Reason = fmt.Sprintf("the venue answered %q: %s", a.Result, a.Reason)
+		a.Result = core.Ambiguous
+	}
+	known := e.outcomes[open.ID] && open.Ambiguous == (a.Result == core.Ambiguous)
+	return a, a.Result.Final() || len(a.Fills) > 0 || !known
+}
+
+// mayStillArrive reports whether the venue would still accept the order if it arrived now.
+func (e *Executor) mayStillArrive(open *core.Intent) bool {
+	return e.Clock.Now().UnixMilli() <= open.Expires+MaxVenueSkew.Milliseconds()
+}
+
+// recordStatus records a response about the open intent, unless it has nothing new.
+func (e *Executor) recordStatus(open *core.Intent, a venue.OrderStatus, c call) error {
+	a, changed := e.interpret(open, a, c)
+	if !changed {
+		return nil
+	}
+	if err := e.record(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), a); err != nil {
+		return err
+	}
+	if e.outcomes[open.ID] = true; a.Result.Final() {
+		delete(e.outcomes, open.ID)
+	}
+	return nil
+}
+
+// complete fills in an outcome from the venue's response, and returns the resulting state. If a
+// position remains, the outcome authorizes a fallback exit.
+func (e *Executor) complete(out *core.Outcome, o venue.Order, a venue.OrderStatus) (core.State, error) {
+	if a.Result == core.Dust && (o.Side != core.Sell || o.Qty < e.State.Position.Qty) {
+		a.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
+	}
+	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = a.Result, a.Fills, a.Gas, a.Reason, a.Replay
+	next, err := core.ApplyOutcome(*e.State, out)
+	if err != nil {
+		return next, err
+	}
+	token := ""
+	if v, ok := e.Venue.(venue.ResendTokens); ok && next.Position.Qty > 0 {
+		token = v.Next(o, a)
+	}
+	out.Fallback, err = core.AuthorizeExit(e.Params, e.State, &next, out, token)
+	next.Fallback = out.Fallback
+	return next, err
+}
+
+// record commits an outcome. The in-memory state is updated even if the commit fails, because the
+// fallback exit needs the current position.
+func (e *Executor) record(out *core.Outcome, o venue.Order, a venue.OrderStatus) error {
+	next, err := e.complete(out, o, a)
+	if err != nil {
+		return &InconsistentError{err}
+	}
+	*e.State = next
+	seq, err := e.Commit(out)
+	if err != nil {
+		return err
+	}
+	*e.State = next.Authorised(seq)
+	e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
+		"position", next.Position.Qty.String())
+	e.OnOutcome(out.Side, out.Result)
+	return nil
+}

@@ -1,0 +1,76 @@
+package loop
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// snapshot commits core's state every SnapshotTicks ticks.
+func (l *Loop) snapshot() error {
+	if l.state.Tick%uint64(l.Config.Ledger.SnapshotTicks) != 0 {
+		return nil
+	}
+	return l.commitSnapshot()
+}
+
+// commitSnapshot commits core's state, except during startup reconciliation. Recovery starts at the
+// latest snapshot, and would then miss the records that identify the orders to query.
+func (l *Loop) commitSnapshot() error {
+	if l.Executor.Reconciling() != "" {
+		return nil
+	}
+	ms := l.Clock.Wall().UnixMilli()
+	_, err := l.commit(ledger.KindSnapshot, ms, core.Snapshot{Boot: l.bootSeq, State: l.state})
+	if err == nil {
+		l.pruneBehind(ms)
+	}
+	return err
+}
+
+// commit makes a record durable. After a failure, the state on disk is unknown until the ledger is
+// reopened, so the error is a *HaltError.
+func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, error) {
+	if l.Unrecorded {
+		return l.commitBody(kind, ms, nil)
+	}
+	b, err := core.Encode(body)
+	if err != nil {
+		return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
+	}
+	return l.commitBody(kind, ms, b)
+}
+
+// commitBody commits a record whose body is already encoded. It does not retain body.
+func (l *Loop) commitBody(kind ledger.Kind, ms int64, body []byte) (ledger.Receipt, error) {
+	begun := l.Clock.Boot()
+	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), body)
+	if err != nil {
+		reason := HaltCommitFailed
+		if errors.Is(err, ledger.ErrPoisoned) {
+			reason = HaltLedgerPoisoned
+		}
+		return r, &HaltError{reason, fmt.Errorf("%s record: %w", kind, err)}
+	}
+	l.commitTook = l.Clock.Boot() - begun
+	if l.Metrics != nil {
+		l.Metrics.LedgerCommit(l.commitTook)
+	}
+	return r, nil
+}
+
+// commitOutcome commits an outcome record for the Executor.
+func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
+	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), *out)
+	return receipt.Seq, err
+}
+
+// commitShutdown commits the last record of a run.
+func (l *Loop) commitShutdown(reason string) error {
+	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
+		Reason: reason, Position: l.state.Position.Qty, Reconciling: l.Executor.Reconciling(),
+	})
+	return err
+}

@@ -1,0 +1,72 @@
+package loop
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// Status is the loop's current state. It is valid until the loop continues, and must not be
+// modified.
+type Status struct {
+	State *core.State
+	// Boot is the current boot record.
+	Boot *core.Boot
+	// Flatten is set while the operator's command to flatten is in force.
+	Flatten bool
+	// DiskLow is set if free space was unknown or below the warning threshold at the last tick.
+	DiskLow bool
+}
+
+// TickEvent describes a completed tick. A subscriber must not modify it, and may retain only Obs
+// and Decision.
+type TickEvent struct {
+	// Status is the state after the tick's order.
+	Status
+	Obs      *core.Observation
+	Verdicts core.Verdicts
+	Decision *core.Decision
+	// Took is the tick's duration.
+	Took time.Duration
+}
+
+// Metrics counts commits and orders. They are not part of a TickEvent, because they also occur
+// between ticks and after the last one.
+type Metrics interface {
+	LedgerCommit(took time.Duration)
+	Order(side, result string)
+}
+
+// Status returns the current state. It must not be called concurrently with Run or Drive.
+func (l *Loop) Status() Status {
+	return Status{State: &l.state, Boot: &l.boot, Flatten: l.flatten, DiskLow: l.diskLow}
+}
+
+// emit completes a tick: it queues TickOverrun if the tick missed its deadline, allows the Lease to
+// be renewed, and calls the subscribers.
+func (l *Loop) emit(obs *core.Observation, d *core.Decision, v *core.Verdicts, took time.Duration) {
+	if took > l.Config.Tick.Deadline {
+		l.raise(core.TickOverrun,
+			fmt.Sprintf("tick %d took %v, at most %v expected", l.state.Tick, took.Round(time.Millisecond), l.Config.Tick.Deadline))
+	}
+	l.Leadership.Progress()
+	l.last = TickEvent{Status: l.Status(), Obs: obs, Verdicts: *v, Decision: d, Took: took}
+	if l.OnTick != nil {
+		l.OnTick(&l.last)
+	}
+}
+
+// heartbeat allows the Lease to be renewed between ticks, and passes on the current status.
+func (l *Loop) heartbeat() {
+	l.Leadership.Progress()
+	if l.OnIdle != nil {
+		l.OnIdle(l.Status())
+	}
+}
+
+func (l *Loop) countOrder(side core.Side, result core.Result) {
+	if l.Metrics != nil {
+		l.Metrics.Order(string(side), string(result))
+	}
+}

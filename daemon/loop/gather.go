@@ -1,0 +1,95 @@
+package loop
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/execution"
+)
+
+// inputTime returns how long after a tick's start the specs must have their inputs.
+func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Config.SpecsTime() }
+
+// gather builds the tick's observation. It queries the sources and the venue concurrently, and
+// reserves a seventh of the input time for the strategy. A failed query is recorded in the
+// observation and is not an error.
+func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation, error) {
+	wall := l.Clock.Wall()
+	obs := core.Observation{MS: wall.UnixMilli()}
+	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.inputTime()*6/7)
+	defer cancel()
+	venueReply := l.async(func() execution.Reply { return l.Executor.Observe(queryCtx) })
+	obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
+	reply := venueReply()
+	if err := l.Executor.Apply(&reply); err != nil {
+		return obs, asHalt(err)
+	}
+	obs.Account, obs.Reconciling = reply.Account, l.Executor.Reconciling()
+	obs.Reconciled = l.reconciling && obs.Reconciling == ""
+	l.reconciling = obs.Reconciling != ""
+	obs.Lease = l.leaseState()
+	if err := l.takeCommands(&obs); err != nil {
+		return obs, err
+	}
+	if err := l.checkPosition(&obs); err != nil {
+		return obs, err
+	}
+	l.checkSpace()
+	l.takeDamage()
+	obs.Events, l.events = l.events, nil
+	if step := l.clockStep(wall, now); step != 0 {
+		obs.Events = append(obs.Events,
+			core.Anomaly{Code: core.ClockStep, Detail: fmt.Sprintf("the wall clock moved by %v more than time passed", step)})
+	}
+	return obs, nil
+}
+
+// async runs f in a goroutine and returns a function that waits for its result. On a simulated
+// clock concurrency gains nothing, so f runs when the result is requested.
+func (l *Loop) async(f func() execution.Reply) (result func() execution.Reply) {
+	if l.Clock.Within != nil {
+		return f
+	}
+	c := make(chan execution.Reply, 1)
+	go func() { c <- f() }()
+	return func() execution.Reply { return <-c }
+}
+
+// maxClockStep is how far the wall clock may drift from the boot clock between two ticks. A clock
+// synchronized by NTP stays well below it.
+const maxClockStep = time.Second
+
+// clockStep returns how far the wall clock jumped relative to the boot clock since the last tick,
+// or 0 if that is within maxClockStep.
+func (l *Loop) clockStep(wall time.Time, now time.Duration) time.Duration {
+	last, lastNow := l.lastWall, l.lastBoot
+	l.lastWall, l.lastBoot = wall.Round(0), now // Round strips the monotonic reading, which would hide a step
+	if last.IsZero() {
+		return 0
+	}
+	step := l.lastWall.Sub(last) - (now - lastNow)
+	if step.Abs() <= maxClockStep {
+		return 0
+	}
+	return step.Round(time.Millisecond)
+}
+
+// thinMargin returns the remaining lease time below which the Lease is at risk: a third of the
+// lease duration, or the time for two exit attempts if that is longer.
+func (l *Loop) thinMargin() time.Duration {
+	thin := max(l.Config.Report.LeaseDuration/3, 2*l.Config.Tick.Deadline)
+	return min(thin, l.Config.Report.LeaseDuration/2) // a renewal in flight must not trigger it
+}
+
+// leaseState classifies the remaining lease time.
+func (l *Loop) leaseState() core.LeaseState {
+	switch m := l.Leadership.Margin(); {
+	case m <= 0:
+		return core.LeaseLost
+	case m < l.thinMargin():
+		return core.LeaseMarginThin
+	}
+	return core.LeaseHeld
+}

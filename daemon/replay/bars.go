@@ -1,0 +1,65 @@
+package replay
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// maxPastTicks is the maximum number of past ticks read from the ledger to build the first
+// request's history.
+const maxPastTicks = 100_000
+
+// ReadBars aggregates the most recent ticks of the ledger in dir into bars, so that a strategy's
+// first request includes history from before the daemon started. records is the ledger's size. It
+// returns nil if no history is configured.
+func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, error) {
+	if c.History == 0 {
+		return nil, nil
+	}
+	bars := strategy.NewBars(c.Every, c.History)
+	// Assume at most one outcome record per tick.
+	past := 2 * uint64(min((c.History+1)*c.Every, maxPastTicks))
+	from := records - min(records, past)
+	for {
+		err := readTicks(dir, from, bars)
+		gap := new(ledger.PrunedError)
+		if !errors.As(err, &gap) {
+			return bars, err
+		}
+		from = gap.To
+	}
+}
+
+func readTicks(dir string, from uint64, bars *strategy.Bars) error {
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return err
+		}
+		if rec.Kind != ledger.KindTick {
+			continue
+		}
+		var t struct {
+			Tick  uint64
+			Facts struct {
+				Fresh struct {
+					OK  bool
+					Vol fixed.Value
+				}
+				Price fixed.Value
+			}
+		}
+		if err := json.Unmarshal(rec.Line, &t); err != nil {
+			return err
+		}
+		if !t.Facts.Fresh.OK {
+			t.Facts.Price = 0
+		}
+		bars.Add(t.Tick, t.Facts.Price, t.Facts.Fresh.Vol)
+	}
+	return nil
+}

@@ -1,0 +1,215 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/logging"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// Ledger is the subset of *ledger.Ledger that reports use.
+type Ledger interface {
+	Head() ledger.Head
+	Origin() string
+}
+
+// Reporter turns the loop's events into log lines, metrics, /statusz and reports to the operator.
+// Its methods must be called on the loop's goroutine, or after the loop has stopped.
+type Reporter struct {
+	server     *Server
+	leadership lease.Leadership
+	ledger     Ledger
+	log        logr.Logger
+
+	last         lastTick
+	quarantined  bool // at the last tick, or in the recovered state
+	insufficient bool // the account cannot pay for a buy; already logged
+}
+
+// lastTick holds the details of the last tick that reports need besides the state.
+type lastTick struct {
+	healthy, fresh bool
+	sources        []Source
+	breakEven      *breakEvenView
+	equity         string
+	record         *core.Tick // nil until this process has ticked
+}
+
+// NewReporter returns a Reporter for a loop that resumes from the recovered state.
+func NewReporter(s *Server, leadership lease.Leadership, l Ledger, recovered *core.State, log logr.Logger) *Reporter {
+	return &Reporter{server: s, leadership: leadership, ledger: l, log: log, quarantined: recovered.Quarantine.Active}
+}
+
+// Tick logs, counts and publishes a tick. It serves as loop.Parts.OnTick.
+func (r *Reporter) Tick(e *loop.TickEvent) {
+	d, metrics := e.Decision, r.server.metrics
+	r.last = lastTick{
+		healthy: d.Healthy, fresh: d.Facts.Fresh.OK, equity: d.Facts.Equity.String(), sources: r.sources(e),
+		breakEven: newBreakEvenView(e), record: new(core.NewTick(e.Obs, &e.Verdicts, e.State, d)),
+	}
+	r.noteQuarantine(e)
+	r.noteFunds(e)
+	r.log.V(1).Info("tick", "tick", e.State.Tick, "in", r.last.record.In, "out", r.last.record.Out, "price", d.Facts.Price.String(),
+		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", r.last.breakEven,
+		"echo", d.Facts.Echo, "healthy", d.Healthy, "denied", d.Denied, "took", e.Took.String())
+	for _, a := range d.Anomalies {
+		metrics.Anomaly(string(a.Code))
+	}
+	metrics.Tick(e.Took, d.Healthy)
+	r.Publish(e.Status)
+}
+
+// noteQuarantine logs the start and the end of a quarantine.
+func (r *Reporter) noteQuarantine(e *loop.TickEvent) {
+	q := &e.State.Quarantine
+	switch {
+	case q.Active && !r.quarantined:
+		logging.Warn(r.log, "quarantined", "reason", string(q.Reason), "tick", e.State.Tick, "incident", q.Incident, "manual", q.Manual,
+			"anomalies", e.Decision.Anomalies)
+		r.server.metrics.Quarantine(string(q.Reason))
+	case !q.Active && r.quarantined:
+		r.log.Info("released from quarantine", "tick", e.State.Tick)
+	}
+	r.quarantined = q.Active
+}
+
+// noteFunds logs when the account stops or resumes being able to pay for a buy.
+func (r *Reporter) noteFunds(e *loop.TickEvent) {
+	f, account := &e.Decision.Facts, &e.Obs.Account
+	if e.State.Position.Qty != 0 || !f.Fresh.OK || account.Err != "" { // irrelevant or unknown
+		return
+	}
+	switch {
+	case !f.Affordable && !r.insufficient:
+		logging.Warn(r.log, "the account can't pay for a buy", "quantity", e.Boot.Params.TradeQty.String(), "price", f.Price.String(),
+			"balance", account.Quote.String())
+	case f.Affordable && r.insufficient:
+		r.log.Info("the account can pay for a buy again", "balance", account.Quote.String())
+	}
+	r.insufficient = !f.Affordable
+}
+
+// sources returns each source's status, including why it is stale.
+func (r *Reporter) sources(e *loop.TickEvent) []Source {
+	obs := e.Obs
+	out := make([]Source, len(obs.Quotes))
+	freshness := e.Boot.Params.FreshnessAt(e.State)
+	for i := range obs.Quotes {
+		q := &obs.Quotes[i]
+		why := freshness.WhyStale(i, q, obs.MS)
+		out[i] = Source{Name: q.Source, OK: why == "", Why: why, ReceivedMillis: q.Received}
+		if q.Server != 0 {
+			out[i].ClockAheadMillis = new(q.Clock().AheadMS())
+		}
+		if q.Err != "" {
+			r.server.metrics.SourceFailed(q.Source, q.Err)
+			continue
+		}
+		out[i].Price, out[i].PublishedMillis, out[i].AgeMillis = q.Price.String(), q.Published, new(obs.MS-q.Published)
+		if q.Confidence != 0 {
+			out[i].Confidence = q.Confidence.String()
+		}
+	}
+	return out
+}
+
+// Publish passes the current status to the server and to Leadership, which sends it to the operator
+// when a report is due. It serves as loop.Parts.OnIdle.
+func (r *Reporter) Publish(status loop.Status) {
+	s := Snapshot{
+		Report: r.Report(status, v1alpha1.PhaseRunning), Equity: r.last.equity, Sources: r.last.sources, DiskLow: status.DiskLow,
+	}
+	if t := r.last.record; t != nil {
+		s.Why, s.Solver, s.Detail = t.Why(), r.last.breakEven, t
+		for _, a := range t.Anomalies {
+			s.Anomalies = append(s.Anomalies, string(a.Code))
+		}
+	}
+	r.server.Set(s)
+	r.leadership.Publish(s.Report)
+}
+
+// reportedText is the maximum length in bytes of each free-text field in a report. It leaves room
+// for the consistency proof.
+const reportedText = 256
+
+// Report returns the daemon's report to the operator. Only a tick can buy, and every tick rereads
+// the commands, so a report with ReduceOnly set stays accurate until the operator withdraws the
+// command.
+func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Report {
+	s := status.State
+	out := v1alpha1.Report{
+		UnixMilli: time.Now().UnixMilli(), Phase: phase, Epoch: r.leadership.Epoch(),
+		ConfigDigest: status.Boot.Config, SpecDigest: status.Boot.Specs[contract.Kernel].Digest, Engine: status.Boot.Engine,
+		Tick: int64(s.Tick), Healthy: r.last.healthy, OracleFresh: r.last.fresh,
+		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
+		Ledger:     LedgerHead(r.ledger),
+		OpenIntent: s.Open != nil, Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
+	}
+	if r.last.record == nil { // no tick yet in this process
+		return out
+	}
+	out.Decision = clip(r.last.record.Why())
+	if len(r.last.record.Anomalies) > 0 {
+		a := &r.last.record.Anomalies[0]
+		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(a.Detail)}
+	}
+	out.FreshSources = clip(freshSources(r.last.sources))
+	return out
+}
+
+// freshSources lists the fresh sources, followed by each stale one with its reason.
+func freshSources(sources []Source) string {
+	var fresh []string
+	others := ""
+	for i := range sources {
+		if s := &sources[i]; s.OK {
+			fresh = append(fresh, s.Name)
+		} else {
+			others += fmt.Sprintf("%s%s (%s)", v1alpha1.SourceNotFresh, s.Name, s.Why)
+		}
+	}
+	return cmp.Or(strings.Join(fresh, ", "), "none") + others
+}
+
+func clip(text string) string { return strings.ToValidUTF8(text[:min(reportedText, len(text))], "") }
+
+func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
+	if !q.Active {
+		return v1alpha1.QuarantineReport{}
+	}
+	release := v1alpha1.ReleaseAuto
+	if q.Manual {
+		release = v1alpha1.ReleaseManual
+	}
+	return v1alpha1.QuarantineReport{
+		Active: true, Incident: q.Incident, Reason: string(q.Reason), SinceTick: int64(q.Since), Release: release, CleanTicks: int64(q.Clean),
+	}
+}
+
+func positionReport(s *core.State) v1alpha1.PositionReport {
+	p := v1alpha1.PositionReport{
+		Quantity: s.Position.Qty.String(), RealizedPnL: s.RealizedPnL.String(), Burned: s.Burned.String(), ExitPending: s.Exit != "",
+	}
+	if s.Position.Qty > 0 {
+		p.Cost, p.EntryTick = s.Position.Cost.String(), int64(s.Position.EntryTick)
+	}
+	return p
+}
+
+// LedgerHead returns the ledger's head in the form of a report, not signed yet.
+func LedgerHead(l Ledger) *v1alpha1.LedgerReport {
+	head := l.Head()
+	leaf := head.Leaf.String()
+	return &v1alpha1.LedgerReport{Origin: l.Origin(), Size: int64(head.Size), Head: leaf, ShortHead: leaf[:12], Root: head.Root.String()}
+}
