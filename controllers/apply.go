@@ -289,7 +289,7 @@ func (a *applier) configMap(ctx context.Context) error {
 	if !maps.Equal(live.Data, want.Data) || len(live.BinaryData) > 0 {
 		a.done.Wrote = true
 		if err := a.Client.Delete(ctx, live, client.Preconditions{UID: &live.UID}, client.DisableReadYourWritesConsistency); err != nil {
-			return fmt.Errorf("delete ConfigMap %s, whose content is not that of its name: %w", live.Name, err)
+			return fmt.Errorf("delete ConfigMap %s, whose content does not match the hash in its name: %w", live.Name, err)
 		}
 		return applyChild(ctx, a, nil, want)
 	}
@@ -312,7 +312,7 @@ func (a *applier) roll(ctx context.Context) error {
 		return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
 	}
 	a.done.Events = append(a.done.Events, status.Event{Type: corev1.EventTypeNormal, Reason: "Rolled", Action: "Roll",
-		Message: fmt.Sprintf("pod %s is replaced to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
+		Message: fmt.Sprintf("replacing pod %s to run configuration %s", pod.Name, a.p.Template.ConfigMap)})
 	return nil
 }
 

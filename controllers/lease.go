@@ -37,7 +37,7 @@ func (a *applier) newLedger(ctx context.Context) error {
 	a.done.Wrote = true
 	err = a.Client.Patch(ctx, lease.DeepCopy(), client.RawPatch(types.MergePatchType, encoded), client.FieldOwner(FieldOwner))
 	if err != nil {
-		return fmt.Errorf("make Lease %s ready for ledger %s: %w", lease.Name, a.p.Template.Ledger, err)
+		return fmt.Errorf("prepare Lease %s for ledger %s: %w", lease.Name, a.p.Template.Ledger, err)
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (a *applier) applyOrders(ctx context.Context, account string) error {
 		a.done.Wrote = true
 		patch := fmt.Sprintf(`{"metadata":{"uid":%q,"labels":{%q:null}}}`, lease.UID, desired.LabelAccount)
 		if err := a.Client.Patch(ctx, lease, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner(FieldOwner)); err != nil {
-			return fmt.Errorf("free the venue account of Lease %s: %w", lease.Name, err)
+			return fmt.Errorf("release the venue account of Lease %s: %w", lease.Name, err)
 		}
 	}
 	return applyChild(ctx, a, lease, want)

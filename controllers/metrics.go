@@ -15,14 +15,14 @@ import (
 )
 
 var (
-	stateDesc = prometheus.NewDesc("taudaemon_state", "Always 1; the label state is status.state.",
+	stateDesc = prometheus.NewDesc("taudaemon_state", "Always 1; the state label is status.state.",
 		[]string{"namespace", "name", "state"}, nil)
 	// The daemons export their own metrics. These three expose what only the operator knows.
-	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head is not believed.",
+	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head fails verification.",
 		[]string{"namespace", "name"}, nil)
-	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is held and no daemon is known to tick.",
+	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is open and no daemon is known to be ticking.",
 		[]string{"namespace", "name"}, nil)
-	reportDesc = prometheus.NewDesc("taudaemon_report_timestamp_seconds", "When the daemon made its last report, as a Unix time.",
+	reportDesc = prometheus.NewDesc("taudaemon_report_timestamp_seconds", "Unix time of the daemon's last report.",
 		[]string{"namespace", "name"}, nil)
 )
 

@@ -28,18 +28,18 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
 
 	const expected = `
-# HELP taudaemon_ledger_rejected 1 while the reported ledger head is not believed.
+# HELP taudaemon_ledger_rejected 1 while the reported ledger head fails verification.
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1
 taudaemon_ledger_rejected{name="eth",namespace="b"} 0
-# HELP taudaemon_position_unguarded 1 while a position is held and no daemon is known to tick.
+# HELP taudaemon_position_unguarded 1 while a position is open and no daemon is known to be ticking.
 # TYPE taudaemon_position_unguarded gauge
 taudaemon_position_unguarded{name="eth",namespace="a"} 0
 taudaemon_position_unguarded{name="eth",namespace="b"} 0
-# HELP taudaemon_report_timestamp_seconds When the daemon made its last report, as a Unix time.
+# HELP taudaemon_report_timestamp_seconds Unix time of the daemon's last report.
 # TYPE taudaemon_report_timestamp_seconds gauge
 taudaemon_report_timestamp_seconds{name="eth",namespace="a"} 1.7e+09
-# HELP taudaemon_state Always 1; the label state is status.state.
+# HELP taudaemon_state Always 1; the state label is status.state.
 # TYPE taudaemon_state gauge
 taudaemon_state{name="eth",namespace="a",state="Halted"} 1
 taudaemon_state{name="eth",namespace="b",state="Running"} 1

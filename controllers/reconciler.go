@@ -64,7 +64,7 @@ const reconcileTimeout = 5 * time.Minute
 func (r *Reconciler) hung(*http.Request) (err error) {
 	r.inFlight.Range(func(name, begin any) bool {
 		if took := r.Clock.Since(begin.(time.Time)); took > 2*reconcileTimeout {
-			err = fmt.Errorf("the pass over TauDaemon %s has taken %s: expected at most %s, so restart the operator", name, took, reconcileTimeout)
+			err = fmt.Errorf("reconciling TauDaemon %s has taken %s, more than the limit of %s: restart the operator", name, took, reconcileTimeout)
 		}
 		return err == nil
 	})

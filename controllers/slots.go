@@ -44,7 +44,7 @@ func (r *Reconciler) observeRolloutSlot(ctx context.Context, o *plan.Observed) e
 	}
 	all := &v1alpha1.TauDaemonList{}
 	if err := r.Client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("list TauDaemons that are updated: %w", err)
+		return fmt.Errorf("list TauDaemons for the rollout: %w", err)
 	}
 	o.NoSlot = r.slots.acquire(key, all.Items)
 	return nil
@@ -68,15 +68,15 @@ func (u *rolloutSlots) acquire(key types.NamespacedName, all []v1alpha1.TauDaemo
 		other := client.ObjectKeyFromObject(td)
 		if c.Reason == plan.ReasonUpdateFailed && other != key {
 			return &plan.Problem{Reason: plan.ReasonUpdateStopped,
-				Message: fmt.Sprintf("the new version of the daemon waits, because TauDaemon %s became unhealthy with it: "+
-					"give the operator another --taud-image, or stop that agent", other)}
+				Message: fmt.Sprintf("the rollout is paused, because TauDaemon %s became unhealthy on the new version: change the "+
+					"operator's --taud-image, or stop that agent", other)}
 		}
 		others[other] = true
 	}
 	delete(others, key)
 	if len(others) >= plan.AgentsAtOnce {
 		return &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot,
-			Message: fmt.Sprintf("a new version of the daemon reaches %d agents at a time, and others are first", plan.AgentsAtOnce)}
+			Message: fmt.Sprintf("waiting for a rollout slot: a new version is rolled out to %d agents at a time", plan.AgentsAtOnce)}
 	}
 	if u.of == nil {
 		u.of = map[types.NamespacedName]bool{}

@@ -5,15 +5,15 @@ usage: verify.py FOLDER [SIZE] [--key KEY]
 
 FOLDER is a ledger, a backup of one, or what `taud ledger export` wrote (C2SP tlog-tiles). Checks every byte of it,
 or of a ledger's first SIZE records, and prints size, head (leaf hash of the last record) and root (RFC 6962 tree hash):
-compare them with a head that you got elsewhere, such as a TauDaemon's status. KEY is the verifier key that you got
-elsewhere ("name+hash+base64", or a file with it); without it the folder's own ledger.pub is taken, which shows damage,
-but not that the whole folder is another's.
+compare them with a trusted head, such as the one in a TauDaemon's status. KEY is the trusted verifier key
+("name+hash+base64", or a file with it); without it the folder's own ledger.pub is used, which detects corruption
+but not substitution of the whole folder.
 
-The format is that of the doc of daemon/ledger (of which this page leaves out only the bounds on a body: 256 members,
-64 levels, names without escapes). Of records that retention has pruned their hashes are checked: that they are gone
-is what the signed manifest says, or an export's first bundle. Sealed segments are unpacked by Python's own zstd
-(3.14 and later) or the program zstd.
-Exit code: 0 good, 1 found wrong, 2 could not tell.
+The format is specified in daemon/ledger/doc.go. This script omits only the limits on a body: 256 members, 64 levels,
+names without escapes. For pruned records, only the hashes are checked; the signed manifest, or an export's first
+bundle, shows which were pruned. Sealed segments are decompressed with Python's zstd module (3.14 and later) or the
+zstd program.
+Exit code: 0 verified, 1 verification failed, 2 inconclusive.
 """
 import base64, hashlib, json, os, re, subprocess, sys
 
@@ -162,7 +162,7 @@ def signed(folder, name, key):
         raise Wrong(f"{name}: expected a signed note, found {e}")
     by_key = [s[4:] for s in ours if s[:4].hex() == key_hash and len(s) == 68]
     expect(by_key and ed25519(public[1:], (text + "\n").encode(), by_key[0]), name, "signature", f"one by {origin}+{key_hash}",
-        "none that is good")
+        "no valid one")
     lines = text.split("\n")
     expect(lines[0] == origin, name, "origin", origin, lines[0])
     return lines
@@ -212,7 +212,7 @@ def segments(folder, key, known):
             "another")
         yield first, unpack(os.path.join(folder, packed)), e
     end = entries[-1]["first"] + entries[-1]["records"] if entries else 0
-    expect(known >= end, "checkpoint", "size", f"at least {end}, as there is a manifest", known)
+    expect(known >= end, "checkpoint", "size", f"at least {end}, because there is a manifest", known)
     for name in sorted(n for n in names if re.fullmatch(r"[0-9]{20}\.log", n) and int(n[:20]) >= end):
         with open(os.path.join(folder, name), "rb") as lines:
             yield name[:20], lines, None
@@ -238,11 +238,11 @@ def verify(folder, key, size=None):
     seq, head, epoch, edge, torn = 0, bytes(32), 0, [], 0
     for first, lines, e in segments(folder, key, known):
         expect(not torn, first, "line", "an LF at the end of the segment before", "none")
-        expect(first == f"{seq:020d}", first, "gap, doubled or misnamed segment", f"{seq:020d}", first)
+        expect(first == f"{seq:020d}", first, "missing, duplicate or misnamed segment", f"{seq:020d}", first)
         if lines is None:
             if seq < (size or 0) < seq + e["records"]:
-                raise OSError(f"record {size - 1} is in a segment that was pruned: ask for another size")
-            print(f"pruned: records {seq} to {seq + e['records'] - 1} are gone, by the signed manifest: their hashes are checked",
+                raise OSError(f"record {size - 1} is in a segment that was pruned: choose another size")
+            print(f"pruned: records {seq} to {seq + e['records'] - 1} were pruned according to the signed manifest: their hashes are checked",
                 file=sys.stderr)
             head, epoch, seq = pruned(folder, e, edge), e["epoch"], seq + e["records"]
             if seq == known:
@@ -352,7 +352,7 @@ def main(args):
     except Wrong as e:
         return print(f"WRONG: {e}", file=sys.stderr) or 1
     except OSError as e:
-        return print(f"cannot tell: {e}", file=sys.stderr) or 2
+        return print(f"inconclusive: {e}", file=sys.stderr) or 2
     print(f"size {n}\nhead {leaf.hex()}\nroot {tree.hex()}")
     return 0
 

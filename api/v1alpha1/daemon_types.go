@@ -92,7 +92,7 @@ const (
 
 // VolumeSpec is the volume that holds the ledger.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="is immutable, also its absence: the volume was made with the old one. For another class, back up the ledger if there is one. Then delete this TauDaemon and its PersistentVolumeClaim NAME-taud, and apply it again"
+// +kubebuilder:validation:XValidation:rule="has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)",fieldPath=".storageClassName",message="is immutable, even if unset: the volume already exists. To change the class, back up the ledger if there is one. Then delete this TauDaemon and its PersistentVolumeClaim NAME-taud, and apply it again"
 type VolumeSpec struct {
 	// size to request. It can be increased if the storage class allows volume expansion. A value below
 	// the current size has no effect. Default: 10Gi.
@@ -107,7 +107,7 @@ type VolumeSpec struct {
 	StorageClassName *string `json:"storageClassName,omitempty"`
 
 	// accessMode of the volume. Immutable. Default: ReadWriteOncePod.
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="is immutable: the volume was made with the old one"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="is immutable: the volume already exists"
 	// +kubebuilder:validation:Enum=ReadWriteOncePod;ReadWriteOnce
 	// +kubebuilder:default=ReadWriteOncePod
 	// +optional

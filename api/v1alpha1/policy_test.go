@@ -64,7 +64,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	var err error
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		err = goLive(editor)
-		if err != nil && strings.Contains(err.Error(), "needs the right to update taudaemons/live") {
+		if err != nil && strings.Contains(err.Error(), "needs permission to update taudaemons/live") {
 			break
 		}
 		if time.Now().After(deadline) {

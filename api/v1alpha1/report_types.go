@@ -135,10 +135,10 @@ type PositionReport struct {
 // " followed by head. A LedgerReport is therefore a signed checkpoint, which a C2SP witness can
 // cosign.
 //
-// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size >= oldSelf.size",fieldPath=".size",message="must not fall within one origin: a ledger only grows"
-// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size != oldSelf.size || self.head == oldSelf.head",fieldPath=".head",messageExpression="'must stay the same at the same size of one origin: expected ' + oldSelf.head + ', found ' + self.head"
-// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || !has(oldSelf.root) || (has(self.root) && (self.size != oldSelf.size || self.root == oldSelf.root))",fieldPath=".root",message="must not be dropped within one origin, nor change at the same size: it is what the next head is proven from"
-// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || !has(oldSelf.key) || (has(self.key) && (self.key == oldSelf.key || has(self.rotation)))",fieldPath=".key",message="must not be dropped within one origin, nor change without a rotation signed by the key before: it is pinned"
+// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size >= oldSelf.size",fieldPath=".size",message="must not decrease for the same origin: a ledger only grows"
+// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || self.size != oldSelf.size || self.head == oldSelf.head",fieldPath=".head",messageExpression="'must not change for the same origin and size: expected ' + oldSelf.head + ', found ' + self.head"
+// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || !has(oldSelf.root) || (has(self.root) && (self.size != oldSelf.size || self.root == oldSelf.root))",fieldPath=".root",message="must not be removed for the same origin, nor change at the same size: the next head is verified against it"
+// +kubebuilder:validation:XValidation:rule="self.origin != oldSelf.origin || !has(oldSelf.key) || (has(self.key) && (self.key == oldSelf.key || has(self.rotation)))",fieldPath=".key",message="is pinned: it must not be removed for the same origin, nor change without a rotation signed by the previous key"
 type LedgerReport struct {
 	// origin: the identity of this ledger.
 	// +kubebuilder:validation:MaxLength=256

@@ -26,10 +26,10 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		{"a ledger grows", head("taud/a", 11, "bb"), ""},
 		{"the same head again", head("taud/a", 10, "aa"), ""},
 		{"another origin starts anew", head("taud/b", 1, "cc"), ""},
-		{"a size cannot fall", head("taud/a", 9, "aa"), "status.ledger.size: Invalid value: must not fall within one origin"},
+		{"a size cannot fall", head("taud/a", 9, "aa"), "status.ledger.size: Invalid value: must not decrease for the same origin"},
 		{"a head cannot change at the same size", head("taud/a", 10, "bb"),
-			"status.ledger.head: Invalid value: must stay the same at the same size of one origin: expected aa, found bb"},
-		{"a ledger cannot be dropped", nil, "status.ledger: Invalid value: must not be dropped"},
+			"status.ledger.head: Invalid value: must not change for the same origin and size: expected aa, found bb"},
+		{"a ledger cannot be dropped", nil, "status.ledger: Invalid value: must not be removed"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c, td := envtest.Client(t), create(t, nil)
@@ -66,13 +66,13 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		{"another origin has another key",
 			signed(func(h *v1alpha1.LedgerReport) { h.Origin, h.Size, h.Key, h.Root = "taud/b", 1, "key-2", "r1" }), ""},
 		{"a key cannot change by itself", signed(func(h *v1alpha1.LedgerReport) { h.Key = "key-2" }),
-			"status.ledger.key: Invalid value: must not be dropped within one origin"},
+			"status.ledger.key: Invalid value: is pinned: it must not be removed for the same origin"},
 		{"a key cannot be dropped", signed(func(h *v1alpha1.LedgerReport) { h.Key = "" }),
-			"status.ledger.key: Invalid value: must not be dropped within one origin"},
+			"status.ledger.key: Invalid value: is pinned: it must not be removed for the same origin"},
 		{"a root cannot change at the same size", signed(func(h *v1alpha1.LedgerReport) { h.Root = "other" }),
-			"status.ledger.root: Invalid value: must not be dropped within one origin"},
+			"status.ledger.root: Invalid value: must not be removed for the same origin"},
 		{"a root cannot be dropped", signed(func(h *v1alpha1.LedgerReport) { h.Size, h.Head, h.Root = 11, "bb", "" }),
-			"status.ledger.root: Invalid value: must not be dropped within one origin"},
+			"status.ledger.root: Invalid value: must not be removed for the same origin"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c, td := envtest.Client(t), create(t, nil)
@@ -118,7 +118,7 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 		if err := c.Status().Apply(context.Background(), status(full), owner); err != nil {
 			t.Fatal(err)
 		}
-		refused(t, c.Status().Apply(context.Background(), status(nil), owner), "status.ledger: Invalid value: must not be dropped")
+		refused(t, c.Status().Apply(context.Background(), status(nil), owner), "status.ledger: Invalid value: must not be removed")
 	})
 	t.Run("an edit of the spec leaves status alone", func(t *testing.T) {
 		c, td := envtest.Client(t), create(t, nil)

@@ -4,8 +4,8 @@ import corev1 "k8s.io/api/core/v1"
 
 // StrategySpec selects the single source of proposals, and how it is queried.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x, x)",message="needs exactly one of signal, http, container and inbox"
-// +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="takes no every, history and timeout with inbox, which is asked nothing: leave them out"
+// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x, x)",message="must set exactly one of signal, http, container and inbox"
+// +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="must not set every, history or timeout with inbox, which is never polled"
 type StrategySpec struct {
 	// signal is the built-in example: price band, target, trend and volume.
 	// +optional
@@ -103,7 +103,7 @@ type SignalStrategy struct {
 
 // HTTPStrategy queries an HTTP service: the daemon posts a request and reads the response.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.secretRef) || self.url.startsWith('https://')",fieldPath=".url",message="must be https with secretRef: the token travels with every question"
+// +kubebuilder:validation:XValidation:rule="!has(self.secretRef) || self.url.startsWith('https://')",fieldPath=".url",message="must be https with secretRef: the token is sent with every request"
 type HTTPStrategy struct {
 	// url that requests are posted to. With secretRef it must be https.
 	// +kubebuilder:validation:MaxLength=2048
@@ -140,7 +140,7 @@ type ContainerStrategy struct {
 
 	// env of the container.
 	// +kubebuilder:validation:MaxItems=64
-	// +kubebuilder:validation:XValidation:rule="!self.exists(v, v.name == 'PORT')",message="must not set PORT: the operator says there where to listen"
+	// +kubebuilder:validation:XValidation:rule="!self.exists(v, v.name == 'PORT')",message="must not set PORT: the operator sets it to the port to listen on"
 	// +listType=map
 	// +listMapKey=name
 	// +optional

@@ -7,7 +7,7 @@ image:
   tag: dev
   # The digest of the operator's image, such as sha256:..., in place of the tag.
   digest: ""
-  # When nodes pull the operator's image. If empty, Kubernetes decides.
+  # The pull policy of the operator's image. If empty, the Kubernetes default applies.
   pullPolicy: ""
 
 agentImage:
@@ -21,28 +21,28 @@ agentImage:
 # Secrets for pulling the operator's image: [{name: registry}]. Agents have spec.pod.imagePullSecrets.
 imagePullSecrets: []
 
-# Other images that spec.pod.image may name, exactly as written there. Whoever may create a TauDaemon
+# Additional images allowed in spec.pod.image, matched exactly. Anyone who can create a TauDaemon
 # can run these images with the credentials of its namespace.
 allowedImages: []
 
-# The only namespaces whose TauDaemons the operator serves. It then has rights in these alone. Without
-# any, it serves all namespaces.
+# The namespaces that the operator watches. It then has permissions only in those. If empty, it
+# watches all namespaces.
 watchNamespaces: []
 
-# Serve only TauDaemons with the label taudaemon.io/class of this value. Without a class, serve only
-# those without the label. Each class may have an operator of its own.
+# Reconcile only TauDaemons with the label taudaemon.io/class set to this value; if empty, only
+# those without the label. Each class can have its own operator.
 class: ""
 
 crds:
-  # Install and upgrade the CRD, and the roles that let people view and edit TauDaemons. Use false if
+  # Install and upgrade the CRD, and the user roles to view and edit TauDaemons. Use false if
   # another release or an administrator installs them.
   install: true
   # Keep the CRD when the release is uninstalled. With false, all TauDaemons are deleted with it.
   keep: true
 
 rbac:
-  # Make the operator's ServiceAccount and its rights. With false, they must exist already, as
-  # config/rbac has them. An upgrade may need more of them.
+  # Create the operator's ServiceAccount, roles and bindings. With false, they must exist already,
+  # as in config/rbac. An upgrade may need more permissions.
   create: true
 
 serviceAccount:
@@ -50,7 +50,7 @@ serviceAccount:
   annotations: {}
 
 networkPolicy:
-  # Make the NetworkPolicy that closes the operator's ports. Each agent still has a policy of its own.
+  # Create the NetworkPolicy that closes the operator's ports. Each agent still has its own policy.
   enabled: true
 
 # The namespace whose pods may read the metrics of the operator and the agents, such as monitoring. No
@@ -58,11 +58,11 @@ networkPolicy:
 scraperNamespace: ""
 
 monitoring:
-  # Make monitors, alerts and dashboards. This needs the Prometheus operator. Set scraperNamespace too.
+  # Create monitors, alerts and dashboards. Needs the Prometheus operator. Set scraperNamespace too.
   enabled: false
-  # By which objects your Prometheus finds the pods: PodMonitor or ServiceMonitor.
+  # How your Prometheus discovers the pods: PodMonitor or ServiceMonitor.
   monitorKind: PodMonitor
-  # How often Prometheus reads the metrics, such as 15s. If empty, Prometheus decides.
+  # The scrape interval, such as 15s. If empty, the Prometheus default applies.
   interval: ""
   # Labels by which your Prometheus selects monitors and rules, such as {release: prometheus}.
   labels: {}
@@ -70,17 +70,17 @@ monitoring:
 # Environment variables of the operator. Agents use its proxy: [{name: HTTPS_PROXY, value: "http://proxy:3128"}].
 env: []
 
-# A ConfigMap in the release's namespace. Agents trust the certificates in its key ca.crt besides the
-# public ones. The operator reads it when it starts.
+# A ConfigMap in the release's namespace. Agents trust the certificates in its key ca.crt as well as
+# the public ones. The operator reads it when it starts.
 agentCA: ""
 
-# More arguments of the operator. `manager --help` lists them.
+# Additional arguments for the operator. `manager --help` lists them.
 extraArgs: []
 
-# How many replicas run. Only one acts, and the others wait. Several have a PodDisruptionBudget.
+# The number of replicas. One is leader. With more than one, a PodDisruptionBudget is created.
 replicas: 1
 
-# What the operator logs: debug, info, warn or error.
+# The operator's log level: debug, info, warn or error.
 logLevel: info
 
 # Requests and limits of the operator.
@@ -106,7 +106,7 @@ topologySpreadConstraints: []
 # Labels for every object of the chart and for the operator's pods.
 labels: {}
 
-# Labels for the operator's pods alone.
+# Labels for the operator's pods only.
 podLabels: {}
 
 # Annotations for the operator's pods.

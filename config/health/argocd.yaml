@@ -3,9 +3,9 @@
 data:
   resource.customizations.health.taudaemon.io_TauDaemon: |
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-      return {status = "Progressing", message = "the operator has not seen this generation yet"}
+      return {status = "Progressing", message = "the operator has not observed this generation yet"}
     end
-    local health = {status = "Progressing", message = "the operator has not said yet if the agent runs"}
+    local health = {status = "Progressing", message = "the operator has not reported the agent's status yet"}
     for _, condition in ipairs(obj.status.conditions or {}) do
       if condition.type == "Stalled" and condition.status == "True" then
         return {status = "Degraded", message = condition.message}

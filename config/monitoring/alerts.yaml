@@ -13,35 +13,35 @@ spec:
       for: 1m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.pod }} refuses to tick: {{ $labels.reason }}'
-        description: 'It neither buys nor sells until a person has looked.'
+        summary: 'The agent {{ $labels.pod }} is halted: {{ $labels.reason }}'
+        description: 'It neither buys nor sells, and needs manual intervention.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonHalted.md
     - alert: TauDaemonExitPending
       expr: 'taud_exit_owed == 1'
       for: 5m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.pod }} has to sell its position, and could not for 5 minutes'
-        description: 'A stop, a timeout or a quarantine ordered the exit. It is tried at every tick.'
+        summary: 'The agent {{ $labels.pod }} has had an exit pending for 5 minutes'
+        description: 'A stop, a timeout or a quarantine triggered the exit. The sell is retried at every tick.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitPending.md
     - alert: TauDaemonNoExitPossible
       expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
       for: 3m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.pod }} holds {{ $value }} and could not sell it now'
-        description: 'The daemon is halted, the venue does not answer, or the account holds less than the position.'
+        summary: 'The agent {{ $labels.pod }} holds {{ $value }} and cannot sell it'
+        description: 'The daemon is halted, the venue is unreachable, or the account holds less than the position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonNoExitPossible.md
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine == 1'
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} is in quarantine and buys nothing'
-        description: 'An anomaly began it. Most quarantines end by themselves after some clean ticks.'
+        summary: 'The agent {{ $labels.pod }} is quarantined'
+        description: 'Buys are blocked after an anomaly. Most quarantines end automatically after enough clean ticks.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantined.md
-    - alert: TauDaemonQuarantineLasts
-      # A scrape that fails must not begin the hour anew. With long ticks, a quarantine needs more
-      # than an hour of clean ticks. That is no cause.
+    - alert: TauDaemonQuarantineProlonged
+      # A failed scrape must not reset the hour. With long ticks, a quarantine needs more than an
+      # hour of clean ticks, which is no reason to alert.
       expr: >-
         last_over_time(taud_quarantine[5m]) == 1 and (last_over_time(taud_quarantine_manual[5m]) == 1
         or last_over_time(taud_health[5m]) == 0 or increase(taud_unhealthy_ticks_total[30m]) > 0)
@@ -49,14 +49,14 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has been in quarantine for an hour'
-        description: 'Either the cause goes on, or a person has to release it.'
-        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantineLasts.md
+        description: 'Either the cause persists, or the quarantine needs a manual release.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonQuarantineProlonged.md
     - alert: TauDaemonUnhealthy
       expr: 'taud_health == 0'
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'No tick of the agent {{ $labels.pod }} was clean for 5 minutes'
+        summary: 'The agent {{ $labels.pod }} has had no clean tick for 5 minutes'
         description: 'Each tick had an anomaly, a stall or a broken invariant.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonUnhealthy.md
     - alert: TauDaemonAnomalies
@@ -68,14 +68,14 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'More than a tenth of the ticks of the agent {{ $labels.pod }} had an anomaly'
-        description: 'Each anomaly costs clean ticks, so the agent trades less than it could.'
+        description: 'Each anomaly blocks buys for a while, so the agent trades less than it could.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonAnomalies.md
     - alert: TauDaemonTickLate
       expr: 'time() - taud_last_tick_timestamp_seconds > 3 * taud_tick_interval_seconds + 60 and on (namespace, pod) taud_halted == 0'
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has not ticked for {{ $value | humanizeDuration }}'
-        description: 'A tick is missing for more than three intervals. Nobody guards the position meanwhile.'
+        description: 'There was no tick for more than three intervals. Any open position is unguarded.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonTickLate.md
     - alert: TauDaemonTickSlow
       expr: 'increase(taud_anomalies_total{code="TickOverrun"}[10m]) > 0'
@@ -83,7 +83,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'Ticks of the agent {{ $labels.pod }} take longer than their deadline'
-        description: 'A slow tick decides with old prices.'
+        description: 'A slow tick decides on stale prices.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonTickSlow.md
     - alert: TauDaemonOracleStale
       expr: 'taud_oracle_fresh == 0'
@@ -91,7 +91,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no quorum of fresh prices for 5 minutes'
-        description: 'It sold what it held, and buys nothing.'
+        description: 'Stale prices force an exit and block buys.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
       expr: >-
@@ -100,62 +100,62 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} can hardly renew its Lease, or has none'
-        description: 'Without the Lease it may not act. With `lease.onRisk: Exit` it sells before that.'
+        summary: 'The agent {{ $labels.pod }} is close to losing its Lease, or has lost it'
+        description: 'Without the Lease it cannot trade. With `lease.onRisk: Exit` it sells first.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLeaseThin.md
     - alert: TauDaemonDiskLow
       expr: 'taud_disk_low == 1'
       labels: {severity: warning}
       annotations:
-        summary: 'The ledger of the agent {{ $labels.pod }} is running out of disk'
-        description: 'When the disk is full, nothing can be recorded, and so nothing is done.'
+        summary: 'The ledger of the agent {{ $labels.pod }} is running out of disk space'
+        description: 'When the disk is full, nothing can be recorded, and the agent stops trading.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonDiskLow.md
-    # Each pod of the operator has the metrics below. `max by` makes one alert of them.
+    # Every operator pod exports the metrics below. `max by` deduplicates them.
     - alert: TauDaemonPositionUnguarded
       expr: 'max by (namespace, name) (taudaemon_position_unguarded) == 1'
       for: 3m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} holds a position, and no daemon guards it'
-        description: 'No stop is checked. The pod does not run, the daemon is halted, or a flatten did not sell.'
+        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded position'
+        description: 'No stop is enforced. The pod is not running, the daemon is halted, or a flatten did not sell.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPositionUnguarded.md
     - alert: TauDaemonPending
-      # A daemon that runs for a moment between two crashes must not begin the wait anew.
+      # A daemon that runs for a moment between two crashes must not reset the timer.
       expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Pending"}[2m])) == 1'
       for: 20m
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has been Pending for 20 minutes'
-        description: 'It buys nothing. Its pod does not come up, or mode Paper waits until a live position is sold.'
+        description: 'Its pod does not start, or mode Paper waits until a live position is sold.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPending.md
     - alert: TauDaemonLedgerRejected
       expr: 'max by (namespace, name) (taudaemon_ledger_rejected) == 1'
       labels: {severity: critical}
       annotations:
-        summary: 'The operator does not believe the ledger of {{ $labels.namespace }}/{{ $labels.name }}'
-        description: 'The ledger does not continue what was witnessed before. The daemon is ordered to halt.'
+        summary: 'The ledger of {{ $labels.namespace }}/{{ $labels.name }} failed verification'
+        description: 'The reported head is inconsistent with the witnessed one. The daemon is ordered to halt.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLedgerRejected.md
     - alert: TauDaemonReportStale
       expr: 'max by (namespace, name) (taudaemon_state{state="Unknown"}) == 1'
       for: 3m
       labels: {severity: critical}
       annotations:
-        summary: 'Nothing is known of the agent {{ $labels.namespace }}/{{ $labels.name }}'
-        description: 'Its daemon sent no report for longer than it may. Perhaps its node is gone.'
+        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has stopped reporting'
+        description: 'Its state is unknown. Its node may be down.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonReportStale.md
     - alert: TauDaemonStalled
       expr: 'max by (namespace, name) (taudaemon_state{state="Stalled"}) == 1'
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: 'The operator cannot go on with {{ $labels.namespace }}/{{ $labels.name }}'
-        description: 'The resource asks for something that cannot be done.'
+        summary: 'The operator cannot reconcile {{ $labels.namespace }}/{{ $labels.name }}'
+        description: 'The resource needs manual intervention. See its Stalled condition.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonStalled.md
     - alert: TauDaemonOperatorDown
       expr: 'absent(leader_election_master_status{name="taudaemon-operator", namespace="taudaemon-system"} == 1)'
       for: 5m
       labels: {severity: critical, namespace: "taudaemon-system"}
       annotations:
-        summary: 'The TauDaemon operator does not act'
-        description: 'Agents go on to trade, but nobody replaces them, and no new setting reaches them.'
+        summary: 'The TauDaemon operator is down'
+        description: 'Agents keep trading, but are not updated, and receive no commands or configuration changes.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOperatorDown.md

@@ -1,4 +1,4 @@
-# Optional: only who may "update taudaemons/live" may set mode: Live. That subresource does not exist.
+# Optional: setting mode: Live needs "update taudaemons/live" permission. That subresource does not exist.
 # RBAC compares names only, so a Role can grant it. See docs/security.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -11,7 +11,7 @@ spec:
   - expression: >-
       object.spec.mode != 'Live' || oldObject != null && oldObject.spec.mode == 'Live' ||
       authorizer.group('taudaemon.io').resource('taudaemons').subresource('live').namespace(object.metadata.namespace).check('update').allowed()
-    message: "mode: Live needs the right to update taudaemons/live"
+    message: "mode: Live needs permission to update taudaemons/live"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

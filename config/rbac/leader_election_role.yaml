@@ -1,4 +1,4 @@
-# Rights on the leader's Lease and its Events, in the operator's own namespace. Kubernetes can't limit a
+# Access to the leader's Lease and its Events, in the operator's own namespace. Kubernetes can't limit a
 # create to one name.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,6 +1,6 @@
-# An operator for one team, with rights in the team's namespace alone. Set the namespace
+# An operator for one team, with permissions only in its namespace. Set the namespace
 # here and the images in config/manager, and run kubectl apply -k config/team. An administrator
-# installs config/crd before.
+# installs config/crd first.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: team-a
@@ -8,7 +8,7 @@ resources:
 - ../rbac
 - ../manager
 patches:
-# The namespace is the team's already.
+# The team's namespace already exists.
 - patch: |
     $patch: delete
     apiVersion: v1

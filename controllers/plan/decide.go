@@ -96,12 +96,12 @@ func decideStalled(o *Observed, p *Plan) {
 		}
 	case len(o.Taken) > 0:
 		p.Stalled = &Problem{v1alpha1.ReasonNameTaken,
-			fmt.Sprintf("%s exists and does not belong to this resource, so the operator leaves it alone: delete or rename it", o.Taken[0])}
+			fmt.Sprintf("%s already exists and is not owned by this resource: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
 	case o.DisallowedImage != "":
-		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image: expected an image that the operator allows, found %s: "+
-			"remove the field, or have the operator started with --allowed-images=%s", o.DisallowedImage, o.DisallowedImage)}
+		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image %s is not allowed by the operator: remove the field, or "+
+			"start the operator with --allowed-images=%s", o.DisallowedImage, o.DisallowedImage)}
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	}
@@ -126,9 +126,8 @@ func claimProblem(o *Observed) *Problem {
 		return nil
 	}
 	if o.Claim.DeletionTimestamp != nil {
-		return &Problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted, "+
-			"and goes when the pod stops: "+
-			"copy the ledger before that, with taud ledger backup", o.Claim.Name)}
+		return &Problem{ReasonVolumeDeleting, fmt.Sprintf("PersistentVolumeClaim %s, which holds the ledger, is being deleted and will "+
+			"be removed when the pod stops: back up the ledger first, with taud ledger backup", o.Claim.Name)}
 	}
 	if text := mismatch(o.Claim, o.TauDaemon.Spec.Ledger.Volume); text != "" {
 		return &Problem{ReasonVolumeMismatch,

@@ -69,7 +69,7 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 			applied(s, v1alpha1.UpdateAutomatic)
 			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
 		}, wanted, false, "", true},
-		"OnQuiet, quiet: it rests first": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet) }, approved, false, "buy nothing", true},
+		"OnQuiet, quiet: it rests first": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet) }, approved, false, "reduce-only", true},
 		"OnQuiet, at rest": {func(s *scene) {
 			s.Policy(v1alpha1.UpdateOnQuiet)
 			s.Report.ReduceOnly = true
@@ -87,7 +87,7 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 			s.Report.Position.Quantity = "0.5"
 		}, approved, false, "position of 0.5", false},
 		"OnQuiet, intent open": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Report.OpenIntent = true },
-			approved, false, "outcome of an order", false},
+			approved, false, "open order", false},
 		"OnQuiet, quarantine": {func(s *scene) {
 			s.Policy(v1alpha1.UpdateOnQuiet)
 			s.Report.Quarantine.Active = true
@@ -121,7 +121,7 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 
 		"new version, flat: it rests first": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
-		}, approved, false, "buy nothing", true},
+		}, approved, false, "reduce-only", true},
 		"new version, at rest": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
 			s.Report.ReduceOnly = true
@@ -134,7 +134,7 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
 			s.Report.Position.Quantity = "1"
 		}, approved, false,
-			"from 2026-01-03T03:04:05Z on the agent does not wait for that, and keeps its position", false},
+			"at 2026-01-03T03:04:05Z the update proceeds anyway, and the position is kept", false},
 		"new version, position held for a day less a second": {func(s *scene) {
 			s.Upgrade(v1alpha1.UpdateAutomatic)
 			s.Report.Position.Quantity = "1"
@@ -258,16 +258,16 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		rest, flatten bool
 		held          string
 	}{
-		"paper to live: the pod stops": {toLive, 0, false, false, false, "the pod stops"},
+		"paper to live: the pod stops": {toLive, 0, false, false, false, "the pod is stopping"},
 		"paper to live with a simulated position": {func(s *scene) {
 			toLive(s)
 			s.Report.Position.Quantity = "1"
-		}, 0, false, false, false, "the pod stops"},
+		}, 0, false, false, false, "the pod is stopping"},
 		"paper to live, pod terminating": {func(s *scene) {
 			toLive(s)
 			terminating(s)
 			s.Replicas = 0
-		}, 0, false, false, false, "the pod stops"},
+		}, 0, false, false, false, "the pod is stopping"},
 		"paper to live, nothing runs": {func(s *scene) { toLive(s); gone(s) }, 1, true, false, false, ""},
 		"paper to live, the volume would go with the resource": {func(s *scene) {
 			toLive(s)
@@ -280,14 +280,14 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			toLive(s)
 			gone(s)
 			s.Unseen = true
-		}, 0, false, false, false, "the pod stops"},
+		}, 0, false, false, false, "the pod is stopping"},
 		"paper to live, Manual": {func(s *scene) {
 			toLive(s)
 			s.TD.Spec.UpdatePolicy = v1alpha1.UpdateManual
 		}, 1, false, false, false, "delete pod"},
 		"another market on paper": {func(s *scene) {
 			s.TD.Spec.Market = "BTC/USD"
-		}, 0, false, false, false, "the pod stops"},
+		}, 0, false, false, false, "the pod is stopping"},
 		"live to paper: it rests first": {toPaper, 1, false, true, false, "not confirmed"},
 		"live to paper with a position": {func(s *scene) {
 			toPaper(s)
@@ -309,7 +309,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		"live to paper, sold": {func(s *scene) {
 			toPaper(s)
 			s.Report.ReduceOnly = true
-		}, 0, false, true, false, "the pod stops"},
+		}, 0, false, true, false, "the pod is stopping"},
 		"live to paper, sold and gone": {func(s *scene) {
 			toPaper(s)
 			s.Report.ReduceOnly = true
@@ -330,7 +330,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			toPaper(s)
 			s.Report = nil
 			gone(s)
-		}, 1, false, true, false, "is lost"},
+		}, 1, false, true, false, "is missing"},
 		"live to paper, the Lease's report lost, held": {func(s *scene) {
 			toPaper(s)
 			s.TD.Status.Position = &v1alpha1.PositionReport{Quantity: "1"}
@@ -519,7 +519,7 @@ func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
 			if p.NewLedger != test.paper {
 				t.Fatalf("mode Paper begins: expected %t, found %t", test.paper, p.NewLedger)
 			}
-			if !test.paper && !(strings.Contains(p.Held.Message, "spec.suspend") && strings.Contains(p.Held.Message, "run again")) {
+			if !test.paper && !(strings.Contains(p.Held.Message, "spec.suspend") && strings.Contains(p.Held.Message, "running again")) {
 				t.Errorf("expected a message that names the stop and the way out, found %q", p.Held.Message)
 			}
 		})

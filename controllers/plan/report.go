@@ -105,7 +105,7 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	limit := duration + StaleSlack
 	if age := now.Sub(seen); age >= limit {
 		h.Verdict = ReportStale
-		h.Detail = fmt.Sprintf("the last report came %s ago or more, expected one every %s", limit, duration/3)
+		h.Detail = fmt.Sprintf("no report for at least %s, expected one every %s", limit, duration/3)
 	} else {
 		h.Expires = limit - age
 	}
@@ -119,7 +119,7 @@ func whyNoReport(lease *coordinationv1.Lease) string {
 	if lease == nil || lease.Annotations[v1alpha1.AnnotationReleased] != "" || ptr.Deref(lease.Spec.HolderIdentity, "") != "" {
 		return silent
 	}
-	return fmt.Sprintf("%s: the daemon first waits for a little more than %d s, since another one may still act", silent,
+	return fmt.Sprintf("%s: the daemon first waits just over %d s, in case a previous leader is still active", silent,
 		ptr.Deref(lease.Spec.LeaseDurationSeconds, 0))
 }
 

@@ -67,7 +67,7 @@ func TestTheWaitOfALiveDaemonForItsLeaseShows(t *testing.T) {
 	td := &v1alpha1.TauDaemon{}
 	for released, expected := range map[bool]string{
 		true:  "no report on the Lease yet",
-		false: "no report on the Lease yet: the daemon first waits for a little more than 120 s, since another one may still act",
+		false: "no report on the Lease yet: the daemon first waits just over 120 s, in case a previous leader is still active",
 	} {
 		lease := desired.BuildLease(td, 2*time.Minute, released)
 		if found := judgeReport(td, lease, nil, leaseReport{}, time.Time{}, time.Time{}).Detail; found != expected {

@@ -45,12 +45,12 @@ func StopOf(td *v1alpha1.TauDaemon) StopOrder {
 		s.Flatten = value == string(v1alpha1.StopFlatten)
 		s.Why = fmt.Sprintf("until the annotation %s=%s is removed", v1alpha1.AnnotationStop, Clip(value, longestCommand))
 		if !s.Flatten && value != string(v1alpha1.StopKeep) {
-			s.Why += ", which means Keep: expected Keep or Flatten"
+			s.Why += ", which is treated as Keep: expected Keep or Flatten"
 		}
 	case td.Spec.Suspend:
 		s.Why = "while spec.suspend is true"
 	case !td.DeletionTimestamp.IsZero():
-		s.Why = "since the resource is being deleted"
+		s.Why = "because the resource is being deleted"
 	default:
 		s.Flatten = false
 	}

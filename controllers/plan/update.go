@@ -98,7 +98,7 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 		if o.NewVersion() {
 			reason = o.UpdatingReason()
 		}
-		return &Problem{reason, "the daemon is ordered to buy nothing until its pod is replaced"}
+		return &Problem{reason, "the daemon is reduce-only until its pod is replaced"}
 	}
 	return nil
 }
@@ -123,27 +123,27 @@ func (o *Observed) WhyNotInterrupt() *Problem {
 			return nil
 		}
 		reason, prefix = ReasonHoldsPosition, "a new version of the daemon is "
-		suffix = fmt.Sprintf("; from %s on the agent does not wait for that, and keeps its position", end.UTC().Format(time.RFC3339))
+		suffix = fmt.Sprintf("; at %s the update proceeds anyway, and the position is kept", end.UTC().Format(time.RFC3339))
 	}
 	why := ""
 	switch {
 	case o.neverTicked():
 	case o.ReportState.Verdict == ReportOldPod && o.provesFlat(o.ReportState.Last):
 	case r == nil:
-		why = "waiting for a report of the daemon: " + o.ReportState.Detail
+		why = "waiting for a report from the daemon: " + o.ReportState.Detail
 	case r.Position.Quantity == "": // the daemon could not start
 	case r.Position.Quantity != "0":
 		why = fmt.Sprintf("waiting for the position of %s to be sold", r.Position.Quantity)
 	case r.OpenIntent:
-		why = "waiting for the outcome of an order"
+		why = "waiting for an open order to complete"
 	case r.Quarantine.Active && !automatic:
-		why = fmt.Sprintf("waiting for the end of quarantine %s (%s)", r.Quarantine.Incident, r.Quarantine.Reason)
+		why = fmt.Sprintf("waiting for quarantine %s (%s) to end", r.Quarantine.Incident, r.Quarantine.Reason)
 	}
 	if why == "" {
 		return nil
 	}
 	if !automatic && o.Pod != nil && (r == nil || r.Phase == v1alpha1.PhaseHalted) {
-		suffix = "; to go on without that, delete pod " + o.Pod.Name
+		suffix = "; to skip the wait, delete pod " + o.Pod.Name
 	}
 	return &Problem{reason, prefix + why + suffix}
 }
@@ -280,7 +280,7 @@ func decideLedger(o *Observed, p *Plan) {
 	if o.mode() == v1alpha1.ModeLive {
 		if why := o.holdsLive(); why != "" {
 			p.Held = &Problem{v1alpha1.ReasonChangingMode,
-				"mode Paper begins when the live position is sold, and nothing more is bought: " + why + o.paperSwitchHint()}
+				"buys are blocked, and mode Paper begins once the live position is sold: " + why + o.paperSwitchHint()}
 			return
 		}
 	} else if o.Pod != nil {
@@ -290,13 +290,14 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 	if !o.nothingRuns() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod stops, and the next one has the ledger %s", o.Wanted.Template.Ledger)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("the pod is stopping, and the next one will "+
+			"use the ledger %s", o.Wanted.Template.Ledger)}
 		return
 	}
 	if o.wouldLoseLedger() {
 		p.Replicas = 0
-		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins when PersistentVolumeClaim %s no longer belongs to "+
-			"the resource, so that the live ledger outlives it", o.Claim.Name)}
+		p.Held = &Problem{v1alpha1.ReasonChangingMode, fmt.Sprintf("mode Live begins once PersistentVolumeClaim %s is no longer owned "+
+			"by the resource, so that the live ledger outlives it", o.Claim.Name)}
 		return
 	}
 	p.Template, p.NewLedger = o.Wanted.Template, true
@@ -308,8 +309,8 @@ func decideLedger(o *Observed, p *Plan) {
 // paperSwitchHint returns the rest of the message about waiting for mode Paper, including how to end the
 // wait.
 func (o *Observed) paperSwitchHint() string {
-	const runAgain = ". Let the live daemon run again: only it can sell, and confirm that nothing is held. " +
-		"Other edits wait too. If the daemon needs one of them, set mode back to Live until it runs"
+	const runAgain = ". Get the live daemon running again: only it can sell and confirm that the position is flat. Other edits wait " +
+		"too. If the daemon needs one of them, set mode back to Live until it runs"
 	switch r := o.ReportState.Current(); {
 	case o.Stop.Why != "":
 		return ". The agent is stopped " + o.Stop.Why + runAgain
@@ -341,15 +342,15 @@ func (o *Observed) holdsLive() string {
 	case r == nil && known != nil && known.Quantity != "0":
 		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
 	case r == nil:
-		return "the last report of the daemon is lost"
+		return "the daemon's last report is missing"
 	case r.Position.Quantity == "":
-		return fmt.Sprintf("the daemon does not know what it holds, since it could not start (%s)", r.Reason)
+		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
 		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
 	case !holdsNothing(r):
 		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
 	case !o.provesFlat(r):
-		return "the daemon has not confirmed yet that it holds nothing"
+		return "the daemon has not confirmed yet that it is flat"
 	}
 	return ""
 }

@@ -69,7 +69,7 @@ var kstatus = map[v1alpha1.State]struct {
 
 // conditions returns the agent's state and its current conditions.
 func conditions(v view) (v1alpha1.State, []metav1.Condition) {
-	state, reason, message := v1alpha1.StateRunning, v1alpha1.ReasonReady, "runs as declared"
+	state, reason, message := v1alpha1.StateRunning, v1alpha1.ReasonReady, "running as specified"
 	for _, s := range states {
 		if r, m, is := s.is(v); is {
 			state, reason, message = s.state, r, m
@@ -127,8 +127,8 @@ func upToDate(v view) metav1.Condition {
 	switch {
 	case v.done.ResizeError != "":
 		c.Reason, c.Message = plan.ReasonVolumeTooSmall,
-			"all is as declared but the volume, which keeps its size: set spec.ledger.volume.size back, "+
-				"or have the storage class allow it: "+v.done.ResizeError
+			"up to date, except that the volume could not be expanded: revert spec.ledger.volume.size, or allow expansion in the "+
+				"storage class: "+v.done.ResizeError
 	case v.o.Pod == nil:
 		c.Message = fmt.Sprintf("the next pod runs generation %d", v.o.TauDaemon.Generation)
 	}
@@ -147,7 +147,7 @@ func frozen(v view) (string, string, bool) {
 	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false
 	}
-	return v.p.Stalled.Reason, "the pod keeps its configuration: see the condition Stalled", true
+	return v.p.Stalled.Reason, "the pod keeps its configuration: see the Stalled condition", true
 }
 
 // notApplied: the API server did not accept the wanted template, or something that its pod needs.
@@ -194,7 +194,7 @@ func progressing(v view) (string, string, bool) {
 		return plan.ReasonUpdateFailed, "the new version of the daemon is halted: " + strings.TrimPrefix(r.Reason+": "+r.Message, ": "), true
 	case r != nil && r.Anomaly != nil:
 		return plan.ReasonUpdateFailed,
-			fmt.Sprintf("unhealthy with the new version of the daemon: %s: %s", r.Anomaly.Code, r.Anomaly.Detail), true
+			fmt.Sprintf("unhealthy on the new version of the daemon: %s: %s", r.Anomaly.Code, r.Anomaly.Detail), true
 	case r == nil && v.o.ProgressTimeLeft() <= 0:
 		return plan.ReasonUpdateFailed, fmt.Sprintf("the new version of the daemon has not reported within %s: %s", plan.LongestStart,
 			orElse(podTrouble(v.o.Pod), v.o.ReportState.Detail)), true
@@ -225,7 +225,7 @@ func deleting(v view) (string, string, bool) {
 		return "", "", false
 	}
 	return v1alpha1.ReasonDeleting,
-		"the resource is being deleted; its volume claim stays, except on paper with spec.ledger.volume.onDelete Delete", true
+		"the resource is being deleted; its volume claim is kept, except in mode Paper with spec.ledger.volume.onDelete Delete", true
 }
 
 func planStalled(v view) (string, string, bool) {
@@ -259,8 +259,8 @@ func volumeLost(v view) (string, string, bool) {
 	}
 	accepted := plan.Command(td, v1alpha1.AnnotationAcceptLedger)
 	return plan.ReasonVolumeLost,
-		fmt.Sprintf("PersistentVolumeClaim %s was deleted with the ledger that status.ledger shows, and was made anew: "+
-			"restore a backup with taud ledger restore, and accept its origin by the annotation %s",
+		fmt.Sprintf("PersistentVolumeClaim %s was deleted and recreated, so the ledger in status.ledger is lost: restore a backup with "+
+			"taud ledger restore, and accept its origin with the annotation %s",
 			v.o.Claim.Name, v1alpha1.AnnotationAcceptLedger), accepted == "" || accepted == td.Status.Ledger.Origin
 }
 
@@ -285,15 +285,15 @@ func strategyDown(v view) (string, string, bool) {
 		case c.Name != desired.StrategyContainerName:
 			continue
 		case c.State.Terminated != nil:
-			what = fmt.Sprintf("ended with exit code %d", c.State.Terminated.ExitCode)
+			what = fmt.Sprintf("exited with code %d", c.State.Terminated.ExitCode)
 		case plan.Stuck(c.State.Waiting):
 			what = "is waiting: " + c.State.Waiting.Reason
 		default:
 			continue
 		}
 		return v1alpha1.ReasonStrategyDown,
-			fmt.Sprintf("the daemon runs, but its strategy's container %s. That container must keep serving HTTP "+
-				"on $PORT: see kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
+			fmt.Sprintf("the daemon is running, but its strategy's container %s. That container must keep serving HTTP on $PORT: see "+
+				"kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
 	}
 	return "", "", false
 }
@@ -354,7 +354,7 @@ func noReport(v view) (string, string, bool) {
 // noTick: the daemon has just started, and has not reported a tick.
 func noTick(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
-	return v1alpha1.ReasonNoReport, "the daemon has started and not ticked yet", r != nil && !r.Healthy && r.Anomaly == nil && r.Decision == ""
+	return v1alpha1.ReasonNoReport, "the daemon has started but not ticked yet", r != nil && !r.Healthy && r.Anomaly == nil && r.Decision == ""
 }
 
 func halted(v view) (string, string, bool) {
@@ -367,7 +367,7 @@ func halted(v view) (string, string, bool) {
 
 func stopped(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
-	return plan.ReasonStopped, "the daemon has shut down in order", r != nil && r.Phase == v1alpha1.PhaseStopped
+	return plan.ReasonStopped, "the daemon has shut down cleanly", r != nil && r.Phase == v1alpha1.PhaseStopped
 }
 
 func ledgerRejected(v view) (string, string, bool) {
@@ -375,8 +375,8 @@ func ledgerRejected(v view) (string, string, bool) {
 	if r == nil {
 		return "", "", false
 	}
-	return r.Reason, fmt.Sprintf("the reported ledger is not believed, and the daemon is ordered to halt: "+
-		"expected %s, found %s; see status.rejectedHead", r.Expected, r.Found), true
+	return r.Reason, fmt.Sprintf("the reported ledger failed verification, and the daemon is ordered to halt: expected %s, found %s; "+
+		"see status.rejectedHead", r.Expected, r.Found), true
 }
 
 // ledgerConsistent returns the condition about the reported head. Only a rejection outlives its
@@ -398,17 +398,17 @@ func ledgerConsistent(v view) metav1.Condition {
 	case w.Head == nil:
 		c.Reason, c.Message = v1alpha1.ReasonNoReport, "the daemon reports no ledger"
 	case w.Unproven():
-		c.Reason, c.Message = w.Verdict.Reason, fmt.Sprintf("the reported head is not proven yet: %s; the head before it stands",
+		c.Reason, c.Message = w.Verdict.Reason, fmt.Sprintf("the reported head is not proven yet: %s; the previous head remains in effect",
 			w.Verdict.Message())
 	default:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, plan.ReasonWitnessed,
-			"signed by the pinned key, and begins with all that was witnessed before"
+			"signed by the pinned key, and consistent with all previously witnessed heads"
 	}
 	return c
 }
 
 func leaseNotHeld(v view) (string, string, bool) {
-	return plan.ReasonLeaseNotHeld, "the daemon that reports does not hold the Lease, so it may not act", !v.o.ReportState.LeaseHeld
+	return plan.ReasonLeaseNotHeld, "the reporting daemon does not hold the Lease, so it may not trade", !v.o.ReportState.LeaseHeld
 }
 
 func quarantined(v view) (string, string, bool) {
@@ -416,13 +416,13 @@ func quarantined(v view) (string, string, bool) {
 	if r == nil || !r.Quarantine.Active {
 		return "", "", false
 	}
-	return v1alpha1.ReasonQuarantined, "runs as declared, and takes on no risk: " + quarantineMessage(v.o.TauDaemon, r.Quarantine), true
+	return v1alpha1.ReasonQuarantined, "running as specified, with buys blocked: " + quarantineMessage(v.o.TauDaemon, r.Quarantine), true
 }
 
 // noQuorum: after a start the daemon waits for its first quorum, which is no quarantine.
 func noQuorum(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
-	return plan.ReasonNoQuorum, "no quorum of sources is fresh, so the daemon buys nothing", r != nil && !r.OracleFresh
+	return plan.ReasonNoQuorum, "no quorum of fresh price sources, so buys are blocked", r != nil && !r.OracleFresh
 }
 
 func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
@@ -431,7 +431,7 @@ func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) stri
 		return text + fmt.Sprintf("to release it: kubectl annotate td %s --overwrite --field-manager=taudaemon-cli %s=%s", td.Name,
 			v1alpha1.AnnotationRelease, q.Incident)
 	}
-	return text + fmt.Sprintf("it ends by itself after %d clean ticks", td.Spec.Quarantine.ClearTicks)
+	return text + fmt.Sprintf("it ends automatically after %d clean ticks", td.Spec.Quarantine.ClearTicks)
 }
 
 func flattening(v view) (string, string, bool) {

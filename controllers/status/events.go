@@ -48,7 +48,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(updateWaits[is.Reason], is.Reason, "Update", is.Message)
 	}
 	if before.RejectedHead != nil && after.RejectedHead == nil {
-		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger is believed again, after %s", plan.RejectionText(before.RejectedHead)))
+		add(normal, "LedgerAccepted", "Witness", fmt.Sprintf("the ledger passes verification again, after %s", plan.RejectionText(before.RejectedHead)))
 	}
 	if before.Quarantine != nil && after.Quarantine == nil && after.Position != nil { // else another ledger begins
 		add(normal, "Released", "Release", fmt.Sprintf("quarantine %s (%s) has ended", before.Quarantine.Incident, before.Quarantine.Reason))
@@ -60,7 +60,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(normal, "Booted", "Boot", fmt.Sprintf("the daemon booted with epoch %d", is))
 	}
 	if before.Mode != "" && before.Mode != after.Mode {
-		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the agent was %s and is %s", before.Mode, after.Mode))
+		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the mode changed from %s to %s", before.Mode, after.Mode))
 	}
 	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
 	if ready != nil && ready.Reason == v1alpha1.ReasonStrategyDown {

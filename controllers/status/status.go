@@ -102,7 +102,7 @@ func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *plan.
 // podTrouble returns why the pod is not running, or "" if it is.
 func podTrouble(pod *corev1.Pod) string {
 	if pod == nil {
-		return "the pod is not created yet"
+		return "the pod has not been created yet"
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name != desired.ContainerName {
@@ -115,7 +115,7 @@ func podTrouble(pod *corev1.Pod) string {
 			return fmt.Sprintf("pod %s: container %s is waiting: %s %s", pod.Name, c.Name, c.State.Waiting.Reason,
 				orElse(c.State.Waiting.Message, secretsNeeded(pod)))
 		case c.State.Terminated != nil:
-			return fmt.Sprintf("pod %s: container %s ended with exit code %d: %s", pod.Name, c.Name, c.State.Terminated.ExitCode,
+			return fmt.Sprintf("pod %s: container %s exited with code %d: %s", pod.Name, c.Name, c.State.Terminated.ExitCode,
 				c.State.Terminated.Reason)
 		}
 	}
@@ -149,6 +149,6 @@ func secretsNeeded(pod *corev1.Pod) string {
 	if names == nil {
 		return ""
 	}
-	return fmt.Sprintf("(it needs the Secret %s; kubectl describe pod %s says what is missing)",
+	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
 		strings.Join(names, ", and the Secret "), pod.Name)
 }

@@ -58,7 +58,7 @@ func rotated(before string, head *v1alpha1.LedgerReport) *mismatch {
 		return &mismatch{"the pinned key " + before, head.Key + ", without a rotation"}
 	}
 	if err := verify(head.Origin, before, head.Origin+"\nledger key rotation v1\n"+head.Key+"\n", head.Rotation); err != nil {
-		return &mismatch{"a rotation signed by the pinned key " + before, head.Key + ", with a rotation that is not"}
+		return &mismatch{"a rotation signed by the pinned key " + before, head.Key + ", with a rotation that is not signed by it"}
 	}
 	return nil
 }
@@ -81,12 +81,12 @@ func verify(origin, key, text, signature string) *mismatch {
 	if err != nil {
 		var unknown *note.UnverifiedNoteError
 		if errors.As(err, &unknown) {
-			return &mismatch{expected, "one by another key"}
+			return &mismatch{expected, "a signature by another key"}
 		}
-		return &mismatch{expected, "one that is not over this origin, size, root and head"}
+		return &mismatch{expected, "a signature that does not cover this origin, size, root and head"}
 	}
 	if opened.Text != text {
-		return &mismatch{expected, "one over another text"}
+		return &mismatch{expected, "a signature over different content"}
 	}
 	return nil
 }

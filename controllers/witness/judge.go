@@ -99,7 +99,7 @@ type Case struct {
 // Judge returns the verdict on the reported head.
 func Judge(c Case) Verdict {
 	if c.BeforeErr != nil {
-		return Verdict{Rejected, ReasonAnchorUnreadable, "an anchor that can be read, or none", c.BeforeErr.Error()}
+		return Verdict{Rejected, ReasonAnchorUnreadable, "a readable anchor, or none", c.BeforeErr.Error()}
 	}
 	head, err := parse(c.Head)
 	if err != nil {
@@ -116,7 +116,7 @@ func Judge(c Case) Verdict {
 	}
 	known, err := parse(c.Before)
 	if err != nil {
-		return Verdict{Rejected, ReasonAnchorUnreadable, err.Expected + " as the head witnessed last", err.Found}
+		return Verdict{Rejected, ReasonAnchorUnreadable, err.Expected + " as the last witnessed head", err.Found}
 	}
 	if c.Head.Origin != c.Before.Origin {
 		if c.Head.Origin == c.AcceptOrigin {
@@ -168,17 +168,17 @@ func (c *Case) wait(expected, found string) Verdict {
 func (c *Case) has(known, head *parsed) string {
 	switch {
 	case head.size < known.size:
-		return "too short to have all that was witnessed"
+		return "too short to contain the witnessed records"
 	case head.size == known.size && head.root == known.root:
-		return "which has all that was witnessed"
+		return "which contains the witnessed records"
 	case head.size == known.size:
-		return "which has not all that was witnessed"
+		return "which does not contain the witnessed records"
 	case c.Proof == nil || c.Proof.From != known.size:
-		return "which does not say whether it has all that was witnessed"
+		return "with no proof that it contains the witnessed records"
 	case prove(known, head, c.Proof) != nil:
-		return "which has not all that was witnessed"
+		return "which does not contain the witnessed records"
 	}
-	return "which has all that was witnessed"
+	return "which contains the witnessed records"
 }
 
 // prove checks the consistency proof from known to the larger head.
@@ -195,7 +195,7 @@ func prove(known, head *parsed, p *v1alpha1.ConsistencyProof) *mismatch {
 	if tlog.CheckTree(proof, head.size, head.root, known.size, known.root) != nil {
 		return &mismatch{fmt.Sprintf("a ledger of %d records that begins with the %d witnessed ones (root %x)", head.size, known.size,
 			known.root[:]),
-			fmt.Sprintf("a proof of %d hashes that does not show it for root %x", len(proof), head.root[:])}
+			fmt.Sprintf("an invalid consistency proof of %d hashes for root %x", len(proof), head.root[:])}
 	}
 	return nil
 }

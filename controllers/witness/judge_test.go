@@ -145,13 +145,13 @@ func TestTheRefusalOfAnotherLedgerSaysWhatWouldBeLost(t *testing.T) {
 		ask  int64
 		want string
 	}{
-		"restored from a backup after the witnessed head":  {restored(15), 16, 10, "which has all that was witnessed"},
-		"restored from a backup at the witnessed head":     {restored(10), 11, 10, "which has all that was witnessed"},
-		"restored from a backup before the witnessed head": {restored(8).Grow(30), 30, 10, "which has not all"},
+		"restored from a backup after the witnessed head":  {restored(15), 16, 10, "which contains the witnessed records"},
+		"restored from a backup at the witnessed head":     {restored(10), 11, 10, "which contains the witnessed records"},
+		"restored from a backup before the witnessed head": {restored(8).Grow(30), 30, 10, "which does not contain"},
 		"restored from a backup that is shorter":           {restored(8), 9, 10, "too short"},
-		"without a proof":                                  {restored(15), 16, 0, "does not say"},
-		"something else":                                   {other(), 20, 10, "which has not all"},
-		"something else of the same size":                  {other(), 10, 10, "which has not all"},
+		"without a proof":                                  {restored(15), 16, 0, "with no proof"},
+		"something else":                                   {other(), 20, 10, "which does not contain"},
+		"something else of the same size":                  {other(), 10, 10, "which does not contain"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := Judge(Case{Before: ours().Head(10), Head: test.book.Head(test.size), Proof: test.book.Prove(test.ask, test.size)})

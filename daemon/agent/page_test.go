@@ -27,7 +27,7 @@ func TestThePageOfAPodSaysThatItsConfigurationIsWrong(t *testing.T) {
 	defer func() { stop(); <-ended }()
 	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
 
-	for path, expected := range map[string]string{"/": "<!DOCTYPE html>", "/events": "Halted, nothing is traded: " + why} {
+	for path, expected := range map[string]string{"/": "<!DOCTYPE html>", "/events": "Halted, not trading: " + why} {
 		answer, err := http.Get("http://" + d.server.Addr().String() + path)
 		if err != nil {
 			t.Fatal(err)

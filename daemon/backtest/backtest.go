@@ -53,7 +53,7 @@ type NotEmptyError struct {
 
 // Error states what was expected.
 func (e *NotEmptyError) Error() string {
-	return fmt.Sprintf("%s: expected an empty folder or none, for a ledger of its own, found %d entries", e.Dir, e.SearchResult)
+	return fmt.Sprintf("%s: the ledger's folder must be new or empty, found %d entries", e.Dir, e.SearchResult)
 }
 
 // Run runs the recording through the daemon's loop and returns a summary. If ctx is done first, Run
@@ -174,7 +174,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		return nil, err
 	}
 	if exited != "" {
-		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; --restart-strategy starts it again", book.ticks, exited)
+		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", book.ticks, exited)
 	}
 	s, err := book.summary(o.Data)
 	if err != nil {
@@ -242,8 +242,8 @@ func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
 
 // notes returns the caveats that apply to every result.
 var notes = []string{
-	"the recording stands for all sources: this proves nothing about a quorum",
-	"an order is filled in full at the next price of the recording: the market's depth and our own effect on it are not in the data",
+	"the recording is the only price source, so the quorum is not tested",
+	"orders fill completely at the next recorded price: market depth and market impact are not modeled",
 }
 
 // checkSpacing rejects a configuration in which ticks between candles would see only stale prices.

@@ -338,7 +338,7 @@ func TestTheSummaryForAPerson(t *testing.T) {
 	}
 	for _, want := range []string{"17, 82.35 % with fresh prices", "2, 2 won; 3 buys, 2 sells", "1 OracleStale, 5 ticks", "stale: 1, 1 won",
 		"buy and hold",
-		"proves nothing about a quorum", s.Ledger.Head} {
+		"the quorum is not tested", s.Ledger.Head} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in\n%s", want, out.String())
 		}

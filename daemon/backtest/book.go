@@ -253,15 +253,15 @@ func (b *book) summary(d *Data) (*Summary, error) {
 // notes returns the caveats that the summary's figures do not show.
 func (b *book) notes(s *Summary, m *checked) (notes []string) {
 	for _, why := range slices.Sorted(maps.Keys(b.noEntry)) {
-		notes = append(notes, fmt.Sprintf("nothing could be bought at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
+		notes = append(notes, fmt.Sprintf("buys were blocked at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
 	}
 	if s.PnL.Slippage < 0 {
-		notes = append(notes, "slippage below 0 is a gain: a better next price fills an order, and a much worse one refuses it. "+
+		notes = append(notes, "negative slippage is a gain: an order fills at a better next price, but is rejected at a much worse one. "+
 			"Do not count on that gain in a real market")
 	}
 	if unbooked := m.sub(m.add(s.EquityStart, s.PnL.Net), m.add(s.EquityEnd, s.Burned)); unbooked > 0 {
-		notes = append(notes, fmt.Sprintf("equity lacks %s of net: a fill was far better than the price of its decision, "+
-			"and the agent booked only the best price that it believes (%s)", unbooked, core.SettlementMismatch))
+		notes = append(notes, fmt.Sprintf("equity is %s lower than net PnL implies: a fill was far better than its decision price, and "+
+			"the agent booked it at the best plausible price (%s)", unbooked, core.SettlementMismatch))
 	}
 	return notes
 }

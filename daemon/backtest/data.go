@@ -217,9 +217,9 @@ func (p *reader) time() (int64, error) {
 	if len(p.data.Rows) > 0 {
 		switch {
 		case p.data.Kind == Trades && ms < p.last:
-			return 0, p.wrong(0, fmt.Sprintf("at least %d, the time of the row before", p.last))
+			return 0, p.wrong(0, fmt.Sprintf("at least %d, the time of the previous row", p.last))
 		case p.data.Kind == Candles && ms <= p.last:
-			return 0, p.wrong(0, fmt.Sprintf("above %d, the time of the row before", p.last))
+			return 0, p.wrong(0, fmt.Sprintf("above %d, the time of the previous row", p.last))
 		}
 	}
 	p.last = ms
@@ -275,7 +275,7 @@ func (p *reader) amount(column int, into *fixed.Value) (err error) {
 	}
 	// The sum of all rows bounds the sum of each tick.
 	if p.volume, err = p.volume.Add(*into); err != nil {
-		return p.wrong(column, "an amount that does not bring the sum of all above "+fixed.Max.String())
+		return p.wrong(column, "an amount that keeps the total at or below "+fixed.Max.String())
 	}
 	return nil
 }
@@ -284,7 +284,7 @@ func (p *reader) amount(column int, into *fixed.Value) (err error) {
 func (p *reader) close(lines []int) error {
 	rows := p.data.Rows
 	if len(rows) < 2 {
-		return &DataError{File: p.name, Expected: "at least two candles, whose distance says how long one is", SearchResult: "one"}
+		return &DataError{File: p.name, Expected: "at least two candles, to determine the candle interval", SearchResult: "one"}
 	}
 	spacing := rows[1].MS - rows[0].MS
 	for i := 1; i < len(rows); i++ {

@@ -118,7 +118,7 @@ func TestADrawdownLimitEndsTheRunOrIsReleased(t *testing.T) {
 			}
 			continue
 		}
-		if s.Ended != "" || s.Ticks != 300 || s.Releases < 2 || !strings.Contains(out.String(), "ended by a person") {
+		if s.Ended != "" || s.Ticks != 300 || s.Releases < 2 || !strings.Contains(out.String(), "released manually") {
 			t.Errorf("expected a run to the end with releases, found %q after %d ticks, %d releases", s.Ended, s.Ticks, s.Releases)
 		}
 	}
@@ -132,7 +132,7 @@ func TestANoteSaysWhatTheFiguresHide(t *testing.T) {
 	once := buyer(t, "[risk]", "[risk]\nmax_trips_per_day = 1", "quote_balance = 1_000_000", "quote_balance = 5_000_000")
 	for expected, s := range map[string]*backtest.Summary{
 		"of the ticks: risk.max_trips_per_day is reached":              run(t, once, falling(t, 50), t.TempDir()),
-		"of net: a fill was far better than the price of its decision": run(t, buyer(t), read(t, jump), t.TempDir()),
+		"lower than net PnL implies: a fill was far better than its decision price": run(t, buyer(t), read(t, jump), t.TempDir()),
 	} {
 		if found := strings.Join(s.Notes, "\n"); !strings.Contains(found, expected) {
 			t.Errorf("expected a note with %q, found:\n%s", expected, found)

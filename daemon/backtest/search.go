@@ -130,7 +130,8 @@ func (s *Search) parts() ([]*Data, error) {
 			to = len(rows)
 		}
 		if to-from < 2 {
-			return nil, fmt.Errorf("part %d of %d of the recording: expected at least 2 rows, found %d: hold out another share, or use fewer folds",
+			return nil, fmt.Errorf("part %d of %d of the recording: expected at least 2 rows, found %d: change the out-of-sample share, "+
+				"or use fewer folds",
 				i+1, s.Folds+1, to-from)
 		}
 		part := *s.Data

@@ -18,7 +18,7 @@ func (f *SearchResult) Print(w io.Writer) error {
 	var b strings.Builder
 	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	cells := func(all ...string) { fmt.Fprintln(t, strings.Join(all, "\t")+"\t") }
-	cells(slices.Concat([]string{""}, f.Keys, []string{"HELD OUT", "buy and hold", "trades", "won", "drawdown", "searched"})...)
+	cells(slices.Concat([]string{""}, f.Keys, []string{"OUT OF SAMPLE", "buy and hold", "trades", "won", "drawdown", "in sample"})...)
 	for i, c := range f.Tried[:min(printed, len(f.Tried))] {
 		h := &c.OutOfSample
 		drawdown := percent(h.MaxDrawdownBps)
@@ -32,16 +32,16 @@ func (f *SearchResult) Print(w io.Writer) error {
 		return err
 	}
 	if more := len(f.Tried) - printed; more > 0 {
-		fmt.Fprintf(&b, "and %d more: --csv and --json have all\n", more)
+		fmt.Fprintf(&b, "and %d more: use --csv or --json for all results\n", more)
 	}
 	if slices.ContainsFunc(f.Tried, func(t Tried) bool { return t.OutOfSample.Ended > 0 }) {
-		b.WriteString("* ended early, by a quarantine that waits for a person: --release-after goes on\n")
+		b.WriteString("* ended early by a quarantine that needs a manual release: use --release-after to continue\n")
 	}
-	fmt.Fprintf(&b, "\nsearched  %s\n", f.InSample)
+	fmt.Fprintf(&b, "\nin sample      %s\n", f.InSample)
 	for _, c := range f.Chosen {
-		fmt.Fprintf(&b, "held out  %s: the best until then (%s) made %s\n", c.Period, describe(f.Keys, c.Values), signed(c.Net))
+		fmt.Fprintf(&b, "out of sample  %s: the best so far (%s) made %s\n", c.Period, describe(f.Keys, c.Values), signed(c.Net))
 	}
-	fmt.Fprintf(&b, "\nExpect %s from choosing the best, not the top of the table: of %d combinations, some are lucky.\n", signed(f.ChosenNet),
+	fmt.Fprintf(&b, "\nWalk-forward result: %s. Expect that, not the top of the table: of %d combinations, some are lucky.\n", signed(f.ChosenNet),
 		len(f.Tried))
 	_, err := io.WriteString(w, b.String())
 	return err

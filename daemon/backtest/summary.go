@@ -179,12 +179,12 @@ func (s *Summary) Print(w io.Writer) error {
 	row := func(name, format string, args ...any) { fmt.Fprintf(t, name+"\t"+format+"\n", args...) }
 	row("data", "%d %s, %s to %s", s.Data.Rows, s.Data.Kind, moment(s.Data.FirstMS), moment(s.Data.LastMS))
 	if s.Ended != "" {
-		row("ended early", "%s; --release-after goes on", s.Ended)
+		row("ended early", "%s; use --release-after to continue", s.Ended)
 	}
 	row("ticks", "%d, %s with fresh prices, %s in quarantine", s.Ticks, share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
-	row("round trips", "%d, %d won; %d buys, %d sells, %d orders refused", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
+	row("trades", "%d, %d won; %d buys, %d sells, %d orders rejected", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
 	for i, e := range s.Exits {
-		row(first(i, "  sold by"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, e.Net)
+		row(first(i, "  exits"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, e.Net)
 	}
 	row("gross", "%s", s.PnL.Gross)
 	row("  fees", "%s", s.PnL.Fees)
@@ -203,10 +203,10 @@ func (s *Summary) Print(w io.Writer) error {
 		row(first(i, "quarantines"), "%d %s, %d ticks", q.Incidents, q.Reason, q.Ticks)
 	}
 	if s.Releases > 0 {
-		row("", "%d ended by a person", s.Releases)
+		row("", "%d released manually", s.Releases)
 	}
 	if a := s.Strategy; a != nil {
-		row("strategy", "asked %d times, %d answers missing", a.Requests, a.Missing)
+		row("strategy", "%d requests, %d without a response", a.Requests, a.Missing)
 		if a.Missing > 0 {
 			row("", "the first one because %s", a.Why)
 		}

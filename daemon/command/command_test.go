@@ -171,7 +171,7 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 		"half of a request":   {`{"halt":"x`, "expected a request as JSON"},
 		"an unknown key":      {`{"halt":"x","sell":true}`, `unknown field "sell"`},
 		"a wrong type":        {`{"halt":true}`, "cannot unmarshal"},
-		"two requests":        {`{"halt":"x"}{"release":true}`, "found more after it"},
+		"two requests":        {`{"halt":"x"}{"release":true}`, "unexpected data after the request"},
 		"neither":             {`null`, "expected one of halt, flatten and release"},
 		"both":                {`{"halt":"x","release":true}`, "expected one of halt, flatten and release"},
 		"more than one reads": {`{"halt":"` + strings.Repeat("x", maxRequest) + `"}`, fmt.Sprintf("at most %d bytes", maxRequest)},

@@ -70,10 +70,10 @@ func DaemonRuns(dataDir string) bool {
 func makeFolder(dataDir string) error {
 	dir := filepath.Join(dataDir, folder)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return fmt.Errorf("the folder of commands: %w", err)
+		return fmt.Errorf("commands folder: %w", err)
 	}
 	if err := os.Chmod(dir, 0o700); err != nil {
-		return fmt.Errorf("the folder of commands: %w", err)
+		return fmt.Errorf("commands folder: %w", err)
 	}
 	return nil
 }

@@ -52,7 +52,7 @@ func (o *Request) check() error {
 	case kinds != 1:
 		return errors.New("expected one of halt, flatten and release")
 	case o.Incident != "" && !o.Release:
-		return errors.New("expected an incident with a release only")
+		return errors.New("only a release can have an incident")
 	}
 	for _, text := range []string{o.Halt, o.Incident} {
 		if len(text) > maxText || !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
@@ -73,7 +73,7 @@ func parse(b []byte) (o Request, err error) {
 		return Request{}, fmt.Errorf("expected a request as JSON: %w", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return Request{}, errors.New("expected one request, found more after it")
+		return Request{}, errors.New("unexpected data after the request")
 	}
 	if err := o.check(); err != nil {
 		return Request{}, err

@@ -28,9 +28,9 @@ func Submit(dataDir string, o Request) (*Submitted, error) {
 		return nil, err
 	}
 	if info, err := os.Stat(dataDir); err != nil {
-		return nil, fmt.Errorf("expected the data folder of a daemon, found none: %w", err)
+		return nil, fmt.Errorf("the daemon's data folder is not accessible: %w", err)
 	} else if !info.IsDir() {
-		return nil, fmt.Errorf("expected the data folder of a daemon, found a file: %s", dataDir)
+		return nil, fmt.Errorf("the daemon's data folder is a file: %s", dataDir)
 	}
 	if err := makeFolder(dataDir); err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func (g *Submitted) Wait(ctx context.Context) (Response, error) {
 		if err == nil {
 			var a Response
 			if err := json.Unmarshal(b, &a); err != nil {
-				return Response{}, fmt.Errorf("the answer in %s: %w", g.path+responseSuffix, err)
+				return Response{}, fmt.Errorf("response in %s: %w", g.path+responseSuffix, err)
 			}
 			return a, os.Remove(g.path + responseSuffix)
 		}

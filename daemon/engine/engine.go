@@ -158,7 +158,7 @@ func (s *Set) Consult(ctx context.Context, p *core.Params, st *core.State, o *co
 			continue
 		}
 		if err := s.restore(i, st.Words); err != nil {
-			v.Err += fmt.Sprintf("; and %s could not be set back: %v", s.engines[i].Info().SpecName, err)
+			v.Err += fmt.Sprintf("; and %s could not be rolled back: %v", s.engines[i].Info().SpecName, err)
 		}
 	}
 	return v

@@ -17,7 +17,7 @@ var (
 // refuse returns why a text is not a Value. The error wraps reason and never quotes the text, which
 // may come from a server or from the wrong file.
 func refuse(reason error) (Value, error) {
-	return 0, fmt.Errorf("expected a decimal number with at most 9 digits after the point, found another text: %w", reason)
+	return 0, fmt.Errorf("expected a decimal number with at most 9 digits after the point: %w", reason)
 }
 
 // Parse reads an exact decimal: an optional minus sign, at least one digit, and optionally a point

@@ -76,7 +76,7 @@ func requestTimeout(duration time.Duration) time.Duration {
 }
 
 // ErrUnreachable is wrapped by Acquire's error if the Lease was unreachable for 10 s.
-var ErrUnreachable = errors.New("the Lease is out of reach")
+var ErrUnreachable = errors.New("the Lease is unreachable")
 
 // Acquire blocks until it holds the Lease, reporting what it waits for to Options.Waiting.
 //
@@ -114,7 +114,7 @@ func Acquire(ctx context.Context, o Options) (*Held, error) {
 func (o *Options) complete() error {
 	switch {
 	case o.API == nil:
-		return errors.New("lease: expected an API, found none")
+		return errors.New("lease: no API client")
 	case o.PodUID == "" || o.BootID == "":
 		return fmt.Errorf("lease: expected a pod UID and a boot id, found %q and %q", o.PodUID, o.BootID)
 	case o.Duration < time.Second || o.Duration > MaxDuration:
@@ -161,7 +161,7 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 	received := a.Clock()
 	switch {
 	case apierrors.IsNotFound(err):
-		a.reportWaiting("the Lease does not exist yet: the operator makes it")
+		a.reportWaiting("the Lease does not exist yet: the operator creates it")
 		return nil, pollInterval
 	case err != nil && ctx.Err() != nil: // cancelled by the caller
 		return nil, 0
@@ -199,10 +199,10 @@ func (a *acquisition) try(ctx context.Context) (_ *Held, again time.Duration) {
 		return nil, pollInterval / 10
 	}
 	if err != nil {
-		a.reportWaiting(fmt.Sprintf("the Lease can't be taken: %v", err))
+		a.reportWaiting(fmt.Sprintf("the Lease can't be acquired: %v", err))
 		return nil, pollInterval
 	}
-	a.Log.Info("Lease taken", "lease", l.Namespace+"/"+l.Name, "epoch", me.epoch, "from", deref(l.Spec.HolderIdentity), "duration",
+	a.Log.Info("Lease acquired", "lease", l.Namespace+"/"+l.Name, "epoch", me.epoch, "from", deref(l.Spec.HolderIdentity), "duration",
 		a.Duration.String())
 	return newHeld(a.Options, me, stored, sent), 0 //nolint:contextcheck // leadership outlives ctx: see Acquire
 }

@@ -43,7 +43,7 @@ func provenFrom(l *coordinationv1.Lease) int64 {
 	return before.Ledger.Size
 }
 
-var errAttesting = errors.New("the signing of an earlier report has not ended")
+var errAttesting = errors.New("an earlier report is still being signed")
 
 // attested returns the report with a signature and a consistency proof from the given size. If
 // signing fails, it returns the report unchanged, and the operator accepts all of it except the
@@ -67,7 +67,7 @@ func (h *Held) attested(r v1alpha1.Report, from int64) v1alpha1.Report {
 		select {
 		case err = <-done:
 		case <-timer.C:
-			err = fmt.Errorf("not within %v", attestTime)
+			err = fmt.Errorf("timed out after %v", attestTime)
 		}
 		if err == nil {
 			return signed

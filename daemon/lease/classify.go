@@ -91,7 +91,7 @@ type decision struct {
 func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decision {
 	if len(l.OwnerReferences) == 0 {
 		return decision{outcome: leaseOrphaned,
-			why: "the Lease has no owner: expected a TauDaemon, which the operator names when it makes the Lease"}
+			why: "the Lease has no owner reference: expected a TauDaemon, which the operator sets when it creates the Lease"}
 	}
 	holder := deref(l.Spec.HolderIdentity)
 	if me.epoch > 0 {
@@ -115,7 +115,7 @@ func classify(l *coordinationv1.Lease, me *self, seen, now time.Duration) decisi
 	silence := me.silence(l)
 	if left := silence - (now - seen); left > 0 {
 		return decision{outcome: leaseContested, after: left, why: fmt.Sprintf(
-			"the Lease is held by %q at epoch %d, and another daemon may still act: waiting until the Lease was unchanged for %v",
+			"the Lease is held by %q at epoch %d, and another daemon may still be active: waiting until the Lease has been unchanged for %v",
 			holder, epochOf(l), silence)}
 	}
 	return decision{outcome: leaseSilent}

@@ -86,7 +86,7 @@ func FromEnv(getenv func(string) string) (api API, podUID string, err error) {
 	}
 	for _, v := range []struct{ env, value string }{{EnvLease, name}, {EnvNamespace, namespace}, {EnvPodUID, podUID}} {
 		if v.value == "" {
-			return nil, "", fmt.Errorf("environment: %s: expected to be set, since %s or %s is, found it empty", v.env, EnvLease, EnvPodUID)
+			return nil, "", fmt.Errorf("environment variable %s must be set when %s or %s is set", v.env, EnvLease, EnvPodUID)
 		}
 	}
 	c, err := InCluster(namespace, name)

@@ -186,9 +186,9 @@ func TestFromEnvFailsClosed(t *testing.T) {
 	}{
 		{"nothing set is no daemon's pod", nil, ""},
 		{"a namespace alone is no daemon's pod", map[string]string{EnvNamespace: "trading"}, ""},
-		{"a pod without its Lease's name", map[string]string{EnvNamespace: "trading", EnvPodUID: "u"}, "LEASE_NAME: expected to be set"},
-		{"a Lease without the pod's UID", map[string]string{EnvNamespace: "trading", EnvLease: "l"}, "POD_UID: expected to be set"},
-		{"a Lease without a namespace", map[string]string{EnvLease: "l", EnvPodUID: "u"}, "POD_NAMESPACE: expected to be set"},
+		{"a pod without its Lease's name", map[string]string{EnvNamespace: "trading", EnvPodUID: "u"}, "LEASE_NAME must be set"},
+		{"a Lease without the pod's UID", map[string]string{EnvNamespace: "trading", EnvLease: "l"}, "POD_UID must be set"},
+		{"a Lease without a namespace", map[string]string{EnvLease: "l", EnvPodUID: "u"}, "POD_NAMESPACE must be set"},
 		{"all set, but no way to the API", map[string]string{EnvLease: "l", EnvPodUID: "u", EnvNamespace: "trading"},
 			"lease trading/l: unable to load in-cluster configuration"},
 	} {

@@ -211,7 +211,7 @@ func (h *Held) put(ctx context.Context) {
 		h.mu.Unlock()
 		if !h.failing && h.Err() == nil {
 			h.failing = true
-			h.o.Log.Error(err, "the Lease was not renewed; trying again", "margin", h.Margin().String())
+			h.o.Log.Error(err, "Lease renewal failed; retrying", "margin", h.Margin().String())
 		}
 		return
 	}
@@ -221,7 +221,7 @@ func (h *Held) put(ctx context.Context) {
 	h.at.renewed = sent
 	if h.failing {
 		h.failing = false
-		h.o.Log.Info("the Lease is renewed again", "margin", h.Margin().String())
+		h.o.Log.Info("Lease renewal recovered", "margin", h.Margin().String())
 	}
 	if report != nil {
 		h.at.reported, h.provenFrom = sent, from
@@ -304,7 +304,7 @@ func (h *Held) take(l *coordinationv1.Lease) {
 		// Keep the last valid commands, because the operator has not withdrawn them.
 		if s := err.Error(); s != h.badCommands {
 			h.badCommands = s
-			h.o.Log.Error(err, "commands not understood")
+			h.o.Log.Error(err, "invalid commands on the Lease")
 		}
 		return
 	}
@@ -323,7 +323,7 @@ func (h *Held) take(l *coordinationv1.Lease) {
 // end ends leadership permanently.
 func (h *Held) end(err error) {
 	if h.ended.CompareAndSwap(nil, &err) {
-		h.o.Log.Info("the tenure has ended", "epoch", h.me.epoch, "why", err.Error())
+		h.o.Log.Info("leadership has ended", "epoch", h.me.epoch, "why", err.Error())
 		h.cancel()
 		wake(h.changed)
 	}
@@ -337,7 +337,7 @@ func (h *Held) watch(ctx context.Context) {
 		if err == nil {
 			pause = minGap
 		} else if ctx.Err() == nil {
-			h.o.Log.Info("the watch of the Lease failed: commands arrive with the next renewal", "why", err.Error(), "again", pause.String())
+			h.o.Log.Info("the Lease watch failed: commands arrive with the next renewal", "why", err.Error(), "again", pause.String())
 		}
 		select {
 		case <-ctx.Done():

@@ -35,7 +35,7 @@ func (a *Attestation) Text() string { return a.text() + "leaf " + a.Leaf.String(
 func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 	head, origin := l.durable()
 	if size == 0 || size > head.Size || from > size {
-		return nil, &RecordError{"size", fmt.Sprintf("1 to %d, which are durable, and no less than %d", head.Size, from),
+		return nil, &RecordError{"size", fmt.Sprintf("1 to %d (the durable records), and at least %d", head.Size, from),
 			strconv.FormatUint(size, 10)}
 	}
 	h, err := l.tree(size)

@@ -140,7 +140,7 @@ func TestARotationThatIsCutShortIsEndedByTheNext(t *testing.T) {
 			l, _, err := Open(left, Options{})
 			if err == nil {
 				l.Close()
-			} else if halfway++; !strings.Contains(err.Error(), "rotate-key ends it") {
+			} else if halfway++; !strings.Contains(err.Error(), "rotate-key to finish it") {
 				t.Fatalf("step %d (%s): %v", failAt, d.failed, err)
 			}
 			before, after, err := RotateKey(left)

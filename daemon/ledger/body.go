@@ -98,7 +98,7 @@ next:
 				continue
 			}
 			if at < len(text) {
-				return at, "the line's end after the closing brace"
+				return at, "the end of the line after the closing brace"
 			}
 			return at, ""
 		}
@@ -140,7 +140,7 @@ func (s *nameSet) add(text []byte, from, to int) (expected string) {
 	if s.seen&bit != 0 {
 		for _, other := range s.names[:s.count] {
 			if string(text[other.from:other.to]) == string(name) {
-				return "a name that is not there twice"
+				return "a unique name"
 			}
 		}
 	}

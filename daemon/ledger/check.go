@@ -115,7 +115,7 @@ func (p *part) check() error {
 	}
 	p.facts.Packed, p.facts.SHA256 = p.entry.Packed, Hash(sum.Sum(nil))
 	if got, want := p.facts.line(), p.entry.line(); !bytes.Equal(got, want) {
-		return &CorruptionError{Segment: p.name, Seq: p.first, Problem: "not the segment of the manifest", Expected: string(want),
+		return &CorruptionError{Segment: p.name, Seq: p.first, Problem: "segment does not match the manifest", Expected: string(want),
 			Found: string(got)}
 	}
 	return nil
@@ -193,7 +193,7 @@ func (p *part) openTree() (*treeFile, error) {
 	f, err := os.Open(filepath.Join(p.dir, treeName(p.first)))
 	if os.IsNotExist(err) {
 		return nil, &CorruptionError{Segment: treeName(p.first), Seq: p.first, Problem: "file missing",
-			Expected: "the stored hashes of the segment (the next start of taud, or taud ledger repair, makes them again)", Found: "none"}
+			Expected: "the segment's stored hashes (the next start of taud, or taud ledger repair, rebuilds them)", Found: "none"}
 	}
 	if err != nil {
 		return nil, err

@@ -58,7 +58,7 @@ func ParseCheckpoint(signed []byte, verifierKey string) (Checkpoint, error) {
 		return Checkpoint{}, err
 	}
 	if c.Origin != verifier.Name() {
-		return Checkpoint{}, &SignatureError{"checkpoint", "the origin " + verifier.Name() + " that the key is for", c.Origin}
+		return Checkpoint{}, &SignatureError{"checkpoint", "the origin " + verifier.Name() + " to match the key", c.Origin}
 	}
 	return c, nil
 }
@@ -98,7 +98,7 @@ func openNote(what string, signed []byte, verifier note.Verifier) (string, error
 		return "", &SignatureError{what, fmt.Sprintf("a signature by %s+%08x", verifier.Name(), verifier.KeyHash()), strings.Join(names, ", ")}
 	case errors.As(err, &invalid):
 		return "", &SignatureError{what, fmt.Sprintf("a valid signature by %s+%08x", verifier.Name(), verifier.KeyHash()),
-			"an invalid one: text or signature was changed"}
+			"an invalid signature: the text or the signature was modified"}
 	}
 	return "", &SignatureError{what, "a signed note", err.Error()}
 }

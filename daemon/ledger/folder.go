@@ -36,7 +36,7 @@ func (f *folder) sealedEnd() uint64 {
 }
 
 // errFolderChanged reports that a writer changed the folder while it was listed.
-var errFolderChanged = errors.New("the folder changes while it is read")
+var errFolderChanged = errors.New("the folder changed while it was being read")
 
 // listAttempts is how many times a reader retries after errFolderChanged. Sealing takes milliseconds, once
 // for each segment.
@@ -145,10 +145,10 @@ func (f *folder) checkSignatures(manifest []byte) error {
 		return nil
 	}
 	if f.public == "" {
-		return missingFile(publicName, "the public key of what is signed here")
+		return missingFile(publicName, "the public key for the signed files")
 	}
 	if f.signed == nil {
-		return missingFile(checkpointName, "a checkpoint, as there is a manifest")
+		return missingFile(checkpointName, "a checkpoint, because there is a manifest")
 	}
 	verifier, err := note.NewVerifier(f.public)
 	if err != nil {
@@ -165,7 +165,7 @@ func (f *folder) checkSignatures(manifest []byte) error {
 	}
 	f.checkpoint = &c
 	if c.Size < f.sealedEnd() {
-		return &CorruptionError{Segment: checkpointName, Seq: c.Size, Problem: "an older checkpoint than the manifest needs",
+		return &CorruptionError{Segment: checkpointName, Seq: c.Size, Problem: "checkpoint is older than the manifest",
 			Expected: fmt.Sprintf("at least %d records", f.sealedEnd()), Found: fmt.Sprint(c.Size)}
 	}
 	return nil
@@ -200,7 +200,7 @@ func (f *folder) arrange(found files) error {
 		case there && e.Pruned:
 			f.spare = append(f.spare, s.name)
 		case there && s.size != e.Packed:
-			return &CorruptionError{Segment: s.name, Seq: e.First, Problem: "sealed segment's length",
+			return &CorruptionError{Segment: s.name, Seq: e.First, Problem: "wrong length of sealed segment",
 				Expected: fmt.Sprintf("%d bytes, as in the manifest", e.Packed), Found: fmt.Sprint(s.size)}
 		}
 		delete(packed, e.First)
@@ -213,7 +213,7 @@ func (f *folder) arrange(found files) error {
 		case !there:
 			f.missing = append(f.missing, e)
 		case tree.size != want:
-			return &CorruptionError{Segment: tree.name, Seq: e.First, Problem: "tree file's length",
+			return &CorruptionError{Segment: tree.name, Seq: e.First, Problem: "wrong length of tree file",
 				Expected: fmt.Sprintf("%d bytes, for %d records", want, e.Records), Found: fmt.Sprint(tree.size)}
 		}
 		delete(trees, e.First)
@@ -228,8 +228,8 @@ func (f *folder) arrange(found files) error {
 				continue
 			}
 			if !plain[s.first] {
-				return &CorruptionError{Segment: s.name, Seq: s.first, Problem: "sealed file that the manifest does not have",
-					Expected: "an entry in the manifest, or the segment's plain file beside it", Found: "neither"}
+				return &CorruptionError{Segment: s.name, Seq: s.first, Problem: "sealed segment not in the manifest",
+					Expected: "an entry in the manifest, or the segment's uncompressed file", Found: "neither"}
 			}
 			f.spare = append(f.spare, s.name)
 		}
@@ -257,7 +257,7 @@ func missingFile(name, expected string) error {
 func damagedFile(name string, err error) error {
 	var bad *SignatureError
 	if errors.As(err, &bad) {
-		return &CorruptionError{Segment: name, Problem: "not what was signed", Expected: bad.Expected, Found: bad.Found}
+		return &CorruptionError{Segment: name, Problem: "signature verification failed", Expected: bad.Expected, Found: bad.Found}
 	}
 	return err
 }

@@ -29,7 +29,7 @@ func parseSigningKey(text []byte) (signingKey, error) {
 	seed, err := base64.StdEncoding.Strict().DecodeString(encoded)
 	if !ended || !ours || err != nil || len(seed) != ed25519.SeedSize {
 		// The error omits the file's content, because that may be most of a key.
-		return signingKey{}, fmt.Errorf("expected %q, 32 bytes in base64 and a line's end, found something else", keyHeader)
+		return signingKey{}, fmt.Errorf("expected %q, 32 bytes in base64 and a newline", keyHeader)
 	}
 	return signingKey{ed25519.NewKeyFromSeed(seed)}, nil
 }

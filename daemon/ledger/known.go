@@ -33,7 +33,7 @@ type mark struct {
 }
 
 func (h Head) mark() mark {
-	return mark{size: h.Size, leaf: h.Leaf, root: h.Root, by: "known outside or asked for"}
+	return mark{size: h.Size, leaf: h.Leaf, root: h.Root, by: "trusted or requested head"}
 }
 
 func (c *Checkpoint) mark(by string) mark {
@@ -88,11 +88,11 @@ func (m *mark) compareSealed(h *hashes, tree *frontier) error {
 // complete returns an error if the ledger ends before the mark, or has another origin.
 func (m *mark) complete(size uint64, founder Hash) error {
 	if size < m.size {
-		return &CorruptionError{Seq: size, Problem: "the ledger was cut or rolled back",
+		return &CorruptionError{Seq: size, Problem: "the ledger was truncated or rolled back",
 			Expected: "at least " + strconv.FormatUint(m.size, 10) + " records (" + m.by + ")", Found: strconv.FormatUint(size, 10)}
 	}
 	if m.origin != "" && m.origin != Origin(founder) {
-		return &CorruptionError{Problem: "another ledger's origin", Expected: m.origin + " (" + m.by + ")", Found: Origin(founder)}
+		return &CorruptionError{Problem: "origin mismatch", Expected: m.origin + " (" + m.by + ")", Found: Origin(founder)}
 	}
 	return nil
 }

@@ -128,10 +128,10 @@ func (l *Ledger) Commit(kind Kind, ms int64, epoch uint64, body []byte) (Receipt
 		return Receipt{}, &RecordError{"epoch", "at least " + strconv.FormatUint(l.tally.epoch, 10), strconv.FormatUint(epoch, 10)}
 	}
 	if seq == 0 && kind != KindBoot {
-		return Receipt{}, &RecordError{"kind", "boot, as every ledger begins", strconv.Quote(string(kind))}
+		return Receipt{}, &RecordError{"kind", "boot, as the first record", strconv.Quote(string(kind))}
 	}
 	if kind == KindCommand && bytes.HasPrefix(bytes.TrimPrefix(body, []byte("{")), []byte(restoreMember)) {
-		return Receipt{}, &RecordError{"body", "a command other than restore, which only taud ledger restore gives", quote(body)}
+		return Receipt{}, &RecordError{"body", "a command other than restore, which only taud ledger restore writes", quote(body)}
 	}
 	return l.append(seq, kind, ms, epoch, body)
 }

@@ -107,7 +107,7 @@ func parseManifestText(text, origin string) ([]entry, error) {
 		// Only the canonical encoding of an entry is accepted, because parsers could disagree about
 		// any other.
 		if json.Unmarshal([]byte(line), &e) != nil || !bytes.Equal(e.line(), []byte(line)) {
-			return bad("a segment's entry in its one spelling", line)
+			return bad("a segment entry in canonical form", line)
 		}
 		if e.First != next || e.Records == 0 || e.next() > maxNumber || e.Bytes < 0 || e.Packed < 0 {
 			return bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
@@ -116,7 +116,7 @@ func parseManifestText(text, origin string) ([]entry, error) {
 		entries = append(entries, e)
 	}
 	if manifestText(origin, entries) != text {
-		return bad("a line's end after the last entry", text)
+		return bad("a newline after the last entry", text)
 	}
 	return entries, nil
 }

@@ -240,7 +240,7 @@ func (l *Ledger) rebuildTrees(f *folder) error {
 			return err
 		}
 		if c.leaf != e.Leaf || c.next != e.next() {
-			return &CorruptionError{Segment: packedName(e.First), Seq: c.next, Problem: "not the segment of the manifest",
+			return &CorruptionError{Segment: packedName(e.First), Seq: c.next, Problem: "segment does not match the manifest",
 				Expected: e.Leaf.String(), Found: c.leaf.String()}
 		}
 		if err := replace(l.disk, l.dir, treeName(e.First), hashBytes(stored), sealedPerm); err != nil {

@@ -59,8 +59,7 @@ func Prove(dir string, seq uint64) (*Proof, error) {
 }
 
 func errNoCheckpoint(task string) error {
-	return fmt.Errorf("%s: expected a checkpoint in the folder, found none; "+
-		"the daemon writes one with each snapshot record and when it closes the ledger", task)
+	return fmt.Errorf("%s: no checkpoint yet; the daemon writes one with each snapshot record and when it closes the ledger", task)
 }
 
 // hashesTo returns a reader of the tree of the first size records. The unsealed records have no

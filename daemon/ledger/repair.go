@@ -100,7 +100,7 @@ func (r *Repaired) fetchSegment(dir, backup string, first uint64, why error) err
 	}
 	copied := part{dir: backup, name: name, first: first, entry: e, limit: 1<<63 - 1}
 	if err := copied.check(); err != nil {
-		return errors.Join(why, fmt.Errorf("and the backup's copy is not the one of the manifest: %w", err))
+		return errors.Join(why, fmt.Errorf("and the backup's copy does not match the manifest: %w", err))
 	}
 	if err := r.setAside(dir, name); err != nil {
 		return err

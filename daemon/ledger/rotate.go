@@ -70,7 +70,7 @@ func rotateKey(dir string, d disk) (before, after string, err error) {
 	steps = append(steps, replacement{publicName, []byte(after + "\n"), filePerm})
 	for _, s := range steps {
 		if err := replace(d, dir, s.name, s.content, s.perm); err != nil {
-			return "", "", fmt.Errorf("rotation of the key, %s: %w", s.name, err)
+			return "", "", fmt.Errorf("key rotation, %s: %w", s.name, err)
 		}
 	}
 	return f.public, after, takeNextKey(dir, d)

@@ -15,7 +15,7 @@ type PrunedError struct {
 
 // Error returns the range of the missing records.
 func (e *PrunedError) Error() string {
-	return fmt.Sprintf("records %d to %d were pruned: their hashes are in the tree, they themselves are gone", e.From, e.To-1)
+	return fmt.Sprintf("records %d to %d were pruned: only their hashes remain", e.From, e.To-1)
 }
 
 // Scan returns the records of the ledger in dir from sequence number from on, in order. It checks
@@ -141,7 +141,7 @@ func (f *folder) record(seq uint64) (*Record, error) {
 		return nil, err
 	}
 	if found == nil || found.Seq != seq {
-		return nil, fmt.Errorf("record %d: expected a record below the ledger's end, found none", seq)
+		return nil, fmt.Errorf("record %d is beyond the end of the ledger", seq)
 	}
 	return found, nil
 }

@@ -182,7 +182,7 @@ func (l *Ledger) examine(s segment, lines []byte) (entry, error) {
 	var e entry
 	differs := func(offset int64, expected, found string) (entry, error) {
 		return entry{}, &CorruptionError{Segment: s.name, Offset: offset, Seq: s.first + e.Records,
-			Problem: "the disk does not hold what was written", Expected: expected, Found: found}
+			Problem: "the data on disk differs from what was written", Expected: expected, Found: found}
 	}
 	if int64(len(lines)) != s.size {
 		return differs(0, fmt.Sprintf("%d bytes", s.size), fmt.Sprint(len(lines)))
@@ -240,7 +240,7 @@ func unpacksTo(packed, lines []byte) error {
 		return err
 	}
 	if !bytes.Equal(back, lines) {
-		return errors.New("zstd: expected what was compressed to come back, found something else")
+		return errors.New("zstd: the compressed data does not decompress to the original")
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func (c *chain) accept(line []byte) (Record, *RecordError) {
 	case r.Epoch < c.epoch:
 		return Record{}, fallingEpoch(c.epoch, r.Epoch)
 	case r.Seq == 0 && r.Kind != KindBoot:
-		return Record{}, &RecordError{"kind", "boot, as every ledger begins", string(r.Kind)}
+		return Record{}, &RecordError{"kind", "boot, as the first record", string(r.Kind)}
 	}
 	r.Leaf = leafHash(line)
 	c.next, c.leaf, c.epoch, c.free = r.Seq+1, r.Leaf, r.Epoch, false
@@ -42,7 +42,7 @@ func (c *chain) accept(line []byte) (Record, *RecordError) {
 }
 
 func wrongPrev(want, got Hash) *RecordError {
-	return &RecordError{"prev", want.String() + " (leaf hash of the record before)", got.String()}
+	return &RecordError{"prev", want.String() + " (leaf hash of the previous record)", got.String()}
 }
 
 func fallingEpoch(least, got uint64) *RecordError {
@@ -120,13 +120,13 @@ func readAll(dir string, segments []segment, c *chain, visit func(*Record) error
 }
 
 func gap(name string, next uint64) error {
-	return &CorruptionError{Segment: name, Seq: next, Problem: "gap, doubled or misnamed segment",
+	return &CorruptionError{Segment: name, Seq: next, Problem: "missing, duplicate or misnamed segment",
 		Expected: segmentName(next)[:nameDigits], Found: name}
 }
 
 func unended(name string, offset, rest int64, seq uint64) error {
-	return &CorruptionError{Segment: name, Offset: offset, Seq: seq, Problem: "line without end in a sealed segment",
-		Expected: "LF", Found: fmt.Sprintf("the file's end after %d bytes", rest)}
+	return &CorruptionError{Segment: name, Offset: offset, Seq: seq, Problem: "unterminated line in a sealed segment",
+		Expected: "LF", Found: fmt.Sprintf("end of file after %d bytes", rest)}
 }
 
 // openSegment opens a segment for reading its lines. It reads the packed file if the segment was

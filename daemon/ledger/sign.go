@@ -91,8 +91,8 @@ func (l *Ledger) loadKey(f *folder) error {
 	}
 	if text == nil {
 		if f.checkpoint != nil {
-			return missingFile(keyName, "the key that signs for "+f.public+
-				": copy it from the volume that this one was copied from, or run taud ledger restore to begin a new lineage")
+			return missingFile(keyName, "the signing key for "+f.public+
+				": copy it from the original volume, or run taud ledger restore to continue under a new origin")
 		}
 		return nil // makeKey generates it after all checks
 	}
@@ -105,7 +105,7 @@ func (l *Ledger) loadKey(f *folder) error {
 	}
 	public, err := l.key.verifierKey(f.checkpoint.Origin)
 	if err == nil && public != f.public {
-		err = &CorruptionError{Segment: keyName, Problem: "another ledger's key", Expected: "the key of " + f.public + hintRotation(l.dir),
+		err = &CorruptionError{Segment: keyName, Problem: "signing key mismatch", Expected: "the key of " + f.public + hintRotation(l.dir),
 			Found: public}
 	}
 	if err != nil {
@@ -120,7 +120,7 @@ func hintRotation(dir string) string {
 	if !exists(filepath.Join(dir, nextKeyName)) {
 		return ""
 	}
-	return " (a rotation was cut short: taud ledger rotate-key ends it)"
+	return " (a key rotation was interrupted: run taud ledger rotate-key to finish it)"
 }
 
 func (l *Ledger) makeKey() error {
@@ -157,7 +157,7 @@ func (l *Ledger) ProveConsistency(old, size uint64) ([]Hash, error) {
 		return nil, err
 	}
 	if old > size {
-		return nil, errors.New("consistency: expected the older size first, found the greater")
+		return nil, errors.New("consistency: the older size must not exceed the newer one")
 	}
 	p, err := tlog.ProveTree(int64(size), int64(old), h)
 	return toHashes(p), err
@@ -168,7 +168,7 @@ func (l *Ledger) tree(size uint64) (*hashes, error) {
 	l.state.Lock()
 	defer l.state.Unlock()
 	if size > l.tally.tree.size {
-		return nil, &RecordError{"size", "at most the ledger's", quote([]byte(segmentName(size)[:nameDigits]))}
+		return nil, &RecordError{"size", "at most the ledger's size", quote([]byte(segmentName(size)[:nameDigits]))}
 	}
 	return &hashes{dir: l.dir, sealed: l.entries, tail: l.hashes}, nil
 }
@@ -188,7 +188,7 @@ func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash)
 		return &SignatureError{"inclusion proof", "a sequence number below the size", quote([]byte(segmentName(seq)[:nameDigits]))}
 	}
 	if tlog.CheckRecord(fromHashes(proof), int64(size), tlog.Hash(root), int64(seq), tlog.Hash(leaf)) != nil {
-		return &SignatureError{"inclusion proof", "a path from the record to the root " + root.String(), "one that does not lead there"}
+		return &SignatureError{"inclusion proof", "a path from the record to the root " + root.String(), "an invalid path"}
 	}
 	return nil
 }
@@ -197,7 +197,7 @@ func CheckInclusion(proof []Hash, size uint64, root Hash, seq uint64, leaf Hash)
 // tree extends the empty tree and itself; both cases need an empty proof.
 func CheckConsistency(proof []Hash, older uint64, olderRoot Hash, newer uint64, newerRoot Hash) error {
 	bad := &SignatureError{"consistency proof", "a proof that the tree " + newerRoot.String() + " begins with " + olderRoot.String(),
-		"one that does not show it"}
+		"an invalid proof"}
 	switch {
 	case older > newer || newer > maxNumber:
 		return bad

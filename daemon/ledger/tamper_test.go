@@ -186,7 +186,7 @@ func tamperings(t testing.TB, good, alien, older map[string]string) []tampering 
 	return append(all,
 		tampering{"the folder", "head cut off: the first segment removed",
 			func(files map[string]string) { without(files, func(first uint64) bool { return first == 0 }) }},
-		tampering{"the folder", "tail cut off behind the checkpoint", func(files map[string]string) {
+		tampering{"the folder", "tail cut off after the checkpoint", func(files map[string]string) {
 			lines := linesIn(t, tail, files[tail])
 			put(t, files, tail, lines[:len(lines)-1])
 		}},
@@ -281,16 +281,16 @@ func cell(err error) string {
 
 func checkTable(t *testing.T, path string, rows []string) {
 	t.Helper()
-	page := `# What tampering shows as
+	page := `# Tamper detection matrix
 
-` + "`go test ./daemon/ledger -run EveryTampering -update`" + ` makes this page from the ledger's format.
-It covers every field of every kind of record, every edit of lines, and every file. Whoever
-tampers here has the volume, and packs again what was packed. He cannot change what is known
-outside: the head in the TauDaemon's status, and the ledger's verifier key.
+` + "`go test ./daemon/ledger -run EveryTampering -update`" + ` generates this page.
+It covers every field of every kind of record, every edit of lines, and every file. The
+attacker controls the volume, and recompresses sealed segments after editing them, but cannot change
+the trusted values: the head in the TauDaemon's status, and the ledger's verifier key.
 
 - *Verify alone* is ` + "`taud ledger verify`" + ` with only the folder.
 - *With head and key* adds ` + "`--known-size --head --root --key`" + `.
-- *Start* is what the daemon itself finds before it ticks, with the head from its Lease. It does
+- *Start* is what the daemon detects before it ticks, with the head from its Lease. It does
   not read the sealed segments before the newest snapshot; the scrubber and verify do.
 
 | What | How | Verify alone | With head and key | Start | Message |

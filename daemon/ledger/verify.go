@@ -81,13 +81,13 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	}
 	if o.Checkpoint != nil {
 		if key == "" {
-			return VerifyResult{}, errors.New("verify: Key: expected a verifier key, as there is no " + publicName + " in the folder, found none")
+			return VerifyResult{}, errors.New("verify: a verifier key is required, because there is no " + publicName + " in the folder")
 		}
 		c, err := ParseCheckpoint(o.Checkpoint, key)
 		if err != nil {
 			return VerifyResult{}, err
 		}
-		j.marks = append(j.marks, c.mark("signed checkpoint given"))
+		j.marks = append(j.marks, c.mark("supplied signed checkpoint"))
 	}
 	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && o.Checkpoint == nil && f.checkpoint == nil {
 		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none", f.dir, segmentName(0))
@@ -101,7 +101,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 		return VerifyResult{}, err
 	}
 	if o.Size > j.tally.tree.size {
-		m := mark{size: o.Size, by: "asked for"}
+		m := mark{size: o.Size, by: "requested"}
 		return VerifyResult{}, m.complete(j.tally.tree.size, Hash{})
 	}
 	if err := j.complete(); err != nil {
@@ -128,7 +128,7 @@ func (f *folder) parts(o *VerifyOptions, j *joiner, result *VerifyResult) ([]*pa
 			n++
 		}
 		if n > 0 && f.checkpoint == nil {
-			return nil, missingFile(checkpointName, "a signed checkpoint, which alone binds what is left out")
+			return nil, missingFile(checkpointName, "a signed checkpoint, which is needed to authenticate the skipped segments")
 		}
 		if err := f.startAt(n, j); err != nil {
 			return nil, err

@@ -82,7 +82,7 @@ func TestTheAuditorsPageEndsWithItsExitCode(t *testing.T) {
 		args []string
 		code int
 		want string
-	}{{[]string{whole}, 0, said(head)}, {[]string{place(t, files)}, 1, "WRONG: "}, {[]string{t.TempDir()}, 2, "cannot tell: "}, {nil, 2,
+	}{{[]string{whole}, 0, said(head)}, {[]string{place(t, files)}, 1, "WRONG: "}, {[]string{t.TempDir()}, 2, "inconclusive: "}, {nil, 2,
 		"usage: "}, {[]string{whole, "x"}, 2, "usage: "}} {
 		cmd := exec.Command(interpreter, append([]string{"-SB", filepath.Join("..", "..", "docs", "verify.py")}, c.args...)...)
 		out, err := cmd.CombinedOutput()

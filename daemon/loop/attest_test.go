@@ -163,7 +163,7 @@ func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
 	restored := r.on(lost)
 	restored.must(restored.ticks(40))
 	o.refuses(restored, "a restored ledger", witness.ReasonNewOrigin)
-	if v := o.judge(restored); !strings.Contains(v.Found, "not all that was witnessed") {
+	if v := o.judge(restored); !strings.Contains(v.Found, "does not contain the witnessed records") {
 		t.Errorf("expected to be told what would be lost, found %s", v.Found)
 	}
 	restored.crash()
@@ -177,7 +177,7 @@ func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
 	}
 	restored = r.on(kept)
 	o.refuses(restored, "a restored ledger that has all", witness.ReasonNewOrigin)
-	if v := o.judge(restored); !strings.Contains(v.Found, "has all that was witnessed") {
+	if v := o.judge(restored); !strings.Contains(v.Found, "which contains the witnessed records") {
 		t.Errorf("expected to be told that nothing would be lost, found %s", v.Found)
 	}
 	o.accept = restored.ledger.Origin()

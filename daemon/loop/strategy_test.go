@@ -110,7 +110,7 @@ func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 	push = r.withInbox()
 	r.must(r.begin())
 	r.must(r.ticks(1))
-	if told := push(`{"want":"long","id":"once"}`); !strings.Contains(told, "this id came before") {
+	if told := push(`{"want":"long","id":"once"}`); !strings.Contains(told, "duplicate id") {
 		t.Errorf("expected the sender to be told that the id came before, found %s", told)
 	}
 	r.must(r.ticks(3))

@@ -95,9 +95,9 @@ func checkRound(roundID, answer, updatedAt, answeredIn *big.Int, newest uint64) 
 	case answeredIn.Cmp(roundID) < 0:
 		return invalid(remote.Price, "expected an answer of round %s, found that of round %s", roundID, answeredIn)
 	case updatedAt.Sign() == 0:
-		return invalid(remote.Time, "expected a finished round, found round %s without a time", roundID)
+		return invalid(remote.Time, "round %s is not complete: it has no timestamp", roundID)
 	case !updatedAt.IsUint64() || updatedAt.Uint64() > newest:
-		return invalid(remote.Time, "expected a time no later than the newest block's, %d, found %s", newest, updatedAt)
+		return invalid(remote.Time, "expected a time no later than the latest block's, %d, found %s", newest, updatedAt)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func events(r io.Reader, each func(data []byte) *remote.Failure) *remote.Failure
 }
 
 func tooLong() *remote.Failure {
-	return &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("expected at most %d bytes an event, found more", remote.MaxDocumentBytes)}
+	return &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("an event exceeds %d bytes", remote.MaxDocumentBytes)}
 }
 
 // scanLines splits at CR LF, LF and CR, which all may end a line of an event stream. It waits for

@@ -133,7 +133,7 @@ func TestABadSourceStopsTheStart(t *testing.T) {
 		{"a bad file", config.Source{Replay: &config.ReplaySource{File: bad}}, "oracle source a: " + bad +
 			":2: price: expected a decimal number"},
 		{"an unknown series", config.Source{Replay: &config.ReplaySource{Series: "dow"}},
-			`oracle source a: expected a shipped series, one of sp500-daily, found "dow"`},
+			`oracle source a: expected a built-in series, one of sp500-daily, found "dow"`},
 		{"a bad path", config.Source{HTTP: &config.HTTPSource{URL: "http://x", Price: "$.a", Time: "$.a[-1]"}},
 			`oracle source a: time: expected a path such as`},
 		{"no price", config.Source{HTTP: &config.HTTPSource{URL: "http://x"}}, `oracle source a: price: expected a path such as`},

@@ -113,7 +113,7 @@ func decode(body []byte) (document any, err error) {
 		return nil, describeJSONError(err)
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("expected one document, found more after byte %d", decoder.InputOffset())
+		return nil, fmt.Errorf("unexpected data after the JSON document, at byte %d", decoder.InputOffset())
 	}
 	return document, nil
 }
@@ -124,11 +124,11 @@ func describeJSONError(err error) error {
 	var kind *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &syntax) && syntax.Error() != "unexpected end of JSON input":
-		return fmt.Errorf("expected a JSON document, found another text at byte %d", syntax.Offset)
+		return fmt.Errorf("invalid JSON at byte %d", syntax.Offset)
 	case errors.As(err, &kind):
-		return fmt.Errorf("expected another kind of value at %s", kind.Field)
+		return fmt.Errorf("unexpected value type at %s", kind.Field)
 	}
-	return errors.New("expected a whole JSON document, found its end too early")
+	return errors.New("the JSON document is truncated")
 }
 
 func amountIn(document any, p path) (fixed.Value, error) {
@@ -150,7 +150,7 @@ func timeIn(document any, p path) (unixMS int64, err error) {
 	}
 	ms, ok := moment.Parse(text)
 	if !ok {
-		return 0, fmt.Errorf("expected Unix seconds, milliseconds or RFC 3339 at %s, found another text", p.text)
+		return 0, fmt.Errorf("expected Unix seconds, milliseconds or RFC 3339 at %s", p.text)
 	}
 	return ms, nil
 }

@@ -72,5 +72,5 @@ func newSource(c config.Source, files map[string]*series.Series) (Source, error)
 	case c.Simulated != nil:
 		return newSimulated(c.Name, *c.Simulated)
 	}
-	return nil, fmt.Errorf("expected exactly one of %s, found none that this program has", strings.Join(config.SourceKinds(), ", "))
+	return nil, fmt.Errorf("expected exactly one of %s, found no supported kind", strings.Join(config.SourceKinds(), ", "))
 }

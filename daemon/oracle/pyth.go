@@ -42,7 +42,7 @@ type pyth struct {
 func newPyth(name string, c config.PythSource) (Source, error) {
 	base, err := url.Parse(c.URL)
 	if err != nil || base.Host == "" {
-		return nil, errors.New("pyth.url: expected an http or https URL, found another text")
+		return nil, errors.New("pyth.url must be an http or https URL")
 	}
 	path := hermesLatest
 	if c.Stream {
@@ -95,7 +95,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 	}
 	defer func() { _ = response.Body.Close() }()
 	if kind := response.Header.Get("Content-Type"); !strings.HasPrefix(kind, "text/event-stream") {
-		return &remote.Failure{Code: remote.Status, Detail: "expected a stream of events (text/event-stream), found another kind of answer"}
+		return &remote.Failure{Code: remote.Status, Detail: "expected an event stream (text/event-stream), found a different content type"}
 	}
 	failure = events(response.Body, func(data []byte) *remote.Failure {
 		quiet.Reset(quietFor)
@@ -112,7 +112,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 	return failure
 }
 
-var errQuiet = fmt.Errorf("nothing came for %v", quietFor)
+var errQuiet = fmt.Errorf("no data for %v", quietFor)
 
 // header returns a header with the token. The token is read each time, so that a rotation takes
 // effect immediately.
@@ -161,7 +161,7 @@ func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	}
 	published, ok := moment.Parse(said.Price.PublishTime.String())
 	if !ok {
-		return q, remote.Failed(remote.Time, errors.New("expected Unix seconds in publish_time, found another value"))
+		return q, remote.Failed(remote.Time, errors.New("publish_time must be in Unix seconds"))
 	}
 	q.Price, q.Confidence, q.Published = price, confidence, published
 	return q, nil
@@ -201,7 +201,7 @@ func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f 
 // request.
 func scaled(whole, expo string, up bool) (fixed.Value, error) {
 	if whole == "" || strings.Trim(strings.TrimPrefix(whole, "-"), "0123456789") != "" {
-		return 0, errors.New("expected a whole number, found another text")
+		return 0, errors.New("expected an integer")
 	}
 	text := whole + "e" + expo
 	v, err := fixed.ParseTruncate(text)

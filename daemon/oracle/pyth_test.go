@@ -78,10 +78,10 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 		{"a price below the smallest unit", "5", "0", -10, 50, "", "", "price: expected above 0, found 0"},
 		{"a confidence below zero", "5", "-1", 0, 50, "", "", "confidence: expected at least 0, found -1"},
 		{"a price beyond the range", "1", "0", 12, 50, "", "",
-			`price: expected a decimal number with at most 9 digits after the point, found another text: fixed: outside -9223372036.854775808 to 9223372036.854775807`},
-		{"a price with a point", "1.5", "0", 0, 50, "", "", `price: expected a whole number, found another text`},
-		{"a price that is a word", "", "0", 0, 50, "", "", `price: expected a whole number, found another text`},
-		{"a confidence that is one", "5", "wide", 0, 50, "", "", `confidence: expected a whole number, found another text`},
+			`price: expected a decimal number with at most 9 digits after the point: fixed: outside -9223372036.854775808 to 9223372036.854775807`},
+		{"a price with a point", "1.5", "0", 0, 50, "", "", `price: expected an integer`},
+		{"a price that is a word", "", "0", 0, 50, "", "", `price: expected an integer`},
+		{"a confidence that is one", "5", "wide", 0, 50, "", "", `confidence: expected an integer`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := newHermes(t)
@@ -107,22 +107,22 @@ func TestABadUpdateOfHermesIsAReason(t *testing.T) {
 	good := hermestest.Update(ethUSD, "5", "0", 0, 1724826310)
 	swap := func(old, new string) string { return strings.Replace(good, old, new, 1) }
 	for _, c := range []struct{ name, document, want string }{
-		{"no JSON", "<html>", "json: expected a JSON document, found another text at byte 1"},
-		{"nothing", "", "json: expected a whole JSON document, found its end too early"},
-		{"half of it", good[:100], "json: expected a whole JSON document, found its end too early"},
-		{"more after it", good + "x", fmt.Sprintf("json: expected a JSON document, found another text at byte %d", len(good)+1)},
+		{"no JSON", "<html>", "json: invalid JSON at byte 1"},
+		{"nothing", "", "json: the JSON document is truncated"},
+		{"half of it", good[:100], "json: the JSON document is truncated"},
+		{"more after it", good + "x", fmt.Sprintf("json: invalid JSON at byte %d", len(good)+1)},
 		{"no parsed price", `{"binary":{"encoding":"hex","data":[]},"parsed":null}`, "json: expected one parsed price, found 0"},
 		{"another feed", hermestest.Update(strings.Repeat("0", 64), "5", "0", 0, 1724826310), "price: expected feed " + ethUSD +
 			", found another one"},
 		{"two prices", swap(`"parsed":[`, `"parsed":[{},`), "json: expected one parsed price, found 2"},
-		{"a price that is a number", swap(`"price":"5"`, `"price":5`), "json: expected another kind of value at parsed.price.price"},
+		{"a price that is a number", swap(`"price":"5"`, `"price":5`), "json: unexpected value type at parsed.price.price"},
 		{"an exponent that is none", swap(`"expo":0`, `"expo":0.5`),
-			`price: expected a decimal number with at most 9 digits after the point, found another text: not a decimal number`},
+			`price: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"no exponent", swap(`"expo":0,`, ``),
-			`price: expected a decimal number with at most 9 digits after the point, found another text: not a decimal number`},
-		{"no publish time", swap(`,"publish_time":1724826310`, ``), `time: expected Unix seconds in publish_time, found another value`},
+			`price: expected a decimal number with at most 9 digits after the point: not a decimal number`},
+		{"no publish time", swap(`,"publish_time":1724826310`, ``), `time: publish_time must be in Unix seconds`},
 		{"a publish time in microseconds", swap(`"publish_time":1724826310`, `"publish_time":1724826310000000`),
-			`time: expected Unix seconds in publish_time, found another value`},
+			`time: publish_time must be in Unix seconds`},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := newHermes(t)
@@ -254,8 +254,8 @@ func TestHermesLimitsTheRate(t *testing.T) {
 			t.Fatalf("%+v", q)
 		}
 		q := s.Poll(t.Context(), 2, 5250)
-		text, _ := strings.CutPrefix(q.Err, "ratelimit: not asked for ")
-		text, _, _ = strings.Cut(text, " more")
+		text, _ := strings.CutPrefix(q.Err, "ratelimit: backing off for another ")
+		text, _, _ = strings.Cut(text, ",")
 		left, err := time.ParseDuration(text)
 		if passed := time.Since(began) + time.Millisecond; err != nil || left > wait || left < wait-passed || h.Asked() != 1 {
 			t.Fatalf("expected a wait of %v less the %v that passed, after one question; found %+v after %d", wait, passed, q, h.Asked())
@@ -311,7 +311,7 @@ func TestEachErrorOfHermesIsAReason(t *testing.T) {
 				}
 				want := c.want
 				if c.status == http.StatusOK {
-					want = map[bool]string{false: "json: expected a JSON document", true: "status: expected a stream of events"}[stream]
+					want = map[bool]string{false: "json: invalid JSON", true: "status: expected an event stream"}[stream]
 				}
 				s := pythSource(t, config.PythSource{URL: h.URL, Feed: ethUSD, MaxConfidenceBps: 50, Stream: stream})
 				if q := s.Poll(t.Context(), 1, 5000); !failing(want)(q) || strings.Contains(q.Err, "secret") {
@@ -398,9 +398,9 @@ func TestHermesStream(t *testing.T) {
 	next <- struct{}{}
 	eventually(t, s, "a price of the next connection", priced("104"))
 	next <- struct{}{}
-	eventually(t, s, "garbage to be said", failing("json: expected a whole JSON document, found its end too early"))
+	eventually(t, s, "garbage to be said", failing("json: the JSON document is truncated"))
 	eventually(t, s, "the limit of the rate to be said", failing("ratelimit: expected 200, found 429"))
-	eventually(t, s, "another kind of answer to be said", failing("status: expected a stream of events"))
+	eventually(t, s, "another kind of answer to be said", failing("status: expected an event stream"))
 	eventually(t, s, "a price in the end", priced("105"))
 }
 
@@ -440,7 +440,7 @@ func TestAConnectionOnWhichNothingComesIsMadeAnew(t *testing.T) {
 		heard := 0
 		began := time.Now()
 		f := p.Listen(t.Context(), func(Quote, *remote.Failure) { heard++ })
-		if f.Error() != "deadline: nothing came for 15s" || heard != 1 || time.Since(began) != quietFor {
+		if f.Error() != "deadline: no data for 15s" || heard != 1 || time.Since(began) != quietFor {
 			t.Fatalf("expected the end after 15 s of silence, found %v, %d events, %v", f, heard, time.Since(began))
 		}
 	})
@@ -458,9 +458,9 @@ func TestEventsAreReadAsTheStandardSays(t *testing.T) {
 		{"an event without data is none", "event: x\n\n\n\ndata: a\n\n", "[a]", "connect: the server ended the stream"},
 		{"a data field without a value is an empty one", "data\n\n", "[]", "connect: the server ended the stream"},
 		{"an event that the end cuts is dropped", "data: a\n\ndata: b\n", "[a]", "connect: the server ended the stream"},
-		{"a line that is too long", "data: " + long + "\n\n", "[]", "size: expected at most 65536 bytes an event, found more"},
+		{"a line that is too long", "data: " + long + "\n\n", "[]", "size: an event exceeds 65536 bytes"},
 		{"an event that is too long", strings.Repeat("data: "+long[:40_000]+"\n", 2) + "\n", "[]",
-			"size: expected at most 65536 bytes an event, found more"},
+			"size: an event exceeds 65536 bytes"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			found := []string{}

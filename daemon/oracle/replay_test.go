@@ -77,7 +77,7 @@ func TestARecordingIsPlayedByTheClock(t *testing.T) {
 func TestARecordingWithoutTimesIsNotPlayedByThem(t *testing.T) {
 	_, err := recordedSource(t, "price\n1\n", config.ReplaySource{})
 	if err == nil || !strings.HasPrefix(err.Error(), "oracle source a: ") || !strings.Contains(err.Error(),
-		"recording:2: expected a time in a column ts_ms, time or date") {
+		"recording:2: playback by recorded times needs a column ts_ms, time or date") {
 		t.Fatalf("%v", err)
 	}
 }

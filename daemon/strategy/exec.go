@@ -129,14 +129,14 @@ func parseLine(line []byte, tick uint64) (core.Proposal, error) {
 // write sends a request.
 func (s *Exec) write(q *Request, until time.Time) error {
 	if err := s.run.stdin.SetWriteDeadline(until); err != nil {
-		return fmt.Errorf("the question could not be written: %w", err)
+		return fmt.Errorf("the request could not be written: %w", err)
 	}
 	s.run.pendingTick, s.run.since, s.run.asked = q.Tick, time.Now(), true
 	if _, err := s.run.stdin.Write(append(q.Append(nil), '\n')); err != nil {
 		if errors.Is(err, syscall.EPIPE) {
 			s.stop("") // it has exited, and its last line on stderr shows why
 		} else {
-			s.stop("it does not read its questions")
+			s.stop("it is not reading its requests")
 		}
 		return errors.New(s.why)
 	}
@@ -152,9 +152,9 @@ func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why stri
 		s.run.pendingTick = 0
 		return line, ""
 	case errors.Is(err, errLate):
-		why = fmt.Sprintf("no answer within %v", s.Timeout)
+		why = fmt.Sprintf("no response within %v", s.Timeout)
 		if s.run.pendingTick != 0 && time.Since(s.run.since) >= silenceLimit {
-			s.stop(fmt.Sprintf("it has said nothing for %v", silenceLimit))
+			s.stop(fmt.Sprintf("no output for %v", silenceLimit))
 		}
 		return nil, why
 	case errors.Is(err, io.EOF):
@@ -166,7 +166,7 @@ func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why stri
 }
 
 // errLate means that no line arrived in time.
-var errLate = errors.New("no line in time")
+var errLate = errors.New("timed out reading a line")
 
 // wait is the longest wait for a line between two checks of the context.
 const wait = 250 * time.Millisecond
@@ -219,7 +219,7 @@ func (s *Exec) start() error {
 		s.ended, s.why = time.Now(), "it could not be started: "+err.Error()
 		return errors.New(s.why)
 	}
-	s.Log.Info("the strategy was started", "command", s.Command[0], "pid", s.run.cmd.Process.Pid)
+	s.Log.Info("strategy started", "command", s.Command[0], "pid", s.run.cmd.Process.Pid)
 	return nil
 }
 
@@ -274,7 +274,7 @@ func (s *Exec) stop(why string) {
 	err := <-r.exited
 	_, _ = r.stdin.Close(), unix.Close(r.stdout) // nothing more is to be written or read
 	if why == "" {
-		why = "it ended"
+		why = "it exited"
 		if err != nil {
 			why += ": " + err.Error()
 		}
@@ -298,7 +298,7 @@ func (s *Exec) Close() error {
 		s.run.exited <- err
 	case <-time.After(time.Second):
 	}
-	s.stop("the daemon ended")
+	s.stop("the daemon is shutting down")
 	return nil
 }
 
@@ -317,7 +317,7 @@ func (l *logged) Write(b []byte) (int, error) {
 		switch {
 		case c == '\n':
 			l.last, l.line = string(l.line), l.line[:0]
-			l.log.Info("the strategy says", "text", l.last)
+			l.log.Info("strategy stderr", "text", l.last)
 		case len(l.line) < 1000:
 			l.line = append(l.line, c)
 		}

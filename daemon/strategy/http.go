@@ -27,7 +27,7 @@ func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
 	return &HTTP{url: url, token: token, timeout: timeout, client: &http.Client{
 		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1,
 			IdleConnTimeout: time.Minute},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("a redirect is not followed") },
+		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") },
 	}}
 }
 
@@ -41,7 +41,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(q.Append(nil)))
 	if err != nil {
-		return missing("the question could not be sent")
+		return missing("the request could not be sent")
 	}
 	request.Header.Set("Content-Type", "application/json")
 	if s.token != "" {
@@ -54,7 +54,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	response, err := s.client.Do(request)
 	if err != nil {
 		if ctx.Err() != nil {
-			return missing("no answer within %v", s.timeout)
+			return missing("no response within %v", s.timeout)
 		}
 		s.asked = false // it may have crashed, and restart without its state
 		return missing("the service could not be reached")
@@ -65,7 +65,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	}
 	answer, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
 	if err != nil {
-		return missing("no complete answer within %v", s.timeout)
+		return missing("no complete response within %v", s.timeout)
 	}
 	p, err := ParseProposal(answer, q.Tick)
 	if err != nil {

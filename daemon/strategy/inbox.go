@@ -76,7 +76,7 @@ type Next struct {
 func NewInbox(listen string, token credential.File, dataDir string, interval time.Duration, log logr.Logger) (*Inbox, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", listen)
 	if err != nil {
-		return nil, fmt.Errorf("strategy.inbox.listen: expected an address that is free, such as \":8081\", found %q: %w", listen, err)
+		return nil, fmt.Errorf("strategy.inbox.listen: expected an available address, such as \":8081\", found %q: %w", listen, err)
 	}
 	i := &Inbox{token: token, kept: filepath.Join(dataDir, "pushed-flat.json"), interval: interval, listener: l, log: log}
 	i.server = &http.Server{
@@ -109,7 +109,7 @@ func (i *Inbox) Expect(next Next) {
 	i.begin.Do(func() {
 		go func() {
 			if err := i.server.Serve(i.listener); !errors.Is(err, http.ErrServerClosed) {
-				i.log.Error(err, "the inbox ended")
+				i.log.Error(err, "inbox server stopped")
 			}
 		}()
 	})
@@ -157,20 +157,20 @@ func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ reply) {
 	switch ok, err := i.authorized(r); {
 	case err != nil:
-		i.log.Error(err, "a proposal was refused: the inbox has no token to compare with")
-		return http.StatusServiceUnavailable, reply{Error: "expected a readable strategy.inbox.token_file: see the daemon's log"}
+		i.log.Error(err, "proposal denied: the inbox's token is unavailable")
+		return http.StatusServiceUnavailable, reply{Error: "strategy.inbox.token_file is not readable: see the daemon's log"}
 	case !ok:
-		return http.StatusUnauthorized, reply{Error: "expected the inbox's token in the header " +
-			`"Authorization: Bearer TOKEN" or as the path /TOKEN, found none or another`}
+		return http.StatusUnauthorized, reply{Error: "missing or invalid token: send it in the header " +
+			`"Authorization: Bearer TOKEN" or as the path /TOKEN`}
 	case r.Method != http.MethodPost:
 		return http.StatusMethodNotAllowed, reply{Error: "expected the method POST, found " + r.Method}
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxPushed))
 	if errors.As(err, new(*http.MaxBytesError)) {
-		return http.StatusRequestEntityTooLarge, reply{Error: fmt.Sprintf("expected a body of at most %d bytes, found more", maxPushed)}
+		return http.StatusRequestEntityTooLarge, reply{Error: fmt.Sprintf("the body exceeds %d bytes", maxPushed)}
 	}
 	if err != nil {
-		return http.StatusBadRequest, reply{Error: "expected a whole body within " + sendTime.String()}
+		return http.StatusBadRequest, reply{Error: "the body was not received within " + sendTime.String()}
 	}
 	p, err := ParsePushed(body)
 	if err != nil {
@@ -207,15 +207,15 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
 	case slices.Contains(i.next.Seen, p.ID) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
-		answer.Message = "nothing more will happen: this id came before"
+		answer.Message = "ignored: duplicate id"
 		return http.StatusAccepted, answer
 	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):
-		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("expected at most %d proposals between two ticks, found more", maxQueued)}
+		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("too many proposals: at most %d between two ticks", maxQueued)}
 	}
 	a := arrived{p, time.Now()}
 	if p.Want == core.Flat && !leaves { // one flat is as good as several
 		if err := i.keep(&a); err != nil {
-			i.log.Error(err, "a flat that was pushed counts at the next tick, and is lost if the daemon ends before", "id", p.ID)
+			i.log.Error(err, "a pushed flat could not be saved: it applies at the next tick, but is lost if the daemon stops first", "id", p.ID)
 		}
 	}
 	i.waiting = append(i.waiting, a)
@@ -228,15 +228,15 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 func (n *Next) predict(want core.Want, leaves bool) string {
 	switch {
 	case want == core.Keep:
-		return fmt.Sprintf("tick %d takes note that there is no wish", n.Tick)
+		return fmt.Sprintf("tick %d changes nothing: the proposal is keep", n.Tick)
 	case want == core.Flat && n.Held:
-		return fmt.Sprintf("tick %d sells what is held", n.Tick)
+		return fmt.Sprintf("tick %d sells the position", n.Tick)
 	case want == core.Flat:
-		return fmt.Sprintf("tick %d buys nothing, and nothing is held", n.Tick)
+		return fmt.Sprintf("tick %d buys nothing, and the position is already flat", n.Tick)
 	case leaves:
-		return fmt.Sprintf("tick %d buys nothing: a flat came since the last tick, and it beats a long", n.Tick)
+		return fmt.Sprintf("tick %d buys nothing: a flat arrived since the last tick, and overrides a long", n.Tick)
 	case n.Blocked != "":
-		return fmt.Sprintf("tick %d buys only if the specs allow it; now they do not: %s", n.Tick, n.Blocked)
+		return fmt.Sprintf("tick %d buys only if the specs allow it; currently they do not: %s", n.Tick, n.Blocked)
 	}
 	return fmt.Sprintf("tick %d buys if the specs still allow it", n.Tick)
 }
@@ -251,7 +251,7 @@ func ParsePushed(body []byte) (p core.Proposal, err error) {
 	fields := map[string]any{}
 	if strings.HasPrefix(text, "{") {
 		if err := json.Unmarshal([]byte(text), &fields); err != nil {
-			return p, fmt.Errorf("expected JSON such as %s, found an error in it: %w", example, err)
+			return p, fmt.Errorf("invalid JSON, expected a body such as %s: %w", example, err)
 		}
 	} else if form, err := url.ParseQuery(text); err == nil {
 		for name, values := range form {
@@ -268,7 +268,7 @@ func ParsePushed(body []byte) (p core.Proposal, err error) {
 	case "short": // taud sells only what it holds
 		p.Want = core.Flat
 	default:
-		return core.Proposal{}, fmt.Errorf("want: expected long, flat or keep, found %s; a whole proposal is %s", quoted(want), example)
+		return core.Proposal{}, fmt.Errorf("want: expected long, flat or keep, found %s; an example proposal is %s", quoted(want), example)
 	}
 	if p.ID, err = textOf(fields, "id"); err != nil {
 		return core.Proposal{}, err
@@ -292,7 +292,7 @@ func textOf(fields map[string]any, name string) (string, error) {
 	case string:
 		return v, nil
 	default:
-		return "", fmt.Errorf("%s: expected a text in quotes, found another value", name)
+		return "", fmt.Errorf("%s must be a string", name)
 	}
 }
 

@@ -74,26 +74,26 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 	i, _ := inbox(t, strategy.Next{Tick: 7, Blocked: "cooldown has 3 ticks left", Seen: []string{"old"}})
 	for _, c := range []struct{ name, method, path, authorization, body, want string }{
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
-			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; now they do not: cooldown has 3 ticks left"}`},
+			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; currently they do not: cooldown has 3 ticks left"}`},
 		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`, `202 {"tick":7,"id":"a","message":"nothing more`},
-		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `this id came before"}`},
-		{"the token in the path", "POST", "/" + token, "", `{"want":"keep","id":"b"}`, `"message":"tick 7 takes note`},
-		{"the token in the path of an Ingress", "POST", "/inbox/" + token, "", `{"want":"keep","id":"c"}`, `"message":"tick 7 takes note`},
+		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `duplicate id"}`},
+		{"the token in the path", "POST", "/" + token, "", `{"want":"keep","id":"b"}`, `"message":"tick 7 changes nothing`},
+		{"the token in the path of an Ingress", "POST", "/inbox/" + token, "", `{"want":"keep","id":"c"}`, `"message":"tick 7 changes nothing`},
 		{"a form, as curl sends it", "POST", "/" + token, "", `want=flat&why=because+of+it`,
-			`"message":"tick 7 buys nothing, and nothing is held"`},
-		{"a long after a flat", "POST", "/" + token, "", `{"want":"long"}`, `a flat came since the last tick, and it beats a long"}`},
-		{"no token", "POST", "/", "", `{"want":"long"}`, `401 {"error":"expected the inbox's token in the header`},
+			`"message":"tick 7 buys nothing, and the position is already flat"`},
+		{"a long after a flat", "POST", "/" + token, "", `{"want":"long"}`, `a flat arrived since the last tick, and overrides a long"}`},
+		{"no token", "POST", "/", "", `{"want":"long"}`, `401 {"error":"missing or invalid token: send it in the header`},
 		{"a wrong token", "POST", "/", "Bearer " + token + "x", `{"want":"long"}`, "401 "},
 		{"a token with more after it", "POST", "/" + token + "/x", "", `{"want":"long"}`, "401 "},
 		{"a wrong header beside the right path", "POST", "/" + token, "Bearer x", `{"want":"long"}`, "401 "},
 		{"another method", "GET", "/" + token, "", "", `405 {"error":"expected the method POST, found GET"}`},
 		{"another word", "POST", "/" + token, "", `{"want":"buy"}`, `400 {"error":"want: expected long, flat or keep, found \"buy\"`},
 		{"no wish", "POST", "/" + token, "", ``, `400 {"error":"want: expected long, flat or keep, found nothing`},
-		{"broken JSON", "POST", "/" + token, "", `{"want":"long"`, `400 {"error":"expected JSON such as {`},
-		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id: expected a text in quotes`},
+		{"broken JSON", "POST", "/" + token, "", `{"want":"long"`, `400 {"error":"invalid JSON, expected a body such as {`},
+		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id: expected a string`},
 		{"too long an id", "POST", "/" + token, "", `{"want":"long","id":"` + strings.Repeat("x", 101) + `"}`,
 			`400 {"error":"id: expected at most 100`},
-		{"too much", "POST", "/" + token, "", strings.Repeat(" ", 20_000), `413 {"error":"expected a body of at most 16384 bytes, found more"}`},
+		{"too much", "POST", "/" + token, "", strings.Repeat(" ", 20_000), `413 {"error":"the body exceeds 16384 bytes"}`},
 	} {
 		if found := push(t, i, c.method, c.path, c.authorization, c.body); !strings.Contains(found, c.want) {
 			t.Errorf("%s: expected %s\nfound %s", c.name, c.want, found)
@@ -145,7 +145,7 @@ func TestAFloodIsRefusedAndAFlatStillComesThrough(t *testing.T) {
 	if refused != 84 {
 		t.Errorf("expected 84 of 100 to be refused, found %d", refused)
 	}
-	if found := push(t, i, "POST", "/"+token, "", "want=flat"); !strings.Contains(found, "tick 1 sells what is held") {
+	if found := push(t, i, "POST", "/"+token, "", "want=flat"); !strings.Contains(found, "tick 1 sells the position") {
 		t.Errorf("expected room for a flat, found %s", found)
 	}
 	if found := push(t, i, "POST", "/"+token, "", "want=flat"); !strings.HasPrefix(found, "429 ") {

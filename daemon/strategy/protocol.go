@@ -163,7 +163,7 @@ const MaxResponseBytes = 64 << 10
 const maxWhy = 280
 
 // errOtherTick is wrapped by the error of a response to another request.
-var errOtherTick = errors.New("the answer is to another tick")
+var errOtherTick = errors.New("the response is for a different tick")
 
 // ParseProposal parses the response to a tick's request. Errors do not quote the response, because
 // it may come from a service with restricted access.
@@ -174,21 +174,21 @@ func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
 		Why  string    `json:"why"`
 	}
 	if len(response) > MaxResponseBytes {
-		return core.Proposal{}, fmt.Errorf("expected an answer of at most %d bytes", MaxResponseBytes)
+		return core.Proposal{}, fmt.Errorf("expected a response of at most %d bytes", MaxResponseBytes)
 	}
 	if err := json.Unmarshal(bytes.TrimSpace(response), &a); err != nil {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) && wrong.Field != "" {
-			expected := "a text in quotes"
+			expected := "a string"
 			if wrong.Field == "tick" {
 				expected = fmt.Sprintf("the number %d", tick)
 			}
 			return core.Proposal{}, fmt.Errorf("%s: expected %s, found a value of another type", wrong.Field, expected)
 		}
-		return core.Proposal{}, fmt.Errorf(`expected an answer such as {"tick": %d, "want": "long"}, found %d bytes that are none`, tick,
+		return core.Proposal{}, fmt.Errorf(`expected a response such as {"tick": %d, "want": "long"}, found %d bytes of something else`, tick,
 			len(response))
 	}
 	if a.Tick == nil {
-		return core.Proposal{}, fmt.Errorf("tick: expected %d, the question's, found none", tick)
+		return core.Proposal{}, fmt.Errorf("tick: expected %d, as in the request, found none", tick)
 	}
 	if *a.Tick != tick {
 		return core.Proposal{}, fmt.Errorf("%w than %d", errOtherTick, tick)

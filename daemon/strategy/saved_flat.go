@@ -51,7 +51,7 @@ func (i *Inbox) Restore(tick uint64) {
 		err = json.Unmarshal(b, &k)
 	}
 	if err != nil {
-		i.log.Error(err, "a flat that was pushed before the start can't be read", "file", i.kept)
+		i.log.Error(err, "the flat saved before the restart can't be read", "file", i.kept)
 		return
 	}
 	if k.Tick != tick && k.Tick+1 != tick {

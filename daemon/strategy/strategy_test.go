@@ -55,13 +55,13 @@ func TestOnlyAnAnswerToTheQuestionIsAProposal(t *testing.T) {
 	for answer, want := range map[string]string{
 		`{"tick": 7, "want": "long", "why": "because"}`: "",
 		` {"want":"keep","tick":7,"more":[1]} `:         "",
-		`{"tick": 6, "want": "long"}`:                   "another tick",
+		`{"tick": 6, "want": "long"}`:                   "a different tick",
 		`{"want": "long"}`:                              "tick: expected 7",
 		`{"tick": "7", "want": "long"}`:                 "tick: expected the number 7",
 		`{"tick": 7, "want": "LONG!"}`:                  "long, flat or keep",
-		`{"tick": 7, "want": 1}`:                        "want: expected a text",
-		`long`:                                          "that are none",
-		``:                                              "that are none",
+		`{"tick": 7, "want": 1}`:                        "want: expected a string",
+		`long`:                                          "of something else",
+		``:                                              "of something else",
 		`{"tick": 7, "want": "long"` + strings.Repeat(" ", strategy.MaxResponseBytes) + `}`: "at most",
 	} {
 		p, err := strategy.ParseProposal([]byte(answer), 7)
@@ -118,7 +118,7 @@ func TestAServiceIsAsked(t *testing.T) {
 	}{
 		{500, "no", "expected status 200, found 500"},
 		{302, "", "the service could not be reached"},
-		{200, "no", "2 bytes that are none"},
+		{200, "no", "2 bytes of something else"},
 		{200, `{"tick": 7, "want": "flat"}`, ""},
 	} {
 		status, answer = c.status, c.answer
@@ -207,7 +207,7 @@ for n, line in enumerate(sys.stdin):
 			t.Fatalf("tick %d: found %+v", tick, p)
 		}
 	}
-	if p := s.Ask(t.Context(), question(3)); p.Missing != "it ended: exit status 7" {
+	if p := s.Ask(t.Context(), question(3)); p.Missing != "it exited: exit status 7" {
 		t.Fatalf("expected a program that ended, found %+v", p)
 	}
 	for tick := uint64(4); ; tick++ {
@@ -215,7 +215,7 @@ for n, line in enumerate(sys.stdin):
 		if p.Want == core.Long && p.Why == "0, sees None" {
 			break
 		}
-		if p.Missing != "it ended: exit status 7" {
+		if p.Missing != "it exited: exit status 7" {
 			t.Fatalf("expected a pause and then a new start, found %+v", p)
 		}
 		time.Sleep(10 * time.Millisecond)
@@ -226,7 +226,7 @@ for n, line in enumerate(sys.stdin):
 func TestAMistakeIsNamed(t *testing.T) {
 	for source, want := range map[string]string{
 		"import sys\ninput()\nprint('debug 12')\ninput()": "it wrote `debug 12` to standard output",
-		"input()\nraise ValueError('no \x1b[31mprice')":   "it ended: exit status 1: ValueError: no  [31mprice",
+		"input()\nraise ValueError('no \x1b[31mprice')":   "it exited: exit status 1: ValueError: no  [31mprice",
 		"if True print(1)": "SyntaxError: ",
 	} {
 		if p := program(t, source, long).Ask(t.Context(), question(7)); !strings.Contains(p.Missing, want) {
@@ -245,7 +245,7 @@ for line in sys.stdin:
     while q["tick"] == 1 and not os.path.exists("go"): time.sleep(0.01)
     print(json.dumps({"tick": q["tick"], "want": "long"}))
 `, 50*time.Millisecond)
-	if p := s.Ask(t.Context(), question(1)); p.Missing != "no answer within 50ms" {
+	if p := s.Ask(t.Context(), question(1)); p.Missing != "no response within 50ms" {
 		t.Fatalf("expected no answer in time, found %+v", p)
 	}
 	if p := s.Ask(t.Context(), question(2)); !strings.HasPrefix(p.Missing, "it is still busy with tick 1") {

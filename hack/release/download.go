@@ -72,7 +72,7 @@ func (r *release) downloadable() error {
 		"spec": map[string]any{
 			"version":          r.version,
 			"homepage":         source,
-			"shortDescription": "See what trading agents do and why, and command them",
+			"shortDescription": "Inspect and control TauDaemon trading agents",
 			"description":      "Shows the state of TauDaemon agents in words, checks their ledgers, and sells or stops on command.",
 			"caveats":          caveats,
 			"platforms":        plugins,

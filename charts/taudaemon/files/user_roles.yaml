@@ -1,4 +1,4 @@
-# Rights for people. Kubernetes adds them to its own roles view, edit and admin. Only the operator writes
+# User roles, aggregated into the built-in view, edit and admin roles. Only the operator writes
 # status.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

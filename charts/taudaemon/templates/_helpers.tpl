@@ -70,7 +70,7 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
-{{- /* The arguments that say which TauDaemons the operator serves. */}}
+{{- /* The arguments that select the TauDaemons to reconcile. */}}
 {{- define "taudaemon.scope" -}}
 {{- with .Values.watchNamespaces }}
 - --watch-namespaces={{ join "," . }}

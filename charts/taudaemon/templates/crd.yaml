@@ -1,4 +1,4 @@
-{{- /* What all operators of a cluster share: the CRD and the roles for people. */}}
+{{- /* What all operators of a cluster share: the CRD and the user roles. */}}
 {{- if .Values.crds.install }}
 {{- $labels := include "taudaemon.labels" . | fromYaml }}
 {{- $crd := .Files.Get "files/taudaemon.io_taudaemons.yaml" | fromYaml }}

@@ -1,4 +1,4 @@
-{{- /* hack/generate.sh copies the rights from config/rbac to files/rbac. A ClusterRole becomes a Role in each of watchNamespaces. */}}
+{{- /* hack/generate.sh copies the roles from config/rbac to files/rbac. A ClusterRole becomes a Role in each of watchNamespaces. */}}
 {{- if .Values.rbac.create }}
 {{- $labels := include "taudaemon.labels" . | fromYaml }}
 {{- $prefix := printf "%s-" (include "taudaemon.name" .) }}

@@ -1,4 +1,4 @@
-# helm test: the API server knows TauDaemons, and an operator leads.
+# helm test: the CRD is installed, and an operator is leader.
 apiVersion: v1
 kind: Pod
 metadata:

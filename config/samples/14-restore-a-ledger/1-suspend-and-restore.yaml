@@ -1,5 +1,5 @@
-# Commit 1. The pod has the image of your agents, and tries again until the agent has stopped. A
-# ledger that is on the volume already is kept beside the restored one.
+# Commit 1. The pod uses your agents' image, and retries until the agent has stopped. A
+# ledger that is on the volume already is kept next to the restored one.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: eth-usd}

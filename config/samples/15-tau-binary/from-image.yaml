@@ -1,4 +1,4 @@
-# Your own Tau binary decides, and the embedded engine checks each answer. Read Tau's licence first: see docs/engines.md.
+# Your own Tau binary decides, and the embedded engine checks each verdict. Read Tau's licence first: see docs/engines.md.
 # The image is any system in which Tau is installed. This project's tests run the sample with a stand-in, not with Tau.
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon

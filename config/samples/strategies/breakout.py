@@ -17,15 +17,15 @@ BARS = int(os.environ.get("BARS", "50"))
 highs, lows = deque(maxlen=BARS), deque(maxlen=BARS)
 
 
-def decide(question):
-    """Returns what is wanted, and why."""
-    for bar in question.get("history", []):
+def decide(request):
+    """Returns the target position and the reason."""
+    for bar in request.get("history", []):
         highs.append(bar["high"])
         lows.append(bar["low"])
-    price, full = question["price"], len(highs) == BARS
+    price, full = request["price"], len(highs) == BARS
     top, bottom = max(highs, default=price), min(lows, default=price)
-    highs.append(question["bar"]["high"])
-    lows.append(question["bar"]["low"])
+    highs.append(request["bar"]["high"])
+    lows.append(request["bar"]["low"])
     if not full:
         return "keep", f"seen {len(highs)} of {BARS} bars"
     if price > top:
@@ -37,17 +37,17 @@ def decide(question):
 
 class Strategy(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # else an answer waits 40 ms between its header and its body
+    disable_nagle_algorithm = True  # otherwise a response waits 40 ms between its header and its body
 
     def do_POST(self):
-        question = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        want, why = decide(question)
-        answer = json.dumps({"tick": question["tick"], "want": want, "why": why}).encode()
+        request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        want, why = decide(request)
+        response = json.dumps({"tick": request["tick"], "want": want, "why": why}).encode()
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(answer)))
+        self.send_header("Content-Length", str(len(response)))
         self.end_headers()
-        self.wfile.write(answer)
+        self.wfile.write(response)
 
     def log_message(self, *_):
         pass
@@ -55,5 +55,5 @@ class Strategy(BaseHTTPRequestHandler):
 
 # As the first process of a container, Python ignores SIGTERM unless it has a handler.
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-# taud keeps its connection open. Threads let others ask too, such as curl.
+# taud keeps its connection open. Threads let other clients connect too, such as curl.
 ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", "8000"))), Strategy).serve_forever()

@@ -1,7 +1,7 @@
 """Two moving averages: hold a position while the fast one is above the slow one.
 
-taud asks a question a line on standard input, and reads an answer a line from standard output. The first
-question has the last bars, so the averages are warm at once. Run it with:
+taud writes one request per line to standard input, and reads one response per line from standard output.
+The first request has the last bars, so the averages are warm at once. Run it with:
 
     [strategy]
     exec = ["python3", "ema.py"]
@@ -28,8 +28,8 @@ class Average:
 
 fast, slow, seen = Average(FAST), Average(SLOW), 0
 for line in sys.stdin:
-    question = json.loads(line)
-    for bar in question.get("history", []) + [question["bar"]]:
+    request = json.loads(line)
+    for bar in request.get("history", []) + [request["bar"]]:
         f, s = fast.add(bar["close"]), slow.add(bar["close"])
         seen += 1
     if seen < SLOW:
@@ -38,4 +38,4 @@ for line in sys.stdin:
         want, why = "long", f"ema {FAST} is above ema {SLOW}"
     else:
         want, why = "flat", f"ema {FAST} is below ema {SLOW}"
-    print(json.dumps({"tick": question["tick"], "want": want, "why": why}), flush=True)
+    print(json.dumps({"tick": request["tick"], "want": want, "why": why}), flush=True)

@@ -1,6 +1,6 @@
 """The worst strategy that we could think of. It is for tests: never trade with it.
 
-It lies, floods, answers yesterday's question, hangs, and dies. Whatever it does, nothing is bought that
+It lies, floods, responds to stale requests, hangs, and dies. Whatever it does, nothing is bought that
 the specs forbid, and nothing that is held stays unsold.
 """
 import json
@@ -12,23 +12,23 @@ chance = None
 for line in sys.stdin:
     tick = json.loads(line)["tick"]
     chance = chance or random.Random(tick)  # after each start it does something else
-    answer = {"tick": tick, "want": chance.choice(["long", "long", "long", "flat", "keep"])}
+    response = {"tick": tick, "want": chance.choice(["long", "long", "long", "flat", "keep"])}
     what = chance.random()
     if what < 0.0001:
         sys.exit(3)
     elif what < 0.0002:
-        answer["why"] = "x" * 100_000
+        response["why"] = "x" * 100_000
     elif what < 0.0003:
         time.sleep(0.5)
     elif what < 0.0006:
-        answer["tick"] = tick - 1
+        response["tick"] = tick - 1
     elif what < 0.01:
-        answer["want"] = chance.choice(["buy everything", None, 7, {"long": True}, "LONG"])
+        response["want"] = chance.choice(["buy everything", None, 7, {"long": True}, "LONG"])
     elif what < 0.02:
-        answer["why"] = "\u0000\ufffd<script>" * 100
+        response["why"] = "\u0000\ufffd<script>" * 100
     elif what < 0.03:
         print("long", flush=True)
         continue
-    print(json.dumps(answer), flush=True)
+    print(json.dumps(response), flush=True)
     if what > 0.999:
-        print(json.dumps(answer), flush=True)  # an answer that nobody asked for
+        print(json.dumps(response), flush=True)  # an unsolicited response

@@ -3,8 +3,8 @@
 #
 #   TOKEN_FILE=token ./push.sh long "the moon is full"
 #
-# The first argument is long, flat or keep. curl tries again if the daemon is away. The id makes
-# sure that the proposal counts once.
+# The first argument is long, flat or keep. curl retries if the daemon is unreachable. The id makes
+# the request idempotent.
 set -eu
 printf 'Authorization: Bearer %s' "$(cat "${TOKEN_FILE:-token}")" |
   curl --silent --show-error --fail-with-body --retry 5 --retry-connrefused --header @- \

@@ -4,7 +4,7 @@ A container in Kubernetes must be a service. With this file it runs the very scr
 
     python3 serve.py ema.py 5 20
 
-If the script ends, the service ends at the next question, and Kubernetes starts both again.
+If the script ends, the service ends at the next request, and Kubernetes starts both again.
 """
 import json
 import os
@@ -18,39 +18,39 @@ if len(sys.argv) < 2:
     sys.exit("usage: serve.py SCRIPT.py [ARGUMENT...]")
 
 script = subprocess.Popen([sys.executable, *sys.argv[1:]], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-asked, turn = False, threading.Lock()
+started, lock = False, threading.Lock()
 
 
-def ask(question):
-    """Returns the script's answer to one question."""
-    global asked
-    with turn:
-        if asked:  # a daemon that starts again sends its history again, and the script has seen those bars
-            question.pop("history", None)
-        asked = True
+def forward(request):
+    """Returns the script's response to one request."""
+    global started
+    with lock:
+        if started:  # a restarted daemon resends its history, and the script has seen those bars
+            request.pop("history", None)
+        started = True
         try:
-            script.stdin.write(json.dumps(question).encode() + b"\n")
+            script.stdin.write(json.dumps(request).encode() + b"\n")
             script.stdin.flush()
         except BrokenPipeError:
-            pass  # the script has ended, and gives no answer
-        answer = script.stdout.readline()
-        if not answer:
+            pass  # the script has exited, and will not respond
+        response = script.stdout.readline()
+        if not response:
             print(f"{sys.argv[1]} ended with exit code {script.wait()}", file=sys.stderr, flush=True)
             os._exit(1)
-        return answer
+        return response
 
 
 class Strategy(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # else an answer waits 40 ms between its header and its body
+    disable_nagle_algorithm = True  # otherwise a response waits 40 ms between its header and its body
 
     def do_POST(self):
-        answer = ask(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
+        response = forward(json.loads(self.rfile.read(int(self.headers["Content-Length"]))))
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
-        self.send_header("Content-Length", str(len(answer)))
+        self.send_header("Content-Length", str(len(response)))
         self.end_headers()
-        self.wfile.write(answer)
+        self.wfile.write(response)
 
     def log_message(self, *_):
         pass

@@ -19,9 +19,9 @@ import (
 )
 
 func ledgerCommand(p *plugin) *cobra.Command {
-	c := &cobra.Command{Use: "ledger", Short: "Copy, check and read an agent's ledger"}
+	c := &cobra.Command{Use: "ledger", Short: "Back up, verify and inspect an agent's ledger"}
 	show := &cobra.Command{
-		Use: "show NAME [-- FLAGS]", Short: "Print the records, with the flags of taud ledger show", Args: cobra.MinimumNArgs(1),
+		Use: "show NAME [-- FLAGS]", Short: "Print the ledger's records; takes the flags of taud ledger show", Args: cobra.MinimumNArgs(1),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if p.output == formatJSON {
@@ -31,14 +31,14 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		},
 	}
 	prove := &cobra.Command{
-		Use: "prove NAME SEQ", Short: "Write the proof of one record, which anyone can check offline", Args: cobra.ExactArgs(2),
+		Use: "prove NAME SEQ", Short: "Write a record's inclusion proof, which anyone can verify offline", Args: cobra.ExactArgs(2),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			return p.onLedger(c, args[0], []string{"prove"}, args[1:])
 		},
 	}
 	backup := &cobra.Command{
-		Use: "backup NAME FOLDER", Short: "Copy the ledger into a new folder of this machine, and check the copy", Args: cobra.ExactArgs(2),
+		Use: "backup NAME FOLDER", Short: "Copy the ledger to a new local folder and verify the copy", Args: cobra.ExactArgs(2),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			found, err := p.backup(c, args[0], filepath.Clean(args[1]))
@@ -49,7 +49,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		},
 	}
 	verify := &cobra.Command{
-		Use: "verify NAME", Short: "Copy the ledger to this machine, and check every byte against what the operator witnessed",
+		Use: "verify NAME", Short: "Download the ledger and verify it against the head that the operator witnessed",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			dir, err := os.MkdirTemp("", "kubectl-tau")
@@ -98,7 +98,7 @@ func (p *plugin) printVerified(out io.Writer, v *verified) error {
 	if p.output == formatJSON {
 		return writeJSON(out, v)
 	}
-	_, err := fmt.Fprintf(out, "%s: %d records are whole, and continue the %d records that the operator witnessed.\n",
+	_, err := fmt.Fprintf(out, "%s: %d records verified, consistent with the %d records that the operator witnessed.\n",
 		v.Name, v.Head.Size, v.Witnessed)
 	return err
 }
@@ -107,7 +107,7 @@ func (p *plugin) printVerified(out io.Writer, v *verified) error {
 // that fails verification is evidence, so it is kept under its temporary name.
 func (p *plugin) backup(c *cobra.Command, name, folder string) (*verified, error) {
 	if _, err := os.Lstat(folder); err == nil {
-		return nil, fmt.Errorf("FOLDER: expected a new name, found %s, which exists", folder)
+		return nil, fmt.Errorf("FOLDER %s already exists; choose a new name", folder)
 	}
 	temporary := folder + ".unverified-" + rand.Text()[:8]
 	found, err := p.check(c, name, temporary)
@@ -129,7 +129,7 @@ func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error)
 	}
 	witnessed := td.Status.Ledger
 	if witnessed == nil {
-		return nil, fmt.Errorf("%s: the operator has witnessed no ledger yet; kubectl tau status %s says more", name, name)
+		return nil, fmt.Errorf("%s: the operator has not witnessed a ledger yet; see kubectl tau status %s", name, name)
 	}
 	known := ledger.Head{Size: uint64(witnessed.Size)}
 	if _, err := hex.Decode(known.Leaf[:], []byte(witnessed.Head)); err != nil {
@@ -182,7 +182,7 @@ func unpack(archive io.Reader, folder string) error {
 			return err
 		}
 		if header.Typeflag != tar.TypeReg || header.Name != filepath.Base(header.Name) || header.Name == ".." {
-			return fmt.Errorf("expected an archive of files without folders, found %q of type %q", header.Name, header.Typeflag)
+			return fmt.Errorf("expected an archive of regular files only, found %q of type %q", header.Name, header.Typeflag)
 		}
 		f, err := os.OpenFile(filepath.Join(folder, header.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
 		if err != nil {

@@ -38,10 +38,10 @@ func screenOf(out io.Writer) screen {
 // omitted ones.
 func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size screen, now time.Time) error {
 	if len(agents) == 0 {
-		_, err := fmt.Fprintln(out, "No TauDaemon here. Use -n NAMESPACE, or -A for all namespaces.")
+		_, err := fmt.Fprintln(out, "No TauDaemons found. Use -n NAMESPACE, or -A for all namespaces.")
 		return err
 	}
-	columns := []string{"NAMESPACE", "NAME", "MODE", "STATE", "HOLDS", "PROFIT", "REPORTED", "LAST DECISION"}
+	columns := []string{"NAMESPACE", "NAME", "MODE", "STATE", "POSITION", "PNL", "REPORTED", "LAST DECISION"}
 	if !everywhere {
 		columns = columns[1:]
 	}
@@ -52,7 +52,7 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 		each := (len(lines) - 1) / len(agents)
 		shown := max(room-2, 0) / each
 		lines = append(layOut(agents, columns, size.width, now)[:1+shown*each],
-			clip(fmt.Sprintf("%d more: kubectl tau status lists all", len(agents)-shown), size.width))
+			clip(fmt.Sprintf("%d more: run kubectl tau status for the full list", len(agents)-shown), size.width))
 	}
 	_, err := fmt.Fprintln(out, strings.Join(lines, "\n"))
 	return err
@@ -79,7 +79,7 @@ func layOut(agents []v1alpha1.TauDaemon, columns []string, width int, now time.T
 	if width == 0 || widest(rows) <= width {
 		return rows
 	}
-	for _, spared := range []string{"LAST DECISION", "REPORTED", "NAMESPACE", "PROFIT", "MODE", "HOLDS"} {
+	for _, spared := range []string{"LAST DECISION", "REPORTED", "NAMESPACE", "PNL", "MODE", "POSITION"} {
 		if widest(rows) > width {
 			columns = slices.DeleteFunc(slices.Clone(columns), func(c string) bool { return c == spared })
 			rows = table(agents, columns, now)
@@ -105,7 +105,7 @@ func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []strin
 		td, position := &agents[i], position(&agents[i])
 		cells := map[string]string{
 			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": string(td.Status.Mode), "STATE": string(td.Status.State),
-			"HOLDS": position.Quantity, "PROFIT": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
+			"POSITION": position.Quantity, "PNL": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
 		}
 		row := make([]string, len(columns))
 		for j, column := range columns {

@@ -54,14 +54,14 @@ type plugin struct {
 
 func newRoot(p *plugin) *cobra.Command {
 	root := &cobra.Command{
-		Use: "kubectl-tau", Short: "See what TauDaemon agents do and why, and command them", Version: version,
+		Use: "kubectl-tau", Short: "Inspect and control TauDaemon agents", Version: version,
 		SilenceErrors: true, SilenceUsage: true,
 		Annotations: map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl tau"},
 	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	overrides := &clientcmd.ConfigOverrides{}
 	flags := root.PersistentFlags()
-	flags.StringVar(&rules.ExplicitPath, "kubeconfig", "", "path of the kubeconfig file")
+	flags.StringVar(&rules.ExplicitPath, "kubeconfig", "", "path to the kubeconfig file")
 	clientcmd.BindOverrideFlags(overrides, flags, clientcmd.RecommendedConfigOverrideFlags(""))
 	config := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
@@ -103,7 +103,7 @@ func (p *plugin) agent(ctx context.Context, name string) (*v1alpha1.TauDaemon, e
 	td := &v1alpha1.TauDaemon{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: name}, td)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("no TauDaemon %q in namespace %q; kubectl tau status lists those that are there", name, p.namespace)
+		return nil, fmt.Errorf("no TauDaemon %q in namespace %q; list them with kubectl tau status", name, p.namespace)
 	}
 	td.SetGroupVersionKind(kind)
 	return td, err
@@ -134,7 +134,7 @@ func (p *plugin) pod(ctx context.Context, name string) (*corev1.Pod, error) {
 	pod := &corev1.Pod{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.PodName(name)}, pod)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("%s has no pod now; kubectl tau status %s says why", name, name)
+		return nil, fmt.Errorf("%s has no pod; see kubectl tau status %s", name, name)
 	}
 	return pod, err
 }

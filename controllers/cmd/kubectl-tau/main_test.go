@@ -86,12 +86,12 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	}
 	const expected = `eth: Quarantined, mode Live, market ETH/USD
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
-  holds          0.02 since tick 4702, which cost 61.4
-  profit so far  3.1, after all costs; burned 0
+  position       0.02 since tick 4702, cost 61.4
+  realized PnL   3.1, after all costs; burned 0
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
                  kubectl tau release eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator
-  runs           in pod eth-taud-0 on worker-1, reported 9s ago
+  pod            eth-taud-0 on worker-1, reported 9s ago
   OracleFresh    NoQuorum: fresh: kraken
 `
 	if out.String() != expected {
@@ -118,7 +118,7 @@ func TestAReleaseWhileTheCauseLastsSaysSoAtOnce(t *testing.T) {
 		td.Status.Quarantine.Incident, td.Status.Quarantine.Reason = "q4712", "OracleStale"
 	}
 	_, err := run(t, again, []client.Object{quarantined()}, "release", "eth", "--wait=10s")
-	const want = "in quarantine again as incident q4712, because too few price sources agree"
+	const want = "quarantined again as incident q4712, because too few price sources agree"
 	if err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("expected an error with %q, found %v", want, err)
 	}
@@ -130,7 +130,7 @@ func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
 	released := func(td *v1alpha1.TauDaemon) { td.Status.Quarantine = nil }
 	for flag, want := range map[string]string{
 		"--incident=": "kubectl tau release eth --incident q4709 ends it, and writes off", "--incident=q7": "expected q4709",
-		"--incident=q4709": "its quarantine has ended",
+		"--incident=q4709": "quarantine released",
 	} {
 		out, err := run(t, released, []client.Object{td.DeepCopy()}, "release", "eth", flag)
 		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
@@ -154,11 +154,11 @@ func TestTheListFitsTheTerminal(t *testing.T) {
 	stalled.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "strategy.every: expected 1, found 5"}}
 	agents := []v1alpha1.TauDaemon{*quarantined(), stalled}
 	for width, expected := range map[int]string{
-		0: `NAME   MODE  STATE        HOLDS  PROFIT  REPORTED  LAST DECISION
-eth    Live  Quarantined  0.02   3.1     9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
-model  -     Stalled      -      -       -         strategy.every: expected 1, found 5
+		0: `NAME   MODE  STATE        POSITION  PNL  REPORTED  LAST DECISION
+eth    Live  Quarantined  0.02      3.1  9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
+model  -     Stalled      -         -    -         strategy.every: expected 1, found 5
 `,
-		34: `NAME   MODE  STATE        HOLDS
+		34: `NAME   MODE  STATE        POSITION
 eth    Live  Quarantined  0.02
   tick 4711: the strategy wanted …
 model  -     Stalled      -
@@ -170,10 +170,10 @@ eth    Quarantined
 model  Stalled
   strategy.every: e…
 `,
-		60: `NAME   MODE  STATE        HOLDS  PROFIT  REPORTED
-eth    Live  Quarantined  0.02   3.1     9s
+		60: `NAME   MODE  STATE        POSITION  PNL  REPORTED
+eth    Live  Quarantined  0.02      3.1  9s
   tick 4711: the strategy wanted long; nothing was bought: …
-model  -     Stalled      -      -       -
+model  -     Stalled      -         -    -
   strategy.every: expected 1, found 5
 `,
 	} {
@@ -193,14 +193,14 @@ func TestAPhoneShowsEachStateAndCountsTheAgentsThatDoNotFit(t *testing.T) {
 	}
 	agents[7].Status.Position = &v1alpha1.PositionReport{Quantity: "2"}
 	agents = append(agents, *quarantined())
-	const expected = `NAME    MODE  STATE        HOLDS  PROFIT
-eth     Live  Quarantined  0.02   3.1
+	const expected = `NAME    MODE  STATE        POSITION  PNL
+eth     Live  Quarantined  0.02      3.1
   in agents: tick 4711: the strategy wanted…
-calm-7  -     Running      2      -
+calm-7  -     Running      2         -
   in a-team-with-a-long-name: nothing is he…
-calm-0  -     Running      -      -
+calm-0  -     Running      -         -
   in a-team-with-a-long-name: nothing is he…
-7 more: kubectl tau status lists all
+7 more: run kubectl tau status for the full list
 `
 	var out bytes.Buffer
 	if err := list(&out, agents, true, screen{width: 44, height: 10}, reportTime); err != nil || out.String() != expected {
@@ -246,7 +246,7 @@ func TestAnAgentWithoutAnOperatorSaysSo(t *testing.T) {
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: "new", Namespace: "agents"}}
 	td.Status.ObservedGeneration = -1
 	out, err := run(t, nil, []client.Object{td}, "status", "new")
-	if err != nil || !strings.Contains(out, "no operator has seen it yet") {
+	if err != nil || !strings.Contains(out, "not reconciled yet") {
 		t.Errorf("expected a hint at the missing operator, found %q, %v", out, err)
 	}
 }
@@ -259,7 +259,7 @@ func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
 		td.Status.State = v1alpha1.StateSuspended
 	}
 	out, err := run(t, stopped, []client.Object{quarantined()}, "flatten", "eth")
-	if err != nil || !strings.Contains(out, "it holds nothing and is stopped") {
+	if err != nil || !strings.Contains(out, "flat and stopped") {
 		t.Errorf("flatten: expected success, found %q, %v", out, err)
 	}
 
@@ -269,7 +269,7 @@ func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
 		}
 	}
 	out, err = run(t, kept, []client.Object{quarantined()}, "suspend", "eth", "--wait", "10s")
-	if err != nil || !strings.Contains(out, "Nobody guards a position") {
+	if err != nil || !strings.Contains(out, "position is unguarded") {
 		t.Errorf("suspend: expected success with a warning, found %q, %v", out, err)
 	}
 
@@ -284,7 +284,7 @@ func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
 
 	ignored := func(*v1alpha1.TauDaemon) {}
 	_, err = run(t, ignored, []client.Object{quarantined()}, "suspend", "eth", "--wait", "1ms")
-	if err == nil || !strings.Contains(err.Error(), "the command was given, and holds") {
+	if err == nil || !strings.Contains(err.Error(), "the command remains in effect") {
 		t.Errorf("suspend without an operator: expected an error that says what was done, found %v", err)
 	}
 	if _, err := run(t, ignored, []client.Object{quarantined()}, "resume", "eth"); err == nil {
@@ -296,7 +296,7 @@ func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
 }
 
 func TestAFlattenThatSoldNothingFailsAtOnce(t *testing.T) {
-	for expected, position := range map[string]*v1alpha1.PositionReport{"position is 0.02": {Quantity: "0.02"}, "position is not known": nil} {
+	for expected, position := range map[string]*v1alpha1.PositionReport{"position is 0.02": {Quantity: "0.02"}, "position is unknown": nil} {
 		gaveUp := func(td *v1alpha1.TauDaemon) { td.Status.State, td.Status.Position = v1alpha1.StateSuspended, position }
 		if _, err := run(t, gaveUp, []client.Object{quarantined()}, "flatten", "eth"); err == nil || !strings.Contains(err.Error(), expected) {
 			t.Errorf("expected an error with %q, found %v", expected, err)

@@ -27,7 +27,7 @@ func (f *format) Set(text string) error {
 // outputFlag adds the flag --output to commands.
 func (p *plugin) outputFlag(commands ...*cobra.Command) {
 	for _, c := range commands {
-		c.Flags().VarP(&p.output, "output", "o", "json prints JSON, for scripts")
+		c.Flags().VarP(&p.output, "output", "o", "output format: json")
 	}
 }
 

@@ -43,7 +43,7 @@ type explanation struct {
 func whyCommand(p *plugin) *cobra.Command {
 	var tick uint64
 	c := &cobra.Command{
-		Use: "why NAME", Short: "Say what was wanted at a tick, and what the agent did or why it did nothing",
+		Use: "why NAME", Short: "Explain a tick: the strategy's signal, and what the agent did or why it did nothing",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if tick != 0 {
@@ -63,7 +63,7 @@ func whyCommand(p *plugin) *cobra.Command {
 			return err
 		},
 	}
-	c.Flags().Uint64Var(&tick, "tick", 0, "the tick's number (default: that of the last report)")
+	c.Flags().Uint64Var(&tick, "tick", 0, "tick number (default: the last reported tick)")
 	p.outputFlag(c)
 	return c
 }
@@ -84,7 +84,7 @@ func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
 
 func haltCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
-		Use: "halt NAME", Short: "End the agent's ticks at once and keep its pod, until release",
+		Use: "halt NAME", Short: "Halt the agent immediately, keeping its pod, until released",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error { return p.taud(c, args[0], "halt", "--config", configPath) },
 	}
@@ -113,9 +113,9 @@ func logsCommand(p *plugin) *cobra.Command {
 			return p.logs(c.Context(), args[0], &options, c.OutOrStdout())
 		},
 	}
-	c.Flags().BoolVarP(&options.Follow, "follow", "f", false, "go on with new lines until Ctrl-C")
-	c.Flags().BoolVarP(&options.Previous, "previous", "p", false, "the log of the process before")
-	c.Flags().Int64Var(&tail, "tail", -1, "only so many of the last lines; -1 prints all")
+	c.Flags().BoolVarP(&options.Follow, "follow", "f", false, "follow the log until Ctrl-C")
+	c.Flags().BoolVarP(&options.Previous, "previous", "p", false, "print the log of the previous container")
+	c.Flags().Int64Var(&tail, "tail", -1, "number of recent lines to print; -1 prints all")
 	return c
 }
 
@@ -194,7 +194,7 @@ func noWebSocket(err error) bool {
 func openCommand(p *plugin) *cobra.Command {
 	var port uint16
 	c := &cobra.Command{
-		Use: "open NAME", Short: "Serve the agent's page on this machine until Ctrl-C",
+		Use: "open NAME", Short: "Forward the agent's dashboard to a local port until Ctrl-C",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			return p.forward(c.Context(), args[0], port, func(local uint16) {
@@ -202,7 +202,7 @@ func openCommand(p *plugin) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().Uint16Var(&port, "port", 0, "the port on this machine (default: a free one)")
+	c.Flags().Uint16Var(&port, "port", 0, "local port (default: any free port)")
 	return c
 }
 

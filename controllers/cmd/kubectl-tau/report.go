@@ -31,7 +31,7 @@ const logLines = int64(5000)
 
 func reportCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
-		Use: "report NAME", Short: "Write NAME-report.tar.gz for somebody who helps; it holds no Secret",
+		Use: "report NAME", Short: "Write a support bundle, NAME-report.tar.gz; it contains no Secrets",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			file := args[0] + "-report.tar.gz"
@@ -51,7 +51,7 @@ func reportCommand(p *plugin) *cobra.Command {
 			for _, m := range missing {
 				_, _ = fmt.Fprintln(c.ErrOrStderr(), "not in the report:", m)
 			}
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s was written. It has positions and URLs, so read it before you share it.\n", file)
+			_, err = fmt.Fprintf(c.OutOrStdout(), "Wrote %s. It contains positions and URLs, so review it before you share it.\n", file)
 			return err
 		},
 	}

@@ -36,45 +36,45 @@ type request struct {
 
 var requests = []request{
 	{
-		use: "flatten", short: "Sell the position now, and stay stopped until resume",
+		use: "flatten", short: "Kill switch: sell the position now and stop the agent until resumed",
 		annotation: stop(v1alpha1.StopFlatten),
 		done:       stopped,
 		failed:     checkFlat,
-		meaning:    "it holds nothing and is stopped, until kubectl tau resume",
+		meaning:    "flat and stopped until kubectl tau resume",
 	},
 	{
-		use: "suspend", short: "Stop the agent until resume, and keep its position unguarded",
+		use: "suspend", short: "Stop the agent until resumed, leaving any position unguarded",
 		annotation: stop(v1alpha1.StopKeep),
 		done:       stopped,
-		meaning:    "it is stopped, until kubectl tau resume. Nobody guards a position that it holds",
+		meaning:    "stopped until kubectl tau resume. Any open position is unguarded",
 	},
 	{
-		use: "resume", short: "End what flatten or suspend began",
+		use: "resume", short: "Restart an agent after flatten or suspend",
 		annotation: func(td *v1alpha1.TauDaemon) (string, *string, error) {
 			if td.Annotations[v1alpha1.AnnotationStop] == "" {
 				if td.Spec.Suspend {
-					return "", nil, errors.New("it is stopped by spec.suspend: set that to false where the manifest is kept")
+					return "", nil, errors.New("the agent is stopped by spec.suspend: set that to false in its manifest")
 				}
 				if td.Status.Quarantine != nil {
-					return "", nil, errors.New("it is not stopped, but in quarantine: " + end(td))
+					return "", nil, errors.New("the agent is quarantined, not stopped: " + end(td))
 				}
-				return "", nil, errors.New("it was not stopped by kubectl tau")
+				return "", nil, errors.New("the agent was not stopped by kubectl tau")
 			}
 			return v1alpha1.AnnotationStop, nil, nil
 		},
 		done: func(td *v1alpha1.TauDaemon) bool {
 			return td.Status.State == v1alpha1.StateRunning || td.Status.State == v1alpha1.StateQuarantined
 		},
-		meaning: "it ticks",
+		meaning: "resumed",
 	},
 	{
-		use: "release", short: "End a quarantine that waits for a person, or what halt began",
+		use: "release", short: "Release a manual quarantine or a halt",
 		annotation: release(""),
 		done: func(td *v1alpha1.TauDaemon) bool {
 			return td.Status.Quarantine == nil || td.Status.Quarantine.Incident != td.Annotations[v1alpha1.AnnotationRelease]
 		},
 		failed:  quarantinedAgain,
-		meaning: "its quarantine has ended",
+		meaning: "quarantine released",
 	},
 }
 
@@ -88,11 +88,11 @@ func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error)
 	return func(td *v1alpha1.TauDaemon) (string, *string, error) {
 		switch q := td.Status.Quarantine; {
 		case q == nil:
-			return "", nil, errors.New("it is in no quarantine")
+			return "", nil, errors.New("the agent is not quarantined")
 		case incident != "" && incident != q.Incident:
 			return "", nil, fmt.Errorf("--incident: expected %s (%s), found %s", q.Incident, q.Reason, incident)
 		case incident == "" && q.Reason == string(core.PositionGone):
-			return "", nil, errors.New("the account lacks coins that must be sold: " + end(td))
+			return "", nil, errors.New("coins that must be sold are missing from the account: " + end(td))
 		}
 		return v1alpha1.AnnotationRelease, &td.Status.Quarantine.Incident, nil
 	}
@@ -106,8 +106,8 @@ func checkFlat(td *v1alpha1.TauDaemon) error {
 	if quantity == "0" {
 		return nil
 	}
-	return fmt.Errorf("%s: it is stopped, but its position is %s, and nobody guards it. Sell at the exchange, or run kubectl tau resume %[1]s "+
-		"and flatten again", td.Name, cmp.Or(quantity, "not known"))
+	return fmt.Errorf("%s: stopped, but its position is %s and unguarded. Sell on the exchange, or run kubectl tau resume %[1]s "+
+		"and flatten again", td.Name, cmp.Or(quantity, "unknown"))
 }
 
 // quarantinedAgain returns an error if another incident has followed the one that was released.
@@ -116,7 +116,7 @@ func quarantinedAgain(td *v1alpha1.TauDaemon) error {
 	if q == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: it is in quarantine again as incident %s, because %s (%s). Mend that first. Then %s",
+	return fmt.Errorf("%s: quarantined again as incident %s, because %s (%s). Fix that first. Then %s",
 		td.Name, q.Incident, core.Code(q.Reason).Meaning(), q.Reason, end(td))
 }
 
@@ -143,15 +143,15 @@ func requestCommands(p *plugin) []*cobra.Command {
 				}
 				said := r.meaning
 				if patience == 0 {
-					said = "the command was given"
+					said = "command submitted"
 				}
 				_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], said)
 				return err
 			},
 		}
-		c.Flags().DurationVar(&patience, "wait", 5*time.Minute, "how long to wait until the agent has done it; 0 does not wait")
+		c.Flags().DurationVar(&patience, "wait", 5*time.Minute, "how long to wait for the command to complete; 0 does not wait")
 		if r.use == "release" {
-			c.Flags().StringVar(&incident, "incident", "", "the incident, such as q41 (default: the present one, unless it is PositionGone)")
+			c.Flags().StringVar(&incident, "incident", "", "incident ID, such as q41 (default: the current one, unless it is PositionGone)")
 		}
 		commands = append(commands, c)
 	}
@@ -186,10 +186,10 @@ func (p *plugin) request(ctx context.Context, name string, r request, patience t
 		return r.failed(td)
 	}
 	if ctx.Err() != nil {
-		return fmt.Errorf("%s: the wait was interrupted. The command was given, and holds", name)
+		return fmt.Errorf("%s: interrupted while waiting. The command was submitted and remains in effect", name)
 	}
 	if wait.Interrupted(err) {
-		return fmt.Errorf("%s: the command was given, and holds. It was not done within %v: the state is %s; kubectl tau status %s says more",
+		return fmt.Errorf("%s: the command remains in effect, but did not complete within %v: the state is %s; see kubectl tau status %s",
 			name, patience, orNone(string(td.Status.State)), name)
 	}
 	return err

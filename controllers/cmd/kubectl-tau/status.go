@@ -23,7 +23,7 @@ const refresh = 2 * time.Second
 func statusCommand(p *plugin) *cobra.Command {
 	var everywhere bool
 	c := &cobra.Command{
-		Use: "status [NAME]", Short: "Say what an agent does and why, or list all agents", Args: cobra.MaximumNArgs(1),
+		Use: "status [NAME]", Short: "Show an agent's status, or list all agents", Args: cobra.MaximumNArgs(1),
 		ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -40,7 +40,7 @@ func statusCommand(p *plugin) *cobra.Command {
 			return describe(c.OutOrStdout(), td, time.Now())
 		},
 	}
-	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "list the agents of all namespaces")
+	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "list agents in all namespaces")
 	p.outputFlag(c)
 	return c
 }
@@ -48,7 +48,7 @@ func statusCommand(p *plugin) *cobra.Command {
 func topCommand(p *plugin) *cobra.Command {
 	var everywhere bool
 	c := &cobra.Command{
-		Use: "top", Short: "Show all agents, and keep the list up to date until Ctrl-C", Args: cobra.NoArgs,
+		Use: "top", Short: "List agents, refreshing until Ctrl-C", Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			out := c.OutOrStdout()
 			for {
@@ -61,7 +61,7 @@ func topCommand(p *plugin) *cobra.Command {
 					if size.width == 0 {
 						return err // without a terminal, run once and return the exit code
 					}
-					fmt.Fprintf(&shown, "error: %v\nTrying again every %v until Ctrl-C.\n", err, refresh)
+					fmt.Fprintf(&shown, "error: %v\nRetrying every %v until Ctrl-C.\n", err, refresh)
 				}
 				if _, err := io.WriteString(out, shown.String()); err != nil || size.width == 0 {
 					return err
@@ -74,7 +74,7 @@ func topCommand(p *plugin) *cobra.Command {
 			}
 		},
 	}
-	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "show the agents of all namespaces")
+	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "show agents in all namespaces")
 	p.outputFlag(c)
 	return c
 }
@@ -97,7 +97,7 @@ func reason(td *v1alpha1.TauDaemon) string {
 		if ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
 			return strings.ReplaceAll(ready.Message, "\n", "; ")
 		}
-		return "no operator has seen it yet"
+		return "not reconciled yet"
 	}
 	return orNone(td.Status.Decision)
 }
@@ -106,7 +106,7 @@ func reason(td *v1alpha1.TauDaemon) string {
 func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	s, p := &td.Status, printer{out: out}
 	if s.ObservedGeneration < 0 || s.State == "" {
-		p.printf("%s: no operator has seen it yet. Does one run, and does it serve the namespace %s?\n", td.Name, td.Namespace)
+		p.printf("%s: not reconciled yet. Is an operator running, and does it watch the namespace %s?\n", td.Name, td.Namespace)
 		return p.err
 	}
 	p.printf("%s: %s", td.Name, s.State)
@@ -123,33 +123,33 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	position := position(td)
 	switch position.Quantity {
 	case "":
-		p.printf("  holds          not known: no daemon has said it yet\n")
+		p.printf("  position       unknown: no daemon has reported yet\n")
 	case "0":
-		p.printf("  holds          nothing\n")
+		p.printf("  position       flat\n")
 	default:
-		p.printf("  holds          %s since tick %d, which cost %s\n", position.Quantity, position.EntryTick, orNone(position.Cost))
+		p.printf("  position       %s since tick %d, cost %s\n", position.Quantity, position.EntryTick, orNone(position.Cost))
 	}
 	if position.ExitPending {
-		p.printf("  is selling     an exit is tried at every tick until nothing is held\n")
+		p.printf("  exit pending   the sell is retried at every tick until the position is flat\n")
 	}
 	if position.RealizedPnL != "" {
-		p.printf("  profit so far  %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
+		p.printf("  realized PnL   %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
 	}
 	if q := s.Quarantine; q != nil {
 		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, core.Code(q.Reason).Meaning(), q.Reason)
 		p.printf("                 %s\n", end(td))
 	}
 	if stop := td.Annotations[v1alpha1.AnnotationStop]; stop != "" {
-		p.printf("  stopped        by a person (%s); kubectl tau resume %s ends it\n", stop, td.Name)
+		p.printf("  stopped        manually (%s); undo with kubectl tau resume %s\n", stop, td.Name)
 	}
 	if l := s.Ledger; l != nil {
 		p.printf("  ledger         %d records, head %.12s, witnessed by the operator\n", l.Size, l.Head)
 	}
 	if r := s.RejectedHead; r != nil {
-		p.printf("  ledger refused %s: expected %s, found %s\n", r.Reason, r.Expected, r.Found)
+		p.printf("  head rejected  %s: expected %s, found %s\n", r.Reason, r.Expected, r.Found)
 	}
 	if d := s.Daemon; d != nil {
-		p.printf("  runs           in pod %s on %s, reported %s ago\n", orNone(d.Pod), orNone(d.Node), reported(td, now))
+		p.printf("  pod            %s on %s, reported %s ago\n", orNone(d.Pod), orNone(d.Node), reported(td, now))
 	}
 	// A daemon that is not reporting shows up in several conditions. The last ones, such as Stalled
 	// and Ready, are the most informative.
@@ -184,12 +184,12 @@ func wrong(c metav1.Condition) bool {
 func end(td *v1alpha1.TauDaemon) string {
 	q := td.Status.Quarantine
 	if q.Reason == string(core.PositionGone) {
-		return fmt.Sprintf("kubectl tau release %s --incident %s ends it, and writes off the coins that are missing then", td.Name, q.Incident)
+		return fmt.Sprintf("kubectl tau release %s --incident %s ends it, and writes off any coins still missing", td.Name, q.Incident)
 	}
 	if q.Release == v1alpha1.ReleaseManual {
 		return fmt.Sprintf("kubectl tau release %s ends it", td.Name)
 	}
-	return fmt.Sprintf("it ends by itself after enough clean ticks, %d so far", q.CleanTicks)
+	return fmt.Sprintf("it ends automatically after enough clean ticks, %d so far", q.CleanTicks)
 }
 
 func position(td *v1alpha1.TauDaemon) v1alpha1.PositionReport {

@@ -22,7 +22,7 @@ func check(ctx context.Context, config *rest.Config, o options) error {
 		return err
 	}
 	if err := o.scope.Reader(c).List(ctx, &v1alpha1.TauDaemonList{}, client.Limit(1)); err != nil {
-		return fmt.Errorf("expected the API server to know TauDaemons, so install the CRD: %w", err)
+		return fmt.Errorf("the API server does not serve TauDaemons; install the CRD: %w", err)
 	}
 	lease, key := &coordinationv1.Lease{}, client.ObjectKey{Namespace: o.leaderNamespace, Name: leaderLease(o.scope.Class)}
 	led := func(ctx context.Context) (bool, error) {
@@ -32,7 +32,7 @@ func check(ctx context.Context, config *rest.Config, o options) error {
 		return ptr.Deref(lease.Spec.HolderIdentity, "") != "" && time.Since(renewed.Time) < lasts, err
 	}
 	if err := wait.PollUntilContextTimeout(ctx, time.Second, o.patience, true, led); err != nil {
-		return fmt.Errorf("expected an operator that renews the Lease %s, found holder %q: %w", key,
+		return fmt.Errorf("no operator is renewing the Lease %s (holder %q): %w", key,
 			ptr.Deref(lease.Spec.HolderIdentity, ""), err)
 	}
 	return nil

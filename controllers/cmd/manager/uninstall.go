@@ -36,7 +36,7 @@ func uninstall(ctx context.Context, config *rest.Config, o options) error {
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	ended := errors.New("expected to lead, but was stopped before")
+	ended := errors.New("stopped before becoming leader")
 	if err := mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		ended = controllers.Uninstall(ctx, c, o.scope)
 		stop()

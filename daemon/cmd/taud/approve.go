@@ -16,10 +16,10 @@ import (
 func approveCommand() *cobra.Command {
 	var file, base, quote string
 	c := &cobra.Command{
-		Use: "approve", Short: "Let the Uniswap V2 router take up to these amounts of the account's tokens",
-		Long: "Let the router of [venue.uniswap_v2] take up to these amounts of the account's tokens, and wait until that is final.\n" +
-			"Every swap counts against the amount; 0 takes the allowance back. The transaction uses the account's next nonce, so run this while " +
-			"no daemon trades on it.",
+		Use: "approve", Short: "Approve the Uniswap V2 router to spend the account's tokens",
+		Long: "Set the token allowances of the router in [venue.uniswap_v2], and wait until the transactions are final.\n" +
+			"Every swap counts against the allowance; 0 revokes it. This uses the account's next nonce, so run it only while no daemon " +
+			"trades on the account.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, err := config.Load(file)
@@ -42,7 +42,7 @@ func approveCommand() *cobra.Command {
 				return err
 			}
 			if baseAmount == nil && quoteAmount == nil {
-				return errors.New("expected --base, --quote or both, found neither")
+				return errors.New("--base, --quote or both are required")
 			}
 			v, err := agent.UniswapV2Venue(uniswap, cfg.Economics)
 			if err != nil {
@@ -53,8 +53,8 @@ func approveCommand() *cobra.Command {
 		},
 	}
 	configFlag(c, &file)
-	c.Flags().StringVar(&base, "base", "", "amount of the base token, such as 10: what may be sold")
-	c.Flags().StringVar(&quote, "quote", "", "amount of the quote token, such as 25000: what buys may cost")
+	c.Flags().StringVar(&base, "base", "", "allowance of the base token, for sells, such as 10")
+	c.Flags().StringVar(&quote, "quote", "", "allowance of the quote token, for buys, such as 25000")
 	return c
 }
 

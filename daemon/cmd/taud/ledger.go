@@ -17,7 +17,7 @@ import (
 )
 
 func ledgerCommand() *cobra.Command {
-	c := &cobra.Command{Use: "ledger", Short: "Check, read, prove, export, copy and mend a ledger"}
+	c := &cobra.Command{Use: "ledger", Short: "Verify, inspect, prove, export, back up and repair a ledger"}
 	c.AddCommand(verifyCommand(), showCommand(), proveCommand(), verifyProofCommand(), exportCommand(), repairCommand(), backupCommand(),
 		restoreCommand(), rotateKeyCommand())
 	return c
@@ -39,7 +39,7 @@ func verifyCommand() *cobra.Command {
 	var head, root, since, checkpoint string
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "verify LEDGER", Short: "Check every byte, hash and signature of a ledger and print its head", Args: cobra.ExactArgs(1),
+		Use: "verify LEDGER", Short: "Verify every byte, hash and signature of a ledger and print its head", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
 			for _, h := range []struct {
 				flag, text string
@@ -49,7 +49,7 @@ func verifyCommand() *cobra.Command {
 					continue
 				}
 				if o.Known.Size == 0 {
-					return fmt.Errorf("--%s: expected --known-size beside it, found none", h.flag)
+					return fmt.Errorf("--%s requires --known-size", h.flag)
 				}
 				if *h.into, err = ledger.ParseHash(h.text); err != nil {
 					return fmt.Errorf("--%s: %w", h.flag, err)
@@ -79,15 +79,15 @@ func verifyCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.Uint64Var(&o.Size, "size", 0, "verify only so many records: the ledger as it was (0: all)")
-	f.Uint64Var(&o.Known.Size, "known-size", 0, "a size known from elsewhere, such as a TauDaemon's status: a shorter ledger is refused")
-	f.StringVar(&head, "head", "", "the leaf hash known at that size")
-	f.StringVar(&root, "root", "", "the tree's root known at that size")
-	f.StringVar(&checkpoint, "checkpoint", "", "a file with a signed checkpoint known from elsewhere, which the ledger must contain")
+	f.Uint64Var(&o.Size, "size", 0, "verify only the first N records (0: all)")
+	f.Uint64Var(&o.Known.Size, "known-size", 0, "a trusted size, such as from a TauDaemon's status; a shorter ledger fails verification")
+	f.StringVar(&head, "head", "", "the trusted leaf hash at that size")
+	f.StringVar(&root, "root", "", "the trusted Merkle root at that size")
+	f.StringVar(&checkpoint, "checkpoint", "", "a file with a trusted signed checkpoint, which the ledger must contain")
 	f.StringVar(&o.Key, "key", "",
-		"the verifier key known from elsewhere, or a file with it (default: the folder's own, which shows damage but not another's folder)")
-	f.StringVar(&since, "since", "", "leave out sealed segments older than this: a time (2026-01-02T15:04:05Z) or an age (24h)")
-	f.IntVar(&o.Workers, "workers", 0, "segments checked at a time (0: one for each processor)")
+		"the trusted verifier key, or a file with it (default: the ledger's own, which detects corruption but not substitution)")
+	f.StringVar(&since, "since", "", "skip sealed segments older than this: a time (2026-01-02T15:04:05Z) or an age (24h)")
+	f.IntVar(&o.Workers, "workers", 0, "segments to verify in parallel (0: one per CPU)")
 	jsonFlag(c, &asJSON)
 	return c
 }
@@ -116,7 +116,7 @@ func keyFlag(text string) (string, error) {
 	}
 	key := strings.TrimSpace(string(b))
 	if _, err := note.NewVerifier(key); err != nil {
-		return "", fmt.Errorf("--key: expected a verifier key, or a file with one, found another text in %s", text)
+		return "", fmt.Errorf("--key: %s does not contain a verifier key", text)
 	}
 	return key, nil
 }
@@ -145,18 +145,18 @@ func printVerified(w io.Writer, r ledger.VerifyResult, asJSON bool) error {
 	if r.Checkpoint != nil {
 		p.line("signed    the first %d records, by %s", r.Checkpoint.Size, r.Key)
 	} else {
-		p.line("signed    nothing yet: the first snapshot record and an orderly end bring a checkpoint")
+		p.line("signed    nothing yet: a checkpoint is written at the first snapshot or on a clean shutdown")
 	}
 	if r.From > 0 {
-		p.line("left out  records 0 to %d, older than asked for: only their hashes were taken", r.From-1)
+		p.line("skipped   records 0 to %d, older than --since: only their hashes were used", r.From-1)
 	}
 	if r.Pruned > 0 {
-		p.line("pruned    %d records are gone, by the signed manifest: only their hashes were checked", r.Pruned)
+		p.line("pruned    %d records, according to the signed manifest: only their hashes were checked", r.Pruned)
 	}
 	if t := r.TornTail; t != nil {
-		p.line("torn tail %d bytes at offset %d of %s: a record whose commit never returned", t.Bytes, t.Offset, t.Segment)
+		p.line("torn tail %d bytes at offset %d of %s: an incomplete record that was never committed", t.Bytes, t.Offset, t.Segment)
 	}
-	p.line("verified  every record that was read is whole and follows from the one before it")
+	p.line("verified  every record that was read is intact and chained to the previous one")
 	return p.err
 }
 
@@ -204,12 +204,12 @@ func showCommand() *cobra.Command {
 	}
 	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: boot, tick, outcome, command, snapshot, shutdown")
 	c.Flags().Uint64Var(&f.From, "from", 0, "the first sequence number")
-	c.Flags().Uint64Var(&f.Limit, "limit", 0, "at most so many records (0: all)")
+	c.Flags().Uint64Var(&f.Limit, "limit", 0, "maximum number of records (0: all)")
 	c.Flags().Uint64Var(&f.FromTick, "from-tick", 0, "only records of this tick and later")
 	c.Flags().Uint64Var(&f.ToTick, "to-tick", 0, "only records of this tick and earlier (0: no limit)")
-	c.Flags().StringVar(&since, "since", "", "only records from then on: a time (2026-01-02T15:04:05Z) or an age (24h)")
-	c.Flags().StringVar(&until, "until", "", "only records up to then")
-	c.Flags().BoolVarP(&follow, "follow", "f", false, "go on with new records until interrupted")
-	c.Flags().BoolVar(&f.JSON, "json", false, "print the exact lines")
+	c.Flags().StringVar(&since, "since", "", "only records at or after a time (2026-01-02T15:04:05Z) or an age (24h)")
+	c.Flags().StringVar(&until, "until", "", "only records up to this time or age")
+	c.Flags().BoolVarP(&follow, "follow", "f", false, "follow new records until interrupted")
+	c.Flags().BoolVar(&f.JSON, "json", false, "print the raw JSON lines")
 	return c
 }

@@ -60,7 +60,7 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		want string // in standard output, or in standard error when the code is not 0
 	}{
 		{"verify", []string{"verify", dir, "--key", key, "--checkpoint", filepath.Join(dir, "checkpoint")}, 0, "records   300 in"},
-		{"verify since", []string{"verify", dir, "--since", "2026-01-01T00:00:00.25Z"}, 0, "left out  records 0 to"},
+		{"verify since", []string{"verify", dir, "--since", "2026-01-01T00:00:00.25Z"}, 0, "skipped   records 0 to"},
 		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected a time"},
 		{"prove", []string{"prove", dir, "7", "-o", in("seven.tlog-proof")}, 0, ""},
 		{"verify-proof", []string{"verify-proof", in("seven.tlog-proof"), "--key", key}, 0, `body      {"tick":7,"why":"stale: 2 of 3"}`},
@@ -70,7 +70,7 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		{"backup", []string{"backup", dir, in("copy")}, 0, "records   300 in"},
 		{"restore", []string{"restore", in("copy"), in("back")}, 0, "restored  300 records"},
 		{"restore on a fresh volume", []string{"restore", in("copy"), in("volume/ledger/paper")}, 0, "restored  300 records"},
-		{"restore where a ledger is", []string{"restore", in("copy"), in("back")}, 0, "ledger that was there, in " + in("back-before-")},
+		{"restore where a ledger is", []string{"restore", in("copy"), in("back")}, 0, "previous ledger, in " + in("back-before-")},
 		{"a restored ledger", []string{"verify", in("back")}, 0, "records   301 in"},
 		{"a restored ledger under the old key", []string{"verify", in("back"), "--key", key}, 1, "expected the key"},
 		{"the proof under the restored ledger's key",

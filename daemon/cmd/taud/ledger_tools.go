@@ -20,7 +20,8 @@ import (
 func proveCommand() *cobra.Command {
 	var out string
 	c := &cobra.Command{
-		Use: "prove LEDGER SEQ", Short: "Write one record's proof: a C2SP tlog-proof that anyone checks offline", Args: cobra.ExactArgs(2),
+		Use: "prove LEDGER SEQ", Short: "Write a record's inclusion proof, as a C2SP tlog-proof that anyone " +
+			"can verify offline", Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			seq, err := strconv.ParseUint(args[1], 10, 53)
 			if err != nil {
@@ -45,12 +46,12 @@ func verifyProofCommand() *cobra.Command {
 	var key string
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "verify-proof FILE --key KEY", Short: "Check a record's proof, offline, against the verifier key known from elsewhere",
+		Use: "verify-proof FILE --key KEY", Short: "Verify a record's inclusion proof offline, against a trusted verifier key",
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if key == "" {
-				return errors.New("--key: expected the ledger's verifier key (of its ledger.pub, or the TauDaemon's status) or a file with it, " +
-					"found none: without it nobody has signed anything")
+				return errors.New("--key is required: the ledger's verifier key (from its ledger.pub or the TauDaemon's status), " +
+					"or a file with it")
 			}
 			known, err := keyFlag(key)
 			if err != nil {
@@ -94,7 +95,7 @@ func verifyProofCommand() *cobra.Command {
 func exportCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "export LEDGER FOLDER", Short: "Write the ledger up to its checkpoint as C2SP tlog-tiles, for any client of such logs",
+		Use: "export LEDGER FOLDER", Short: "Export the ledger up to its checkpoint as C2SP tlog-tiles, for any transparency log client",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			x, err := ledger.Export(args[0], args[1], progress(c.ErrOrStderr()))
@@ -119,7 +120,8 @@ func repairCommand() *cobra.Command {
 	var backup string
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "repair LEDGER", Short: "Mend tree files from the records, and sealed segments from a backup, where the signed manifest proves them",
+		Use: "repair LEDGER", Short: "Rebuild tree files from the records and restore sealed segments from a backup, verified against " +
+			"the signed manifest",
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, err := ledger.Repair(args[0], backup, progress(c.ErrOrStderr()))
@@ -129,10 +131,10 @@ func repairCommand() *cobra.Command {
 				o.err = json.NewEncoder(c.OutOrStdout()).Encode(r)
 			default:
 				for _, name := range r.Trees {
-					o.line("made again from the records: %s", name)
+					o.line("rebuilt from the records: %s", name)
 				}
 				for _, name := range r.Segments {
-					o.line("taken from the backup: %s", name)
+					o.line("restored from the backup: %s", name)
 				}
 				for _, name := range r.Kept {
 					o.line("set aside: %s", name)
@@ -155,9 +157,9 @@ func repairCommand() *cobra.Command {
 func backupCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "backup LEDGER FOLDER", Short: "Copy a ledger, without its signing key, while the daemon runs, and verify the copy",
-		Long: "Copy a ledger, without its signing key, while the daemon runs, and verify the copy." +
-			"\nFOLDER is a new folder, or - for a tar archive on standard output.",
+		Use: "backup LEDGER FOLDER", Short: "Back up a ledger without its signing key, and verify the copy; the daemon can keep running",
+		Long: "Back up a ledger without its signing key, and verify the copy; the daemon can keep running.\n" +
+			"FOLDER is a new folder, or - for a tar archive on standard output.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if args[1] == "-" {
@@ -193,9 +195,9 @@ func archiveLedger(dir string, out io.Writer) (err error) {
 func restoreCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "restore BACKUP LEDGER", Short: "Make a ledger of a backup, under a new origin and key, with a record that names the old head",
-		Long: "Make a ledger of a backup, under a new origin and key, with a record that names the old head." +
-			"\nIf LEDGER exists, it is moved to a new folder beside it, and never deleted.",
+		Use: "restore BACKUP LEDGER", Short: "Restore a backup under a new origin and key, with a record that references the old head",
+		Long: "Restore a backup under a new origin and key, with a record that references the old head.\n" +
+			"If LEDGER exists, it is moved to a new sibling folder, and never deleted.",
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			r, head, old, err := ledger.Replace(args[0], args[1], time.Now().UnixMilli(), progress(c.ErrOrStderr()))
@@ -222,7 +224,7 @@ func restoreCommand() *cobra.Command {
 			o.line("key       %s", key)
 			o.line("head      %d records, root %s", head.Size, head.Root)
 			if old != "" {
-				o.line("kept      the ledger that was there, in %s", old)
+				o.line("kept      the previous ledger, in %s", old)
 			}
 			return o.err
 		},
@@ -234,7 +236,7 @@ func restoreCommand() *cobra.Command {
 func rotateKeyCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "rotate-key LEDGER", Short: "Give a ledger that no daemon has open a new signing key, signed for by the old one",
+		Use: "rotate-key LEDGER", Short: "Rotate a ledger's signing key, signing the new key with the old one; the daemon must be stopped",
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			before, after, err := ledger.RotateKey(args[0])

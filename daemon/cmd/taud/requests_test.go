@@ -92,7 +92,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		}
 	}
 	want("a daemon that never ran", taud(t, "halt", "--config", config), 2, "",
-		"expected the data folder of a daemon, found none: stat "+filepath.Join(dir, "data"))
+		"the daemon's data folder is not accessible: stat "+filepath.Join(dir, "data"))
 
 	end := running(t, config, segment)
 	want("nothing to release", taud(t, "release", "--config", config), 1, "", "nothing to release: neither a halt nor an incident")
@@ -108,7 +108,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
 	}
-	want("a release that nobody hears", taud(t, "release", "--config", config), 2, "", "no daemon runs on ")
+	want("a release that nobody hears", taud(t, "release", "--config", config), 2, "", "no daemon is running on ")
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))

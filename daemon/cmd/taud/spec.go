@@ -45,7 +45,7 @@ type specStream struct {
 func specCheckCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "check FILE...", Short: "Say of each spec what it reads and writes and which engines run it, or why it is refused",
+		Use: "check FILE...", Short: "Validate specs, and show each one's inputs, outputs and supported engines",
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, files []string) error {
 			var list []checkedSpec
@@ -64,7 +64,7 @@ func specCheckCommand() *cobra.Command {
 				return err
 			}
 			if refused > 0 {
-				return wrongError{fmt.Errorf("%d of %d specs refused", refused, len(files))}
+				return wrongError{fmt.Errorf("%d of %d specs are invalid", refused, len(files))}
 			}
 			return nil
 		},
@@ -109,13 +109,13 @@ func printChecked(w io.Writer, list []checkedSpec, asJSON bool) error {
 	}
 	for _, s := range list {
 		if !s.Good {
-			fmt.Fprintf(w, "%s: refused\n", s.File)
+			fmt.Fprintf(w, "%s: invalid\n", s.File)
 			for _, f := range s.Findings {
 				fmt.Fprintln(w, f)
 			}
 			continue
 		}
-		fmt.Fprintf(w, "%s: good, look-back %d, engines %s\n", s.File, s.Lookback, strings.Join(s.Engines, ", "))
+		fmt.Fprintf(w, "%s: valid, look-back %d, engines %s\n", s.File, s.Lookback, strings.Join(s.Engines, ", "))
 		for _, side := range []struct {
 			name    string
 			streams []specStream
@@ -147,10 +147,8 @@ func specRunCommand() *cobra.Command {
 	var inputs string
 	c := &cobra.Command{
 		Use: "run SPEC.tau --inputs FILE.csv", Short: "Run a spec in the embedded engine on the rows of a CSV file", Args: cobra.ExactArgs(1),
-		Long: "Run a spec in the embedded engine. The CSV file has a header of all input streams' names and one row an input line, in " +
-			"decimal.\n" +
-			"Standard output gets a header of the output streams in the order of their declarations and one row an output row, the initial rows " +
-			"first.",
+		Long: "Run a spec in the embedded engine. The CSV file has a header that names all input streams, then one row of decimal " +
+			"values per step.\nThe output is CSV too: the output streams in declaration order, with the initial rows first.",
 		RunE: func(c *cobra.Command, args []string) error {
 			src, err := os.ReadFile(args[0])
 			if err != nil {
@@ -204,7 +202,7 @@ func runSpec(p *lang.Program, name string, r io.Reader, w io.Writer) error {
 		line, _ := rows.FieldPos(0)
 		for c, at := range columns {
 			if in[at], err = strconv.ParseUint(row[c], 10, 64); err != nil {
-				return errors.Join(flushed(out), fmt.Errorf("%s:%d: input %s: expected a decimal number, found another text", name, line,
+				return errors.Join(flushed(out), fmt.Errorf("%s:%d: input %s: not a decimal number", name, line,
 					info.Inputs[at].Name))
 			}
 		}
@@ -237,7 +235,7 @@ func header(info lang.Info, name string, rows *csv.Reader) ([]int, error) {
 	for i, column := range row {
 		at := slices.IndexFunc(info.Inputs, func(s lang.Stream) bool { return s.Name == column })
 		if at < 0 || slices.Contains(columns, at) {
-			return nil, fmt.Errorf("%s:1: expected each of the input streams %s once, found another name, or one twice, in column %d", name,
+			return nil, fmt.Errorf("%s:1: expected each of the input streams %s once, found an unknown or duplicate name in column %d", name,
 				streamNames(info.Inputs), i+1)
 		}
 		columns = append(columns, at)

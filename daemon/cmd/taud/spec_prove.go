@@ -40,13 +40,14 @@ func specProveCommand() *cobra.Command {
 		set          prove.Limits
 	)
 	c := &cobra.Command{
-		Use: "prove SPECS_DIR", Short: "Prove what a set of specs promises, over every reachable state", Args: cobra.ExactArgs(1),
-		Long: "Explore every state that the nine specs can reach together with the daemon's own decision code. The venue may\n" +
-			"answer anything, a strategy may say anything, the process may die after any record, and every input may come.\n" +
-			"Each discipline is proven, or refuted with the shortest way to break it. The limits are those of --config, or the defaults.\n\n" +
-			"Exit code 0: every discipline holds, and the kernel can trade.\n" +
+		Use: "prove SPECS_DIR", Short: "Prove the safety and liveness properties of a set of specs, over every " +
+			"reachable state", Args: cobra.ExactArgs(1),
+		Long: "Explore every state that the nine specs can reach together with the daemon's own decision code, for any venue\n" +
+			"response, any strategy proposal, any input, and a crash after any record.\n" +
+			"Each discipline is proven, or refuted with the shortest counterexample. The limits come from --config, or are the " +
+			"defaults.\n\nExit code 0: every discipline holds, and the kernel can trade.\n" +
 			"Exit code 1: a discipline is refuted, or the kernel can never buy (vacuous).\n" +
-			"Exit code 2: the command could not tell.",
+			"Exit code 2: the result is inconclusive.",
 		RunE: func(c *cobra.Command, args []string) error {
 			nine, err := specsIn(args[0], kernel)
 			if err != nil {
@@ -94,11 +95,11 @@ func specProveCommand() *cobra.Command {
 	f := c.Flags()
 	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel/v35_integrated.tau in SPECS_DIR")
 	f.StringVar(&file, "config", "", "take the limits from this configuration file")
-	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", limits.FailHoldTicks, "replaces tick.fail_hold_ticks")
-	f.Uint64Var(&set.ClearTicks, "clear-ticks", limits.ClearTicks, "replaces daemon.quarantine_clear_ticks")
-	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", limits.CooldownTicks, "replaces cooldown.ticks; 0 for none")
-	f.Uint64Var(&set.MaxPositionTicks, "max-position-ticks", limits.MaxPositionTicks, "replaces risk.max_position_ticks")
-	f.BoolVar(&exact, "exact", false, "explore the limits as they are, not shorter ones that stand for them")
+	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", limits.FailHoldTicks, "overrides tick.fail_hold_ticks")
+	f.Uint64Var(&set.ClearTicks, "clear-ticks", limits.ClearTicks, "overrides daemon.quarantine_clear_ticks")
+	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", limits.CooldownTicks, "overrides cooldown.ticks; 0 for none")
+	f.Uint64Var(&set.MaxPositionTicks, "max-position-ticks", limits.MaxPositionTicks, "overrides risk.max_position_ticks")
+	f.BoolVar(&exact, "exact", false, "explore the exact limits instead of scaled-down ones")
 	f.BoolVar(&asJSON, "json", false, "print JSON")
 	return c
 }

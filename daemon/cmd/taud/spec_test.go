@@ -51,10 +51,10 @@ func TestSpecRunSaysWhichLineOfTheInputsIsWrong(t *testing.T) {
 		want      string
 	}{
 		{"no header", "", 2, "", "in.csv: expected a header"},
-		{"an input twice", "ia,ia\n", 2, "", "in.csv:1: expected each of the input streams ia, ib once, found another name, or one twice, in column 2"},
-		{"an input of nobody", "ia,ic\n", 2, "", "found another name, or one twice, in column 2"},
+		{"an input twice", "ia,ia\n", 2, "", "in.csv:1: expected each of the input streams ia, ib once, found an unknown or duplicate name in column 2"},
+		{"an input of nobody", "ia,ic\n", 2, "", "found an unknown or duplicate name in column 2"},
 		{"an input missing", "ia\n1\n", 2, "", "expected the 2 input streams ia, ib, found 1"},
-		{"no number", "ia,ib\n1,2\nyes,2\n", 2, "ox,oy\n1,2\n", "in.csv:3: input ia: expected a decimal number, found another text"},
+		{"no number", "ia,ib\n1,2\nyes,2\n", 2, "ox,oy\n1,2\n", "in.csv:3: input ia: not a decimal number"},
 		{"a number that does not fit", "ia,ib\n1,4\n", 2, "ox,oy\n", "in.csv:2: input ib: expected 0 to 3 (bv[2]), found 4"},
 		{"a column too few", "ia,ib\n1\n", 2, "ox,oy\n", "line 2: wrong number of fields"},
 	} {
@@ -72,7 +72,7 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 		"i1 : sbf := in console.\no1 : sbf := out console.\nalways o1[t] = i1[t-1].\n")
 	code, stdout, stderr := command(t, "spec", "check", good, bad)
 	for _, want := range []string{
-		"good.tau: good, look-back 1, engines embedded, tau (session and file, through its REPL: bit-vectors)\n",
+		"good.tau: valid, look-back 1, engines embedded, tau (session and file, through its REPL: bit-vectors)\n",
 		"  in  iup                  sbf    up.in\n",
 		"  in  itwo                 bv[2]  console\n", "  out omirror              bv[2]  m.out\n", "bad.tau: refused\n", "bad.tau:3:16: ",
 		"              ^",
@@ -81,7 +81,7 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 			t.Errorf("expected %q, found %s", want, stdout)
 		}
 	}
-	if code != 1 || stderr != "1 of 2 specs refused\n" {
+	if code != 1 || stderr != "1 of 2 specs are invalid\n" {
 		t.Errorf("expected exit 1, found exit %d, %q", code, stderr)
 	}
 	if code, _, _ := command(t, "spec", "check", good); code != 0 {

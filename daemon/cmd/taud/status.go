@@ -22,8 +22,8 @@ func statusCommand() *cobra.Command {
 	var file string
 	var asJSON bool
 	c := &cobra.Command{
-		Use: "status", Short: "Say what the daemon on this machine does now", Args: cobra.NoArgs,
-		Long: "Say what the daemon on this machine does now. It is asked at report.listen. Exit code 1: no daemon of this configuration runs.",
+		Use: "status", Short: "Show the status of the local daemon", Args: cobra.NoArgs,
+		Long: "Show the status of the local daemon, by querying its listen address. Exit code 1: no daemon is running with this configuration.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			settings, err := config.Load(file)
 			if err != nil {
@@ -31,7 +31,7 @@ func statusCommand() *cobra.Command {
 			}
 			body, err := askStatus(c.Context(), settings.Report.Listen)
 			if err != nil {
-				return wrongError{fmt.Errorf("%w; taud run --config %s starts a daemon, and taud why says what the last one did", err, file)}
+				return wrongError{fmt.Errorf("%w; start one with taud run --config %s, or see the last decision with taud why", err, file)}
 			}
 			if asJSON {
 				_, err := c.OutOrStdout().Write(body)
@@ -39,7 +39,7 @@ func statusCommand() *cobra.Command {
 			}
 			var s report.Status
 			if err := json.Unmarshal(body, &s); err != nil {
-				return fmt.Errorf("the answer of %s: %w", settings.Report.Listen, err)
+				return fmt.Errorf("response from %s: %w", settings.Report.Listen, err)
 			}
 			return printStatus(c.OutOrStdout(), settings, &s)
 		},
@@ -66,11 +66,11 @@ func askStatus(ctx context.Context, addr string) ([]byte, error) {
 	}
 	answer, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("expected a daemon at report.listen, found none: %w", err)
+		return nil, fmt.Errorf("no daemon at report.listen: %w", err)
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("expected a daemon at report.listen, found a server that answers %s", answer.Status)
+		return nil, fmt.Errorf("no daemon at report.listen: the server there responded with %s", answer.Status)
 	}
 	return io.ReadAll(io.LimitReader(answer.Body, 1<<20))
 }
@@ -86,15 +86,15 @@ func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
 	}
 	key, err := ledger.FolderKey(c.Paths.LedgerDir)
 	if origin, _, _ := strings.Cut(key, "+"); err == nil && origin != "" && r.Ledger != nil && origin != r.Ledger.Origin {
-		return wrongError{fmt.Errorf("the daemon at report.listen, %s, has another ledger than this configuration: give each daemon an address "+
-			"of its own", c.Report.Listen)}
+		return wrongError{fmt.Errorf("the daemon at report.listen, %s, uses a different ledger than this configuration: give each "+
+			"daemon its own address", c.Report.Listen)}
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
-	p.line("position %s; realised %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
+	p.line("position %s; realized PnL %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
 	if q := &r.Quarantine; q.Active {
-		ends := fmt.Sprintf("it ends after %d clean ticks, and %d were clean", c.Quarantine.ClearTicks, q.CleanTicks)
+		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", c.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {
-			ends = "look at it, and end it with taud release"
+			ends = "review it, then run taud release"
 		}
 		p.line("in quarantine since tick %d (%s, incident %s): %s", q.SinceTick, q.Reason, q.Incident, ends)
 	}
@@ -102,7 +102,7 @@ func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
 		p.line("%s", s.Why)
 	}
 	if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+c.Digest {
-		p.line("the configuration file was changed since the start: end taud run and start it again to use it")
+		p.line("the configuration file has changed since startup: restart taud run to apply it")
 	}
 	return p.err
 }

@@ -73,7 +73,7 @@ func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: code, Detail: detail}).Error()}
 	}
 	if wait, why := s.waiting(began); wait > 0 {
-		return not(RateLimit, fmt.Sprintf("not asked for %v more, as the source wished (%s)", wait.Round(time.Millisecond), why))
+		return not(RateLimit, fmt.Sprintf("backing off for another %v, as the source requested (%s)", wait.Round(time.Millisecond), why))
 	}
 	q, err := s.breaker.Execute(func() (guard.Quote, error) { return s.try(ctx, began, nowMS) })
 	q.Source = s.Name()
@@ -82,9 +82,9 @@ func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 		return q
 	case errors.Is(err, gobreaker.ErrOpenState):
 		return not(Breaker,
-			fmt.Sprintf("open after %d failures in a row, not asked for %v at most; the last: %s", TripAfter, OpenFor, s.reason()))
+			fmt.Sprintf("open after %d consecutive failures, next attempt within %v; last failure: %s", TripAfter, OpenFor, s.reason()))
 	case errors.Is(err, gobreaker.ErrTooManyRequests):
-		return not(Breaker, "a trial is under way; the last failure: "+s.reason())
+		return not(Breaker, "a trial request is in flight; last failure: "+s.reason())
 	}
 	s.failed(err)
 	q.Err = err.Error()

@@ -128,7 +128,7 @@ func TestAnOpenBreakerAnswersAtOnceWithTheReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &script{lines: []line{forever, forever, forever, forever, {}, {}}}
 		s := exact(a)
-		const open = "breaker: open after 3 failures in a row, not asked for 5s at most; the last: deadline"
+		const open = "breaker: open after 3 consecutive failures, next attempt within 5s; last failure: deadline"
 		for i, want := range []struct {
 			err  string
 			took time.Duration
@@ -174,7 +174,7 @@ func TestASecondQuestionDuringATrialIsAnsweredAtOnce(t *testing.T) {
 		trial := make(chan guard.Quote)
 		go func() { q, _ := poll(s, 2*time.Second); trial <- q }()
 		synctest.Wait()
-		if q, took := poll(s, time.Second); q.Err != "breaker: a trial is under way; the last failure: "+down.Error() || took != 0 {
+		if q, took := poll(s, time.Second); q.Err != "breaker: a trial request is in flight; last failure: "+down.Error() || took != 0 {
 			t.Fatalf("%+v after %v", q, took)
 		}
 		if q := <-trial; q.Err != "" {
@@ -191,7 +191,7 @@ func TestAServerIsNotAskedBeforeItWishes(t *testing.T) {
 			t.Fatalf("%+v after %v", q, took)
 		}
 		time.Sleep(2 * time.Second)
-		if q, took := poll(s, time.Second); q.Err != "ratelimit: not asked for 5s more, as the source wished ("+later.Error()+")" ||
+		if q, took := poll(s, time.Second); q.Err != "ratelimit: backing off for another 5s, as the source requested ("+later.Error()+")" ||
 			took != 0 {
 			t.Fatalf("%+v after %v", q, took)
 		}

@@ -151,7 +151,7 @@ func (s *Stream) lost(f *Failure) {
 		return
 	}
 	if f == nil {
-		f = &Failure{Code: Connect, Detail: "the server ended the stream before anything came"}
+		f = &Failure{Code: Connect, Detail: "the server closed the stream before sending any data"}
 	}
 	s.setQuote(guard.Quote{}, f, false)
 }

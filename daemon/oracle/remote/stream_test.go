@@ -93,7 +93,7 @@ func TestAStream(t *testing.T) {
 			[]time.Duration{0, 8999 * ms, 9001 * ms}, "[ratelimit: expected 200, found 429 ratelimit: expected 200, found 429 1]",
 			"[0s 9s]"},
 		{"an end without a word is one too", []connection{{}}, []time.Duration{0},
-			"[connect: the server ended the stream before anything came]", "[0s]"},
+			"[connect: the server closed the stream before sending any data]", "[0s]"},
 		{"a bug ends a connection and not the daemon", []connection{{bug: true}, {events: []event{{price: 1}}}},
 			[]time.Duration{0, 501 * ms}, "[internal: the source panicked 1]", "[0s 500ms]"},
 	} {

@@ -129,7 +129,7 @@ func readJSONL(s *Series, r io.Reader) error {
 	}
 	if err := lines.Err(); err != nil {
 		if errors.Is(err, bufio.ErrTooLong) {
-			err = fmt.Errorf("expected a line of at most %d bytes, found more", maxLine)
+			err = fmt.Errorf("a line exceeds %d bytes", maxLine)
 		}
 		return fmt.Errorf("%s:%d: %w", s.Name, line+1, err)
 	}
@@ -142,10 +142,10 @@ func object(line []byte) (map[string]string, error) {
 	decoder.UseNumber()
 	var document map[string]any
 	if err := decoder.Decode(&document); err != nil {
-		return nil, errors.New("expected a line with a whole JSON object, found another text")
+		return nil, errors.New("expected one complete JSON object per line")
 	}
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("expected one JSON object, found more after byte %d", decoder.InputOffset())
+		return nil, fmt.Errorf("unexpected data after the JSON object, at byte %d", decoder.InputOffset())
 	}
 	members := make(map[string]string, len(document))
 	for name, value := range document {

@@ -55,10 +55,9 @@ func (s *Series) Timed() error {
 		}
 		switch {
 		case row.MS == 0:
-			return fmt.Errorf("%s: expected a time in a column ts_ms, time or date (such as 2020-04-17), since it is played by "+
-				"recorded times; found none", at)
+			return fmt.Errorf("%s: playback by recorded times needs a column ts_ms, time or date (such as 2020-04-17)", at)
 		case row.MS < last:
-			return fmt.Errorf("%s: expected a time of at least %d, that of the row before, found %d", at, last, row.MS)
+			return fmt.Errorf("%s: expected a time of at least %d, that of the previous row, found %d", at, last, row.MS)
 		}
 		last = row.MS
 	}
@@ -91,7 +90,7 @@ func Names() []string { return []string{Sp500Daily} }
 // Get returns a recording of this package. The caller must not change it.
 func Get(name string) (*Series, error) {
 	if name != Sp500Daily {
-		return nil, fmt.Errorf("expected a shipped series, one of %s, found %q", strings.Join(Names(), ", "), name)
+		return nil, fmt.Errorf("expected a built-in series, one of %s, found %q", strings.Join(Names(), ", "), name)
 	}
 	return readSp500Daily()
 }

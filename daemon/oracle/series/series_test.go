@@ -33,7 +33,7 @@ func TestTheShippedSeriesIsWhatORIGINSays(t *testing.T) {
 	if again, _ := Get(Sp500Daily); again != s {
 		t.Error("expected the series to be read once")
 	}
-	if _, err := Get("dow"); err == nil || err.Error() != `expected a shipped series, one of sp500-daily, found "dow"` {
+	if _, err := Get("dow"); err == nil || err.Error() != `expected a built-in series, one of sp500-daily, found "dow"` {
 		t.Errorf("found %v", err)
 	}
 }
@@ -96,17 +96,17 @@ func TestABadRecordingIsRefusedWithItsLine(t *testing.T) {
 		{"a time that is none", "price,time\n1,noon\n", `x.csv:2: time: expected Unix seconds, milliseconds or RFC 3339, found "noon"`},
 		{"JSONL without a price", `{"p":1}`, `x.csv:1: expected a column price or close, found none`},
 		{"JSONL with a price that is an object", "{\"price\":1}\n{\"price\":{}}", `x.csv:2: expected a column price or close, found none`},
-		{"JSONL with an array", "{\"price\":1}\n[1]", "x.csv:2: expected a line with a whole JSON object, found another text"},
-		{"JSONL that is cut", "{\"price\":1}\n{\"price\":", "x.csv:2: expected a line with a whole JSON object, found another text"},
-		{"two objects on a line", `{"price":1}{"price":2}`, "x.csv:1: expected one JSON object, found more after byte 12"},
+		{"JSONL with an array", "{\"price\":1}\n[1]", "x.csv:2: expected one complete JSON object per line"},
+		{"JSONL that is cut", "{\"price\":1}\n{\"price\":", "x.csv:2: expected one complete JSON object per line"},
+		{"two objects on a line", `{"price":1}{"price":2}`, "x.csv:1: unexpected data after the JSON object, at byte 12"},
 		{"a price of zero in JSONL", `{"price":0.0}`, "x.csv:1: price: expected a price above 0, found 0.0"},
 		{"a word", "price\n1\n\nn/a\n",
-			`x.csv:4: price: expected a decimal number with at most 9 digits after the point, found another text: not a decimal number`},
+			`x.csv:4: price: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"a price of zero", "close\n0.00\n", "x.csv:2: close: expected a price above 0, found 0.00"},
 		{"a price that is zero in 1e-9 units", "close\n1e-10\n", "x.csv:2: close: expected a price above 0, found 1e-10"},
 		{"a negative volume", "close,volume\n1,-1\n", "x.csv:2: volume: expected at least 0, found -1"},
 		{"an empty volume", "close,volume\n1,\n",
-			`x.csv:2: volume: expected a decimal number with at most 9 digits after the point, found another text: not a decimal number`},
+			`x.csv:2: volume: expected a decimal number with at most 9 digits after the point: not a decimal number`},
 		{"a missing field", "date,close\n2020-01-01,1\n2020-01-02\n",
 			"x.csv:3: expected a row of CSV with as many fields as the header, found an error at column 1: wrong number of fields"},
 	} {
@@ -122,11 +122,11 @@ func TestARecordingIsPlayedByTheClockOnlyIfItsTimesGoForward(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"times that go forward, and stand still", "ts_ms,price\n1000,1\n1000,2\n2000,3\n", ""},
 		{"no time at all", "price\n1\n",
-			"x.csv:2: expected a time in a column ts_ms, time or date (such as 2020-04-17), since it is played by recorded times; found none"},
+			"x.csv:2: playback by recorded times needs a column ts_ms, time or date (such as 2020-04-17)"},
 		{"a date that is a label", "price,date\n1,2020-01-01\n\n2,Monday\n",
-			"x.csv:4: expected a time in a column ts_ms, time or date (such as 2020-04-17), since it is played by recorded times; found none"},
+			"x.csv:4: playback by recorded times needs a column ts_ms, time or date (such as 2020-04-17)"},
 		{"a time that goes back", `{"ts_ms":2000,"price":1}` + "\n" + `{"ts_ms":1999,"price":1}`,
-			"x.csv:2: expected a time of at least 2000, that of the row before, found 1999"},
+			"x.csv:2: expected a time of at least 2000, that of the previous row, found 1999"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s, err := Read("x.csv", strings.NewReader(c.text))

@@ -198,7 +198,7 @@ func (p *Page) outcome(o *core.Outcome) {
 	if p.last == nil {
 		return
 	}
-	text := fmt.Sprintf("the venue on the order to %s: %s", o.Side, o.Result)
+	text := fmt.Sprintf("order to %s: %s", o.Side, o.Result)
 	if o.Reason != "" {
 		text += ": " + o.Reason
 	}

@@ -45,7 +45,7 @@
   }
 
   function lost() {
-    state("bad", "No connection to the daemon: this is what was known last");
+    state("bad", "No connection to the daemon: showing the last known state");
   }
   // listen opens the stream. A browser opens it again by itself after most errors, but not after all.
   function listen() {

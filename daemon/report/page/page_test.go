@@ -215,7 +215,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	for i, path := range []string{"/events", "/events?whole"} {
 		c := a.until(path, at(8))
 		before[i] = c
-		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading: it holds 1" ||
+		if c.Name != "sp500, paper" || c.Level != "good" || c.State != "Trading: long 1" ||
 			c.Why != a.why[7] {
 			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
 		}
@@ -237,7 +237,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			"8-8 idle: " + a.why[7],
 			"6-7 refused: " + a.why[6],
 			"4-5 idle: " + a.why[4],
-			"3-3 filled: the venue on the order to buy: filled, 1 at 102.5",
+			"3-3 filled: order to buy: filled, 1 at 102.5",
 			"3-3 buy: " + a.why[2],
 			"1-2 idle: " + a.why[1],
 		}
@@ -267,7 +267,7 @@ func TestAQuarantineIsSaidInWords(t *testing.T) {
 		t.Facts.Fresh.OK, t.Facts.Fresh.Reason = false, "too old"
 	})
 	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) > 0 })
-	const want = "In quarantine since tick 1, because too few price sources agree: it buys nothing until a person releases incident q1"
+	const want = "In quarantine since tick 1, because too few price sources agree: buys are blocked until you release incident q1"
 	if c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
@@ -292,7 +292,7 @@ func TestEachSourceIsShownWithWhatIsWrong(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, nil)
 	a.showSources("status\u202e 503")
-	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 does not count: published 9000 ms ago, at most 3000 expected} " +
+	const want = "[{kraken true 100.5, 1.2s old} {pyth false 99 is excluded: published 9000 ms ago, at most 3000 expected} " +
 		"{coinbase false status 503}]"
 	if found := fmt.Sprint(a.until("/events", at(1)).Sources); found != want {
 		t.Errorf("expected %s, found %s", want, found)
@@ -309,7 +309,7 @@ func TestALeaseAloneIsNoWitness(t *testing.T) {
 	a.server.SetFence(&leased{})
 	a.ticks(100, nil)
 	witness := a.until("/events", at(1)).Ledger[2].Value
-	if !strings.Contains(witness, "if one runs") || !strings.Contains(witness, "kubectl tau status") {
+	if !strings.Contains(witness, "if it is running") || !strings.Contains(witness, "kubectl tau status") {
 		t.Errorf("expected no promise that an operator runs, and the command that knows; found %q", witness)
 	}
 }

@@ -144,36 +144,36 @@ func state(s *report.Status) (level, text string) {
 		_, why, _ := strings.Cut(s.NotReady, ": ")
 		return "wait", strings.TrimSuffix("Starting: "+plain(why), ": ")
 	case r.Phase == v1alpha1.PhaseHalted:
-		return "bad", "Halted, nothing is traded: " + plain(r.Message)
+		return "bad", "Halted, not trading: " + plain(r.Message)
 	case r.Phase == v1alpha1.PhaseStopped:
-		return "wait", "Stopped in order"
+		return "wait", "Stopped cleanly"
 	case s.NotReady != "":
-		return "bad", "Not at work: " + plain(s.NotReady)
+		return "bad", "Not ready: " + plain(s.NotReady)
 	case r.Quarantine.Active:
 		return "warn", quarantined(&r.Quarantine)
 	case r.Draining:
-		return "warn", "Ordered to sell what it holds, and to buy nothing"
+		return "warn", "Flattening: selling the position, buys are blocked"
 	case r.OpenIntent:
-		return "good", "Trading: it waits for the venue's word on an order"
+		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:
-		return "warn", "Selling: it tries at every tick until nothing is held"
+		return "warn", "Exit pending: retrying the sell at every tick"
 	case r.Position.Quantity != "0":
-		return "good", "Trading: it holds " + r.Position.Quantity
+		return "good", "Trading: long " + r.Position.Quantity
 	}
-	return "good", "Trading: it holds nothing"
+	return "good", "Trading: flat"
 }
 
 func quarantined(q *v1alpha1.QuarantineReport) string {
-	text := fmt.Sprintf("In quarantine since tick %d, because %s: it buys nothing until ", q.SinceTick, core.Code(q.Reason).Meaning())
+	text := fmt.Sprintf("In quarantine since tick %d, because %s: buys are blocked until ", q.SinceTick, core.Code(q.Reason).Meaning())
 	if q.Release == v1alpha1.ReleaseManual {
-		return text + "a person releases incident " + q.Incident
+		return text + "you release incident " + q.Incident
 	}
-	return text + fmt.Sprintf("enough ticks in a row were clean, %d so far", q.CleanTicks)
+	return text + fmt.Sprintf("enough consecutive ticks are clean, %d so far", q.CleanTicks)
 }
 
 func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	f := t.Facts
-	position := fact{Name: "Position", Value: t.Position.String(), Small: "nothing is held"}
+	position := fact{Name: "Position", Value: t.Position.String(), Small: "flat"}
 	if t.Position > 0 {
 		position.Small = fmt.Sprintf("if sold now: %s after all costs", signed(f.Profit.Profit))
 	}
@@ -181,7 +181,7 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.RealizedPnL != "" {
-		all = append(all, fact{Name: "Realised", Value: r.Position.RealizedPnL, Small: "burned: " + r.Position.Burned})
+		all = append(all, fact{Name: "Realized PnL", Value: r.Position.RealizedPnL, Small: "burned: " + r.Position.Burned})
 	}
 	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
 }
@@ -202,18 +202,18 @@ func guards(t *core.Tick) []check {
 	all := []check{
 		{"Prices", f.Fresh.OK, fmt.Sprintf("%d of %d sources agree", f.Fresh.Quorum, len(t.Obs.Quotes))},
 		{"Quarantine", !q.Active, "none"},
-		{"Anomalies", !f.Echo, "none lately"},
+		{"Anomalies", !f.Echo, "none recently"},
 		{"Cooldown", f.Cooldown, "over"},
-		{"Risk limits", f.Risk.OK && f.Risk.NoEntry == "", "kept"},
+		{"Risk limits", f.Risk.OK && f.Risk.NoEntry == "", "within limits"},
 		{"Funds", f.Affordable, "enough for a buy"},
-		{"Right to act", t.Obs.Lease == core.LeaseHeld, "held"},
+		{"Lease", t.Obs.Lease == core.LeaseHeld, "held"},
 		{"Position", t.Position == 0, "none yet"},
 		{"Strategy", m.BelowBand && m.TrendUp && m.VolumeHigh, "wants to buy"},
 	}
 	for i, no := range []string{
 		f.Fresh.Reason, q.Reason.Meaning(), left(f.EchoLeft, f.EchoWhy), left(f.CooldownLeft, f.CooldownWhy), f.Risk.Reason + f.Risk.NoEntry,
-		strings.TrimSuffix("too little for a buy: "+t.Obs.Account.Err, ": "), "the Lease's margin is " + string(t.Obs.Lease),
-		"one is held, and nothing is added to it", cmp.Or(f.WantWhy, "does not want to buy"),
+		strings.TrimSuffix("insufficient for a buy: "+t.Obs.Account.Err, ": "), "the Lease's margin is " + string(t.Obs.Lease),
+		"already open", cmp.Or(f.WantWhy, "does not want to buy"),
 	} {
 		if !all[i].OK {
 			all[i].Text = plain(no)
@@ -231,7 +231,7 @@ func sources(all []report.Source) []check {
 		case s.Price == "":
 			text = s.Why
 		case !s.OK:
-			text += " does not count: " + s.Why
+			text += " is excluded: " + s.Why
 		case s.AgeMillis != nil:
 			// A price that was published during the tick has a negative age.
 			text += fmt.Sprintf(", %v old", time.Duration(max(*s.AgeMillis, 0))*time.Millisecond)
@@ -248,9 +248,9 @@ func ledgerFacts(s *report.Status) []fact {
 	l := s.Report.Ledger
 	// A Lease does not show that an operator runs. The operator publishes its head to a daemon only
 	// while a report is missing or not accepted: see v1alpha1.Witnessed.
-	witness := "nobody that this daemon knows of. Keep this head elsewhere, and taud ledger verify checks the ledger against it"
+	witness := "no known witness. Store this head elsewhere, and check the ledger against it with taud ledger verify"
 	if s.LeaseMarginMillis != nil {
-		witness = "the operator, if one runs and accepts the head. This page can't tell: kubectl tau status shows the last witnessed head"
+		witness = "the operator, if it is running and accepts the head. kubectl tau status shows the last witnessed head"
 	}
 	return []fact{{Name: "Records", Value: fmt.Sprint(l.Size)}, {Name: "Head", Value: l.Head}, {Name: "Witnessed by", Value: witness},
 		{Name: "Ledger", Value: l.Origin}}

@@ -192,7 +192,7 @@ function charts(box) {
   // The first chart takes the focus: the keys read all of them.
   all[0].tabIndex = 0;
   all[0].setAttribute("role", "group");
-  all[0].setAttribute("aria-label", "Charts: the arrow keys read them, Escape ends it");
+  all[0].setAttribute("aria-label", "Charts: use the arrow keys to inspect values, and Escape to stop");
   all[0].addEventListener("blur", hide);
   all[0].addEventListener("keydown", e => {
     const far = Math.ceil(columns / 10), at = reading < 0 ? columns : columnOf(reading);

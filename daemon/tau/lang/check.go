@@ -166,7 +166,7 @@ func (c *checker) equation(n *Node, defs definitions, top bool) {
 		c.errorf(left.Pos, "expected an output on the left of =, found the input %s: this would be an assumption on the input", left.Name)
 		return
 	case left.Row && !top:
-		c.errorf(left.Pos, "expected initial values beside the conditionals, found %s[%d] inside one", left.Name, left.At)
+		c.errorf(left.Pos, "expected initial values outside the conditionals, found %s[%d] inside one", left.Name, left.At)
 		return
 	case left.Row:
 		c.initial(n, at.stream)

@@ -52,7 +52,7 @@ func (p *parser) spec() (spec *Spec, err error) {
 			if !p.begun {
 				// The file could be a key, so do not quote it.
 				e = &Error{File: e.File, Pos: e.Pos,
-					Msg: `expected a Tau spec, which begins with a declaration such as i1 : sbf := in file("i1.in"). or with "always"; found another text`}
+					Msg: `not a Tau spec: expected a declaration such as i1 : sbf := in file("i1.in"). or "always"`}
 			}
 			spec, err = nil, e
 		default:
@@ -199,7 +199,7 @@ func (p *parser) checkOperands(n *Node) {
 
 func (p *parser) wantFormula(n *Node, by string) {
 	if n.isTerm() {
-		panic(p.src.errorf(n.Pos, "expected an equation or comparison beside %q, found a value (did you mean & | ' for bits, or = 1?)", by))
+		panic(p.src.errorf(n.Pos, "expected an equation or comparison next to %q, found a value (did you mean & | ' for bits, or = 1?)", by))
 	}
 }
 
@@ -292,7 +292,7 @@ func (p *parser) constant() *Node {
 	p.advanceToken()
 	p.expect(":", fmt.Sprintf("':' and the type of the constant, as in {%s}:bv[8]", t.text))
 	if typ := p.expect(tName, "bv[N]"); typ.text != "bv" {
-		panic(p.src.errorf(typ.pos, "expected bv[N], found %v: only bit-vector constants stand in braces, bits are a bare 0 or 1", typ))
+		panic(p.src.errorf(typ.pos, "expected bv[N], found %v: only bit-vector constants take braces, bits are a bare 0 or 1", typ))
 	}
 	n := &Node{Op: OpConst, Pos: t.pos, Bits: p.width()}
 	digits, base := t.text, 10

@@ -17,7 +17,7 @@ func (c *checker) time() {
 	c.lookbacks(uses)
 	if values := c.lookback * len(c.outputs); values > maxHistory {
 		c.errorf(c.outputs[0].Pos,
-			"expected a look-back times the number of outputs of at most %d, found %d times %d: a shorter look-back, or fewer outputs",
+			"look-back times the number of outputs must be at most %d, got %d times %d: use a shorter look-back or fewer outputs",
 			maxHistory, c.lookback, len(c.outputs))
 	}
 	if len(c.errs) == 0 {
@@ -38,7 +38,7 @@ func (c *checker) ordering() {
 			switch {
 			case e.ref.dir == In || e.ref.back > 0 || state[e.ref.stream] == done:
 			case state[e.ref.stream] == open:
-				c.errorf(e.pos, "expected outputs of one tick that can be computed one after the other, found a cycle: %s",
+				c.errorf(e.pos, "the outputs of one tick depend on each other in a cycle: %s",
 					c.cycle(path, e.ref.stream))
 				return false
 			default:
@@ -89,8 +89,8 @@ func (c *checker) lookbacks(uses []*usage) {
 		for _, e := range u.dead {
 			c.dead[i][e.ref] = true
 			if e.ref.back > c.lookback {
-				c.errorf(e.pos, "expected a look-back that matters, found %s[t-%d], which cancels in the equation of %s: "+
-					"the binary drops it and looks back %d, not %d, so that its rows would be others than the text says; leave it out",
+				c.errorf(e.pos, "%s[t-%d] cancels out in the equation of %s: the binary drops it and looks back %d, not %d, so its rows "+
+					"would differ from the spec as written; remove it",
 					c.outputs[e.ref.stream].Name, e.ref.back, c.outputs[i].Name, c.lookback, e.ref.back)
 			}
 		}

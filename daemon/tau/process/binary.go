@@ -61,7 +61,7 @@ func (b *binary) unchanged() error {
 	}
 	digest := "sha256:" + hex.EncodeToString(h.Sum(nil))
 	if b.seen != nil && digest != b.digest {
-		return o.binaryError(fmt.Errorf("expected the file that was there at the start, %s, found %s", b.digest, digest))
+		return o.binaryError(fmt.Errorf("the file has changed since startup: expected %s, found %s", b.digest, digest))
 	}
 	b.digest, b.seen = digest, info
 	return nil
@@ -141,7 +141,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	version := strings.TrimSpace(out.String())
 	switch {
 	case ctx.Err() != nil:
-		return "", fmt.Errorf("%s --version: expected an answer within %v, found none: %w", path, deadline, ctx.Err())
+		return "", fmt.Errorf("%s --version: no output within %v: %w", path, deadline, ctx.Err())
 	case err != nil && version == "":
 		return "", o.startError(err, stderr.String())
 	case version == "":

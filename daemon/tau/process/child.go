@@ -60,7 +60,7 @@ func newFolder(runDir, pattern string) (dir string, err error) {
 // stays open if keepOpen is set. onFail may be nil.
 func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFail func()) (*child, error) {
 	c := &child{dir: dir, done: make(chan struct{}), failed: make(chan struct{}), onFail: onFail}
-	c.out.onError = func(line string) { c.fail(fmt.Errorf("expected values, found an error of the binary's own: %s", line)) }
+	c.out.onError = func(line string) { c.fail(fmt.Errorf("the binary reported an error: %s", line)) }
 	line, err := o.commandLine(dir)
 	if err != nil {
 		return nil, err
@@ -207,7 +207,7 @@ func (c *child) halt() error {
 	select {
 	case <-c.done:
 	case <-timer.C:
-		errs = append(errs, fmt.Errorf("process %d: expected its end within %v of SIGKILL, found it alive", c.pid, killWait))
+		errs = append(errs, fmt.Errorf("process %d is still alive %v after SIGKILL", c.pid, killWait))
 	}
 	return errors.Join(errs...)
 }

@@ -18,7 +18,7 @@ import (
 // processes, or the network.
 
 // errOpen means that the kernel cannot confine a process.
-var errOpen = errors.New("expected a kernel with Landlock (Linux 5.13, and a seccomp profile that lets it pass), found none")
+var errOpen = errors.New("the kernel does not support Landlock (needs Linux 5.13, and a seccomp profile that allows it)")
 
 // libraries are the system's libraries, and the other files that a process needs to start.
 var libraries = []string{"/usr", "/lib", "/lib32", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/zero", "/dev/urandom",
@@ -44,11 +44,11 @@ func (o *Options) confine() error {
 	}
 	err := confine(own, o.RunDir)
 	if errors.Is(err, errOpen) && !o.Guard {
-		o.Log.Warn("tau: the binary can read what the daemon can", "why", err)
+		o.Log.Warn("tau: the binary is not sandboxed, and can read the daemon's files", "why", err)
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("keeping the binary from credentials: %w", err)
+		return fmt.Errorf("sandboxing the binary: %w", err)
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func confine(own []string, runDir string) error {
 	rights := handled(int(version))
 	fd, _, errno := unix.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, uintptr(unsafe.Pointer(&rights)), unsafe.Sizeof(rights), 0)
 	if errno != 0 {
-		return fmt.Errorf("making the rules: %w", errno)
+		return fmt.Errorf("creating the ruleset: %w", errno)
 	}
 	defer func() { _ = unix.Close(int(fd)) }()
 	all := rights.Handled_access_fs
@@ -76,10 +76,10 @@ func confine(own []string, runDir string) error {
 		}
 	}
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
-		return fmt.Errorf("giving up new privileges: %w", err)
+		return fmt.Errorf("setting no_new_privs: %w", err)
 	}
 	if _, _, errno := unix.Syscall(unix.SYS_LANDLOCK_RESTRICT_SELF, fd, 0, 0); errno != 0 {
-		return fmt.Errorf("applying the rules: %w", errno)
+		return fmt.Errorf("applying the ruleset: %w", errno)
 	}
 	return nil
 }

@@ -136,7 +136,7 @@ func (f *File) runToEnd(ctx context.Context, r *rendering, dir string, deadline 
 			remark, err = death.text, nil
 		}
 	case <-timer.C:
-		err = fmt.Errorf("expected the process to end by %s, found it running%s", deadline.Format("15:04:05.000"), c.out.tail())
+		err = fmt.Errorf("the process did not exit by %s%s", deadline.Format("15:04:05.000"), c.out.tail())
 	case <-ctx.Done():
 		err = ctx.Err()
 	}
@@ -157,7 +157,7 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 		}
 		lines := bytes.SplitAfter(data, []byte("\n"))
 		if last := lines[len(lines)-1]; len(last) > 0 {
-			return nil, fmt.Errorf("output %s: expected whole lines, found the last one cut: %.60q", o.Name, last)
+			return nil, fmt.Errorf("output %s: the last line is truncated: %.60q", o.Name, last)
 		}
 		lines = lines[:len(lines)-1]
 		if len(lines) != r.k+1 {

@@ -34,20 +34,20 @@ var fileTraps = map[double.Fault]string{
 	double.ErrorText:    "(Error) [sbf] Syntax Error",
 	double.Exit:         "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: exit status 0",
 	double.Die:          "expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: signal: killed",
-	double.Hang:         "expected the process to end by",
-	double.HalfHang:     "expected the process to end by",
-	double.Late:         "expected the process to end by",
+	double.Hang:         "the process did not exit by",
+	double.HalfHang:     "the process did not exit by",
+	double.Late:         "the process did not exit by",
 	double.Symbol:       `row 1: output ostate: expected one value, 0 to 1, found "e s' y"`,
 	double.Garbage:      `row 1: output ostate: expected one value, 0 to 1, found "\x00\xff\x1b[31m"`,
-	double.Endless:      "output ostate: expected whole lines, found the last one cut",
+	double.Endless:      "output ostate: the last line is truncated",
 	double.Range:        `row 1: output ostate: expected one value, 0 to 1, found "19"`,
 	double.EmptyLine:    `row 1: output ostate: expected one value, 0 to 1, found ""`,
 	double.LeadingZero:  `row 1: output ostate: expected one value, 0 to 1, found "0`,
 	double.Twice:        "output om_ifailure_echo: expected 2 rows, 1 initial ones and the tick's, found 3",
 	double.Missing:      "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1",
 	double.WrongMirror:  "expected the mirror of input ivolume, 1, found 0",
-	double.OrphanedKill: "expected the process to end by",
-	double.CutLine:      "output om_ifailure_echo: expected whole lines, found the last one cut",
+	double.OrphanedKill: "the process did not exit by",
+	double.CutLine:      "output om_ifailure_echo: the last line is truncated",
 }
 
 func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
@@ -63,7 +63,7 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 			once := filepath.Join(o.RunDir, "once") // where the binary may write
 			t.Setenv("TAU_DOUBLE_ONCE", once)
 			before := e.Snapshot()
-			if strings.Contains(fileTraps[fault], "to end by") {
+			if strings.Contains(fileTraps[fault], "did not exit by") {
 				e.(*File).StepDeadline = 300 * time.Millisecond
 			}
 			err := e.Step(context.Background(), []uint64{0, 1, 1, 1, 0}, make([]uint64, 18))
@@ -83,7 +83,7 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 
 func TestFileReportsWhyItCannotStart(t *testing.T) {
 	for fault, want := range map[double.Fault]string{
-		double.NeverStart:   "start 1 of 1: expected the process to end by",
+		double.NeverStart:   "start 1 of 1: the process did not exit by",
 		double.Unsat:        "(Error) Tau specification is unsat",
 		double.WrongInitial: "initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "expected 2 rows, 1 initial ones and the tick's, found 1",

@@ -197,7 +197,7 @@ func TestABinaryInARootRunsSpecsAndReadsNoCredential(t *testing.T) {
 	}
 	sh(t, root, "cp /bin/sh other; ln -sf /other tau")
 	err = e.Step(t.Context(), make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs)))
-	if err == nil || !strings.Contains(err.Error(), "expected the file that was there at the start") {
+	if err == nil || !strings.Contains(err.Error(), "the file has changed since startup") {
 		t.Errorf("expected a changed link to be noticed, found %v", err)
 	}
 }

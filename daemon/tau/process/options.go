@@ -55,7 +55,7 @@ func (o Options) withDefaults() (Options, error) {
 		o.RunDir = os.TempDir()
 	}
 	if o.StepDeadline < 0 || o.StartDeadline < 0 || o.Tries < 0 {
-		return o, fmt.Errorf("step deadline, start deadline and tries: expected none below 0, found %v, %v and %d", o.StepDeadline,
+		return o, fmt.Errorf("step deadline, start deadline and tries must not be negative, got %v, %v and %d", o.StepDeadline,
 			o.StartDeadline, o.Tries)
 	}
 	if o.StepDeadline == 0 {

@@ -180,7 +180,7 @@ func (l *link) quiet() error {
 	}
 	for i, p := range l.outs {
 		if l.polls[i].Revents != 0 {
-			return fmt.Errorf("output %s: expected nothing before this tick's inputs, found a line too many or too late", p.stream.Name)
+			return fmt.Errorf("output %s: found an extra or late line before this tick's inputs", p.stream.Name)
 		}
 	}
 	return fmt.Errorf("poll outputs: expected one of %d to be ready, found none", len(l.outs))

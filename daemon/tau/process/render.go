@@ -39,7 +39,7 @@ func render(spec *lang.Spec, info tau.Info, state []uint64) (*rendering, error) 
 	r.hold(info, state)
 	text = r.with(initialValues(info, state, true))
 	if _, err := lang.Validate("rendered.tau", []byte(text)); err != nil {
-		return nil, fmt.Errorf("state cannot be given to the binary: %w", err)
+		return nil, fmt.Errorf("the state cannot be passed to the binary: %w", err)
 	}
 	return r, nil
 }

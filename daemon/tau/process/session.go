@@ -138,7 +138,7 @@ func (s *Session) await(ctx context.Context) error {
 			return s.failure
 		}
 		if err := ctx.Err(); err != nil {
-			return fmt.Errorf("expected a process that is ready, found one that is still starting: %w", err)
+			return fmt.Errorf("the process is still starting: %w", err)
 		}
 		changed := s.changed
 		s.mu.Unlock()
@@ -170,7 +170,7 @@ func (s *Session) supervise(ctx context.Context, l *link) error {
 		}
 		s.mu.Unlock()
 		if err := l.end(); err != nil {
-			s.Log.Error("tau: ending a process", "spec", s.info.SpecName, "error", err)
+			s.Log.Error("tau: stopping a process", "spec", s.info.SpecName, "error", err)
 		}
 		for l = nil; l == nil && s.pause(ctx); {
 			l = s.restart(ctx)

@@ -168,11 +168,11 @@ func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
 		double.NeverStart:   "start 2 of 2: initial row 0: output ostate: expected a line, found none",
-		double.Unsat:        "start 2 of 2: expected values, found an error of the binary's own: (Error) Tau specification is unsat",
+		double.Unsat:        "start 2 of 2: the binary reported an error: (Error) Tau specification is unsat",
 		double.Crash:        "start 2 of 2: the binary died: exit status 134, having printed \"terminate called",
 		double.WrongInitial: "start 2 of 2: initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "start 2 of 2: initial row 0: output ostate: expected a line, found none",
-		double.NoVersion:    "--version: expected an answer within 5s, found none",
+		double.NoVersion:    "--version: no output within 5s",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)
@@ -245,7 +245,7 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	err := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18))
-	if err == nil || !strings.Contains(err.Error(), "output om_ifailure_echo: expected nothing before this tick's inputs") {
+	if err == nil || !strings.Contains(err.Error(), "output om_ifailure_echo: found an extra or late line before this tick's inputs") {
 		t.Errorf("expected the line too many to be named, found %v", err)
 	}
 	sameTicks(t, e, model, rng, 20)
@@ -409,7 +409,7 @@ func TestABinaryThatWasReplacedIsRefused(t *testing.T) {
 	}
 	script("two")
 	if err := e.Step(context.Background(), in, out); err == nil ||
-		!strings.Contains(err.Error(), "expected the file that was there at the start") {
+		!strings.Contains(err.Error(), "the file has changed since startup") {
 		t.Errorf("expected the other binary to be refused, found %v", err)
 	}
 }
@@ -421,7 +421,7 @@ func TestNewRefuses(t *testing.T) {
 		"binary: open /nowhere/tau: no such file or directory":           func(o *Options) { o.Binary = "/nowhere/tau" },
 		"expected an executable file, found mode drwx":                   func(o *Options) { o.Binary = t.TempDir() },
 		`protocol: expected Session or File, found "Telepathy"`:          func(o *Options) { o.Protocol = "Telepathy" },
-		"step deadline, start deadline and tries: expected none below 0": func(o *Options) { o.Tries = -1 },
+		"step deadline, start deadline and tries must not be negative": func(o *Options) { o.Tries = -1 },
 		"/nowhere/run": func(o *Options) { o.RunDir = "/nowhere/run" },
 	} {
 		o := good

@@ -68,7 +68,7 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)
 	if err != nil {
-		return &failure{text: "the URL is not usable"}
+		return &failure{text: "invalid URL"}
 	}
 	return c.send(request, into)
 }
@@ -92,7 +92,7 @@ func (c *client) private(ctx context.Context, method string, form url.Values, in
 	// The transport repeats a POST on another connection only if it wrote nothing to the first one.
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url+path, strings.NewReader(body))
 	if err != nil {
-		return &failure{text: "the URL is not usable"}
+		return &failure{text: "invalid URL"}
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	request.Header.Set("API-Key", c.last.key)
@@ -120,10 +120,10 @@ func (c *client) send(request *http.Request, into any) *failure {
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes+1))
 	if err != nil {
-		return &failure{sent: true, text: "the answer broke off: " + reason(err)}
+		return &failure{sent: true, text: "the response was truncated: " + reason(err)}
 	}
 	if len(body) > maxAnswerBytes {
-		return &failure{sent: true, text: fmt.Sprintf("expected an answer of at most %d bytes, found more", maxAnswerBytes)}
+		return &failure{sent: true, text: fmt.Sprintf("the response exceeds %d bytes", maxAnswerBytes)}
 	}
 	return decode(body, into)
 }
@@ -140,11 +140,11 @@ func reason(err error) string {
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded), isTimeout(err):
-		return "no answer in time"
+		return "the request timed out"
 	case errors.Is(err, context.Canceled):
 		return "cancelled"
 	case errors.As(err, &lookup):
-		return "the host's name cannot be resolved"
+		return "the host name cannot be resolved"
 	case errors.As(err, &number):
 		return number.Error()
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -103,7 +103,7 @@ func classify(list []string) *failure {
 		default:
 			f.rejected = false
 			if text = begins(each, uncertain); text == "" {
-				text = fmt.Sprintf("an error of %d bytes that is not in the exchange's documentation", len(each))
+				text = fmt.Sprintf("an undocumented error of %d bytes", len(each))
 			}
 		}
 		texts = append(texts, text)

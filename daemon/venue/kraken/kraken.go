@@ -129,7 +129,7 @@ func (v *Venue) paused(f *failure) *failure {
 // checkRateLimit returns an error during the rate-limit pause.
 func (v *Venue) checkRateLimit() error {
 	if v.client.now().Before(v.pausedUntil) {
-		return fmt.Errorf("asked too often: no question before %s", v.pausedUntil.UTC().Format(time.TimeOnly))
+		return fmt.Errorf("rate limited: no requests until %s", v.pausedUntil.UTC().Format(time.TimeOnly))
 	}
 	return nil
 }
@@ -193,7 +193,7 @@ func (v *Venue) Renew(ctx context.Context) error {
 		return fmt.Errorf("dead man's switch: %w", f)
 	}
 	if set.TriggerTime == "" || set.TriggerTime == "0" {
-		return fmt.Errorf("dead man's switch: expected a time at which it triggers, found none")
+		return fmt.Errorf("dead man's switch: the response has no trigger time")
 	}
 	v.renewedAt = now
 	return nil

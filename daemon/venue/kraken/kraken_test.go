@@ -89,7 +89,7 @@ func TestWhatCannotBeReadIsAnErrorUntilItCan(t *testing.T) {
 		"a negative balance": {func(m *market) {
 			m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"-1"}}}`})
 		},
-			"balance of XETH: expected an amount of at least 0, found one below"},
+			"balance of XETH: the amount is negative"},
 		"a wrong key": {func(m *market) { put(m.t, m.config.KeyFile, "other") }, "balances: EAPI:Invalid key"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -167,9 +167,9 @@ func TestASellThatIsTooSmallIsLeft(t *testing.T) {
 		want       venue.OrderStatus
 	}{
 		"too small a quantity": {"0.0019", "1990", venue.OrderStatus{Result: core.Dust,
-			Reason: "0.0019 stays there: the exchange takes no order below 0.002"}},
+			Reason: "0.0019 stays there: below the exchange's minimum order size of 0.002"}},
 		"worth too little": {"0.0024", "1990", venue.OrderStatus{Result: core.Dust,
-			Reason: "0.0024 stays there: the exchange takes no order worth less than 5"}},
+			Reason: "0.0024 stays there: below the exchange's minimum order value of 5"}},
 		"worth enough, but not at its limit": {"0.1", "0.01", venue.OrderStatus{Result: core.Rejected, Reason: "EOrder:Cost minimum not met"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -203,7 +203,7 @@ func TestWhatCannotBeSentIsNotSent(t *testing.T) {
 		change func(*venue.Order)
 		want   string
 	}{
-		"a burn":                    {func(o *venue.Order) { o.Side = core.Burn }, "nothing can be burned at the exchange"},
+		"a burn":                    {func(o *venue.Order) { o.Side = core.Burn }, "the exchange cannot burn"},
 		"a side that is none":       {func(o *venue.Order) { o.Side = "short" }, `expected buy or sell, found "short"`},
 		"an id that is too short":   {func(o *venue.Order) { o.ID = "abc" }, `expected a client order ID of 32 hex digits, found "abc"`},
 		"an id of other characters": {func(o *venue.Order) { o.ID = strings.Repeat("G", 32) }, "expected a client order ID of 32 hex digits"},
@@ -213,11 +213,11 @@ func TestWhatCannotBeSentIsNotSent(t *testing.T) {
 		"a buy for nothing": {func(o *venue.Order) { o.Limit = val("0.009") }, "expected a limit of at least 0.01, found 0.009"},
 		"a sell beyond all": {func(o *venue.Order) { o.Side, o.Limit = core.Sell, fixed.Max }, "expected a limit of at least"},
 		"less than the least order": {func(o *venue.Order) { o.Qty = val("0.0019") },
-			"expected a larger economics.trade_qty, found 0.0019: the exchange takes no order below 0.002"},
+			"expected a larger economics.trade_qty, found 0.0019: below the exchange's minimum order size of 0.002"},
 		"less than the least cost": {func(o *venue.Order) { o.Qty, o.Limit = val("0.0024"), val("2000") },
-			"expected a larger economics.trade_qty, found 0.0024: the exchange takes no order worth less than 5"},
+			"expected a larger economics.trade_qty, found 0.0024: below the exchange's minimum order value of 5"},
 		"what expires too soon": {func(o *venue.Order) { o.Expires -= 17_501 },
-			"it expires in 2.499s, and the exchange takes no deadline in less than 2.5s"},
+			"it expires in 2.499s, but the exchange needs a deadline at least 2.5s"},
 		"what has expired long since": {func(o *venue.Order) { o.Expires = 1 }, "it expires in -"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -261,20 +261,20 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 			false},
 		"a redirect": {krakentest.Fault{Status: http.StatusTemporaryRedirect}, core.Ambiguous,
 			"expected status 200, found 307", false},
-		"no JSON": {krakentest.Fault{Body: "<html>maintenance</html>"}, core.Ambiguous, "expected an answer in JSON",
+		"no JSON": {krakentest.Fault{Body: "<html>maintenance</html>"}, core.Ambiguous, "the response is not valid JSON",
 			false},
 		"half of an answer": {krakentest.Fault{Body: `{"error":[],"result":{"txid":["O`}, core.Ambiguous,
-			"expected an answer in JSON", false},
-		"an answer without errors": {krakentest.Fault{Body: `{"result":{"txid":["O"]}}`}, core.Ambiguous, "found no list of errors",
+			"the response is not valid JSON", false},
+		"an answer without errors": {krakentest.Fault{Body: `{"result":{"txid":["O"]}}`}, core.Ambiguous, "no error list",
 			false},
-		"an answer without a result": {krakentest.Fault{Body: `{"error":[]}`}, core.Ambiguous, "expected a result of the documented form",
+		"an answer without a result": {krakentest.Fault{Body: `{"error":[]}`}, core.Ambiguous, "the result does not have the documented format",
 			false},
 		"an answer without a name": {krakentest.Fault{Body: `{"error":[],"result":{"descr":{"order":"x"}}}`}, core.Ambiguous,
-			"expected one name that the exchange gave the order, found 0", false},
+			"expected one exchange order ID (txid), found 0", false},
 		"a result of another form": {krakentest.Fault{Body: `{"error":[],"result":{"txid":"O"}}`}, core.Ambiguous,
-			"expected a result of the documented form", false},
+			"the result does not have the documented format", false},
 		"an endless answer": {krakentest.Fault{Body: `{"error":[],"pad":"` + strings.Repeat("x", maxAnswerBytes) + `"}`},
-			core.Ambiguous, "expected an answer of at most", false},
+			core.Ambiguous, "the response exceeds", false},
 		"the engine is away": {krakentest.Fault{Errors: []string{"EService:Unavailable"}}, core.Ambiguous, "EService:Unavailable",
 			false},
 		"busy":             {krakentest.Fault{Errors: []string{"EService:Busy"}}, core.Ambiguous, "EService:Busy", false},
@@ -284,7 +284,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 		"an internal error": {krakentest.Fault{Errors: []string{"EGeneral:Internal error"}}, core.Ambiguous,
 			"EGeneral:Internal error", false},
 		"an error that nobody knows": {krakentest.Fault{Errors: []string{"EOrder:Something new"}}, core.Ambiguous,
-			"an error of 20 bytes that is not in the exchange's documentation", false},
+			"an undocumented error of 20 bytes", false},
 		"a certain error beside one": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds", "EService:Timeout"}},
 			core.Ambiguous, "EOrder:Insufficient funds, EService:Timeout", false},
 		"an error beside a result": {krakentest.Fault{Body: `{"error":["EOrder:Insufficient funds"],"result":{"txid":["O1"]}}`},
@@ -314,7 +314,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 		"an error of unprintable characters": {krakentest.Fault{Errors: []string{"EAPI:Invalid key\n\x1b[31m\u202e" + strings.Repeat("x", 500)}},
 			core.Rejected, "EAPI:Invalid key", false},
 		"a warning beside nothing": {krakentest.Fault{Body: `{"error":["WGeneral:Slow"],"result":{}}`}, core.Ambiguous,
-			"expected a result of the documented form", false},
+			"the result does not have the documented format", false},
 	} {
 		for _, executed := range []bool{false, true} {
 			if executed && test.result == core.Rejected {
@@ -379,7 +379,7 @@ func TestAServerThatIsNotThereRefusesAndOneThatIsSlowDoesNot(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
 	defer cancel()
 	o := m.order(core.Buy, "0.1", "2005")
-	if got := m.venue.Do(ctx, o); got.Result != core.Ambiguous || got.Reason != "no answer in time" {
+	if got := m.venue.Do(ctx, o); got.Result != core.Ambiguous || got.Reason != "the request timed out" {
 		t.Errorf("no answer: found %+v", got)
 	}
 	// It arrives after the question for it: the exchange takes no nonce below the last one.
@@ -549,7 +549,7 @@ func TestTheDeadMansSwitchIsRenewedFourTimesAsOftenAsItMustBe(t *testing.T) {
 	}
 	m.server.Fail(krakentest.Fault{Method: "CancelAllOrdersAfter", Body: `{"error":[],"result":{"currentTime":"x","triggerTime":"0"}}`})
 	m.clock.add(time.Minute)
-	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "expected a time at which it triggers") {
+	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "no trigger time") {
 		t.Errorf("not set: found %v", err)
 	}
 	before := m.server.Renewals()
@@ -585,7 +585,7 @@ func TestEachErrorOfARead(t *testing.T) {
 		"an error of the gateway's own": {krakentest.Fault{Status: 520}, "balances: expected status 200, found 520", false},
 		"away for maintenance": {krakentest.Fault{Status: http.StatusServiceUnavailable}, "balances: expected status 200, found 503",
 			false},
-		"a page about maintenance": {krakentest.Fault{Body: "<html>maintenance</html>"}, "balances: expected an answer in JSON", false},
+		"a page about maintenance": {krakentest.Fault{Body: "<html>maintenance</html>"}, "balances: the response is not valid JSON", false},
 		"a reset":                  {krakentest.Fault{Cut: true}, "balances: ", false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -599,7 +599,7 @@ func TestEachErrorOfARead(t *testing.T) {
 			before := len(m.server.Log())
 			again := m.venue.Account(m.ctx())
 			if paused := strings.HasPrefix(again.Err,
-				"asked too often: no question before "); paused != test.limited || (len(m.server.Log()) == before) != test.limited {
+				"rate limited: no requests until "); paused != test.limited || (len(m.server.Log()) == before) != test.limited {
 				t.Errorf("at once: expected to wait %t, found %+v", test.limited, again)
 			}
 			m.clock.add(limitedPause)
@@ -622,7 +622,7 @@ func TestAfterALimitNothingIsReadForAWhileAndOrdersDoNotWait(t *testing.T) {
 	}
 	before := m.calls()
 	m.clock.add(9 * time.Second)
-	if got := m.venue.Account(m.ctx()); !strings.HasPrefix(got.Err, "asked too often: no question before ") {
+	if got := m.venue.Account(m.ctx()); !strings.HasPrefix(got.Err, "rate limited: no requests until ") {
 		t.Fatalf("found %+v", got)
 	}
 	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "asked too often") {

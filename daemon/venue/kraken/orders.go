@@ -35,7 +35,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 		return f.answer()
 	}
 	if len(p.TxIDs) != 1 || p.TxIDs[0] == "" {
-		return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("expected one name that the exchange gave the order, found %d",
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("expected one exchange order ID (txid), found %d",
 			len(p.TxIDs))}
 	}
 	return v.look(ctx, o, p.TxIDs[0])
@@ -50,7 +50,7 @@ func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) ven
 		return f.answer()
 	}
 	if why := v.pair.tooSmall(o.Qty, o.Reference); why != "" {
-		return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s stays there: %s", o.Qty, why)}
+		return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s is left as dust: %s", o.Qty, why)}
 	}
 	return f.answer()
 }
@@ -60,7 +60,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	round := floorTo // for a buy's limit; a sell's is rounded up
 	switch {
 	case o.Side == core.Burn:
-		return nil, fmt.Errorf("nothing can be burned at the exchange; expected economics.burn_share_bps to be 0")
+		return nil, fmt.Errorf("the exchange cannot burn: economics.burn_share_bps must be 0")
 	case o.Side == core.Sell:
 		round = ceilTo
 	case o.Side != core.Buy:
@@ -102,7 +102,7 @@ func (v *Venue) deadline(expires int64) (string, error) {
 		until = time.UnixMilli(expires)
 	}
 	if lead := until.Sub(now); lead < minLead {
-		return "", fmt.Errorf("it expires in %v, and the exchange takes no deadline in less than %v", lead.Round(time.Millisecond), minLead)
+		return "", fmt.Errorf("it expires in %v, but the exchange needs a deadline at least %v ahead", lead.Round(time.Millisecond), minLead)
 	}
 	return until.UTC().Format("2006-01-02T15:04:05.000Z"), nil
 }
@@ -110,7 +110,7 @@ func (v *Venue) deadline(expires int64) (string, error) {
 // look polls an accepted order until it is closed, at most once for each entry of looks. After
 // that, Query takes over.
 func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.OrderStatus {
-	last := venue.OrderStatus{Result: core.Pending, Reason: "accepted; what became of it is not known yet"}
+	last := venue.OrderStatus{Result: core.Pending, Reason: "accepted; its status is not known yet"}
 	for _, pause := range pollDelays {
 		select {
 		case <-ctx.Done():
@@ -139,7 +139,7 @@ func (v *Venue) look(ctx context.Context, o venue.Order, txid string) venue.Orde
 // the two calls is found among the closed ones. During a rate-limit pause the order stays pending.
 func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	unknown := func(f *failure) venue.OrderStatus {
-		a := venue.OrderStatus{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + f.text, Replay: f.replay}
+		a := venue.OrderStatus{Result: core.Ambiguous, Reason: "the order status query failed: " + f.text, Replay: f.replay}
 		if v.paused(f).limited {
 			a.Result = core.Pending
 		}
@@ -149,11 +149,11 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 		return venue.OrderStatus{Result: core.Pending, Reason: err.Error()}
 	}
 	if at := v.retryAt[o.ID]; v.client.now().Before(at) {
-		return venue.OrderStatus{Result: core.Pending, Reason: "the exchange did not show it, and is asked again at " + at.UTC().Format(time.TimeOnly)}
+		return venue.OrderStatus{Result: core.Pending, Reason: "the exchange did not list the order; retrying at " + at.UTC().Format(time.TimeOnly)}
 	}
 	delete(v.retryAt, o.ID)
 	if err := v.learnPair(ctx); err != nil {
-		return venue.OrderStatus{Result: core.Ambiguous, Reason: "what became of it cannot be asked: " + err.Error()}
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the order status query failed: " + err.Error()}
 	}
 	var open openOrders
 	if f := v.client.private(ctx, "OpenOrders", url.Values{"cl_ord_id": {o.ID}}, &open); f != nil {
@@ -193,14 +193,15 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if o.Expires != 0 {
 		var err error
 		if at, err = v.serverTime(ctx); err != nil {
-			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange does not show it, and what its clock says is not known: " +
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange does not list the order, and its server time is unknown: " +
 				err.Error()}
 		}
 		from = o.Expires
 	}
 	if left := time.Duration(from-at)*time.Millisecond + listsLag; left > 0 {
 		v.retryAt[o.ID] = v.client.now().Add(min(left, missingPause))
-		return venue.OrderStatus{Result: core.Pending, Reason: fmt.Sprintf("the exchange does not show it, which is no answer for another %v",
+		return venue.OrderStatus{Result: core.Pending, Reason: fmt.Sprintf("the exchange does not list the order, which is "+
+			"inconclusive for another %v",
 			left.Round(time.Second))}
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}

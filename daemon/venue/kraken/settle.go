@@ -33,13 +33,13 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	sent = volume
 	switch x.Status {
 	case "pending", "open":
-		return venue.OrderStatus{Result: core.Pending, Reason: "live at the exchange"}
+		return venue.OrderStatus{Result: core.Pending, Reason: "open at the exchange"}
 	case "closed", "canceled", "expired":
 	default:
-		return unclear("expected a documented status, found another text")
+		return unclear("undocumented order status")
 	}
 	if !hasFlag(x.Flags, "fciq") {
-		return unclear("expected its fee in quote (flag fciq), found it without that flag")
+		return unclear("expected the fee in the quote currency, but the flag fciq is missing")
 	}
 	executed, err := x.Executed.exact()
 	if err != nil || executed > sent || executed < o.Booked.Qty {
@@ -106,7 +106,7 @@ func newFill(o venue.Order, x *order, executed fixed.Value) (f core.Fill, err er
 		f.Fee = sign * m.sub(cash, m.keep(f.Qty.Mul(f.Price, against)))
 	}
 	if m.err == nil && (f.Qty <= 0 || f.Price < 0 || f.Fee < 0) {
-		m.err = fmt.Errorf("cost %s and fee %s do not go with the fills before", x.Cost.words(), x.Fee.words())
+		m.err = fmt.Errorf("cost %s and fee %s are inconsistent with the earlier fills", x.Cost.words(), x.Fee.words())
 	}
 	return f, m.err
 }

@@ -34,11 +34,11 @@ func TestWhatTheExchangeSaysOfAnOrder(t *testing.T) {
 	}{
 		"closed, filled": {func(*venue.Order, *order) {}, venue.OrderStatus{Result: core.Filled, Fills: one("0.02", "2000.2", "0.10401")}},
 		"live": {func(_ *venue.Order, x *order) { x.Status = "open" }, venue.OrderStatus{Result: core.Pending,
-			Reason: "live at the exchange"}},
+			Reason: "open at the exchange"}},
 		"not in the book yet": {func(_ *venue.Order, x *order) { x.Status = "pending" }, venue.OrderStatus{Result: core.Pending,
-			Reason: "live at the exchange"}},
+			Reason: "open at the exchange"}},
 		"live, filled in part": {func(_ *venue.Order, x *order) { x.Status, x.Executed = "open", "0.01" }, venue.OrderStatus{Result: core.Pending,
-			Reason: "live at the exchange"}},
+			Reason: "open at the exchange"}},
 		"nothing filled": {func(_ *venue.Order, x *order) {
 			x.Status, x.Reason, x.Executed, x.Cost, x.Fee = "canceled", "IOC order canceled", "0.00000000", "0.00000", "0.00000"
 		}, venue.OrderStatus{Result: core.Cancelled, Reason: "canceled: IOC order canceled"}},
@@ -92,7 +92,7 @@ func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
 		"another quantity": {func(_ *venue.Order, x *order) { x.Volume = "0.03" }, "expected a quantity of 0.02, found 0.03"},
 		"a smaller quantity, though it is known when the order left": {func(o *venue.Order, x *order) { o.Expires, x.Volume = 1, "0.015" },
 			"expected a quantity of 0.02, found 0.015"},
-		"an unknown status": {func(_ *venue.Order, x *order) { x.Status = "lost" }, "expected a documented status, found another text"},
+		"an unknown status": {func(_ *venue.Order, x *order) { x.Status = "lost" }, "undocumented order status"},
 		"more than was ordered": {func(_ *venue.Order, x *order) { x.Executed = "0.03" },
 			"expected an executed quantity from 0 to 0.02, found 0.03"},
 		"less than was told": {func(o *venue.Order, x *order) { o.Booked.Qty, x.Executed = val("0.01"), "0.005" },
@@ -105,10 +105,10 @@ func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
 		"a cost below nothing":   {func(_ *venue.Order, x *order) { x.Cost = "-1" }, "at least 0"},
 		"a fee below nothing":    {func(_ *venue.Order, x *order) { x.Fee = "-0.1" }, "at least 0"},
 		"a fee in base": {func(_ *venue.Order, x *order) { x.Flags = "fcib" },
-			"expected its fee in quote (flag fciq), found it without that flag"},
+			"expected the fee in the quote currency, but the flag fciq is missing"},
 		"a cost below what was told": {func(o *venue.Order, _ *order) {
 			o.Booked = core.Booked{Qty: val("0.01"), Notional: val("50")}
-		}, "do not go with the fills before"},
+		}, "are inconsistent with the earlier fills"},
 		"too much of it": {func(_ *venue.Order, x *order) { x.Cost = "99999999999" }, "outside"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -31,7 +31,7 @@ func (a *amount) UnmarshalJSON(b []byte) error {
 func (a amount) down() (fixed.Value, error) {
 	v, err := fixed.ParseTruncate(string(a))
 	if err == nil && (v < 0 || strings.HasPrefix(string(a), "-")) {
-		return 0, errors.New("expected an amount of at least 0, found one below")
+		return 0, errors.New("the amount is negative")
 	}
 	return v, err
 }
@@ -138,10 +138,10 @@ func decode(body []byte, into any) *failure {
 		Result json.RawMessage `json:"result"`
 	}
 	if err := json.Unmarshal(body, &envelope); err != nil {
-		return &failure{sent: true, text: "expected an answer in JSON, found something else"}
+		return &failure{sent: true, text: "the response is not valid JSON"}
 	}
 	if envelope.Errors == nil {
-		return &failure{sent: true, text: "expected an answer with errors and result, found no list of errors"}
+		return &failure{sent: true, text: "the response has no error list"}
 	}
 	f := classify(*envelope.Errors)
 	hasResult := len(envelope.Result) > 0 && !bytes.Equal(envelope.Result, []byte("null")) && !bytes.Equal(envelope.Result, []byte("{}"))
@@ -150,7 +150,7 @@ func decode(body []byte, into any) *failure {
 		return f
 	}
 	if err := json.Unmarshal(envelope.Result, into); err != nil || !hasResult {
-		return &failure{sent: true, text: fmt.Sprintf("expected a result of the documented form, found something else for %T", into)}
+		return &failure{sent: true, text: fmt.Sprintf("the result does not have the documented format of %T", into)}
 	}
 	return nil
 }
@@ -158,11 +158,11 @@ func decode(body []byte, into any) *failure {
 // tooSmall returns why a quantity at a price is below the exchange's minimums, or "" if it is not.
 func (p *pair) tooSmall(qty, price fixed.Value) string {
 	if least, err := p.OrderMinimum.up(); err == nil && qty < least {
-		return fmt.Sprintf("the exchange takes no order below %s", least)
+		return fmt.Sprintf("below the exchange's minimum order size of %s", least)
 	}
 	cost, err := qty.Mul(price, fixed.Ceil)
 	if least, errLeast := p.CostMinimum.up(); err == nil && errLeast == nil && cost < least {
-		return fmt.Sprintf("the exchange takes no order worth less than %s", least)
+		return fmt.Sprintf("below the exchange's minimum order value of %s", least)
 	}
 	return ""
 }

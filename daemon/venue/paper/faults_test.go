@@ -100,11 +100,11 @@ func TestAPartIsFilledAndTheRestFollowsOrIsCancelled(t *testing.T) {
 		if rest.Result != want || rest.Gas != 0 || follows != (len(rest.Fills) == 1) || follows && rest.Fills[0].Qty != o.Qty-part {
 			t.Fatalf("follows %t: expected %s and what is new of it, found %+v", follows, want, rest)
 		}
-		if !follows && rest.Reason != "the rest was cancelled" {
+		if !follows && rest.Reason != "the remainder was cancelled" {
 			t.Errorf("found %q", rest.Reason)
 		}
 		told.Booked.Qty = part / 2
-		if a := b.query(told); a.Result != core.Ambiguous || !strings.Contains(a.Reason, "which was told in whole") {
+		if a := b.query(told); a.Result != core.Ambiguous || !strings.Contains(a.Reason, "fills are only reported whole") {
 			t.Errorf("who says that half of a fill was told: expected no answer, found %+v", a)
 		}
 	}

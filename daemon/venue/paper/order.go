@@ -38,7 +38,7 @@ func (o *order) answer(booked core.Booked) venue.OrderStatus {
 		case booked.Qty == 0:
 			a.Fills = append(a.Fills, f)
 		default:
-			return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("%s of a fill of %s is said to be told, which was told in whole",
+			return venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("%s of a fill of %s is booked, but fills are only reported whole",
 				booked.Qty, f.Qty)}
 		}
 	}

@@ -60,7 +60,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 		v.schedule(known, now, known.comes+v.config.Latency.Milliseconds())
 		v.orders[o.ID], v.live = known, append(v.live, known)
 	} else {
-		v.orders[o.ID] = &order{Order: o, scenario: f, result: core.NotFound, reason: "it never came"}
+		v.orders[o.ID] = &order{Order: o, scenario: f, result: core.NotFound, reason: "the order never arrived"}
 	}
 	v.forget(o.ID)
 	known := v.orders[o.ID]
@@ -94,7 +94,7 @@ func (v *Venue) Query(_ context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
 	switch known := v.orders[o.ID]; {
 	case known == nil || now < known.comes:
-		return venue.OrderStatus{Result: core.NotFound, Reason: "the paper venue has not got it"}
+		return venue.OrderStatus{Result: core.NotFound, Reason: "unknown to the paper venue"}
 	case now < known.silent:
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 	default:
@@ -167,7 +167,7 @@ func (v *Venue) execute(o *order) {
 	case o.scenario.follows:
 		v.schedule(o, o.known, o.known+max(v.config.Latency.Milliseconds(), 1))
 	default:
-		v.end(o, "the rest was cancelled")
+		v.end(o, "the remainder was cancelled")
 	}
 }
 

@@ -50,14 +50,14 @@ func TestThePluginForKubectl(t *testing.T) {
 	says(`"why": "tick 7`, "why", name, "--tick", "7", "-o", "json")
 	says("tick 7", "why", name, "--tick", "7")
 	says(`"msg"`, "logs", name, "--tail", "5")
-	says("are whole", "ledger", "verify", name)
-	says("are whole", "ledger", "backup", name, "copy")
+	says("records verified", "ledger", "verify", name)
+	says("records verified", "ledger", "backup", name, "copy")
 	if out, code := taud(t, "replay", filepath.Join(dir, "copy")); code != 0 {
 		t.Errorf("taud replay of the backup: exit %d: %s", code, out)
 	}
 	says("boot", "ledger", "show", name, "--", "--kind", "boot")
 	says(`"kind":"boot"`, "ledger", "show", name, "-o", "json", "--", "--kind", "boot")
-	says(name+"-report.tar.gz was written", "report", name)
+	says("Wrote "+name+"-report.tar.gz", "report", name)
 	files := shell(t, "tar", "-tzf", filepath.Join(dir, name+"-report.tar.gz"))
 	for _, file := range []string{"taudaemon.yaml", "pod.yaml", "events.txt", "log.txt", "check.txt", "status.json", "metrics.txt"} {
 		if !strings.Contains(files, "/"+file) {
@@ -66,9 +66,9 @@ func TestThePluginForKubectl(t *testing.T) {
 	}
 	page(t, command("open", name))
 
-	says("it holds nothing and is stopped", "flatten", name)
-	says("kubectl tau resume "+name+" ends it", "status", name)
-	says("it ticks", "resume", name)
+	says("flat and stopped", "flatten", name)
+	says("undo with kubectl tau resume "+name, "status", name)
+	says("resumed", "resume", name)
 	waitReady(t, name)
 	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // the stop has written a checkpoint
 	says("halted", "halt", name)

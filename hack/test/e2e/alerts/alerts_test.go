@@ -43,7 +43,7 @@ func troubles(o *outside) []trouble {
 		{
 			agent: "silent", cause: "its only price source fails for good",
 			spec:   `{oracle: {sources: [{name: feed, http: {url: FEED/silent, price: $.price}}]}}`,
-			alerts: []string{"TauDaemonOracleStale", "TauDaemonUnhealthy", "TauDaemonQuarantined", "TauDaemonQuarantineLasts"},
+			alerts: []string{"TauDaemonOracleStale", "TauDaemonUnhealthy", "TauDaemonQuarantined", "TauDaemonQuarantineProlonged"},
 			begin:  func(*testing.T, *agent) { o.silent.Store(true) },
 		},
 		{
@@ -293,7 +293,7 @@ func (s *stack) expect(t *testing.T, name, agent string, begun time.Time) {
 }
 
 // ill has the panels that are empty for a healthy agent, and an agent that has data for them.
-var ill = map[string]string{"Anomalies by code": "flapping", "Halted because of": "damaged"}
+var ill = map[string]string{"Anomalies by code": "flapping", "Halt reason": "damaged"}
 
 // dashboards runs each query of both dashboards.
 func (s *stack) dashboards(t *testing.T) {

@@ -91,7 +91,7 @@ func TestABadFlagIsRefused(t *testing.T) {
 	for want, args := range map[string][]string{
 		`--step: expected whole milliseconds of at least 1, found 0s`:          {"--step", "0s"},
 		`--step: expected whole milliseconds of at least 1, found 1.0005s`:     {"--step", "1.0005s"},
-		`--series: expected a shipped series, one of sp500-daily, found "dow"`: {"--series", "dow"},
+		`--series: expected a built-in series, one of sp500-daily, found "dow"`: {"--series", "dow"},
 		`expected flags only, found "now"`:                                     {"now"},
 		`flag provided but not defined: -port`:                                 {"--port", "80"},
 		`--listen: listen tcp: address nowhere: missing port in address`:       {"--listen", "nowhere"},

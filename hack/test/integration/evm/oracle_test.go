@@ -58,8 +58,8 @@ func TestAChainlinkFeedIsReadAndItsRoundsAreChecked(t *testing.T) {
 		{"nothing", round, 0, now, round, "price: expected an answer above 0, found 0"},
 		{"less than nothing", round, -1, now, round, "price: expected an answer above 0, found -1"},
 		{"an answer carried over from an earlier round", round, 200_012_345_678, now, round - 1, "price: expected an answer of round"},
-		{"an unfinished round", round, 200_012_345_678, 0, round, "time: expected a finished round"},
-		{"a time that is not yet", round, 200_012_345_678, now + 86_400, round, "time: expected a time no later than the newest block's"},
+		{"an unfinished round", round, 200_012_345_678, 0, round, "time: round"},
+		{"a time that is not yet", round, 200_012_345_678, now + 86_400, round, "time: expected a time no later than the latest block's"},
 		{"no round at all", 0, 0, 0, 0, "node: error 3, with a message of 35 bytes"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

@@ -60,7 +60,7 @@ var causes = map[string][]string{
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
 	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
-	"TauDaemonQuarantineLasts": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
+	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonUnhealthy":         {`taud_health{` + agent + `} 0x60`},
 	"TauDaemonAnomalies":         {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
@@ -92,9 +92,9 @@ var cases = []struct {
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
 		append([]string{`taud_unhealthy_ticks_total{` + agent + `} 0x1 1x14 1x14 2x14 3x14`}, slowly...)},
-	{"the cause of a quarantine lasts", "TauDaemonQuarantineLasts", true,
+	{"the cause of a quarantine lasts", "TauDaemonQuarantineProlonged", true,
 		[]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x60`}},
-	{"a quarantine counts long clean ticks", "TauDaemonQuarantineLasts", false,
+	{"a quarantine counts long clean ticks", "TauDaemonQuarantineProlonged", false,
 		append([]string{`taud_quarantine{` + agent + `} 1x60`, `taud_health{` + agent + `} 0x14 1x45`}, slowly...)},
 }
 

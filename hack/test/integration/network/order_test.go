@@ -27,17 +27,17 @@ type trouble struct {
 var troubles = []trouble{
 	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the connection was closed",
 		accepted: func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }},
-	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "no answer in time",
+	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }},
-	{name: "the reply takes ten seconds", reason: core.OrderAmbiguous, says: "no answer in time",
+	{name: "the reply takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("latency", network.FromServer, network.Attributes{"latency": 10_000}) }},
-	{name: "the reply trickles", reason: core.OrderAmbiguous, says: "no answer in time",
+	{name: "the reply trickles", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) {
 			l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 		}},
 	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the connection was closed",
 		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }},
-	{name: "the order takes ten seconds", reason: core.OrderAmbiguous, says: "no answer in time", arrives: true,
+	{name: "the order takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out", arrives: true,
 		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) }},
 	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the connection was closed",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
@@ -48,7 +48,7 @@ var troubles = []trouble{
 		}},
 	{name: "nobody listens any more", reason: core.OrderRefused, says: "not sent: connection refused",
 		leaving: (*network.Link).Down},
-	{name: "the exchange's name is gone", reason: core.OrderRefused, says: "not sent: the host's name cannot be resolved",
+	{name: "the exchange's name is gone", reason: core.OrderRefused, says: "not sent: the host name cannot be resolved",
 		leaving: (*network.Link).Forget},
 }
 

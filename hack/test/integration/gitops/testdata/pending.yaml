@@ -6,37 +6,37 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod is not created yet
+    message: the pod has not been created yet
     observedGeneration: 3
     reason: WaitingForPod
     status: "True"

@@ -12,7 +12,7 @@ status:
     status: "False"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and begins with all that was witnessed before
+    message: signed by the pinned key, and consistent with all previously witnessed heads
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -24,15 +24,15 @@ status:
     status: "True"
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: OracleStale since tick 5, incident i-1; it ends by itself after 10 clean
+    message: OracleStale since tick 5, incident i-1; it ends automatically after 10 clean
       ticks
     observedGeneration: 3
     reason: OracleStale
     status: "True"
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'runs as declared, and takes on no risk: OracleStale since tick 5, incident
-      i-1; it ends by itself after 10 clean ticks'
+    message: 'running as specified, with buys blocked: OracleStale since tick 5, incident
+      i-1; it ends automatically after 10 clean ticks'
     observedGeneration: 3
     reason: Quarantined
     status: "True"

@@ -6,31 +6,31 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the last report came 35s ago or more, expected one every 10s
+    message: no report for at least 35s, expected one every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the last report came 35s ago or more, expected one every 10s
+    message: no report for at least 35s, expected one every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the last report came 35s ago or more, expected one every 10s
+    message: no report for at least 35s, expected one every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the last report came 35s ago or more, expected one every 10s
+    message: no report for at least 35s, expected one every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: the last report came 35s ago or more, expected one every 10s
+    message: no report for at least 35s, expected one every 10s
     observedGeneration: 3
     reason: StaleReport
     status: Unknown

@@ -12,7 +12,7 @@ status:
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and begins with all that was witnessed before
+    message: signed by the pinned key, and consistent with all previously witnessed heads
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -30,7 +30,7 @@ status:
     status: "False"
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: runs as declared
+    message: running as specified
     observedGeneration: 3
     reason: Ready
     status: "True"

@@ -5,5 +5,5 @@ status:
   observedGeneration: 7
   state: Running
   conditions:
-  - {type: Ready, status: "True", reason: Ready, message: "runs as declared", observedGeneration: 7, lastTransitionTime: "2026-12-17T13:00:00Z"}
+  - {type: Ready, status: "True", reason: Ready, message: "running as specified", observedGeneration: 7, lastTransitionTime: "2026-12-17T13:00:00Z"}
   - {type: UpToDate, status: "True", reason: UpToDate, message: "the pod runs generation 7", observedGeneration: 7, lastTransitionTime: "2026-12-17T13:00:00Z"}
