@@ -192,7 +192,7 @@ spec:
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: 'must be the name of an object: small letters
+                            - message: 'must be a valid object name: lowercase letters
                                 and digits, with ''-'' or ''.'' between them'
                               rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                         required:
@@ -217,8 +217,8 @@ spec:
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: 'must be the name of an object: small letters and
-                            digits, with ''-'' or ''.'' between them'
+                        - message: 'must be a valid object name: lowercase letters
+                            and digits, with ''-'' or ''.'' between them'
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                       image:
                         description: |-
@@ -266,7 +266,7 @@ spec:
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: expected exactly one of image and claimName
+                    - message: must set exactly one of image and claimName
                       rule: has(self.image) != has(self.claimName)
                   type:
                     default: Embedded
@@ -281,13 +281,13 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .tau
-                  messageExpression: '''is needed with engine.type '' + self.type
+                  messageExpression: '''is required with engine.type '' + self.type
                     + '': the image or the claim that holds the Tau binary, which
                     this project may not ship'''
                   rule: '!has(self.type) || self.type == ''Embedded'' || has(self.tau)'
                 - fieldPath: .tau
-                  message: 'has no use with engine.type Embedded: expected type Tau
-                    or Both, or no tau'
+                  message: 'is not used with engine.type Embedded: set type to Tau
+                    or Both, or remove tau'
                   rule: '!has(self.type) || self.type != ''Embedded'' || !has(self.tau)'
               lease:
                 default: {}
@@ -305,8 +305,8 @@ spec:
                     - message: must be from 5s to 10m
                       rule: duration(self) >= duration('5s') && duration(self) <=
                         duration('10m')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   onRisk:
                     default: Exit
@@ -333,8 +333,8 @@ spec:
                     - message: must be from 1h to 87600h (ten years)
                       rule: duration(self) >= duration('1h') && duration(self) <=
                         duration('87600h')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   volume:
                     default: {}
@@ -349,8 +349,7 @@ spec:
                         - ReadWriteOnce
                         type: string
                         x-kubernetes-validations:
-                        - message: 'is immutable: the volume was made with the old
-                            one'
+                        - message: 'is immutable: the volume already exists'
                           rule: self == oldSelf
                       onDelete:
                         default: Retain
@@ -382,10 +381,10 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .storageClassName
-                      message: 'is immutable, also its absence: the volume was made
-                        with the old one. For another class, back up the ledger if
-                        there is one. Then delete this TauDaemon and its PersistentVolumeClaim
-                        NAME-taud, and apply it again'
+                      message: 'is immutable, even if unset: the volume already exists.
+                        To change the class, back up the ledger if there is one. Then
+                        delete this TauDaemon and its PersistentVolumeClaim NAME-taud,
+                        and apply it again'
                       rule: has(self.storageClassName) == has(oldSelf.storageClassName)
                         && (!has(self.storageClassName) || self.storageClassName ==
                         oldSelf.storageClassName)
@@ -407,7 +406,8 @@ spec:
                 maxLength: 33
                 type: string
                 x-kubernetes-validations:
-                - message: must be a base and a quote asset in capitals, such as ETH/USD
+                - message: must be a base and a quote asset in uppercase, such as
+                    ETH/USD
                   rule: self.matches('^[A-Z0-9.]{1,16}/[A-Z0-9.]{1,16}$')
               mode:
                 default: Paper
@@ -461,8 +461,8 @@ spec:
                     - message: must be from 1ms to 24h
                       rule: duration(self) >= duration('1ms') && duration(self) <=
                         duration('24h')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   maxAgeHeld:
                     description: |-
@@ -475,8 +475,8 @@ spec:
                     - message: must be from 1ms to 24h
                       rule: duration(self) >= duration('1ms') && duration(self) <=
                         duration('24h')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   maxMoveBps:
                     default: 0
@@ -498,8 +498,8 @@ spec:
                     - message: must be from 0s to 1h
                       rule: duration(self) >= duration('0s') && duration(self) <=
                         duration('1h')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   minQuorum:
                     description: |-
@@ -553,8 +553,9 @@ spec:
                               - message: must begin with https:// or with $(KEY),
                                   and have no spaces
                                 rule: self.matches(r'^(https?://|[$][(])\S+$')
-                              - message: 'must be https: whoever can change a node''s
-                                  answers can make the daemon trade on them'
+                              - message: 'must be https: an attacker who can alter
+                                  a node''s responses can make the daemon trade on
+                                  them'
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                             secretRef:
                               description: |-
@@ -567,13 +568,13 @@ spec:
                                   minLength: 1
                                   type: string
                                   x-kubernetes-validations:
-                                  - message: 'must be the name of an object: small
+                                  - message: 'must be a valid object name: lowercase
                                       letters and digits, with ''-'' or ''.'' between
                                       them'
                                     rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                                  - message: 'looks like a secret itself, not like
-                                      the name of a Secret. It is now in your terminal
-                                      and in the audit log: replace it'
+                                  - message: 'looks like a secret value, not the name
+                                      of a Secret. It is now in your terminal and
+                                      in the audit log: rotate it'
                                     rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                               required:
                               - name
@@ -585,7 +586,7 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .secretRef
-                            message: 'is needed: rpcURL names a key of it'
+                            message: 'is required: rpcURL references one of its keys'
                             rule: '!self.rpcURL.contains(''$('') || has(self.secretRef)'
                         http:
                           description: http polls a JSON document.
@@ -620,13 +621,13 @@ spec:
                                   minLength: 1
                                   type: string
                                   x-kubernetes-validations:
-                                  - message: 'must be the name of an object: small
+                                  - message: 'must be a valid object name: lowercase
                                       letters and digits, with ''-'' or ''.'' between
                                       them'
                                     rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                                  - message: 'looks like a secret itself, not like
-                                      the name of a Secret. It is now in your terminal
-                                      and in the audit log: replace it'
+                                  - message: 'looks like a secret value, not the name
+                                      of a Secret. It is now in your terminal and
+                                      in the audit log: rotate it'
                                     rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                               required:
                               - name
@@ -667,12 +668,12 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .secretRef
-                            message: 'is needed: $(KEY) in url or headers names a
-                              key of it'
+                            message: 'is required: $(KEY) in url or headers references
+                              one of its keys'
                             rule: has(self.secretRef) || !self.url.contains('$(')
                               && (!has(self.headers) || !self.headers.exists(h, self.headers[h].contains('$(')))
                           - fieldPath: .url
-                            message: 'must be https with secretRef: the keys travel
+                            message: 'must be https with secretRef: the keys are sent
                               with every request'
                             rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                         maxAge:
@@ -683,7 +684,7 @@ spec:
                           - message: must be from 1ms to 24h
                             rule: duration(self) >= duration('1ms') && duration(self)
                               <= duration('24h')
-                          - message: must be a time in ms, s, m or h without spaces,
+                          - message: must be a duration in ms, s, m or h without spaces,
                               such as 250ms, 1.5s or 5m; a day is 24h
                             rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                         name:
@@ -692,8 +693,8 @@ spec:
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: must be small letters and digits, with '-' between
-                              them, such as my-feed
+                          - message: must be lowercase letters and digits, with '-'
+                              between them, such as my-feed
                             rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                         pyth:
                           description: pyth reads a feed of the Pyth network from
@@ -727,13 +728,13 @@ spec:
                                   minLength: 1
                                   type: string
                                   x-kubernetes-validations:
-                                  - message: 'must be the name of an object: small
+                                  - message: 'must be a valid object name: lowercase
                                       letters and digits, with ''-'' or ''.'' between
                                       them'
                                     rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                                  - message: 'looks like a secret itself, not like
-                                      the name of a Secret. It is now in your terminal
-                                      and in the audit log: replace it'
+                                  - message: 'looks like a secret value, not the name
+                                      of a Secret. It is now in your terminal and
+                                      in the audit log: rotate it'
                                     rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                               required:
                               - name
@@ -761,7 +762,7 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .url
-                            message: 'must be https with secretRef: the token travels
+                            message: 'must be https with secretRef: the token is sent
                               with every request'
                             rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                         replay:
@@ -795,8 +796,8 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .offset
-                            message: 'counts ticks, and times is Recorded: leave it
-                              out'
+                            message: must be omitted when times is Recorded, because
+                              it counts ticks
                             rule: '!has(self.offset) || self.offset == 0 || !has(self.times)
                               || self.times != ''Recorded'''
                         simulated:
@@ -878,8 +879,9 @@ spec:
                               - message: must begin with https:// or with $(KEY),
                                   and have no spaces
                                 rule: self.matches(r'^(https?://|[$][(])\S+$')
-                              - message: 'must be https: whoever can change a node''s
-                                  answers can make the daemon trade on them'
+                              - message: 'must be https: an attacker who can alter
+                                  a node''s responses can make the daemon trade on
+                                  them'
                                 rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                             secretRef:
                               description: |-
@@ -892,13 +894,13 @@ spec:
                                   minLength: 1
                                   type: string
                                   x-kubernetes-validations:
-                                  - message: 'must be the name of an object: small
+                                  - message: 'must be a valid object name: lowercase
                                       letters and digits, with ''-'' or ''.'' between
                                       them'
                                     rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                                  - message: 'looks like a secret itself, not like
-                                      the name of a Secret. It is now in your terminal
-                                      and in the audit log: replace it'
+                                  - message: 'looks like a secret value, not the name
+                                      of a Secret. It is now in your terminal and
+                                      in the audit log: rotate it'
                                     rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                               required:
                               - name
@@ -911,7 +913,7 @@ spec:
                           type: object
                           x-kubernetes-validations:
                           - fieldPath: .secretRef
-                            message: 'is needed: rpcURL names a key of it'
+                            message: 'is required: rpcURL references one of its keys'
                             rule: '!self.rpcURL.contains(''$('') || has(self.secretRef)'
                       required:
                       - name
@@ -919,7 +921,7 @@ spec:
                       x-kubernetes-validations:
                       - messageExpression: '''source '' + self.name + '': exactly
                           one of chainlink, http, pyth, replay, simulated, uniswapV2
-                          is expected'''
+                          must be set'''
                         rule: '[has(self.chainlink), has(self.http), has(self.pyth),
                           has(self.replay), has(self.simulated), has(self.uniswapV2)].exists_one(x,
                           x)'
@@ -939,8 +941,8 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .minQuorum
-                  message: must be at most the number of exchanges and sources; leave
-                    it out for more than half of them
+                  message: must be at most the number of exchanges and sources; omit
+                    it to require a majority
                   rule: '!has(self.minQuorum) || self.minQuorum <= (size(self.exchanges)
                     + size(self.sources) > 0 ? size(self.exchanges) + size(self.sources)
                     : 1)'
@@ -949,7 +951,8 @@ spec:
                   rule: '!has(self.exchanges) || !has(self.sources) || size(self.exchanges)
                     + size(self.sources) <= 16'
                 - fieldPath: .sources
-                  message: must not have the name of one of exchanges, such as kraken
+                  message: must not reuse the name of an entry in exchanges, such
+                    as kraken
                   rule: '!has(self.exchanges) || !has(self.sources) || !self.sources.exists(s,
                     self.exchanges.exists(e, s.name == e.lowerAscii()))'
               pod:
@@ -1891,8 +1894,8 @@ spec:
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: 'must be the name of an object: small letters and
-                            digits, with ''-'' or ''.'' between them'
+                        - message: 'must be a valid object name: lowercase letters
+                            and digits, with ''-'' or ''.'' between them'
                           rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                     required:
                     - name
@@ -1956,12 +1959,12 @@ spec:
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
-                          - message: 'must be the name of an object: small letters
+                          - message: 'must be a valid object name: lowercase letters
                               and digits, with ''-'' or ''.'' between them'
                             rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                          - message: 'looks like a secret itself, not like the name
-                              of a Secret. It is now in your terminal and in the audit
-                              log: replace it'
+                          - message: 'looks like a secret value, not the name of a
+                              Secret. It is now in your terminal and in the audit
+                              log: rotate it'
                             rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                       required:
                       - name
@@ -2423,8 +2426,8 @@ spec:
                         maxLength: 5
                         type: string
                         x-kubernetes-validations:
-                        - message: must be hours and minutes with two digits each,
-                            in quotes, such as '09:30', and '00:00' for midnight
+                        - message: must be HH:MM in quotes, such as '09:30', and '00:00'
+                            for midnight
                           rule: self.matches('^([01][0-9]|2[0-3]):[0-5][0-9]$')
                       timeZone:
                         default: UTC
@@ -2434,7 +2437,7 @@ spec:
                         pattern: ^[A-Za-z0-9_+/-]+$
                         type: string
                         x-kubernetes-validations:
-                        - message: must be a time zone by its IANA name, such as Europe/Berlin
+                        - message: must be an IANA time zone name, such as Europe/Berlin
                           rule: timestamp('2026-01-01T00:00:00Z').getHours(self) >=
                             0
                       to:
@@ -2444,8 +2447,8 @@ spec:
                         maxLength: 5
                         type: string
                         x-kubernetes-validations:
-                        - message: must be hours and minutes with two digits each,
-                            in quotes, such as '09:30', and '00:00' for midnight
+                        - message: must be HH:MM in quotes, such as '09:30', and '00:00'
+                            for midnight
                           rule: self.matches('^([01][0-9]|2[0-3]):[0-5][0-9]$')
                     required:
                     - from
@@ -2513,8 +2516,8 @@ spec:
                         - name
                         x-kubernetes-list-type: map
                         x-kubernetes-validations:
-                        - message: 'must not set PORT: the operator says there where
-                            to listen'
+                        - message: 'must not set PORT: the operator sets it to the
+                            port to listen on'
                           rule: '!self.exists(v, v.name == ''PORT'')'
                       image:
                         description: image of the strategy. Pin it by digest, so that
@@ -2619,12 +2622,12 @@ spec:
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: 'must be the name of an object: small letters
+                            - message: 'must be a valid object name: lowercase letters
                                 and digits, with ''-'' or ''.'' between them'
                               rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                            - message: 'looks like a secret itself, not like the name
-                                of a Secret. It is now in your terminal and in the
-                                audit log: replace it'
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
                               rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                         required:
                         - name
@@ -2643,8 +2646,8 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .url
-                      message: 'must be https with secretRef: the token travels with
-                        every question'
+                      message: 'must be https with secretRef: the token is sent with
+                        every request'
                       rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
                   inbox:
                     description: |-
@@ -2662,12 +2665,12 @@ spec:
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: 'must be the name of an object: small letters
+                            - message: 'must be a valid object name: lowercase letters
                                 and digits, with ''-'' or ''.'' between them'
                               rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                            - message: 'looks like a secret itself, not like the name
-                                of a Secret. It is now in your terminal and in the
-                                audit log: replace it'
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
                               rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                         required:
                         - name
@@ -2753,16 +2756,16 @@ spec:
                     - message: must be from 1ms to 10m
                       rule: duration(self) >= duration('1ms') && duration(self) <=
                         duration('10m')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                 type: object
                 x-kubernetes-validations:
-                - message: needs exactly one of signal, http, container and inbox
+                - message: must set exactly one of signal, http, container and inbox
                   rule: '[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x,
                     x)'
-                - message: 'takes no every, history and timeout with inbox, which
-                    is asked nothing: leave them out'
+                - message: must not set every, history or timeout with inbox, which
+                    is never polled
                   rule: '!has(self.inbox) || self.every == 1 && self.history == 0
                     && !has(self.timeout)'
               suspend:
@@ -2787,8 +2790,8 @@ spec:
                         times as long, and at most 10m'
                       rule: duration(self) >= duration('10ms') && duration(self) <=
                         duration('150s')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   interval:
                     default: 1m
@@ -2802,8 +2805,8 @@ spec:
                     - message: must be from 50ms to 24h
                       rule: duration(self) >= duration('50ms') && duration(self) <=
                         duration('24h')
-                    - message: must be a time in ms, s, m or h without spaces, such
-                        as 250ms, 1.5s or 5m; a day is 24h
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                 type: object
               updatePolicy:
@@ -2840,7 +2843,7 @@ spec:
                             outlive a late tick'
                           rule: duration(self) == duration('0s') || duration(self)
                             >= duration('10s') && duration(self) <= duration('10m')
-                        - message: must be a time in ms, s, m or h without spaces,
+                        - message: must be a duration in ms, s, m or h without spaces,
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       secretRef:
@@ -2856,12 +2859,12 @@ spec:
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: 'must be the name of an object: small letters
+                            - message: 'must be a valid object name: lowercase letters
                                 and digits, with ''-'' or ''.'' between them'
                               rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                            - message: 'looks like a secret itself, not like the name
-                                of a Secret. It is now in your terminal and in the
-                                audit log: replace it'
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
                               rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                         required:
                         - name
@@ -2902,7 +2905,7 @@ spec:
                         - message: must be from 0s to 10m
                           rule: duration(self) >= duration('0s') && duration(self)
                             <= duration('10m')
-                        - message: must be a time in ms, s, m or h without spaces,
+                        - message: must be a duration in ms, s, m or h without spaces,
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       partialBps:
@@ -3048,8 +3051,8 @@ spec:
                         - message: must begin with https:// or with $(KEY), and have
                             no spaces
                           rule: self.matches(r'^(https?://|[$][(])\S+$')
-                        - message: 'must be https: whoever can change a node''s answers
-                            can make the daemon trade on them'
+                        - message: 'must be https: an attacker who can alter a node''s
+                            responses can make the daemon trade on them'
                           rule: '!self.startsWith(''http://'') || self.matches(''^http://(localhost|127[.]0[.]0[.]1)(:[0-9]+)?(/|$)'')'
                       secretRef:
                         description: |-
@@ -3067,12 +3070,12 @@ spec:
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
-                            - message: 'must be the name of an object: small letters
+                            - message: 'must be a valid object name: lowercase letters
                                 and digits, with ''-'' or ''.'' between them'
                               rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                            - message: 'looks like a secret itself, not like the name
-                                of a Secret. It is now in your terminal and in the
-                                audit log: replace it'
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
                               rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
                         required:
                         - name
@@ -3085,18 +3088,18 @@ spec:
                     type: object
                     x-kubernetes-validations:
                     - fieldPath: .secretRef
-                      message: 'is needed: rpcURL names a key of it'
+                      message: 'is required: rpcURL references one of its keys'
                       rule: '!self.rpcURL.contains(''$('') || has(self.secretRef)'
                     - fieldPath: .router
-                      message: is needed on every chain but 1
+                      message: is required on every chain but 1
                       rule: self.chainID == 1 || has(self.router)
                     - fieldPath: .quote
-                      message: must be another token than base
+                      message: must differ from base
                       rule: self.base.lowerAscii() != self.quote.lowerAscii()
                 type: object
                 x-kubernetes-validations:
-                - message: 'takes at most one of kraken and uniswapV2: make a TauDaemon
-                    for each venue'
+                - message: 'must set at most one of kraken and uniswapV2: create a
+                    TauDaemon for each venue'
                   rule: '!has(self.kraken) || !has(self.uniswapV2)'
             required:
             - economics
@@ -3109,28 +3112,28 @@ spec:
                 || has(self.venue.uniswapV2) && has(self.venue.uniswapV2.secretRef)
                 && has(self.venue.uniswapV2.account)
             - fieldPath: .oracle
-              message: 'needs exchanges or sources with mode Live: simulated prices
-                stand in for none on paper only'
+              message: 'must set exchanges or sources with mode Live: only mode Paper
+                falls back to simulated prices'
               rule: self.mode != 'Live' || size(self.oracle.exchanges) > 0 || size(self.oracle.sources)
                 > 0
             - fieldPath: .oracle.sources
-              message: 'must all be of a real market with mode Live: replay and simulated
+              message: 'must all be real market data with mode Live: replay and simulated
                 are for Paper'
               rule: self.mode != 'Live' || !self.oracle.sources.exists(s, has(s.replay)
                 || has(s.simulated))
             - fieldPath: .pod
-              message: 'takes no env and no caBundleRef with mode Live: proxy and
-                certificates are set at the operator, or an editor could read what
-                goes to the exchange'
+              message: 'must not set env or caBundleRef with mode Live, or an editor
+                could intercept traffic to the exchange: configure the proxy and certificates
+                on the operator'
               rule: self.mode != 'Live' || !has(self.pod) || !has(self.pod.env) &&
                 !has(self.pod.caBundleRef)
             - fieldPath: .market
-              message: is needed with oracle.exchanges and with venue.kraken, such
+              message: is required with oracle.exchanges and with venue.kraken, such
                 as ETH/USD
               rule: has(self.market) || size(self.oracle.exchanges) == 0 && !has(self.venue.kraken)
             - fieldPath: .oracle.exchanges
-              message: 'must be without Binance for a USD market: it quotes USDT.
-                Leave Binance out, or trade a USDT market'
+              message: 'must not include Binance for a USD market: it quotes USDT.
+                Remove Binance, or trade a USDT market'
               rule: '!has(self.market) || !self.market.endsWith(''/USD'') || !self.oracle.exchanges.exists(e,
                 e == ''Binance'')'
             - fieldPath: .risk.maxPositionQuantity
@@ -3139,7 +3142,8 @@ spec:
               rule: '!has(self.risk.maxPositionQuantity) || double(self.risk.maxPositionQuantity)
                 >= double(self.economics.tradeQuantity)'
             - fieldPath: .strategy.timeout
-              message: must be at most tick.deadline; leave it out for half of that
+              message: must be at most tick.deadline; omit it to default to half of
+                that
               rule: '!has(self.strategy) || !has(self.strategy.timeout) || duration(self.strategy.timeout)
                 <= (has(self.tick.deadline) ? duration(self.tick.deadline) : duration(has(self.venue.uniswapV2)
                 || has(self.engine.tau) && self.engine.tau.protocol == ''File'' &&
@@ -3148,14 +3152,14 @@ spec:
               message: must be 0 with venue.kraken, where nothing can be burned
               rule: '!has(self.venue.kraken) || self.economics.burnShareBps == 0'
             - fieldPath: .lease.duration
-              message: must be at least four times tick.deadline; leave it out to
-                have it so
+              message: must be at least four times tick.deadline; omit it to get a
+                valid default
               rule: '!has(self.tick.deadline) || !has(self.lease.duration) || duration(self.lease.duration)
                 >= duration(self.tick.deadline) + duration(self.tick.deadline) + duration(self.tick.deadline)
                 + duration(self.tick.deadline)'
             - fieldPath: .tick.deadline
-              message: must be at least 5s with venue.kraken; leave it out to have
-                it so
+              message: must be at least 5s with venue.kraken; omit it to get a valid
+                default
               rule: '!has(self.tick.deadline) || !has(self.venue.kraken) || duration(self.tick.deadline)
                 >= duration(''5s'')'
             - fieldPath: .tick
@@ -3285,7 +3289,7 @@ spec:
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
-                        - message: must be a time in ms, s, m or h without spaces,
+                        - message: must be a duration in ms, s, m or h without spaces,
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
@@ -3297,7 +3301,7 @@ spec:
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
-                        - message: must be a time in ms, s, m or h without spaces,
+                        - message: must be a duration in ms, s, m or h without spaces,
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       minQuorum:
@@ -3334,7 +3338,7 @@ spec:
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
-                        - message: must be a time in ms, s, m or h without spaces,
+                        - message: must be a duration in ms, s, m or h without spaces,
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
@@ -3388,21 +3392,21 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .size
-                  message: 'must not fall within one origin: a ledger only grows'
+                  message: 'must not decrease for the same origin: a ledger only grows'
                   rule: self.origin != oldSelf.origin || self.size >= oldSelf.size
                 - fieldPath: .head
-                  messageExpression: '''must stay the same at the same size of one
-                    origin: expected '' + oldSelf.head + '', found '' + self.head'
+                  messageExpression: '''must not change for the same origin and size:
+                    expected '' + oldSelf.head + '', found '' + self.head'
                   rule: self.origin != oldSelf.origin || self.size != oldSelf.size
                     || self.head == oldSelf.head
                 - fieldPath: .root
-                  message: 'must not be dropped within one origin, nor change at the
-                    same size: it is what the next head is proven from'
+                  message: 'must not be removed for the same origin, nor change at
+                    the same size: the next head is verified against it'
                   rule: self.origin != oldSelf.origin || !has(oldSelf.root) || (has(self.root)
                     && (self.size != oldSelf.size || self.root == oldSelf.root))
                 - fieldPath: .key
-                  message: 'must not be dropped within one origin, nor change without
-                    a rotation signed by the key before: it is pinned'
+                  message: 'is pinned: it must not be removed for the same origin,
+                    nor change without a rotation signed by the previous key'
                   rule: self.origin != oldSelf.origin || !has(oldSelf.key) || (has(self.key)
                     && (self.key == oldSelf.key || has(self.rotation)))
               mode:
@@ -3440,8 +3444,8 @@ spec:
                   quantity:
                     description: quantity in base units.
                     type: string
-                  realised:
-                    description: realised PnL since the start of the ledger, net of
+                  realizedPnL:
+                    description: realizedPnL since the start of the ledger, net of
                       all costs, in quote units.
                     type: string
                 required:
@@ -3488,7 +3492,7 @@ spec:
                 properties:
                   epoch:
                     description: |-
-                      epoch of the daemon that reported the head. The refusal stays in force until a daemon with a
+                      epoch of the daemon that reported the head. The rejection stays in force until a daemon with a
                       later epoch reports a head that passes verification.
                     format: int64
                     type: integer
@@ -3553,24 +3557,24 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must be a DNS label of at most 40 characters: the
-            names of its children are made from it'
+            names of child objects are derived from it'
           rule: self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && size(self.metadata.name)
             <= 40
         - fieldPath: .status.ledger
-          message: 'must not be dropped: it is the head last witnessed'
+          message: 'must not be removed: it is the last witnessed head'
           rule: '!has(oldSelf.status) || !has(oldSelf.status.ledger) || (has(self.status)
             && has(self.status.ledger))'
         - fieldPath: .spec.market
           message: can't change while the agent is Live, because its position is there.
-            Set mode to Paper and wait until status.mode is Paper, or make another
+            Set mode to Paper and wait until status.mode is Paper, or create another
             TauDaemon
           rule: oldSelf.spec.mode != 'Live' && !(has(oldSelf.status) && has(oldSelf.status.mode)
             && oldSelf.status.mode == 'Live') || has(self.spec.market) == has(oldSelf.spec.market)
             && (!has(self.spec.market) || self.spec.market == oldSelf.spec.market)
         - fieldPath: .spec.venue.kraken
-          message: can't come, go, or get another url or secretRef while the agent
-            is Live, because its position is there. Set mode to Paper and wait until
-            status.mode is Paper, or make another TauDaemon
+          message: can't be added, removed or given another url or secretRef while
+            the agent is Live, because its position is there. Set mode to Paper and
+            wait until status.mode is Paper, or create another TauDaemon
           rule: oldSelf.spec.mode != 'Live' && !(has(oldSelf.status) && has(oldSelf.status.mode)
             && oldSelf.status.mode == 'Live') || has(self.spec.venue.kraken) == has(oldSelf.spec.venue.kraken)
             && (!has(self.spec.venue.kraken) || self.spec.venue.kraken.url == oldSelf.spec.venue.kraken.url
@@ -3578,10 +3582,10 @@ spec:
             && (!has(self.spec.venue.kraken.secretRef) || self.spec.venue.kraken.secretRef.name
             == oldSelf.spec.venue.kraken.secretRef.name))
         - fieldPath: .spec.venue.uniswapV2
-          message: can't come, go, or get another chainID, router, base, quote, account
-            or burnAddress while the agent is Live, because its position is there.
-            Set mode to Paper and wait until status.mode is Paper, or make another
-            TauDaemon
+          message: can't be added, removed or given another chainID, router, base,
+            quote, account or burnAddress while the agent is Live, because its position
+            is there. Set mode to Paper and wait until status.mode is Paper, or create
+            another TauDaemon
           rule: oldSelf.spec.mode != 'Live' && !(has(oldSelf.status) && has(oldSelf.status.mode)
             && oldSelf.status.mode == 'Live') || has(self.spec.venue.uniswapV2) ==
             has(oldSelf.spec.venue.uniswapV2) && (!has(self.spec.venue.uniswapV2)
