@@ -305,7 +305,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		"live to paper, not heard": {func(s *scene) {
 			toPaper(s)
 			s.Now = s.Now.Add(time.Hour)
-		}, 1, false, true, false, "last report"},
+		}, 1, false, true, false, "no report for"},
 		"live to paper, sold": {func(s *scene) {
 			toPaper(s)
 			s.Report.ReduceOnly = true

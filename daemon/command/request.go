@@ -52,7 +52,7 @@ func (o *Request) check() error {
 	case kinds != 1:
 		return errors.New("expected one of halt, flatten and release")
 	case o.Incident != "" && !o.Release:
-		return errors.New("only a release can have an incident")
+		return errors.New("expected an incident only with a release")
 	}
 	for _, text := range []string{o.Halt, o.Incident} {
 		if len(text) > maxText || !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {

@@ -114,7 +114,7 @@ func Acquire(ctx context.Context, o Options) (*Held, error) {
 func (o *Options) complete() error {
 	switch {
 	case o.API == nil:
-		return errors.New("lease: no API client")
+		return errors.New("lease: expected an API, found none")
 	case o.PodUID == "" || o.BootID == "":
 		return fmt.Errorf("lease: expected a pod UID and a boot id, found %q and %q", o.PodUID, o.BootID)
 	case o.Duration < time.Second || o.Duration > MaxDuration:

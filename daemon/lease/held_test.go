@@ -213,7 +213,7 @@ func TestAcquireGivesUpWithoutALeaseInReach(t *testing.T) {
 
 func TestAcquireRefusesBadOptions(t *testing.T) {
 	for name, change := range map[string]func(*Options){
-		"no API client":                     func(o *Options) { o.API = nil },
+		"an API":                     func(o *Options) { o.API = nil },
 		"a pod UID":                  func(o *Options) { o.PodUID = "" },
 		"a duration from 1s to 10m0": func(o *Options) { o.Duration = time.Millisecond },
 		"a report interval of at le": func(o *Options) { o.ReportInterval = 0 },

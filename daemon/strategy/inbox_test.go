@@ -75,7 +75,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 	for _, c := range []struct{ name, method, path, authorization, body, want string }{
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
 			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; currently they do not: cooldown has 3 ticks left"}`},
-		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`, `202 {"tick":7,"id":"a","message":"nothing more`},
+		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`, `202 {"tick":7,"id":"a","message":"ignored`},
 		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `duplicate id"}`},
 		{"the token in the path", "POST", "/" + token, "", `{"want":"keep","id":"b"}`, `"message":"tick 7 changes nothing`},
 		{"the token in the path of an Ingress", "POST", "/inbox/" + token, "", `{"want":"keep","id":"c"}`, `"message":"tick 7 changes nothing`},
@@ -90,7 +90,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 		{"another word", "POST", "/" + token, "", `{"want":"buy"}`, `400 {"error":"want: expected long, flat or keep, found \"buy\"`},
 		{"no wish", "POST", "/" + token, "", ``, `400 {"error":"want: expected long, flat or keep, found nothing`},
 		{"broken JSON", "POST", "/" + token, "", `{"want":"long"`, `400 {"error":"invalid JSON, expected a body such as {`},
-		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id: expected a string`},
+		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id must be a string`},
 		{"too long an id", "POST", "/" + token, "", `{"want":"long","id":"` + strings.Repeat("x", 101) + `"}`,
 			`400 {"error":"id: expected at most 100`},
 		{"too much", "POST", "/" + token, "", strings.Repeat(" ", 20_000), `413 {"error":"the body exceeds 16384 bytes"}`},

@@ -52,7 +52,7 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 		each := (len(lines) - 1) / len(agents)
 		shown := max(room-2, 0) / each
 		lines = append(layOut(agents, columns, size.width, now)[:1+shown*each],
-			clip(fmt.Sprintf("%d more: run kubectl tau status for the full list", len(agents)-shown), size.width))
+			clip(fmt.Sprintf("%d more: kubectl tau status lists all", len(agents)-shown), size.width))
 	}
 	_, err := fmt.Fprintln(out, strings.Join(lines, "\n"))
 	return err

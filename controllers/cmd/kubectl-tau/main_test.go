@@ -200,7 +200,7 @@ calm-7  -     Running      2         -
   in a-team-with-a-long-name: nothing is he…
 calm-0  -     Running      -         -
   in a-team-with-a-long-name: nothing is he…
-7 more: run kubectl tau status for the full list
+7 more: kubectl tau status lists all
 `
 	var out bytes.Buffer
 	if err := list(&out, agents, true, screen{width: 44, height: 10}, reportTime); err != nil || out.String() != expected {

@@ -167,9 +167,9 @@ func TestASellThatIsTooSmallIsLeft(t *testing.T) {
 		want       venue.OrderStatus
 	}{
 		"too small a quantity": {"0.0019", "1990", venue.OrderStatus{Result: core.Dust,
-			Reason: "0.0019 stays there: below the exchange's minimum order size of 0.002"}},
+			Reason: "0.0019 is left as dust: below the exchange's minimum order size of 0.002"}},
 		"worth too little": {"0.0024", "1990", venue.OrderStatus{Result: core.Dust,
-			Reason: "0.0024 stays there: below the exchange's minimum order value of 5"}},
+			Reason: "0.0024 is left as dust: below the exchange's minimum order value of 5"}},
 		"worth enough, but not at its limit": {"0.1", "0.01", venue.OrderStatus{Result: core.Rejected, Reason: "EOrder:Cost minimum not met"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -625,14 +625,14 @@ func TestAfterALimitNothingIsReadForAWhileAndOrdersDoNotWait(t *testing.T) {
 	if got := m.venue.Account(m.ctx()); !strings.HasPrefix(got.Err, "rate limited: no requests until ") {
 		t.Fatalf("found %+v", got)
 	}
-	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "asked too often") {
+	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "rate limited") {
 		t.Fatalf("found %v", err)
 	}
-	if _, err := m.venue.OrdersSince(m.ctx(), 0); err == nil || !strings.Contains(err.Error(), "asked too often") {
+	if _, err := m.venue.OrdersSince(m.ctx(), 0); err == nil || !strings.Contains(err.Error(), "rate limited") {
 		t.Fatalf("found %v", err)
 	}
 	if got := m.venue.Query(m.ctx(), m.order(core.Sell, "0.1", "1990")); got.Result != core.Pending ||
-		!strings.Contains(got.Reason, "asked too often") {
+		!strings.Contains(got.Reason, "rate limited") {
 		t.Fatalf("found %+v", got)
 	}
 	if m.calls() != before {

@@ -590,7 +590,7 @@ func TestARestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	if delete(d.reasons, core.BeliefDiffers); len(d.reasons) > 0 { // the kernel believed that all was sold
 		t.Errorf("expected no other anomaly, found %v", d.reasons)
 	}
-	if want := "0.0005 stays there: below the exchange's minimum order size of 0.002"; !strings.Contains(d.log.String(), want) {
+	if want := "0.0005 is left as dust: below the exchange's minimum order size of 0.002"; !strings.Contains(d.log.String(), want) {
 		t.Errorf("expected the log to say %s, found\n%s", want, d.log.String())
 	}
 	before := len(d.server.Orders())

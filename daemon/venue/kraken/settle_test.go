@@ -102,8 +102,8 @@ func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
 		"finer than a billionth": {func(_ *venue.Order, x *order) { x.Executed = "0.0000000001" }, "expected an executed quantity"},
 		"no quantity":            {func(_ *venue.Order, x *order) { x.Executed = "" }, "expected an executed quantity"},
 		"a cost that is none":    {func(_ *venue.Order, x *order) { x.Cost = "free" }, "not a decimal number"},
-		"a cost below nothing":   {func(_ *venue.Order, x *order) { x.Cost = "-1" }, "at least 0"},
-		"a fee below nothing":    {func(_ *venue.Order, x *order) { x.Fee = "-0.1" }, "at least 0"},
+		"a cost below nothing":   {func(_ *venue.Order, x *order) { x.Cost = "-1" }, "is negative"},
+		"a fee below nothing":    {func(_ *venue.Order, x *order) { x.Fee = "-0.1" }, "is negative"},
 		"a fee in base": {func(_ *venue.Order, x *order) { x.Flags = "fcib" },
 			"expected the fee in the quote currency, but the flag fciq is missing"},
 		"a cost below what was told": {func(o *venue.Order, _ *order) {

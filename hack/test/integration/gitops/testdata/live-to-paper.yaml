@@ -12,7 +12,8 @@ status:
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all previously witnessed heads
+    message: signed by the pinned key, and consistent with all previously witnessed
+      heads
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -30,22 +31,22 @@ status:
     status: "False"
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1. Other edits wait too'
+    message: 'buys are blocked, and mode Paper begins once the live position is sold:
+      the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1. Other edits wait too'
+    message: 'buys are blocked, and mode Paper begins once the live position is sold:
+      the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "True"
     type: Reconciling
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'mode Paper begins when the live position is sold, and nothing more is
-      bought: the agent holds 1. Other edits wait too'
+    message: 'buys are blocked, and mode Paper begins once the live position is sold:
+      the agent holds 1. Other edits wait too'
     observedGeneration: 3
     reason: ChangingMode
     status: "False"

@@ -12,7 +12,8 @@ status:
     status: "False"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all previously witnessed heads
+    message: signed by the pinned key, and consistent with all previously witnessed
+      heads
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -24,8 +25,8 @@ status:
     status: "True"
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: OracleStale since tick 5, incident i-1; it ends automatically after 10 clean
-      ticks
+    message: OracleStale since tick 5, incident i-1; it ends automatically after 10
+      clean ticks
     observedGeneration: 3
     reason: OracleStale
     status: "True"

@@ -12,7 +12,8 @@ status:
     status: "True"
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: signed by the pinned key, and consistent with all previously witnessed heads
+    message: signed by the pinned key, and consistent with all previously witnessed
+      heads
     observedGeneration: 3
     reason: Witnessed
     status: "True"
@@ -30,15 +31,15 @@ status:
     status: "False"
     type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'Service x exists and does not belong to this resource, so the operator
-      leaves it alone: delete or rename it'
+    message: 'Service x already exists and is not owned by this resource: delete or
+      rename it'
     observedGeneration: 3
     reason: NameTaken
     status: "False"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'Service x exists and does not belong to this resource, so the operator
-      leaves it alone: delete or rename it'
+    message: 'Service x already exists and is not owned by this resource: delete or
+      rename it'
     observedGeneration: 3
     reason: NameTaken
     status: "True"
