@@ -164,7 +164,7 @@ func TestASpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
 	}
 	deep.WriteString("always " + strings.Join(equations, " && ") + ".\n")
 	for want, text := range map[string]string{
-		"found 4096 times 1000":                  deep.String(),
+		"got 4096 times 1000":                    deep.String(),
 		"expected at most 65536 bytes, found 70": strings.Repeat("#", 70_000),
 	} {
 		if _, err := desired.ReplaceSpecs(specs.Bundled(), own(map[string]string{"kernel.tau": text})); err == nil ||

@@ -38,7 +38,7 @@ var kubernetesTypes = map[string]string{
 }
 
 // formats maps the start of a validation message that many strings share to the name of their type.
-var formats = map[string]string{"must be a decimal number": "decimal", "must be a time in ms": "duration"}
+var formats = map[string]string{"must be a decimal number": "decimal", "must be a duration in ms": "duration"}
 
 // defaultSentence ends a description for kubectl explain. The page has a column for it.
 var defaultSentence = regexp.MustCompile(` Default: \S+\.$`)

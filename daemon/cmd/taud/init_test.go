@@ -43,7 +43,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	}
 	ledger := filepath.Join(dir, "backtest")
 	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger); code != 0 ||
-		!strings.Contains(out, "round trips") {
+		!strings.Contains(out, "trades") {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}
 	if code, out, stderr := command(t, "why", "--ledger", ledger); code != 0 || !strings.Contains(out, "the strategy wanted") {

@@ -64,7 +64,7 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected a time"},
 		{"prove", []string{"prove", dir, "7", "-o", in("seven.tlog-proof")}, 0, ""},
 		{"verify-proof", []string{"verify-proof", in("seven.tlog-proof"), "--key", key}, 0, `body      {"tick":7,"why":"stale: 2 of 3"}`},
-		{"verify-proof without a key", []string{"verify-proof", in("seven.tlog-proof")}, 2, "--key: expected"},
+		{"verify-proof without a key", []string{"verify-proof", in("seven.tlog-proof")}, 2, "--key is required"},
 		{"prove what is not there", []string{"prove", dir, "300"}, 2, "expected a sequence number below 300"},
 		{"export", []string{"export", dir, in("tiles")}, 0, "exported 300 records"},
 		{"backup", []string{"backup", dir, in("copy")}, 0, "records   300 in"},

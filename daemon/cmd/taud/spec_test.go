@@ -74,7 +74,7 @@ func TestSpecCheckPrintsTheStreamsAndTheReasonsOfARefusal(t *testing.T) {
 	for _, want := range []string{
 		"good.tau: valid, look-back 1, engines embedded, tau (session and file, through its REPL: bit-vectors)\n",
 		"  in  iup                  sbf    up.in\n",
-		"  in  itwo                 bv[2]  console\n", "  out omirror              bv[2]  m.out\n", "bad.tau: refused\n", "bad.tau:3:16: ",
+		"  in  itwo                 bv[2]  console\n", "  out omirror              bv[2]  m.out\n", "bad.tau: invalid\n", "bad.tau:3:16: ",
 		"              ^",
 	} {
 		if !strings.Contains(stdout, want) {

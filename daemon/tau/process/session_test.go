@@ -417,10 +417,10 @@ func TestABinaryThatWasReplacedIsRefused(t *testing.T) {
 func TestNewRefuses(t *testing.T) {
 	good := useDouble(t, ProtocolSession)
 	for want, change := range map[string]func(*Options){
-		"binary: expected the path of a Tau binary, found none":          func(o *Options) { o.Binary = "" },
-		"binary: open /nowhere/tau: no such file or directory":           func(o *Options) { o.Binary = "/nowhere/tau" },
-		"expected an executable file, found mode drwx":                   func(o *Options) { o.Binary = t.TempDir() },
-		`protocol: expected Session or File, found "Telepathy"`:          func(o *Options) { o.Protocol = "Telepathy" },
+		"binary: expected the path of a Tau binary, found none":        func(o *Options) { o.Binary = "" },
+		"binary: open /nowhere/tau: no such file or directory":         func(o *Options) { o.Binary = "/nowhere/tau" },
+		"expected an executable file, found mode drwx":                 func(o *Options) { o.Binary = t.TempDir() },
+		`protocol: expected Session or File, found "Telepathy"`:        func(o *Options) { o.Protocol = "Telepathy" },
 		"step deadline, start deadline and tries must not be negative": func(o *Options) { o.Tries = -1 },
 		"/nowhere/run": func(o *Options) { o.RunDir = "/nowhere/run" },
 	} {

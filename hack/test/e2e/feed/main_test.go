@@ -89,12 +89,12 @@ func TestItServesUntilItIsToldToStop(t *testing.T) {
 
 func TestABadFlagIsRefused(t *testing.T) {
 	for want, args := range map[string][]string{
-		`--step: expected whole milliseconds of at least 1, found 0s`:          {"--step", "0s"},
-		`--step: expected whole milliseconds of at least 1, found 1.0005s`:     {"--step", "1.0005s"},
+		`--step: expected whole milliseconds of at least 1, found 0s`:           {"--step", "0s"},
+		`--step: expected whole milliseconds of at least 1, found 1.0005s`:      {"--step", "1.0005s"},
 		`--series: expected a built-in series, one of sp500-daily, found "dow"`: {"--series", "dow"},
-		`expected flags only, found "now"`:                                     {"now"},
-		`flag provided but not defined: -port`:                                 {"--port", "80"},
-		`--listen: listen tcp: address nowhere: missing port in address`:       {"--listen", "nowhere"},
+		`expected flags only, found "now"`:                                      {"now"},
+		`flag provided but not defined: -port`:                                  {"--port", "80"},
+		`--listen: listen tcp: address nowhere: missing port in address`:        {"--listen", "nowhere"},
 	} {
 		var out bytes.Buffer
 		if err := run(t.Context(), args, &out); err == nil || err.Error() != want {
