@@ -212,7 +212,8 @@ func TestTheFirstAgentThatBecomesUnhealthyStopsTheUpdate(t *testing.T) {
 	}
 	key := func(name string) types.NamespacedName { return types.NamespacedName{Namespace: "trading", Name: name} }
 	u := &rolloutSlots{}
-	waiting := []v1alpha1.TauDaemon{agent("a", plan.ReasonWaitingForRolloutSlot), agent("b", plan.ReasonWaitingForRolloutSlot), agent("c", plan.ReasonWaitingForRolloutSlot),
+	waiting := []v1alpha1.TauDaemon{agent("a", plan.ReasonWaitingForRolloutSlot), agent("b", plan.ReasonWaitingForRolloutSlot),
+		agent("c", plan.ReasonWaitingForRolloutSlot),
 		agent("d", plan.ReasonWaitingForRolloutSlot)}
 	for _, name := range []string{"a", "b", "c", "a"} {
 		if why := u.acquire(key(name), waiting); why != nil {

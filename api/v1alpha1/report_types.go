@@ -123,7 +123,8 @@ type PositionReport struct {
 	// burned since the ledger's start, in quote units.
 	// +optional
 	Burned string `json:"burned,omitempty"`
-	// exitPending: an exit is pending. The sell is retried at every tick until the position is flat.
+	// exitPending: an exit is pending. The sell is retried at every tick until the position is
+	// flat.
 	// +optional
 	ExitPending bool `json:"exitPending,omitempty"`
 }
@@ -203,8 +204,8 @@ type RejectedHead struct {
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Signature string `json:"signature,omitempty"`
-	// epoch of the daemon that reported the head. The rejection stays in force until a daemon with a
-	// later epoch reports a head that passes verification.
+	// epoch of the daemon that reported the head. The rejection stays in force until a daemon with
+	// a later epoch reports a head that passes verification.
 	Epoch int64 `json:"epoch"`
 	// reason code, as in the LedgerConsistent condition.
 	Reason string `json:"reason"`

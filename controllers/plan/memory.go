@@ -24,8 +24,8 @@ type Memory struct {
 	FlattenSince time.Time
 	// InPlace is the fingerprint of the children when all of them were up to date, or 0.
 	InPlace uint64
-	// ResizeError is the reason why the volume cannot grow. ResizeAttempt identifies the attempt, by the
-	// resource's generation and the claim's resource version.
+	// ResizeError is the reason why the volume cannot grow. ResizeAttempt identifies the attempt,
+	// by the resource's generation and the claim's resource version.
 	ResizeError, ResizeAttempt string
 	// Specs are the user's specs, as last read.
 	Specs UserSpecs

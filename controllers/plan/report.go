@@ -112,8 +112,8 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	return h
 }
 
-// whyNoReport explains why there is no report on the Lease. A live daemon first waits until no other
-// daemon can act on the venue account.
+// whyNoReport explains why there is no report on the Lease. A live daemon first waits until no
+// other daemon can act on the venue account.
 func whyNoReport(lease *coordinationv1.Lease) string {
 	const silent = "no report on the Lease yet"
 	if lease == nil || lease.Annotations[v1alpha1.AnnotationReleased] != "" || ptr.Deref(lease.Spec.HolderIdentity, "") != "" {

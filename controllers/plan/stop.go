@@ -88,8 +88,9 @@ func decideStop(o *Observed, p *Plan) {
 	}
 }
 
-// confirmedFlat reports whether the daemon has acknowledged the Flatten or ReduceOnly command and is
-// flat. A report from before the command does not count, because that daemon may be about to buy.
+// confirmedFlat reports whether the daemon has acknowledged the Flatten or ReduceOnly command and
+// is flat. A report from before the command does not count, because that daemon may be about to
+// buy.
 func confirmedFlat(r *v1alpha1.Report) bool {
 	return r != nil && (r.Draining || r.ReduceOnly) && holdsNothing(r)
 }

@@ -306,8 +306,8 @@ func decideLedger(o *Observed, p *Plan) {
 	}
 }
 
-// paperSwitchHint returns the rest of the message about waiting for mode Paper, including how to end the
-// wait.
+// paperSwitchHint returns the rest of the message about waiting for mode Paper, including how to
+// end the wait.
 func (o *Observed) paperSwitchHint() string {
 	const runAgain = ". Get the live daemon running again: only it can sell and confirm that the position is flat. Other edits wait " +
 		"too. If the daemon needs one of them, set mode back to Live until it runs"

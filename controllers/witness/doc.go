@@ -38,8 +38,8 @@
 // old key, so there is no rotation. The restored ledger may begin with the witnessed records, but
 // so does every other restore of that backup, and anyone who can read the backup can make one. So a
 // new origin is rejected until the user names it in the annotation taudaemon.io/accept-ledger. The
-// rejection states whether the ledger contains the witnessed records. After acceptance the new ledger
-// is witnessed and the old one is rejected, so two copies never both pass as the original.
+// rejection states whether the ledger contains the witnessed records. After acceptance the new
+// ledger is witnessed and the old one is rejected, so two copies never both pass as the original.
 //
 // # Limitations
 //

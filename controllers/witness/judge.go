@@ -203,9 +203,9 @@ func prove(known, head *parsed, p *v1alpha1.ConsistencyProof) *mismatch {
 // maxProof is the maximum number of hashes in a proof. A tree of 2^53 records needs fewer.
 const maxProof = 64
 
-// StillRejected reports whether a rejection is still in force for a report with that epoch. Only a later
-// epoch is verified again, whatever caused the restart. The exception is a new origin that the user
-// has accepted since.
+// StillRejected reports whether a rejection is still in force for a report with that epoch. Only a
+// later epoch is verified again, whatever caused the restart. The exception is a new origin that
+// the user has accepted since.
 func StillRejected(rejected *v1alpha1.RejectedHead, epoch int64, acceptOrigin string) bool {
 	if rejected == nil || epoch > rejected.Epoch {
 		return false

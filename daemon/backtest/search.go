@@ -58,8 +58,8 @@ type Candidate struct {
 // SearchResult is the result of a search. It does not depend on the number of workers.
 type SearchResult struct {
 	Keys []string `json:"keys"`
-	// InSample is the in-sample part of the recording. OutOfSample are the out-of-sample folds after
-	// it.
+	// InSample is the in-sample part of the recording. OutOfSample are the out-of-sample folds
+	// after it.
 	InSample    Period   `json:"in_sample"`
 	OutOfSample []Period `json:"out_of_sample"`
 	// Tried are all candidates, the one with the best out-of-sample result first.

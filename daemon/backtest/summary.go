@@ -80,8 +80,8 @@ type Exits struct {
 	Net    fixed.Value `json:"net"`
 }
 
-// StrategyStats counts the requests to the strategy, and those without a response. Why is the reason for
-// the first missing response.
+// StrategyStats counts the requests to the strategy, and those without a response. Why is the
+// reason for the first missing response.
 type StrategyStats struct {
 	Requests uint64 `json:"requests"`
 	Missing  uint64 `json:"missing"`

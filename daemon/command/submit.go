@@ -21,8 +21,8 @@ const poll = 50 * time.Millisecond
 // Submitted is a request that has been queued for the daemon.
 type Submitted struct{ path string }
 
-// Submit queues a request for the daemon that uses dataDir, whether or not it is running. It fails if
-// the folder does not exist, because no daemon would ever read a mistyped path.
+// Submit queues a request for the daemon that uses dataDir, whether or not it is running. It fails
+// if the folder does not exist, because no daemon would ever read a mistyped path.
 func Submit(dataDir string, o Request) (*Submitted, error) {
 	if err := o.check(); err != nil {
 		return nil, err
@@ -60,8 +60,8 @@ func Submit(dataDir string, o Request) (*Submitted, error) {
 	return g, nil
 }
 
-// chownToOwner chowns path to the owner of the data folder when running as root, so that the daemon can
-// read the request.
+// chownToOwner chowns path to the owner of the data folder when running as root, so that the daemon
+// can read the request.
 func chownToOwner(path, dataDir string) error {
 	if os.Geteuid() != 0 {
 		return nil

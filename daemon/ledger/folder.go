@@ -38,8 +38,8 @@ func (f *folder) sealedEnd() uint64 {
 // errFolderChanged reports that a writer changed the folder while it was listed.
 var errFolderChanged = errors.New("the folder changed while it was being read")
 
-// listAttempts is how many times a reader retries after errFolderChanged. Sealing takes milliseconds, once
-// for each segment.
+// listAttempts is how many times a reader retries after errFolderChanged. Sealing takes
+// milliseconds, once for each segment.
 const listAttempts = 100
 
 // openFolder reads the names in dir, the manifest and the checkpoint. Errors: *CorruptionError,

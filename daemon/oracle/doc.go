@@ -12,8 +12,8 @@
 //
 // The kinds are http, pyth, chainlink, uniswap_v2, replay and simulated. Network sources are
 // wrapped by package remote, which adds retries with backoff, a circuit breaker and Retry-After
-// handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a case
-// in New. Its credentials are credential.Files.
+// handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a
+// case in New. Its credentials are credential.Files.
 //
 // The package does not evaluate prices. Age, median, quorum and freshness belong to
 // daemon/core/guard.

@@ -118,7 +118,8 @@ func decode(body []byte) (document any, err error) {
 	return document, nil
 }
 
-// describeJSONError describes where a document is malformed without quoting it, as Go's own errors would.
+// describeJSONError describes where a document is malformed without quoting it, as Go's own errors
+// would.
 func describeJSONError(err error) error {
 	var syntax *json.SyntaxError
 	var kind *json.UnmarshalTypeError

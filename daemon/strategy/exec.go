@@ -19,8 +19,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
-// silenceLimit is how long a program may stay silent after a request before it is restarted. The first
-// response can be slow: the program may have to load a model.
+// silenceLimit is how long a program may stay silent after a request before it is restarted. The
+// first response can be slow: the program may have to load a model.
 const silenceLimit = time.Minute
 
 // resyncWait is how long to wait for the right response after reading a wrong one.

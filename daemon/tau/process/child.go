@@ -212,9 +212,9 @@ func (c *child) halt() error {
 	return errors.Join(errs...)
 }
 
-// outputTail keeps the tail of a process's output. It calls onError for the first line that contains
-// "Error". The binary exits with code 0 after most errors, and does not exit at all after some. So
-// its output is the only evidence.
+// outputTail keeps the tail of a process's output. It calls onError for the first line that
+// contains "Error". The binary exits with code 0 after most errors, and does not exit at all after
+// some. So its output is the only evidence.
 type outputTail struct {
 	mu      sync.Mutex
 	kept    []byte

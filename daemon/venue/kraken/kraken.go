@@ -39,8 +39,8 @@ const (
 	remembered = 64
 )
 
-// pollDelays are the delays before each poll of an accepted order. An immediate-or-cancel order closes
-// immediately, but is listed as closed a moment later.
+// pollDelays are the delays before each poll of an accepted order. An immediate-or-cancel order
+// closes immediately, but is listed as closed a moment later.
 var pollDelays = []time.Duration{0, 100 * time.Millisecond, 400 * time.Millisecond}
 
 // Venue trades one pair. It is not safe for concurrent use.

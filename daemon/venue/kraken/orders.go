@@ -41,9 +41,9 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return v.look(ctx, o, p.TxIDs[0])
 }
 
-// writeOffDust handles a sell that the exchange rejected as too small. The coins are written off as dust
-// only if the pair's metadata agrees. leave fetches the metadata again, because the minimum may
-// change.
+// writeOffDust handles a sell that the exchange rejected as too small. The coins are written off as
+// dust only if the pair's metadata agrees. leave fetches the metadata again, because the minimum
+// may change.
 func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) venue.OrderStatus {
 	v.pair = nil
 	if err := v.learnPair(ctx); err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// scenario is an order's predetermined outcome. It is derived from the seed and the client order id.
+// scenario is an order's predetermined outcome. It is derived from the seed and the client order
+// id.
 type scenario struct {
 	rejected bool
 	// part is the share of the quantity that is filled first, in basis points; 10000 is all of it.
@@ -23,8 +24,8 @@ type scenario struct {
 	late, silent    time.Duration
 }
 
-// minAmbiguity is the minimum time for which an ambiguous order may be late, or the venue silent about
-// it. It applies if there is no latency to scale by.
+// minAmbiguity is the minimum time for which an ambiguous order may be late, or the venue silent
+// about it. It applies if there is no latency to scale by.
 const minAmbiguity = 2 * time.Second
 
 func (c *Config) scenario(id string) scenario {
