@@ -3438,8 +3438,9 @@ spec:
                     format: int64
                     type: integer
                   exitPending:
-                    description: 'exitPending: an exit is pending. The sell is retried
-                      at every tick until the position is flat.'
+                    description: |-
+                      exitPending: an exit is pending. The sell is retried at every tick until the position is
+                      flat.
                     type: boolean
                   quantity:
                     description: quantity in base units.
@@ -3487,13 +3488,13 @@ spec:
                 type: object
               rejectedHead:
                 description: |-
-                  rejectedHead is a reported head that failed verification. It stays until a daemon that started
-                  later reports a head that passes.
+                  rejectedHead is a reported head that failed verification. It stays until a daemon that
+                  started later reports a head that passes.
                 properties:
                   epoch:
                     description: |-
-                      epoch of the daemon that reported the head. The rejection stays in force until a daemon with a
-                      later epoch reports a head that passes verification.
+                      epoch of the daemon that reported the head. The rejection stays in force until a daemon with
+                      a later epoch reports a head that passes verification.
                     format: int64
                     type: integer
                   expected:
