@@ -35,19 +35,21 @@ var mayImport = map[string][]string{
 	"daemon/tau/lang":      nil,
 	"daemon/tau":           nil,
 	"daemon/tau/process":   {"daemon/durable", "daemon/tau", "daemon/tau/lang"},
-	"daemon/core/guard":    {"daemon/fixed"},
+	"daemon/core/reason":   nil,
+	"daemon/core/guard":    {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
 	"daemon/core/signal":   {"daemon/fixed"},
 	"daemon/config":        {"daemon/credential", "daemon/fixed", "daemon/tau/lang"},
 	"daemon/core/contract": {"daemon/tau"},
 	"daemon/core":          {"daemon/fixed"},
+	"daemon/explain":       {"daemon/core/...", "daemon/fixed"},
 	"daemon/oracle/moment": nil,
 	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
 	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
 	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
 	// The prover runs core and the specs against an environment of its own. Nothing that trades
 	// imports it.
-	"daemon/prove":        {"daemon/core/...", "daemon/fixed", "daemon/tau"},
+	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
@@ -62,26 +64,28 @@ var mayImport = map[string][]string{
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
 	"daemon/report": {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/httpx", "daemon/lease", "daemon/ledger", "daemon/logging",
-		"daemon/loop"},
+		"daemon/explain", "daemon/loop"},
 	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
-	"daemon/report/page":    {"api/v1alpha1", "daemon/core", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture"},
+	"daemon/report/page": {
+		"api/v1alpha1", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
+	},
 	// engine is the one package that knows where a spec runs.
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
-	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
+	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
 	"daemon/execution": {"daemon/config", "daemon/core", "daemon/fixed", "daemon/replay", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution",
+		"daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain",
 		"daemon/lease", "daemon/ledger", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
 	"daemon/backtest": {
-		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/fixed", "daemon/ledger",
+		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger",
 		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.
@@ -97,7 +101,7 @@ var mayImport = map[string][]string{
 	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
-	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/ledger"},
+	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},
 
 	"hack": {"api/...", "controllers/...", "daemon/...", "specs"},
 }
@@ -107,7 +111,7 @@ var mayImport = map[string][]string{
 var (
 	pure = []string{
 		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
-		"daemon/tau/lang",
+		"daemon/tau/lang", "daemon/core/reason", "daemon/explain",
 	}
 	pureStandard = []string{
 		"bytes", "cmp", "encoding/json", "errors", "fmt", "math", "math/bits", "path", "slices", "sort", "strconv", "strings", "unicode",
@@ -197,6 +201,8 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 		{"money knows nobody", misplaced, graph(module + "daemon/fixed -> " + module + "daemon/core/guard"),
 			"daemon/fixed imports daemon/core/guard"},
 		{"core does no I/O", misplaced, graph(module + "daemon/core -> " + module + "daemon/ledger"), "daemon/core imports daemon/ledger"},
+		{"core writes no sentences", misplaced, graph(module + "daemon/core -> " + module + "daemon/explain"),
+			"daemon/core imports daemon/explain"},
 		{"the loop knows no venue by name", misplaced, graph(module + "daemon/loop -> " + module + "daemon/venue/paper"),
 			"daemon/loop imports daemon/venue/paper"},
 		{"the loop knows no subscriber", misplaced, graph(module + "daemon/loop -> " + module + "daemon/report"),

@@ -12,7 +12,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -161,9 +160,6 @@ func pause(ctx context.Context) bool {
 // origin.
 func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	dir := d.Config.Paths.LedgerDir
-	if err := ledger.MoveDown(dir, d.ofThisMode); err != nil {
-		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
-	}
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltLedgerUnreadable,
 			Err: fmt.Errorf("paths.ledger_dir: expected a folder that this user may write to: %w", err)}
@@ -214,10 +210,4 @@ func (d *daemon) accepted() bool {
 	}
 	w, err := lease.WitnessedOn(l)
 	return err == nil && w.AcceptOrigin == d.found
-}
-
-// ofThisMode reports whether a ledger's boot record is of the configured mode.
-func (d *daemon) ofThisMode(r *ledger.Record) bool {
-	var boot core.Boot
-	return json.Unmarshal(r.Body(), &boot) == nil && boot.Mode == string(d.Config.Mode)
 }

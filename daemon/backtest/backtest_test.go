@@ -130,10 +130,10 @@ func TestARunWorkedOutByHand(t *testing.T) {
 				Qty: val("2"), Entry: val("104.55225"), Exit: val("104.9475"),
 				// The market rose after both decisions at 104.5. That is negative slippage.
 				Gross: val("0"), Costs: backtest.Costs{Fees: val("0.6288945"), Slippage: val("-0.7905"), Gas: val("0.02")}, Net: val("0.1416055"),
-				Reason: "stale", Forced: true,
+				Reason: "stale prices", Forced: true,
 			},
 		},
-		Exits: []backtest.Exits{{Reason: "stale", Trades: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trades: 1, Won: 1,
+		Exits: []backtest.Exits{{Reason: "stale prices", Trades: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trades: 1, Won: 1,
 			Net: val("5.157107")}},
 		// Gas: two actions a trip, the third buy, and the burn.
 		PnL: backtest.PnL{Gross: val("8"), Costs: backtest.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},

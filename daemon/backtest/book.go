@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -98,7 +99,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	if s.Position.Qty > 0 {
 		b.held++
 	} else if why := d.Facts.Risk.NoEntry; why != "" && o.Closed == "" {
-		b.noEntry[why]++
+		b.noEntry[explain.Reason(why)]++
 	}
 	if q := &s.Quarantine; q.Active {
 		b.quarantined++
@@ -196,7 +197,7 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	if did.Side == core.Buy || t.sold < t.Qty {
 		return
 	}
-	t.ExitTick, t.ExitMS, t.Reason, t.Forced = tick, ms, did.Action.Reason, did.Forced
+	t.ExitTick, t.ExitMS, t.Reason, t.Forced = tick, ms, explain.Reason(did.Action.Reason), did.Forced
 	t.Entry, t.Exit = m.keep(fixed.MulDiv(t.paid, fixed.One, t.Qty, fixed.Ceil)), m.keep(fixed.MulDiv(t.got, fixed.One, t.sold, fixed.Floor))
 	t.Net = m.sub(t.Gross, t.Costs.total(&m))
 	b.costs.plus(&t.Costs, &m)
@@ -206,7 +207,7 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 // remember marks an order in the picture.
 func (b *book) remember(did *done, price fixed.Value) {
 	if b.picture != nil {
-		b.picture.Mark(did.Side, price, did.Qty, did.Action.Reason)
+		b.picture.Mark(did.Side, price, did.Qty, explain.Reason(did.Action.Reason))
 	}
 }
 

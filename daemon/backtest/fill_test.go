@@ -131,7 +131,7 @@ func TestANoteSaysWhatTheFiguresHide(t *testing.T) {
 	}
 	once := buyer(t, "[risk]", "[risk]\nmax_trips_per_day = 1", "quote_balance = 1_000_000", "quote_balance = 5_000_000")
 	for expected, s := range map[string]*backtest.Summary{
-		"of the ticks: risk.max_trips_per_day is reached":                           run(t, once, falling(t, 50), t.TempDir()),
+		"of the ticks: risk.maxTradesPerDay is reached":                             run(t, once, falling(t, 50), t.TempDir()),
 		"lower than net PnL implies: a fill was far better than its decision price": run(t, buyer(t), read(t, jump), t.TempDir()),
 	} {
 		if found := strings.Join(s.Notes, "\n"); !strings.Contains(found, expected) {

@@ -108,7 +108,7 @@ func TestTheSampleStrategyTrades(t *testing.T) {
 	}
 	for _, trade := range s.Trades {
 		switch trade.Reason {
-		case "strategy", "stale", "risk: stop-loss", "risk: trailing stop", "failure echo":
+		case "strategy", "stale prices", "stop-loss", "trailing stop", "failure echo":
 		default:
 			t.Errorf("a trip that ended by %q", trade.Reason)
 		}

@@ -157,7 +157,7 @@ type Trade struct {
 	Net fixed.Value `json:"net"`
 	// Burned is the burned part of the trade's profit.
 	Burned fixed.Value `json:"burned"`
-	// Reason is why the agent sold, such as strategy or risk: stop-loss. Forced reports whether the
+	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the
 	// exit needed no fresh price.
 	Reason string `json:"reason"`
 	Forced bool   `json:"forced,omitempty"`

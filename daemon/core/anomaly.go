@@ -1,5 +1,10 @@
 package core
 
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
 // Code identifies a kind of anomaly.
 type Code string
 
@@ -24,10 +29,10 @@ const (
 	InvariantBroken Code = "InvariantBroken"
 	// Stalled: a position was held for too long without progress, or with an exit pending.
 	Stalled Code = "Stalled"
-	// ShieldRefused: the pre-trade check denied the kernel's buy.
-	ShieldRefused Code = "ShieldRefused"
-	// OrderRefused: the venue rejected an order.
-	OrderRefused Code = "OrderRefused"
+	// PreTradeDenied: the pre-trade check denied the kernel's buy.
+	PreTradeDenied Code = "PreTradeDenied"
+	// OrderRejected: the venue rejected an order.
+	OrderRejected Code = "OrderRejected"
 	// OrderAmbiguous: an order's status is unknown. Always Manual.
 	OrderAmbiguous Code = "OrderAmbiguous"
 	// SlippageExceeded: an order was filled at a price worse than its limit.
@@ -36,8 +41,8 @@ const (
 	SettlementMismatch Code = "SettlementMismatch"
 	// ReplayAlert: one of our order IDs or nonces was reused, or fills were reported twice.
 	ReplayAlert Code = "ReplayAlert"
-	// BeliefDiffers: the kernel's holding bit contradicts the position, and no order is unresolved.
-	BeliefDiffers Code = "BeliefDiffers"
+	// PositionMismatch: the kernel's holding bit contradicts the position, and no order is unresolved.
+	PositionMismatch Code = "PositionMismatch"
 	// BalanceLow: the account holds less than the position.
 	BalanceLow Code = "BalanceLow"
 	// PositionGone: an exit is pending, and all or part of the position is still missing from the
@@ -63,49 +68,48 @@ const (
 func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement, InvariantBroken, Stalled,
-		ShieldRefused, OrderRefused, OrderAmbiguous, SlippageExceeded, SettlementMismatch, ReplayAlert, BeliefDiffers, BalanceLow,
+		PreTradeDenied, OrderRejected, OrderAmbiguous, SlippageExceeded, SettlementMismatch, ReplayAlert, PositionMismatch, BalanceLow,
 		PositionGone, VenueUnreachable, ClockStep, TickOverrun, LeaseThin, DiskLow, LedgerDamaged, RiskHalted,
 	}
-}
-
-// Meaning returns a short description of the code, or the code itself if it is unknown.
-func (c Code) Meaning() string {
-	meaning := map[Code]string{
-		OracleStale:         "too few price sources agree",
-		PriceMove:           "the price moved too far in one tick",
-		ClockSkew:           "the clock differs from other clocks",
-		GuardError:          "a guard could not be computed",
-		NoVerdict:           "the specs gave no answer",
-		EngineDisagreement:  "two engines gave different answers",
-		WitnessDisagreement: "a guard and its cross-check differ",
-		InvariantBroken:     "the kernel broke an invariant",
-		Stalled:             "a position could not be sold for many ticks",
-		ShieldRefused:       "the last check refused a buy",
-		OrderRefused:        "the venue refused an order",
-		OrderAmbiguous:      "the venue did not say what became of an order",
-		SlippageExceeded:    "an order was filled beyond its limit",
-		SettlementMismatch:  "a fill does not fit its order",
-		ReplayAlert:         "the venue saw an order of ours twice",
-		BeliefDiffers:       "an order was filled late or not at all",
-		BalanceLow:          "the account holds less than the agent bought",
-		PositionGone:        "the account lacks coins that must be sold",
-		VenueUnreachable:    "the venue did not say what the account has",
-		ClockStep:           "the clock was set",
-		TickOverrun:         "a tick took too long",
-		LeaseThin:           "the API server answers late",
-		DiskLow:             "the ledger's disk is nearly full",
-		LedgerDamaged:       "the ledger was changed on the disk",
-		RiskHalted:          "the drawdown limit is reached",
-	}[c]
-	if meaning == "" {
-		return string(c)
-	}
-	return meaning
 }
 
 // Anomaly is a fault that was detected during a tick or in an order's outcome.
 type Anomaly struct {
 	Code Code `json:"code"`
-	// Detail is a human-readable account of what was expected and what was found.
+	// Reason is the cause, for a code that can have several.
+	Reason reason.Code `json:"why,omitempty"`
+	// Args holds what was expected and what was found.
+	Args Args `json:"args,omitzero"`
+	// Detail is text that was an input to core, such as a venue's error. Core copies it, and never
+	// writes or interprets it.
 	Detail string `json:"detail,omitempty"`
+}
+
+// Args are the arguments of an anomaly. The messages in docs/reasons.md show which of them each
+// code uses.
+type Args struct {
+	// Name identifies a spec, its outputs, or the value that could not be computed.
+	Name string `json:"name,omitempty"`
+	// Exit is the required exit that the kernel ignored.
+	Exit reason.Code `json:"exit,omitempty"`
+	// Side and Qty describe an order or the position. Found is the quantity that the venue reports.
+	Side  Side        `json:"side,omitempty"`
+	Qty   fixed.Value `json:"qty,omitzero"`
+	Found fixed.Value `json:"found,omitzero"`
+	// Price is compared with Reference, or with the bound Limit.
+	Price     fixed.Value `json:"px,omitzero"`
+	Reference fixed.Value `json:"ref,omitzero"`
+	Limit     fixed.Value `json:"limit,omitzero"`
+	// Count is a number of sources or clocks, out of Total.
+	Count int `json:"count,omitzero"`
+	Total int `json:"total,omitzero"`
+	// Measured is a value in basis points or milliseconds. Threshold is the configured bound on it,
+	// or on Count.
+	Measured  int64 `json:"measured,omitzero"`
+	Threshold int64 `json:"threshold,omitzero"`
+}
+
+// overflow returns the anomaly for a value that could not be computed. name identifies the value.
+func overflow(name string) Anomaly {
+	return Anomaly{Code: GuardError, Reason: reason.Overflow, Args: Args{Name: name}}
 }

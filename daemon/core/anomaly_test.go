@@ -36,11 +36,3 @@ func TestCodesAreAllThatAreDeclared(t *testing.T) {
 		t.Fatalf("declared %v\nlisted   %v", declared, core.Codes())
 	}
 }
-
-func TestEveryCodeHasAMeaning(t *testing.T) {
-	for _, code := range core.Codes() {
-		if code.Meaning() == string(code) {
-			t.Errorf("%s: expected what it means in words, found the code itself", code)
-		}
-	}
-}

@@ -1,9 +1,8 @@
 package core
 
 import (
-	"fmt"
-
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -18,15 +17,12 @@ type Facts struct {
 	Risk   guard.RiskResult      `json:"risk"`
 	Market signal.Bits           `json:"market"`
 	// Cooldown is true if the cooldown guard allows an entry. Otherwise CooldownLeft is the number
-	// of ticks remaining and CooldownWhy the reason.
+	// of ticks remaining.
 	Cooldown     bool   `json:"cooldown_ok"`
 	CooldownLeft uint64 `json:"cooldown_left,omitempty"`
-	CooldownWhy  string `json:"cooldown_why,omitempty"`
-	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining and
-	// EchoWhy the reason.
+	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining.
 	Echo     bool   `json:"echo"`
 	EchoLeft uint64 `json:"echo_left,omitempty"`
-	EchoWhy  string `json:"echo_why,omitempty"`
 	// Affordable is true if the account can pay for a buy at its limit price.
 	Affordable bool `json:"affordable"`
 	// Price is this tick's median, if prices are fresh and did not move too far. Otherwise it is
@@ -41,8 +37,8 @@ type Facts struct {
 	Foreign fixed.Value `json:"foreign,omitzero"`
 	// Want is the strategy's effective target position; empty for the built-in signal. WantWhy
 	// explains why it differs from the proposal.
-	Want    Want   `json:"want,omitempty"`
-	WantWhy string `json:"want_why,omitempty"`
+	Want    Want        `json:"want,omitempty"`
+	WantWhy reason.Code `json:"want_why,omitempty"`
 	// Counted is the ID of the pushed proposal that took effect; empty if none was new.
 	Counted string `json:"counted,omitempty"`
 
@@ -61,25 +57,25 @@ func Assess(p *Params, s *State, o *Observation) Facts {
 	f.anomalies = append(f.anomalies, s.OutcomeAnomalies...)
 	riskReleased := f.release(o.Release)
 	f.guards(p, s, o, riskReleased)
-	f.beliefs(s, o)
+	f.reconcile(s, o)
 	if o.Lease == LeaseMarginThin && p.ExitOnLeaseRisk {
-		f.note(LeaseThin, "the margin is too thin for more than an exit")
+		f.raise(Anomaly{Code: LeaseThin})
 	}
 	if f.Risk.Drawdown && !f.quarantine.RiskHalted {
-		f.note(RiskHalted, fmt.Sprintf("drawdown of %d bps, limit %d", f.Risk.DrawdownBps, p.Risk.MaxDrawdownBps))
+		f.raise(Anomaly{Code: RiskHalted, Args: Args{Measured: f.Risk.DrawdownBps, Threshold: p.Risk.MaxDrawdownBps}})
 	}
 	cooldown, echo := s.Cooldown.Judge(), s.Echo.Judge(len(f.anomalies))
-	f.Cooldown, f.CooldownLeft, f.CooldownWhy = cooldown.OK, cooldown.Left, cooldown.Reason
-	f.Echo, f.EchoLeft, f.EchoWhy = echo.On, echo.Left, echo.Reason
+	f.Cooldown, f.CooldownLeft = cooldown.OK, cooldown.Left
+	f.Echo, f.EchoLeft = echo.On, echo.Left
 	return f
 }
 
-func (f *Facts) note(c Code, detail string) { f.anomalies = append(f.anomalies, Anomaly{c, detail}) }
+func (f *Facts) raise(a Anomaly) { f.anomalies = append(f.anomalies, a) }
 
 // failed raises GuardError if err is not nil.
-func (f *Facts) failed(what string, err error) {
+func (f *Facts) failed(name string, err error) {
 	if err != nil {
-		f.note(GuardError, what+": "+err.Error())
+		f.raise(overflow(name))
 	}
 }
 
@@ -91,10 +87,13 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	f.Price = s.LastPrice
 	switch {
 	case !f.Fresh.OK && s.EverFresh:
-		f.note(OracleStale, fmt.Sprintf("%s: %d of %d sources agree, %d needed", f.Fresh.Reason, f.Fresh.Quorum, len(o.Quotes),
-			p.Freshness.MinQuorum))
+		f.raise(Anomaly{Code: OracleStale, Reason: f.Fresh.Reason, Args: Args{
+			Count: f.Fresh.Quorum, Total: len(o.Quotes), Threshold: int64(p.Freshness.MinQuorum),
+		}})
 	case f.Fresh.OK && f.moved(p, s):
-		f.note(PriceMove, fmt.Sprintf("from %s to %s: %d bps in a tick, limit %d", s.LastMedian, f.Fresh.Median, f.Move.Bps, p.MaxMoveBps))
+		f.raise(Anomaly{Code: PriceMove, Args: Args{
+			Reference: s.LastMedian, Price: f.Fresh.Median, Measured: f.Move.Bps, Threshold: p.MaxMoveBps,
+		}})
 	case f.Fresh.OK:
 		f.Price = f.Fresh.Median
 		if p.Strategy.Kind == "" {
@@ -130,15 +129,15 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	})
 	f.failed("risk", err)
 	if o.Closed != "" {
-		f.Risk.NoEntry = o.Closed
+		f.Risk.NoEntry = reason.OutsideTradingHours
 	}
 	if o.ReduceOnly {
-		f.Risk.NoEntry = "the operator ordered to buy nothing for now"
+		f.Risk.NoEntry = reason.ReduceOnly
 	}
 	f.Propose(p, s, o)
 
 	cost, err := guard.BuyCost(p.Costs, p.TradeQty, f.Price)
-	f.failed("cost of a buy", err)
+	f.failed("buy_cost", err)
 	f.Affordable = err == nil && o.Account.Err == "" && o.Account.Quote >= cost
 }
 
@@ -150,8 +149,9 @@ func (f *Facts) clock(p *Params, o *Observation) {
 		return
 	}
 	if f.Skew = guard.Skew(limit, o.Quotes, o.Account.Clock()); !f.Skew.OK {
-		f.note(ClockSkew, fmt.Sprintf("%s: %d of %d clocks by more than %d ms, the worst by %d", f.Skew.Reason, f.Skew.Beyond, f.Skew.Known,
-			limit, f.Skew.WorstMS))
+		f.raise(Anomaly{Code: ClockSkew, Reason: f.Skew.Reason, Args: Args{
+			Count: f.Skew.Beyond, Total: f.Skew.Known, Measured: f.Skew.WorstMS, Threshold: limit,
+		}})
 	}
 }
 
@@ -167,23 +167,27 @@ func (f *Facts) moved(p *Params, s *State) bool {
 	return !f.Move.OK
 }
 
-// beliefs reconciles the position according to the kernel, the ledger and the venue. The kernel
+// reconcile compares the position according to the kernel, the ledger and the venue. The kernel
 // considers itself flat as soon as it sells. That mismatch is not an anomaly if the exit was only
 // waiting for startup reconciliation.
-func (f *Facts) beliefs(s *State, o *Observation) {
+func (f *Facts) reconcile(s *State, o *Observation) {
 	open := unresolved(s, o)
 	waited := o.Reconciled && s.Exit != ""
 	if held := s.Position.Qty > 0; !open && !waited && s.Kernel.Holding != held {
-		f.note(BeliefDiffers, fmt.Sprintf("the kernel believes holding=%t, the ledger's fills say %s", s.Kernel.Holding, s.Position.Qty))
+		why := reason.KernelHolding
+		if held {
+			why = reason.KernelNotHolding
+		}
+		f.raise(Anomaly{Code: PositionMismatch, Reason: why, Args: Args{Qty: s.Position.Qty}})
 	}
 	switch {
 	case o.Account.Err != "":
-		f.note(VenueUnreachable, o.Account.Err)
+		f.raise(Anomaly{Code: VenueUnreachable, Detail: o.Account.Err})
 	case !open && o.Account.Base < s.Position.Qty:
-		f.note(BalanceLow, fmt.Sprintf("the venue holds %s, the ledger's fills say %s", o.Account.Base, s.Position.Qty))
+		f.raise(Anomaly{Code: BalanceLow, Args: Args{Qty: s.Position.Qty, Found: o.Account.Base}})
 	case !open && o.Account.Base > s.Position.Qty:
 		var err error
 		f.Foreign, err = o.Account.Base.Sub(s.Position.Qty)
-		f.failed("foreign balance", err)
+		f.failed("foreign_balance", err)
 	}
 }

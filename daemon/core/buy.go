@@ -1,10 +1,9 @@
 package core
 
 import (
-	"fmt"
-
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -39,57 +38,69 @@ import (
 // Anomalies reach the kernel through spec 08, and everything else through spec 07: see entryInputs.
 // Nothing else blocks a buy.
 
-// preTradeCheck is the last risk check before a buy is submitted. It returns the reason for denying
-// the buy, or "" to allow it. The reasons are written to the ledger, so rewording one breaks
-// replay.
-func preTradeCheck(c buyCheck) string {
-	for _, rule := range [...]struct {
-		deny bool
-		why  string
+// blocked returns the first entry check that fails, or "". This table is the one source of the
+// pre-trade check, of the explanation in a tick's record, and of the strategy's hint.
+func (c *buyCheck) blocked() reason.Code {
+	checks := [...]struct {
+		fails bool
+		code  reason.Code
 	}{
-		{!c.LeaseSafe, "the Lease's margin is thin or gone"},
-		{c.SellToo, "buy and sell in one tick"},
-		{c.Anomalies > 0, "anomalies at this tick"},
-		{c.Quarantined, "quarantined"},
-		{!c.Fresh, "prices are not fresh"},
-		{c.NonceSet, "the nonce of an earlier buy is set"},
-		{c.Unresolved, "an intent is open"},
-		{c.Flatten, "flatten is ordered"},
-		{c.BurnArmed, "a burn is armed"},
-		{!c.CooldownOK, "cooldown"},
-		{!c.RiskOK, "risk limit"},
-		{!c.Affordable, "the account cannot pay for it"},
-		{c.Position > 0, "a position is held"},
-		{c.Quantity > c.MaxPosition, "above the position limit"},
-	} {
-		if rule.deny {
-			return rule.why
+		{c.Position > 0, reason.PositionOpen},
+		{c.OpenIntent, reason.OrderUnresolved},
+		{c.Quarantined, reason.Quarantined},
+		{!c.Fresh, reason.StalePrices},
+		{c.Anomalies > 0, reason.AnomalyDetected},
+		{c.Echo, reason.FailureEcho},
+		{c.Closed, reason.OutsideTradingHours},
+		{c.Flatten, reason.Flatten},
+		{!c.LeaseSafe, reason.LeaseAtRisk},
+		{c.Reconciling, reason.Reconciling},
+		{!c.CooldownOK, reason.Cooldown},
+		{!c.RiskOK, reason.RiskLimit},
+		{c.NoEntry != "", c.NoEntry},
+		{!c.Affordable, reason.InsufficientFunds},
+		{c.BurnArmed, reason.BurnPending},
+		{c.NonceSet, reason.NonceSet},
+		{c.SellToo, reason.BuyAndSell},
+		{c.Quantity > c.MaxPosition, reason.OrderTooLarge},
+	}
+	for i := range checks {
+		if checks[i].fails {
+			return checks[i].code
 		}
 	}
 	return ""
 }
 
-// buyCheck is the input of the pre-trade check. It holds the raw facts, not the outputs of adapters
-// 07 and 08, so a faulty adapter or kernel cannot cause a buy that these facts forbid.
+// preTradeCheck is the last risk check before a buy is submitted. It returns the reason for denying
+// the buy, or "" to allow it.
 //
-// The check does not cover anomalies in the last FailHoldTicks ticks. If the user releases a
-// quarantine within that window, only the specs block a buy.
+// It applies every entry check except the failure echo. If the user releases a quarantine while the
+// echo is on, only the specs block a buy.
+func preTradeCheck(c buyCheck) reason.Code {
+	c.Echo = false
+	return c.blocked()
+}
+
+// buyCheck is the input of the entry checks. It holds the raw facts, not the outputs of adapters 07
+// and 08, so a faulty adapter or kernel cannot cause a buy that these facts forbid.
 type buyCheck struct {
 	// SellToo is true if the same tick also sells.
 	SellToo bool
-	// Fresh, CooldownOK and Affordable are the guards' bits.
-	Fresh, CooldownOK, Affordable bool
-	// RiskOK is true if no risk limit is breached and guard.RiskResult.NoEntry is empty. NoEntry
-	// covers the daily trade limit, trading hours and reduce-only mode.
-	RiskOK bool
+	// Fresh, Echo, CooldownOK, RiskOK and Affordable are the guards' bits.
+	Fresh, Echo, CooldownOK, RiskOK, Affordable bool
+	// NoEntry is guard.RiskResult.NoEntry, which covers the daily trade limit and reduce-only mode.
+	NoEntry reason.Code
+	// Closed is true outside trading hours.
+	Closed bool
 	// Quarantined and Anomalies are the tick's health so far.
 	Quarantined bool
 	Anomalies   int
 	// NonceSet is the kernel's nonce bit from the previous tick. It stays set from a buy until the
 	// first tick after the kernel sells, which prevents a second buy in between.
 	NonceSet bool
-	// Unresolved is true if an order is unresolved, as defined in doc.go.
-	Unresolved bool
+	// OpenIntent and Reconciling are the two kinds of unresolved order defined in doc.go.
+	OpenIntent, Reconciling bool
 	// Flatten is true if the user or the operator has ordered the position closed and buying
 	// stopped.
 	Flatten bool
@@ -102,27 +113,56 @@ type buyCheck struct {
 	LeaseSafe bool
 }
 
+// buyCheck returns the inputs of the entry checks that are known before the specs run.
+func (f *Facts) buyCheck(s *State, o *Observation) buyCheck {
+	return buyCheck{
+		Fresh: f.Fresh.OK, Echo: f.Echo, CooldownOK: f.Cooldown, RiskOK: f.Risk.OK, NoEntry: f.Risk.NoEntry, Affordable: f.Affordable,
+		Quarantined: f.quarantine.Active, Anomalies: len(f.anomalies),
+		Position: s.Position.Qty, NonceSet: s.Kernel.Nonce, OpenIntent: s.Open != nil, BurnArmed: s.BurnArmed,
+		Closed: o.Closed != "", Reconciling: o.Reconciling != "", Flatten: o.Flatten, LeaseSafe: o.Lease == LeaseHeld,
+	}
+}
+
+// buyCheck returns all inputs of the entry checks.
+func (t *step) buyCheck() buyCheck {
+	c := t.Facts.buyCheck(t.before, t.o)
+	c.SellToo, c.Anomalies = t.v.Out.Sell || t.Action != nil, len(t.Anomalies)
+	c.Quantity, c.MaxPosition = t.p.TradeQty, t.p.Risk.MaxPositionQty
+	return c
+}
+
+// EntryBlocked returns the first entry check that fails in the tick after s, or "". It is a hint
+// for strategies: the specs have not run yet, and may still block the buy.
+func (f *Facts) EntryBlocked(s *State, o *Observation) reason.Code {
+	c := f.buyCheck(s, o)
+	return c.blocked()
+}
+
 // buy turns the kernel's buy into an action if it passes the pre-trade check.
 func (t *step) buy() {
-	f := &t.Facts
-	why := preTradeCheck(buyCheck{
-		SellToo: t.v.Out.Sell || t.Action != nil, Fresh: f.Fresh.OK, CooldownOK: f.Cooldown, RiskOK: f.riskAllowsEntry(),
-		Affordable:  f.Affordable,
-		Quarantined: f.quarantine.Active, Anomalies: len(t.Anomalies),
-		NonceSet: t.before.Kernel.Nonce, Unresolved: unresolved(t.next, t.o), Flatten: t.o.Flatten, BurnArmed: t.next.BurnArmed,
-		Position: t.next.Position.Qty, Quantity: t.p.TradeQty,
-		MaxPosition: t.p.Risk.MaxPositionQty, LeaseSafe: t.o.Lease == LeaseHeld,
-	})
-	limit, err := guard.LimitAbove(f.Price, t.p.Costs.SlippageBps)
+	price := t.Facts.Price
+	why := preTradeCheck(t.buyCheck())
+	limit, err := guard.LimitAbove(price, t.p.Costs.SlippageBps)
 	if why == "" && err != nil {
-		why = "limit: " + err.Error()
+		why = reason.Overflow
 	}
 	if why != "" {
-		t.Denied = "buy: " + why
-		t.note(ShieldRefused, why)
+		t.Denied = why
+		t.raise(Anomaly{Code: PreTradeDenied, Reason: why})
 		return
 	}
-	t.Action = &Action{Side: Buy, Qty: t.p.TradeQty, Limit: limit, Reference: f.Price, Reason: "kernel"}
+	t.Action = &Action{Side: Buy, Qty: t.p.TradeQty, Limit: limit, Reference: price, Reason: reason.Kernel}
+}
+
+// recordBlocked notes the first entry check that failed in a tick that stays flat without an order.
+// It runs last, so that the quarantine that this tick starts is the reason given.
+func (t *step) recordBlocked() {
+	if t.Action != nil || t.next.Position.Qty > 0 {
+		return
+	}
+	c := t.buyCheck()
+	c.Quarantined = c.Quarantined || t.next.Quarantine.Active
+	t.Blocked = c.blocked()
 }
 
 // riskAllowsEntry reports whether all risk limits hold, and neither the daily trade limit, trading
@@ -137,42 +177,4 @@ func (f *Facts) entryInputs(s *State, o *Observation) contract.EntryInputs {
 		CooldownOK: f.Cooldown, Quarantined: f.quarantine.Active, OpenIntent: unresolved(s, o),
 		RiskOK: f.riskAllowsEntry() && f.Affordable && !s.BurnArmed && o.Lease == LeaseHeld && !o.Flatten,
 	}
-}
-
-// EntryBlocked returns a reason why the tick after s will not buy, or "". It is a hint for users
-// and strategies, and does not cover every reason.
-func (f *Facts) EntryBlocked(s *State, o *Observation) string {
-	if s.Position.Qty > 0 {
-		return "a position is held"
-	}
-	if s.Open != nil {
-		return "an order has no outcome yet"
-	}
-	return f.entryBlocked(o, f.quarantine)
-}
-
-// entryBlocked returns the first condition that blocks an entry, or "".
-func (f *Facts) entryBlocked(o *Observation, q Quarantine) string {
-	for _, r := range []struct {
-		blocks bool
-		why    string
-	}{
-		{q.Active, fmt.Sprintf("quarantined (%s)", q.Reason)},
-		{!f.Fresh.OK, "prices are not fresh: " + f.Fresh.Reason},
-		{f.Echo, "an anomaly is recent, with " + Ticks(f.EchoLeft) + " left"},
-		{o.Closed != "", o.Closed},
-		{o.Flatten, "it is ordered to buy nothing"},
-		{o.Lease != LeaseHeld, "the Lease is not safe: " + string(o.Lease)},
-		{o.Reconciling != "", "the venue has not said yet what became of " + o.Reconciling},
-		{!f.Cooldown, "cooldown has " + Ticks(f.CooldownLeft) + " left"},
-		{!f.Risk.OK, "risk limit: " + f.Risk.Reason},
-		{f.Risk.NoEntry != "", f.Risk.NoEntry},
-		{o.Account.Err != "", "the venue did not say what the account has: " + o.Account.Err},
-		{!f.Affordable, fmt.Sprintf("the account can't pay for it: it has %s", o.Account.Quote)},
-	} {
-		if r.blocks {
-			return r.why
-		}
-	}
-	return ""
 }

@@ -5,42 +5,46 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// allowed returns a buy that no rule refuses, exactly at the limit of an account that holds
+// allowed returns a buy that no check denies, exactly at the limit of an account that holds
 // nothing.
 func allowed() buyCheck {
 	return buyCheck{Fresh: true, CooldownOK: true, RiskOK: true, Affordable: true, LeaseSafe: true, Quantity: 10, MaxPosition: 10}
 }
 
-func TestABuyThatNothingSpeaksAgainstMayLeave(t *testing.T) {
+func TestABuyThatPassesEveryCheckIsAllowed(t *testing.T) {
 	if why := preTradeCheck(allowed()); why != "" {
 		t.Fatal(why)
 	}
 }
 
-func TestEachThingAloneRefusesABuy(t *testing.T) {
+func TestEachCheckAloneDeniesABuy(t *testing.T) {
 	for _, c := range []struct {
 		but func(*buyCheck)
-		why string
+		why reason.Code
 	}{
-		{func(e *buyCheck) { e.LeaseSafe = false }, "the Lease's margin is thin or gone"},
-		{func(e *buyCheck) { e.SellToo = true }, "buy and sell in one tick"},
-		{func(e *buyCheck) { e.Anomalies = 1 }, "anomalies at this tick"},
-		{func(e *buyCheck) { e.Quarantined = true }, "quarantined"},
-		{func(e *buyCheck) { e.Fresh = false }, "prices are not fresh"},
-		{func(e *buyCheck) { e.NonceSet = true }, "the nonce of an earlier buy is set"},
-		{func(e *buyCheck) { e.Unresolved = true }, "an intent is open"},
-		{func(e *buyCheck) { e.Flatten = true }, "flatten is ordered"},
-		{func(e *buyCheck) { e.BurnArmed = true }, "a burn is armed"},
-		{func(e *buyCheck) { e.CooldownOK = false }, "cooldown"},
-		{func(e *buyCheck) { e.RiskOK = false }, "risk limit"},
-		{func(e *buyCheck) { e.Affordable = false }, "the account cannot pay for it"},
-		{func(e *buyCheck) { e.Position = 1 }, "a position is held"},
-		{func(e *buyCheck) { e.Quantity = 11 }, "above the position limit"},
+		{func(e *buyCheck) { e.LeaseSafe = false }, reason.LeaseAtRisk},
+		{func(e *buyCheck) { e.SellToo = true }, reason.BuyAndSell},
+		{func(e *buyCheck) { e.Anomalies = 1 }, reason.AnomalyDetected},
+		{func(e *buyCheck) { e.Quarantined = true }, reason.Quarantined},
+		{func(e *buyCheck) { e.Fresh = false }, reason.StalePrices},
+		{func(e *buyCheck) { e.NonceSet = true }, reason.NonceSet},
+		{func(e *buyCheck) { e.OpenIntent = true }, reason.OrderUnresolved},
+		{func(e *buyCheck) { e.Reconciling = true }, reason.Reconciling},
+		{func(e *buyCheck) { e.Closed = true }, reason.OutsideTradingHours},
+		{func(e *buyCheck) { e.NoEntry = reason.ReduceOnly }, reason.ReduceOnly},
+		{func(e *buyCheck) { e.Flatten = true }, reason.Flatten},
+		{func(e *buyCheck) { e.BurnArmed = true }, reason.BurnPending},
+		{func(e *buyCheck) { e.CooldownOK = false }, reason.Cooldown},
+		{func(e *buyCheck) { e.RiskOK = false }, reason.RiskLimit},
+		{func(e *buyCheck) { e.Affordable = false }, reason.InsufficientFunds},
+		{func(e *buyCheck) { e.Position = 1 }, reason.PositionOpen},
+		{func(e *buyCheck) { e.Quantity = 11 }, reason.OrderTooLarge},
 	} {
-		t.Run(c.why, func(t *testing.T) {
+		t.Run(string(c.why), func(t *testing.T) {
 			e := allowed()
 			c.but(&e)
 			if got := preTradeCheck(e); got != c.why {
@@ -50,9 +54,17 @@ func TestEachThingAloneRefusesABuy(t *testing.T) {
 	}
 }
 
+func TestTheFailureEchoIsReportedButLeftToTheSpecs(t *testing.T) {
+	c := allowed()
+	c.Echo = true
+	if hint, denied := c.blocked(), preTradeCheck(c); hint != reason.FailureEcho || denied != "" {
+		t.Fatalf("expected the hint %s and no denial, found %q and %q", reason.FailureEcho, hint, denied)
+	}
+}
+
 func TestNothingMeansNoBuy(t *testing.T) {
 	if why := preTradeCheck(buyCheck{}); why == "" {
-		t.Fatal("an entry of which nothing is known may leave")
+		t.Fatal("an entry of which nothing is known was allowed")
 	}
 }
 
@@ -61,7 +73,7 @@ func TestPlanSell(t *testing.T) {
 		name string
 		exit sellCheck
 		want fixed.Value
-		why  string
+		why  reason.Code
 	}{
 		{"all of the position", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 10, ""},
 		{"only the excess", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 3, LeaseNotLost: true}, 3, ""},
@@ -70,12 +82,12 @@ func TestPlanSell(t *testing.T) {
 			10, ""},
 		{"never more than the venue has", sellCheck{Position: 10, Balance: 4, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 4, ""},
 		{"an unknown balance does not block", sellCheck{Position: 10, Quantity: 10, LeaseNotLost: true}, 10, ""},
-		{"no position", sellCheck{Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, "no position"},
-		{"a position below zero is none", sellCheck{Position: -1, Quantity: 10, LeaseNotLost: true}, 0, "no position"},
-		{"no Lease", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10}, 0, "the Lease is lost"},
+		{"no position", sellCheck{Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, reason.NoPosition},
+		{"a position below zero is none", sellCheck{Position: -1, Quantity: 10, LeaseNotLost: true}, 0, reason.NoPosition},
+		{"no Lease", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10}, 0, reason.LeaseLost},
 		{"another order of ours", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true, Unresolved: true}, 0,
-			"an intent is open"},
-		{"an empty venue", sellCheck{Position: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, "the venue holds nothing to sell"},
+			reason.OrderUnresolved},
+		{"an empty venue", sellCheck{Position: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, reason.NoBalance},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, why := planSell(c.exit)

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -146,7 +147,7 @@ func (w *world) enter() {
 	w.answer(core.Filled, one)
 }
 
-func wantAction(t *testing.T, d core.Decision, side core.Side, forced bool, why string) {
+func wantAction(t *testing.T, d core.Decision, side core.Side, forced bool, why reason.Code) {
 	t.Helper()
 	if d.Action == nil || d.Action.Side != side || d.Action.Forced != forced || d.Action.Reason != why {
 		t.Fatalf("expected a %s (forced %t, %s), found %+v refused %q anomalies %v", side, forced, why, d.Action, d.Denied, d.Anomalies)
@@ -175,10 +176,10 @@ func TestWarmingUpNothingIsEntered(t *testing.T) {
 func TestAProfitableRoundTripSellsAtTheTargetAndBurnsItsShare(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
-	wantAction(t, w.tick(w.observe("110")), core.Sell, false, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 	w.answer(core.Filled, one)
 	d := w.tick(w.observe("110"))
-	wantAction(t, d, core.Burn, false, "realised profit")
+	wantAction(t, d, core.Burn, false, reason.RealizedProfit)
 	if d.Action.Qty != one { // 10 realised, a tenth of it burned
 		t.Fatalf("expected to burn 1, found %s", d.Action.Qty)
 	}
@@ -191,11 +192,11 @@ func TestAProfitableRoundTripSellsAtTheTargetAndBurnsItsShare(t *testing.T) {
 func TestABurnIsCancelledWhenTheSellRealisedNoProfit(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
-	wantAction(t, w.tick(w.observe("110")), core.Sell, false, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 	w.state.Open.Reference = fixed.MustParse("99") // the venue fills far below what the guard saw
 	w.answer(core.Filled, one)
 	d := w.tick(w.observe("110"))
-	if d.Action != nil || d.Denied != "burn: cancelled, the sell realised -1" {
+	if d.Action != nil || d.Denied != reason.NothingToBurn {
 		t.Fatalf("%+v %q", d.Action, d.Denied)
 	}
 	if codes(d.Anomalies) != "SlippageExceeded " {
@@ -207,7 +208,7 @@ func TestAFreshnessDropSellsAtTheSameTickWithoutAPrice(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	d := w.tick(w.observe(""))
-	wantAction(t, d, core.Sell, true, "stale")
+	wantAction(t, d, core.Sell, true, reason.StalePrices)
 	if want := fixed.MustParse("98"); d.Action.Limit != want { // emergency slippage of 2% below the last good price
 		t.Fatalf("expected limit %s, found %s", want, d.Action.Limit)
 	}
@@ -245,7 +246,7 @@ func TestAnExitsLimitFollowsAMarketThatFallsWithoutAQuorum(t *testing.T) {
 				}
 			}
 			d := w.tick(o)
-			wantAction(t, d, core.Sell, true, "stale")
+			wantAction(t, d, core.Sell, true, reason.StalePrices)
 			from := fixed.MustParse(c.from)
 			if limit := from / 100 * 98; d.Action.Reference != from || d.Action.Limit != limit {
 				t.Errorf("expected a limit of %s, counted from %s, found %s, counted from %s", limit, from, d.Action.Limit, d.Action.Reference)
@@ -265,7 +266,7 @@ func TestTheTimerSellsAfterThreeTicks(t *testing.T) {
 			t.Fatalf("%+v", d.Action)
 		}
 	}
-	wantAction(t, w.tick(w.observe("100")), core.Sell, false, "timeout")
+	wantAction(t, w.tick(w.observe("100")), core.Sell, false, reason.KernelTimeout)
 }
 
 func TestAnEchoIsHeldForTwoTicksAfterAnAnomalyAndQuarantineForClearTicks(t *testing.T) {
@@ -287,7 +288,7 @@ func TestAnEchoIsHeldForTwoTicksAfterAnAnomalyAndQuarantineForClearTicks(t *test
 	if w.state.Quarantine.Active {
 		t.Fatal("still quarantined after three clean ticks")
 	}
-	wantAction(t, w.tick(w.observe("100")), core.Buy, false, "kernel")
+	wantAction(t, w.tick(w.observe("100")), core.Buy, false, reason.Kernel)
 }
 
 func TestAManualQuarantineEndsOnlyByTheReleaseOfItsIncident(t *testing.T) {
@@ -358,7 +359,7 @@ func TestADrawdownBreachIsManualAndItsReleaseResetsThePeak(t *testing.T) {
 	if codes(d.Anomalies) != "RiskHalted " || !w.state.Quarantine.Manual || w.state.Quarantine.Reason != core.RiskHalted {
 		t.Fatalf("%v %+v", d.Anomalies, w.state.Quarantine)
 	}
-	wantAction(t, d, core.Sell, true, "failure echo")
+	wantAction(t, d, core.Sell, true, reason.FailureEcho)
 	w.answer(core.Filled, one)
 	for range 5 {
 		if d := w.tick(w.observe("40")); !d.Healthy {
@@ -376,15 +377,15 @@ func TestADrawdownBreachIsManualAndItsReleaseResetsThePeak(t *testing.T) {
 func TestAnExitThatIsRefusedStaysOwedAndIsTriedAtEveryTick(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
-	wantAction(t, w.tick(w.observe("110")), core.Sell, false, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 	w.answer(core.Rejected, 0)
 	for range 5 {
-		wantAction(t, w.tick(w.observe("")), core.Sell, true, "target")
+		wantAction(t, w.tick(w.observe("")), core.Sell, true, reason.PriceTarget)
 		w.answer(core.Rejected, 0)
 	}
-	wantAction(t, w.tick(w.observe("110")), core.Sell, true, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
 	w.answer(core.Partial, one/4)
-	wantAction(t, w.tick(w.observe("110")), core.Sell, true, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
 	if got := w.state.Open.Qty; got != one-one/4 {
 		t.Fatalf("expected the rest of the position, found %s", got)
 	}
@@ -401,7 +402,7 @@ func TestARefusedBuyLeavesNoBeliefBehind(t *testing.T) {
 	}
 	w.tick(w.observe("100"))
 	w.answer(core.Rejected, 0)
-	if d := w.tick(w.observe("100")); codes(d.Anomalies) != "OrderRefused BeliefDiffers " || d.Action != nil || w.state.Kernel.Holding {
+	if d := w.tick(w.observe("100")); codes(d.Anomalies) != "OrderRejected PositionMismatch " || d.Action != nil || w.state.Kernel.Holding {
 		t.Fatalf("%v %+v", d.Anomalies, d.Action)
 	}
 	if d := w.tick(w.observe("100")); !d.Healthy {
@@ -425,7 +426,7 @@ func TestAnAmbiguousOrderBlocksNewRiskUntilTheVenueTells(t *testing.T) {
 		t.Fatalf("%+v %+v", w.state.Open, w.state.Quarantine)
 	}
 	w.answer(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not believe in
-	wantAction(t, w.tick(w.observe("100")), core.Sell, true, "not believed held")
+	wantAction(t, w.tick(w.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 
 // taud spec prove found this case. The kernel sold while its buy was still pending, so there was
@@ -443,12 +444,12 @@ func TestAPositionThatABuyLeavesBehindBitByBitIsOwed(t *testing.T) {
 	w.tick(w.observe("")) // the kernel sells: nothing is held, nothing is owed
 	w.answer(core.Pending, one/2)
 	d := w.tick(w.observe(""))
-	if w.state.Exit != "not believed held" || d.Cancel != w.state.Open.ID || d.Action != nil {
+	if w.state.Exit != reason.KernelFlat || d.Cancel != w.state.Open.ID || d.Action != nil {
 		t.Fatalf("expected the exit to be owed and the buy to be cancelled, found exit %q, cancel %q, action %+v", w.state.Exit, d.Cancel,
 			d.Action)
 	}
 	w.answer(core.Cancelled, 0)
-	wantAction(t, w.tick(w.observe("")), core.Sell, true, "not believed held")
+	wantAction(t, w.tick(w.observe("")), core.Sell, true, reason.KernelFlat)
 }
 
 func TestNothingLeavesWithoutALease(t *testing.T) {
@@ -456,10 +457,10 @@ func TestNothingLeavesWithoutALease(t *testing.T) {
 	w.enter()
 	o := w.observe("110")
 	o.Lease = core.LeaseLost
-	if d := w.tick(o); d.Action != nil || d.Denied != "sell: the Lease is lost" {
+	if d := w.tick(o); d.Action != nil || d.Denied != reason.LeaseLost {
 		t.Fatalf("%+v %q", d.Action, d.Denied)
 	}
-	wantAction(t, w.tick(w.observe("110")), core.Sell, true, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
 }
 
 func TestAThinLeaseExitsWhileItStillMay(t *testing.T) {
@@ -467,7 +468,7 @@ func TestAThinLeaseExitsWhileItStillMay(t *testing.T) {
 	w.enter()
 	o := w.observe("100")
 	o.Lease = core.LeaseMarginThin
-	wantAction(t, w.tick(o), core.Sell, true, "failure echo")
+	wantAction(t, w.tick(o), core.Sell, true, reason.FailureEcho)
 
 	p := testParams()
 	p.ExitOnLeaseRisk = false
@@ -485,7 +486,7 @@ func TestFlattenSellsAndTakesOnNothing(t *testing.T) {
 	w.enter()
 	o := w.observe("100")
 	o.Flatten = true
-	wantAction(t, w.tick(o), core.Sell, false, "flatten")
+	wantAction(t, w.tick(o), core.Sell, false, reason.Flatten)
 	w.answer(core.Filled, one)
 	for range 10 {
 		o := w.observe("100")
@@ -529,7 +530,7 @@ func TestAnotherKernelStartsAnewAndAHeldPositionIsSold(t *testing.T) {
 	fresh := newWorld(t, testParams())
 	fresh.base, fresh.quote, fresh.ms = w.base, w.quote, w.ms
 	fresh.state = core.ApplyBoot(w.state, &core.Boot{Config: "c", Specs: [contract.Count]core.Spec{{Digest: "another"}}})
-	wantAction(t, fresh.tick(fresh.observe("100")), core.Sell, true, "not believed held")
+	wantAction(t, fresh.tick(fresh.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 
 // TestSafetyUnderEveryEnvironment draws prices, leases, commands and the venue's answers at random.
@@ -626,15 +627,15 @@ func (f *fataler) Fatalf(s string, args ...any) { f.t.Fatalf(s, args...) }
 
 // taud spec prove found this case with a kernel that does not look at its trend bit. Whatever the
 // specs say, nothing is bought while flatten is ordered or a burn is armed.
-func TestTheShieldLooksAgainAtWhatOnlyTheTrendBitTold(t *testing.T) {
+func TestThePreTradeCheckDoesNotRelyOnTheTrendBit(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		but  func(*core.State, *core.Observation)
-		want string
+		want reason.Code
 	}{
 		{"nothing in the way", func(*core.State, *core.Observation) {}, ""},
-		{"flatten", func(_ *core.State, o *core.Observation) { o.Flatten = true }, "flatten is ordered"},
-		{"an armed burn", func(s *core.State, _ *core.Observation) { s.BurnArmed = true }, "a burn is armed"},
+		{"flatten", func(_ *core.State, o *core.Observation) { o.Flatten = true }, reason.Flatten},
+		{"an armed burn", func(s *core.State, _ *core.Observation) { s.BurnArmed = true }, reason.BurnPending},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, testParams())
@@ -647,10 +648,10 @@ func TestTheShieldLooksAgainAtWhatOnlyTheTrendBitTold(t *testing.T) {
 			c.but(&w.state, &o)
 			_, d := core.Decide(&w.params, w.state, &o, core.Assess(&w.params, &w.state, &o), &said)
 			if c.want == "" {
-				wantAction(t, d, core.Buy, false, "kernel")
+				wantAction(t, d, core.Buy, false, reason.Kernel)
 				return
 			}
-			if want := (core.Anomaly{Code: core.ShieldRefused, Detail: c.want}); !said.Out.Buy || d.Action != nil || len(d.Anomalies) != 1 ||
+			if want := (core.Anomaly{Code: core.PreTradeDenied, Reason: c.want}); !said.Out.Buy || d.Action != nil || len(d.Anomalies) != 1 ||
 				d.Anomalies[0] != want {
 				t.Fatalf("expected %+v, found the kernel's buy %t, anomalies %+v, action %+v", want, said.Out.Buy, d.Anomalies, d.Action)
 			}

@@ -22,6 +22,12 @@
 //	strategy.go    what a strategy's proposal can do
 //	outcome.go     how fills and other order outcomes are booked
 //
+// # Reasons
+//
+// Core reports every reason as a code from package reason, and every anomaly as a code with
+// arguments. Package explain turns them into text, and core does not import it. Text that arrives
+// as an input, such as a venue's error, is copied into records. Core tests only whether it is empty.
+//
 // # Unresolved orders
 //
 // An order is unresolved until the venue reports its final status. It is either the open intent

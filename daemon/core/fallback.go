@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -78,7 +79,7 @@ func AuthorizeExit(p *Params, before, after *State, out *Outcome, resendToken st
 func (e *FallbackExit) Action() Action {
 	return Action{
 		Side: Sell, Qty: e.Qty, Limit: e.Limit, Reference: e.Reference, Best: e.Best, Forced: true, ResendToken: e.ResendToken,
-		Reason: "the ledger failed",
+		Reason: reason.LedgerFailed,
 	}
 }
 
@@ -97,7 +98,7 @@ func (t *step) moveFallbackLimit() {
 	}
 	moved := *before
 	if err := moved.moveLimit(t.p, t.Facts.Price); err != nil {
-		t.note(GuardError, "limit of the fallback exit: "+err.Error())
+		t.raise(overflow("fallback_limit"))
 		return
 	}
 	t.next.Fallback = &moved

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 func TestOutsideTradingHoursNothingIsBoughtAndAPositionIsSoldAsEver(t *testing.T) {
@@ -20,7 +21,7 @@ func TestOutsideTradingHoursNothingIsBoughtAndAPositionIsSoldAsEver(t *testing.T
 			}
 			record := core.NewTick(&o, &core.Verdicts{Err: "not asked for here"}, &w.state, &d)
 			record.NoVerdict = ""
-			if why := record.Why(); closed != "" && !strings.HasSuffix(why, "nothing was bought: "+closed) {
+			if why := explain.Tick(&record); closed != "" && !strings.HasSuffix(why, "nothing was bought: "+closed) {
 				t.Fatalf("expected a sentence that ends in %q, found %q", closed, why)
 			}
 		}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // long runs one tick with a strategy that wants a position.
@@ -46,19 +48,20 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 		"(oecho_exit[t] = ", "(oecho_exit[t] = iecho[t] | ",
 	}
 	for name, c := range map[string]struct {
-		price, reason string
-		edit          func(*core.Params, *core.Observation)
+		price  string
+		reason reason.Code
+		edit   func(*core.Params, *core.Observation)
 	}{
-		"stop loss":     {"96", "risk: stop-loss", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.LossBps = 300 }},
-		"trailing stop": {"96", "risk: trailing stop", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
-		"take profit":   {"104", "risk: take-profit", func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
-		"daily loss":    {"80", "risk: daily loss", func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
-		"drawdown":      {"80", "failure echo", func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
-		"holding time":  {"100", "risk: held too long", func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
-		"position size": {"100", "risk: position too large", func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
-		"stale prices":  {"", "stale", func(*core.Params, *core.Observation) {}},
-		"an anomaly":    {"100", "failure echo", func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} }},
-		"flatten":       {"100", "flatten", func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
+		"stop loss":     {"96", reason.StopLoss, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.LossBps = 300 }},
+		"trailing stop": {"96", reason.TrailingStop, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.TrailingBps = 300 }},
+		"take profit":   {"104", reason.TakeProfit, func(p *core.Params, _ *core.Observation) { p.Risk.Stops.ProfitBps = 300 }},
+		"daily loss":    {"80", reason.MaxDailyLoss, func(p *core.Params, _ *core.Observation) { p.Risk.MaxDailyLossBps = 1 }},
+		"drawdown":      {"80", reason.FailureEcho, func(p *core.Params, _ *core.Observation) { p.Risk.MaxDrawdownBps = 1 }},
+		"holding time":  {"100", reason.MaxHoldingTime, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
+		"position size": {"100", reason.MaxPositionSize, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
+		"stale prices":  {"", reason.StalePrices, func(*core.Params, *core.Observation) {}},
+		"an anomaly":    {"100", reason.FailureEcho, func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} }},
+		"flatten":       {"100", reason.Flatten, func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newEditedWorld(t, ownStrategy(), edits)
@@ -74,7 +77,7 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 			if d.Action.Qty != one {
 				t.Errorf("expected the whole position to be sold, found %s", d.Action.Qty)
 			}
-			want := core.Anomaly{Code: core.InvariantBroken, Detail: "the kernel holds a position that must be sold: " + c.reason}
+			want := core.Anomaly{Code: core.InvariantBroken, Reason: reason.ExitIgnored, Args: core.Args{Exit: c.reason}}
 			if !slices.Contains(d.Anomalies, want) || !w.state.Quarantine.Manual {
 				t.Errorf("expected %+v and a manual quarantine, found %+v and %+v", want, d.Anomalies, w.state.Quarantine)
 			}
@@ -96,8 +99,8 @@ func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
 			w.long("100")
 			w.answer(core.Filled, one)
 			gap(w)
-			if tick := w.long("89"); tick.Facts.Risk.Reason != "daily loss" || tick.Act == nil || tick.Act.Side != core.Sell {
-				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, tick.Why())
+			if tick := w.long("89"); tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
+				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, explain.Tick(&tick))
 			}
 		})
 	}
@@ -114,7 +117,7 @@ func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
 	w.state.Open.Reference = 89 * one // the price of the fill
 	w.answer(core.Filled, one)
 	w.ms += day
-	if risk := w.long("89").Facts.Risk; risk.Reason != "daily loss" {
+	if risk := w.long("89").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
 		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
 	}
 }
@@ -130,8 +133,8 @@ func TestAnUnfundedAgentBuysNothingUntilItRestartsWithFunds(t *testing.T) {
 	blocked := func(when string) {
 		t.Helper()
 		const want = "nothing was bought: risk limit: equity is 0 or less; fund the account, then restart the daemon"
-		if tick := w.long("100"); tick.Act != nil || !strings.HasSuffix(tick.Why(), want) {
-			t.Fatalf("%s: expected %q, found %q", when, want, tick.Why())
+		if tick := w.long("100"); tick.Act != nil || !strings.HasSuffix(explain.Tick(&tick), want) {
+			t.Fatalf("%s: expected %q, found %q", when, want, explain.Tick(&tick))
 		}
 	}
 	blocked("after the deposit")
@@ -140,16 +143,16 @@ func TestAnUnfundedAgentBuysNothingUntilItRestartsWithFunds(t *testing.T) {
 
 	w.restart(core.Account{Quote: w.quote})
 	if tick := w.long("100"); tick.Act == nil || tick.Facts.Equity != w.quote {
-		t.Fatalf("expected a buy and an equity of %s, found %s: %s", w.quote, tick.Facts.Equity, tick.Why())
+		t.Fatalf("expected a buy and an equity of %s, found %s: %s", w.quote, tick.Facts.Equity, explain.Tick(&tick))
 	}
 	w.answer(core.Filled, one)
-	if tick := w.long("80"); tick.Exit != "risk: daily loss" {
-		t.Fatalf("expected the daily limit to count from the deposit, found %s", tick.Why())
+	if tick := w.long("80"); tick.Exit != reason.MaxDailyLoss {
+		t.Fatalf("expected the daily limit to count from the deposit, found %s", explain.Tick(&tick))
 	}
 	w.answer(core.Filled, one)
 
 	w.restart(core.Account{Quote: w.quote})
-	if tick := w.long("80"); tick.Facts.Risk.Reason != "daily loss" {
-		t.Fatalf("expected a restart of a funded agent to keep the day's loss, found %s", tick.Why())
+	if tick := w.long("80"); tick.Facts.Risk.Reason != reason.MaxDailyLoss {
+		t.Fatalf("expected a restart of a funded agent to keep the day's loss, found %s", explain.Tick(&tick))
 	}
 }

@@ -60,10 +60,10 @@ type Observation struct {
 	// Reconciling describes the orders of a previous process that startup reconciliation has not
 	// resolved yet; empty if there are none. One of them may be live, so no other order is
 	// submitted.
-	Reconciling string `json:"asking,omitempty"`
+	Reconciling string `json:"reconciling,omitempty"`
 	// Reconciled is true if startup reconciliation was in progress at the previous tick and has
 	// since completed. An exit from the previous tick could not be submitted until now.
-	Reconciled bool `json:"answered,omitempty"`
+	Reconciled bool `json:"reconciled,omitempty"`
 	// Release is the incident that the user releases at this tick; empty for none.
 	Release string `json:"ack,omitempty"`
 	// Flatten closes the position and blocks new entries.
@@ -72,7 +72,7 @@ type Observation struct {
 	// begin. Trading hours restrict only buys.
 	Closed string `json:"closed,omitempty"`
 	// ReduceOnly blocks new entries. The strategy may still close the position.
-	ReduceOnly bool `json:"rest,omitempty"`
+	ReduceOnly bool `json:"reduce_only,omitempty"`
 	// Proposal is the strategy's response. It is nil if the strategy was not queried at this tick,
 	// and for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -59,10 +61,10 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	windows := len(w.state.Signal.Prices)
 	crash := w.observe("60") // or a fault that all sources share
 	d := w.tick(crash)
-	wantAction(t, d, core.Sell, true, "failure echo")
-	const cause = "failure echo of PriceMove (from 100 to 60: 4000 bps in a tick, limit 500)"
-	if tick := core.NewTick(&crash, &w.said, &w.state, &d); !strings.HasSuffix(tick.Why(), cause) {
-		t.Errorf("expected a sentence that ends in %q, found %q", cause, tick.Why())
+	wantAction(t, d, core.Sell, true, reason.FailureEcho)
+	const cause = "failure echo of PriceMove (from 100 to 60: 40 % in one tick, limit 5 %)"
+	if tick := core.NewTick(&crash, &w.said, &w.state, &d); !strings.HasSuffix(explain.Tick(&tick), cause) {
+		t.Errorf("expected a sentence that ends in %q, found %q", cause, explain.Tick(&tick))
 	}
 	if want := fixed.MustParse("98"); d.Action.Limit != want ||
 		d.Action.Reference != fixed.MustParse("100") { // the emergency limit of 2 % below the last good price
@@ -76,11 +78,11 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	}
 	w.answer(core.Rejected, 0)    // the market is below that limit
 	d = w.tick(w.observe("60.1")) // it stays there: now it is the market, and the exit follows it
-	wantAction(t, d, core.Sell, true, "failure echo")
+	wantAction(t, d, core.Sell, true, reason.FailureEcho)
 	if want := fixed.MustParse("58.898"); d.Action.Limit != want {
 		t.Fatalf("expected limit %s, found %s", want, d.Action.Limit)
 	}
-	if codes(d.Anomalies) != "OrderRefused BeliefDiffers " {
+	if codes(d.Anomalies) != "OrderRejected PositionMismatch " {
 		t.Fatalf("expected what the refusal left and no move, found %v", d.Anomalies)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -18,12 +19,12 @@ const (
 	Partial Result = "partial"
 	// Rejected: the venue rejected the order, or it was dropped before submission. Nothing was
 	// filled.
-	Rejected Result = "refused"
+	Rejected Result = "rejected"
 	// Cancelled: the order ended without a fill.
 	Cancelled Result = "cancelled"
 	// Dust: the order was for the whole position, which is below the venue's minimum order size.
 	// The coins stay in the account and are booked as sold at a price of zero.
-	Dust Result = "left"
+	Dust Result = "dust"
 	// NotFound: the venue has no record of the order. It is valid only in response to a query.
 	NotFound Result = "not-found"
 	// Pending: the order is live at the venue.
@@ -83,12 +84,12 @@ type Outcome struct {
 	// quote units.
 	Fills []Fill      `json:"fills,omitempty"`
 	Gas   fixed.Value `json:"gas,omitzero"`
-	// Reason explains a rejection or an unknown status.
+	// Reason is the venue's text for a rejection or an unknown status. Core never interprets it.
 	Reason string `json:"why,omitempty"`
 	// Replay is true if the venue reports that the ID or the nonce was used before.
 	Replay bool `json:"replay,omitempty"`
 	// Fallback is the exit that this outcome pre-authorizes, if a position remains.
-	Fallback *FallbackExit `json:"spare,omitempty"`
+	Fallback *FallbackExit `json:"fallback,omitempty"`
 }
 
 // ApplyOutcome returns the state after an outcome of the open intent or of the fallback exit. An
@@ -174,32 +175,35 @@ func (s *State) book(a *Action, out *Outcome) error {
 
 // flag queues the anomalies in an outcome for the next tick.
 func (s *State) flag(intent *Intent, out *Outcome) {
-	note := func(c Code, format string, args ...any) {
-		s.OutcomeAnomalies = append(s.OutcomeAnomalies, Anomaly{c, fmt.Sprintf(format, args...)})
+	raise := func(a Anomaly) {
+		a.Args.Side = intent.Side
+		s.OutcomeAnomalies = append(s.OutcomeAnomalies, a)
 	}
+	order := Args{Qty: intent.Qty}
 	if out.Replay {
-		note(ReplayAlert, "%s of %s: %s", intent.Side, intent.Qty, out.Reason)
+		raise(Anomaly{Code: ReplayAlert, Reason: reason.DuplicateOrder, Args: order, Detail: out.Reason})
 	}
 	switch out.Result {
 	case Rejected, NotFound:
-		note(OrderRefused, "%s of %s: %s", intent.Side, intent.Qty, out.Reason)
+		raise(Anomaly{Code: OrderRejected, Args: order, Detail: out.Reason})
 	case Ambiguous:
 		if !intent.Ambiguous {
-			note(OrderAmbiguous, "%s of %s: %s", intent.Side, intent.Qty, out.Reason)
+			raise(Anomaly{Code: OrderAmbiguous, Args: order, Detail: out.Reason})
 		}
 	}
 	if got := filled(out.Fills); got > intent.Qty && intent.Booked.Qty > 0 {
-		note(ReplayAlert, "%s of %s, with %s booked before, was filled with %s: told twice", intent.Side, intent.Qty, intent.Booked.Qty, got)
+		raise(Anomaly{Code: ReplayAlert, Reason: reason.DuplicateFill, Args: Args{Qty: intent.Qty, Found: got}})
 	} else if got > intent.Qty {
-		note(SettlementMismatch, "%s of %s was filled with %s", intent.Side, intent.Qty, got)
+		raise(Anomaly{Code: SettlementMismatch, Reason: reason.Overfilled, Args: Args{Qty: intent.Qty, Found: got}})
 	}
 	for _, f := range out.Fills {
 		if intent.Side == Buy && f.Price > intent.Limit || intent.Side == Sell && f.Price < intent.Limit {
-			note(SlippageExceeded, "%s at %s, limit %s", intent.Side, f.Price, intent.Limit)
+			raise(Anomaly{Code: SlippageExceeded, Args: Args{Price: f.Price, Limit: intent.Limit}})
 		}
 		if intent.outsidePriceBand(f) {
-			note(SettlementMismatch, "%s at %s, decided at %s: booked at %s, the best price that is believed", intent.Side, f.Price,
-				intent.Reference, intent.Best)
+			raise(Anomaly{Code: SettlementMismatch, Reason: reason.OutsidePriceBand, Args: Args{
+				Price: f.Price, Reference: intent.Reference, Limit: intent.Best,
+			}})
 		}
 	}
 }

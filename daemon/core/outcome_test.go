@@ -11,6 +11,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -32,7 +34,7 @@ func open(side core.Side, qty, limit string) core.State {
 func holding(side core.Side, qty, limit string) core.State {
 	s := open(side, qty, limit)
 	s.Position = core.Position{Qty: val("4"), Cost: val("402"), Entry: val("100"), EntryTick: 2}
-	s.Exit = "target"
+	s.Exit = reason.PriceTarget
 	return s
 }
 
@@ -165,8 +167,8 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 		outcome *core.Outcome
 		want    string
 	}{
-		{"a refusal", open(core.Buy, "1", "100"), answer(core.Buy, core.Rejected, "0"), "OrderRefused "},
-		{"an order that the venue never got", open(core.Buy, "1", "100"), answer(core.Buy, core.NotFound, "0"), "OrderRefused "},
+		{"a refusal", open(core.Buy, "1", "100"), answer(core.Buy, core.Rejected, "0"), "OrderRejected "},
+		{"an order that the venue never got", open(core.Buy, "1", "100"), answer(core.Buy, core.NotFound, "0"), "OrderRejected "},
 		{"an ambiguity", open(core.Buy, "1", "100"), answer(core.Buy, core.Ambiguous, "0"), "OrderAmbiguous "},
 		{"the same ambiguity again is no news", again, answer(core.Buy, core.Ambiguous, "0"), ""},
 		{"a buy above its limit", open(core.Buy, "1", "100"), answer(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")),
@@ -309,7 +311,7 @@ func TestBooksBalance(t *testing.T) {
 func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
-	wantAction(t, w.tick(w.observe("110")), core.Sell, false, "target")
+	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 	sell, cash := *w.state.Open, w.state.Cash
 	next, err := core.ApplyOutcome(w.state,
 		&core.Outcome{Intent: sell.Seq, ID: sell.ID, Side: core.Sell, Result: core.Filled, Fills: []core.Fill{{Qty: one, Price: val("999100")}}})
@@ -321,7 +323,7 @@ func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 		t.Errorf("expected proceeds of at most 121, found %s", got)
 	}
 	if len(next.OutcomeAnomalies) != 1 || next.OutcomeAnomalies[0].Code != core.SettlementMismatch ||
-		!strings.Contains(next.OutcomeAnomalies[0].Detail, "booked at 121") {
+		!strings.Contains(explain.Anomaly(&next.OutcomeAnomalies[0]), "booked at 121") {
 		t.Errorf("expected the lie to be an anomaly, found %+v", next.OutcomeAnomalies)
 	}
 	d := w.tick(w.observe("110"))

@@ -20,7 +20,7 @@ import (
 
 // decides lists the packages through which a price becomes a decision and a record. The solver is
 // among them: it tells people what a decision needs.
-var decides = []string{"core", "core/guard", "core/signal", "core/contract", "fixed", "core/solver"}
+var decides = []string{"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver"}
 
 // TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a
 // package's variable through a copy of a slice, map or pointer in it. The architecture test checks
@@ -42,7 +42,7 @@ func TestWhatDecidesIsPure(t *testing.T) {
 				files = append(files, filepath.Join("..", name, e.Name()))
 			}
 		}
-		if len(files) < 2 {
+		if len(files) == 0 {
 			t.Fatalf("expected the source of %s, found %v", name, files)
 		}
 		for _, finding := range impurities(t, imp, paths[i], files, nil) {

@@ -70,14 +70,14 @@ func (q Quarantine) after(tick uint64, anomalies []Anomaly, p *Params) Quarantin
 		return q
 	}
 	q.Clean = 0
-	reason, manual := anomalies[0].Code, false
+	code, manual := anomalies[0].Code, false
 	for _, a := range anomalies {
 		q.RiskHalted = q.RiskHalted || a.Code == RiskHalted
 		if !a.Code.AlwaysManual() || slices.Contains(strings.Fields(q.ManualReasons), string(a.Code)) {
 			continue
 		}
 		if !manual {
-			reason, manual = a.Code, true
+			code, manual = a.Code, true
 		}
 		q.ManualReasons = strings.TrimSpace(q.ManualReasons + " " + string(a.Code))
 	}
@@ -89,7 +89,7 @@ func (q Quarantine) after(tick uint64, anomalies []Anomaly, p *Params) Quarantin
 	default: // a release of the previous incident must not end it
 		q.Manual = true
 	}
-	q.Incident, q.Reason = "q"+strconv.FormatUint(tick, 10), reason
+	q.Incident, q.Reason = "q"+strconv.FormatUint(tick, 10), code
 	return q
 }
 

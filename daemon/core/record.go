@@ -7,6 +7,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -16,7 +17,7 @@ import (
 
 // Rules is the version of the decision rules and record formats. Increment it with every change
 // that makes an existing ledger replay to different bytes.
-const Rules = 1
+const Rules = 2
 
 // Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
 // all that a replay needs.
@@ -115,11 +116,13 @@ type Tick struct {
 	Quarantine Quarantine `json:"quarantine"`
 	// Position is the quantity held at the tick. Exit is the reason for a pending exit.
 	Position fixed.Value `json:"position"`
-	Exit     string      `json:"exit,omitempty"`
-	// Act is the intent. It is submitted once this record is durable.
+	Exit     reason.Code `json:"exit,omitempty"`
+	// Act is the intent. It is submitted once this record is durable. Cancel is an order's ID.
 	Act    *Action `json:"act,omitempty"`
 	Cancel string  `json:"cancel,omitempty"`
-	Denied string  `json:"refused,omitempty"`
+	// Denied and Blocked are those of the Decision.
+	Denied  reason.Code `json:"denied,omitempty"`
+	Blocked reason.Code `json:"blocked,omitempty"`
 }
 
 // NewTick returns the record of a tick. next is the state after the tick.
@@ -127,6 +130,7 @@ func NewTick(o *Observation, v *Verdicts, next *State, d *Decision) Tick {
 	t := Tick{
 		Tick: next.Tick, Obs: o, Facts: &d.Facts, NoVerdict: v.Err, Disagreement: v.Disagreement, Healthy: d.Healthy, Anomalies: d.Anomalies,
 		Quarantine: next.Quarantine, Position: next.Position.Qty, Exit: next.Exit, Act: d.Action, Cancel: d.Cancel, Denied: d.Denied,
+		Blocked: d.Blocked,
 	}
 	if v.Err == "" {
 		t.In, t.Out = v.In.Bits(), v.Out.Bits()
@@ -195,20 +199,12 @@ type Shutdown struct {
 	// Position is the quantity still held.
 	Position fixed.Value `json:"position"`
 	// Reconciling describes the orders that were still unresolved, as in Observation.
-	Reconciling string `json:"asking,omitempty"`
+	Reconciling string `json:"reconciling,omitempty"`
 }
 
 // Encode returns the JSON encoding of a record body. Decoding and re-encoding it yields the same
 // bytes.
 func Encode(body any) ([]byte, error) {
-	switch b := body.(type) {
-	case Tick:
-		return b.Append(nil), nil
-	case Outcome:
-		o := make(object, 0, 512)
-		o.outcome(&b)
-		return o, nil
-	}
 	b, err := json.Marshal(body)
 	if err != nil {
 		return nil, fmt.Errorf("encode %T: %w", body, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -50,46 +51,16 @@ func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 			Release: flag.Draw(t, "release"), Sell: flag.Draw(t, "sell"), Local: flag.Draw(t, "local")})
 	}))
 	t.Run("shutdown", rapid.MakeCheck(func(t *rapid.T) {
-		sameBytes(t, core.Shutdown{Reason: text.Draw(t, "reason"), Position: amount.Draw(t, "position"), Reconciling: text.Draw(t, "asking")})
+		sameBytes(t, core.Shutdown{Reason: text.Draw(t, "reason"), Position: amount.Draw(t, "position"), Reconciling: text.Draw(t, "reconciling")})
 	}))
 }
 
-// encoding/json itself writes a body that is a member of another struct. So the test compares both
-// ways.
-func TestTicksAndOutcomesAreEncodedByHandAsByReflection(t *testing.T) {
-	same := func(t *rapid.T, tick core.Tick) {
-		hand, err := core.Encode(tick)
-		if err != nil {
-			t.Fatal(err)
-		}
-		reflected, err := core.Encode(struct{ core.Tick }{tick})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if string(hand) != string(reflected) {
-			t.Fatalf("by hand       %s\nby reflection %s", hand, reflected)
-		}
-	}
-	t.Run("any tick", rapid.MakeCheck(func(t *rapid.T) { same(t, anyTick.Draw(t, "tick")) }))
-	t.Run("nothing in it", rapid.MakeCheck(func(t *rapid.T) {
-		same(t, core.Tick{})
-		same(t, core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{}})
-		same(t, core.Tick{Obs: &core.Observation{Quotes: []guard.Quote{}}, Act: &core.Action{}})
-	}))
-	t.Run("outcome", rapid.MakeCheck(func(t *rapid.T) {
-		out := anyOutcome.Draw(t, "outcome")
-		hand, err := core.Encode(out)
-		if err != nil {
-			t.Fatal(err)
-		}
-		reflected, err := core.Encode(struct{ core.Outcome }{out})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if string(hand) != string(reflected) {
-			t.Fatalf("by hand       %s\nby reflection %s", hand, reflected)
-		}
-	}))
+func TestEmptyTicksAreReadAsTheyWereWritten(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		sameBytes(t, core.Tick{})
+		sameBytes(t, core.Tick{Obs: &core.Observation{}, Facts: &core.Facts{}})
+		sameBytes(t, core.Tick{Obs: &core.Observation{Quotes: []guard.Quote{}}, Act: &core.Action{}})
+	})
 }
 
 func TestBytesThatAreNoUTF8AreReplacedOnceAndForAll(t *testing.T) {
@@ -113,7 +84,7 @@ func TestBytesThatAreNoUTF8AreReplacedOnceAndForAll(t *testing.T) {
 func TestASnapshotIsTheState(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
-	w.tick(w.observe("110")) // a position, an owed exit, an open intent, and full windows
+	w.tick(w.observe("110")) // a position, a pending exit, an open intent, and full windows
 	body, err := core.Encode(core.Snapshot{State: w.state})
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +119,7 @@ func TestATickRecordGivesTheKernelsOutputsBack(t *testing.T) {
 	})
 }
 
-func TestATickRecordWithoutAnyVerdictIsRefused(t *testing.T) {
+func TestATickRecordWithoutAnyVerdictIsAnError(t *testing.T) {
 	for _, tick := range []core.Tick{{}, {Out: "01"}, {Out: "000000000000000002"}, {NoVerdict: "deadline", Out: "000000000000000000"}} {
 		if v, err := tick.Outputs(); err == nil {
 			t.Errorf("%+v was read as %+v", tick, v)
@@ -197,6 +168,7 @@ func TestTheGeneratorsLeaveNoFieldOut(t *testing.T) {
 // These generators often reach the edges of the numbers. Whole structs by rapid.Make seldom would.
 var (
 	text = rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "<&> \u2028 \x00", "\xff\xfe", `\ufffd`, "\\\xff", `"\`}))
+	code = rapid.Map(text, func(s string) reason.Code { return reason.Code(s) })
 	// amount draws any Value, and often 0 and the ends of the range.
 	amount = rapid.Custom(func(t *rapid.T) fixed.Value {
 		return rapid.OneOf(rapid.SampledFrom([]fixed.Value{0, 1, -1, fixed.Max, fixed.Min}),
@@ -214,7 +186,13 @@ var (
 		return o
 	})
 	anyAnomaly = rapid.Custom(func(t *rapid.T) core.Anomaly {
-		return core.Anomaly{Code: core.Code(text.Draw(t, "code")), Detail: text.Draw(t, "detail")}
+		return core.Anomaly{Code: core.Code(text.Draw(t, "code")), Reason: code.Draw(t, "why"), Detail: text.Draw(t, "detail"),
+			Args: core.Args{
+				Name: text.Draw(t, "name"), Exit: code.Draw(t, "exit"), Side: core.Side(text.Draw(t, "side")), Qty: amount.Draw(t, "qty"),
+				Found: amount.Draw(t, "found"), Price: amount.Draw(t, "price"), Reference: amount.Draw(t, "ref"), Limit: amount.Draw(t, "limit"),
+				Count: rapid.Int().Draw(t, "count"), Total: rapid.Int().Draw(t, "total"), Measured: whole.Draw(t, "measured"),
+				Threshold: whole.Draw(t, "threshold"),
+			}}
 	})
 	anyAccount = rapid.Custom(func(t *rapid.T) core.Account {
 		return core.Account{
@@ -234,7 +212,7 @@ var (
 		return core.Action{
 			Side: core.Side(text.Draw(t, "side")), Qty: amount.Draw(t, "qty"), Limit: amount.Draw(t, "limit"), Reference: amount.Draw(t, "ref"),
 			Best:   amount.Draw(t, "best"),
-			Forced: flag.Draw(t, "forced"), Expires: whole.Draw(t, "expires"), ResendToken: text.Draw(t, "ticket"), Reason: text.Draw(t, "reason"),
+			Forced: flag.Draw(t, "forced"), Expires: whole.Draw(t, "expires"), ResendToken: text.Draw(t, "ticket"), Reason: code.Draw(t, "reason"),
 		}
 	})
 	anyQuarantine = rapid.Custom(func(t *rapid.T) core.Quarantine {
@@ -252,10 +230,10 @@ var (
 			Intent: counts.Draw(t, "intent"), ID: text.Draw(t, "id"), Side: core.Side(text.Draw(t, "side")),
 			Result: core.Result(text.Draw(t, "result")),
 			Fills:  rapid.SliceOfN(fill, 0, 3).Draw(t, "fills"), Gas: amount.Draw(t, "gas"), Reason: text.Draw(t, "reason"),
-			Replay: flag.Draw(t, "replay"), Fallback: rapid.Ptr(anySpare, true).Draw(t, "spare"),
+			Replay: flag.Draw(t, "replay"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"),
 		}
 	})
-	anySpare = rapid.Custom(func(t *rapid.T) core.FallbackExit {
+	anyFallback = rapid.Custom(func(t *rapid.T) core.FallbackExit {
 		return core.FallbackExit{Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"), Qty: amount.Draw(t, "qty"), Limit: amount.Draw(t, "limit"),
 			Reference: amount.Draw(t, "ref"), Best: amount.Draw(t, "best"), ResendToken: text.Draw(t, "ticket")}
 	})
@@ -273,7 +251,7 @@ var (
 				MaxDrawdownBps: whole.Draw(t, "dd"),
 				Stops: guard.StopLimits{LossBps: whole.Draw(t, "loss"), TrailingBps: whole.Draw(t, "trailing"),
 					ProfitBps: whole.Draw(t, "take")},
-				MaxTradesPerDay: counts.Draw(t, "trips"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
+				MaxTradesPerDay: counts.Draw(t, "trades"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
 			Signal: signal.Params{BandWindow: rapid.Int().Draw(t, "bw"), BandBps: whole.Draw(t, "band"), TargetBps: whole.Draw(t, "target"),
 				TrendWindow: rapid.Int().Draw(t, "tw"), VolumeWindow: rapid.Int().Draw(t, "vw"), MinVolume: amount.Draw(t, "mv")},
 			ExitOnLeaseRisk: flag.Draw(t, "exit"), HoldIsProgress: flag.Draw(t, "progress"),
@@ -305,23 +283,23 @@ var (
 			Quarantine: anyQuarantine.Draw(t, "quarantine"),
 			Position: core.Position{Qty: amount.Draw(t, "qty"), Cost: amount.Draw(t, "cost"), Entry: amount.Draw(t, "entry"),
 				EntryTick: counts.Draw(t, "entry tick"), High: amount.Draw(t, "high")},
-			Trades:   core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trips")},
+			Trades:   core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trades")},
 			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last")},
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
-				Stopped: flag.Draw(t, "stopped"), Leaving: flag.Draw(t, "leaving")},
-			Exit: text.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TradePnL: amount.Draw(t, "trip"),
-			RealizedPnL: amount.Draw(t, "realised"),
+				Stopped: flag.Draw(t, "stopped"), Exiting: flag.Draw(t, "exiting")},
+			Exit: code.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TradePnL: amount.Draw(t, "trade"),
+			RealizedPnL: amount.Draw(t, "realized"),
 			Burned:      amount.Draw(t, "burned"), Cash: amount.Draw(t, "cash"), Peak: amount.Draw(t, "peak"),
 			Signal: signal.State{Prices: rapid.SliceOfN(amount, 0, 3).Draw(t, "prices"),
 				Volumes: rapid.SliceOfN(amount, 0, 3).Draw(t, "volumes")},
 			OutcomeAnomalies: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "pending"), Released: text.Draw(t, "ack"), Halted: text.Draw(t, "halted"),
-			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anySpare, true).Draw(t, "spare"), Config: text.Draw(t, "config"),
+			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
 			Specs: [9]string{3: text.Draw(t, "spec")},
 		}
 		if flag.Draw(t, "open") {
 			s.Open = &core.Intent{Action: anyAction.Draw(t, "action"), Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"),
 				Tick: counts.Draw(t, "at"), Ambiguous: flag.Draw(t, "ambiguous"),
-				Booked: core.Booked{Qty: amount.Draw(t, "told"), Notional: amount.Draw(t, "notional"), Fee: amount.Draw(t, "fee")}}
+				Booked: core.Booked{Qty: amount.Draw(t, "booked"), Notional: amount.Draw(t, "notional"), Fee: amount.Draw(t, "fee")}}
 		}
 		return s
 	})
@@ -329,39 +307,39 @@ var (
 		facts := core.Facts{
 			Fresh: guard.FreshnessResult{OK: flag.Draw(t, "fresh"), Median: amount.Draw(t, "median"), Fresh: rapid.Int().Draw(t, "n"),
 				Quorum: rapid.Int().Draw(t, "q"),
-				Volume: amount.Draw(t, "vol"), Reason: text.Draw(t, "fresh why")},
-			Move: guard.MoveResult{OK: flag.Draw(t, "move ok"), Bps: whole.Draw(t, "move"), Reason: text.Draw(t, "move why")},
+				Volume: amount.Draw(t, "vol"), Reason: code.Draw(t, "fresh why")},
+			Move: guard.MoveResult{OK: flag.Draw(t, "move ok"), Bps: whole.Draw(t, "move")},
 			Skew: guard.SkewResult{OK: flag.Draw(t, "skew ok"), WorstMS: whole.Draw(t, "skew"), Known: rapid.Int().Draw(t, "known"),
 				Beyond: rapid.Int().Draw(t, "beyond"),
-				Reason: text.Draw(t, "skew why")},
-			Profit: guard.ProfitResult{OK: flag.Draw(t, "profit ok"), Profit: amount.Draw(t, "profit"), Reason: text.Draw(t, "profit why")},
+				Reason: code.Draw(t, "skew why")},
+			Profit: guard.ProfitResult{OK: flag.Draw(t, "profit ok"), Profit: amount.Draw(t, "profit"), Reason: code.Draw(t, "profit why")},
 			Risk: guard.RiskResult{OK: flag.Draw(t, "risk ok"), DrawdownBps: whole.Draw(t, "dd"), Drawdown: flag.Draw(t, "breach"),
 				Excess: amount.Draw(t, "excess"),
-				Stop:   text.Draw(t, "stop"), NoEntry: text.Draw(t, "no entry"),
-				Reason: text.Draw(t, "risk why")},
+				Stop:   code.Draw(t, "stop"), NoEntry: code.Draw(t, "no entry"),
+				Reason: code.Draw(t, "risk why")},
 			Market: signal.Bits{Warm: flag.Draw(t, "warm"), BelowBand: flag.Draw(t, "low"), AboveTarget: flag.Draw(t, "target"),
 				VolumeHigh: flag.Draw(t, "high"),
 				TrendUp:    flag.Draw(t, "up")},
-			Cooldown: flag.Draw(t, "cooldown"), CooldownLeft: counts.Draw(t, "cooldown left"), CooldownWhy: text.Draw(t, "cooldown why"),
-			Echo: flag.Draw(t, "echo"), EchoLeft: counts.Draw(t, "echo left"), EchoWhy: text.Draw(t, "echo why"),
+			Cooldown: flag.Draw(t, "cooldown"), CooldownLeft: counts.Draw(t, "cooldown left"),
+			Echo: flag.Draw(t, "echo"), EchoLeft: counts.Draw(t, "echo left"),
 			Affordable: flag.Draw(t, "affordable"),
 			Price:      amount.Draw(t, "price"), Equity: amount.Draw(t, "equity"), TicksHeld: counts.Draw(t, "ticks held"),
 			Foreign: amount.Draw(t, "foreign"),
-			Want:    core.Want(text.Draw(t, "want")), WantWhy: text.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
+			Want:    core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
 		}
 		tick := core.Tick{
 			Tick: counts.Draw(t, "tick"), Facts: &facts, In: rapid.StringMatching("[01]{6}").Draw(t, "in"),
 			Monitors: rapid.SliceOfN(text, 0, 8).Draw(t, "monitors"), Disagreement: flag.Draw(t, "disagreement"),
 			Out: anyOutputs.Draw(t, "out").Bits(),
 			Obs: &core.Observation{Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes"), Account: anyAccount.Draw(t, "account"),
-				Lease: core.LeaseState(text.Draw(t, "lease")), Reconciled: flag.Draw(t, "answered"), Expires: whole.Draw(t, "expires"),
-				Reconciling: text.Draw(t, "asking"), Release: text.Draw(t, "ack"), Flatten: flag.Draw(t, "flatten"),
-				Closed: text.Draw(t, "closed"), ReduceOnly: flag.Draw(t, "rest"),
+				Lease: core.LeaseState(text.Draw(t, "lease")), Reconciled: flag.Draw(t, "reconciled"), Expires: whole.Draw(t, "expires"),
+				Reconciling: text.Draw(t, "reconciling"), Release: text.Draw(t, "ack"), Flatten: flag.Draw(t, "flatten"),
+				Closed: text.Draw(t, "closed"), ReduceOnly: flag.Draw(t, "reduce only"),
 				Events: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "events")},
 			NoVerdict: text.Draw(t, "no verdict"), Healthy: flag.Draw(t, "healthy"),
 			Anomalies:  rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "anomalies"),
-			Quarantine: anyQuarantine.Draw(t, "quarantine"), Position: amount.Draw(t, "position"), Exit: text.Draw(t, "exit"),
-			Cancel: text.Draw(t, "cancel"), Denied: text.Draw(t, "refused"),
+			Quarantine: anyQuarantine.Draw(t, "quarantine"), Position: amount.Draw(t, "position"), Exit: code.Draw(t, "exit"),
+			Cancel: text.Draw(t, "cancel"), Denied: code.Draw(t, "denied"), Blocked: code.Draw(t, "blocked"),
 		}
 		if flag.Draw(t, "proposed") {
 			tick.Obs.Proposal = &core.Proposal{

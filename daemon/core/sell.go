@@ -5,6 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -42,23 +43,22 @@ import (
 // about to expire, the order may expire before the venue executes it. The next tick then retries.
 
 // planSell returns how much can be sold now: the minimum of quantity, position and balance. If that
-// is 0, it also returns the reason. The reasons are written to the ledger, so rewording one breaks
-// replay.
-func planSell(c sellCheck) (fixed.Value, string) {
+// is 0, it also returns the reason.
+func planSell(c sellCheck) (fixed.Value, reason.Code) {
 	switch {
 	case c.Position <= 0:
-		return 0, "no position"
+		return 0, reason.NoPosition
 	case !c.LeaseNotLost:
-		return 0, "the Lease is lost"
+		return 0, reason.LeaseLost
 	case c.Unresolved:
-		return 0, "an intent is open"
+		return 0, reason.OrderUnresolved
 	}
 	q := min(c.Quantity, c.Position)
 	if c.BalanceKnown && c.Balance < q {
 		q = c.Balance
 	}
 	if q <= 0 {
-		return 0, "the venue holds nothing to sell"
+		return 0, reason.NoBalance
 	}
 	return q, ""
 }
@@ -92,7 +92,7 @@ func (t *step) sell() {
 		Unresolved: unresolved(s, t.o), LeaseNotLost: t.o.Lease != LeaseLost,
 	})
 	if why != "" {
-		t.Denied = "sell: " + why
+		t.Denied = why
 		return
 	}
 	a := Action{Side: Sell, Qty: qty, Reference: t.exitPrice(), Reason: s.Exit}
@@ -102,7 +102,7 @@ func (t *step) sell() {
 	}
 	limit, err := guard.LimitBelow(a.Reference, slippage)
 	if err != nil { // unreachable, since the factor is at most 1; a limit of 0 would still allow the exit
-		t.note(GuardError, "limit of a sell: "+err.Error())
+		t.raise(overflow("sell_limit"))
 	}
 	a.Limit = limit
 	t.Action = &a
@@ -138,51 +138,48 @@ func (t *step) requireExit() {
 	}
 	switch {
 	case !t.verdict():
-		s.Exit = "no verdict"
+		s.Exit = reason.VerdictMissing
 	case t.v.Out.Sell:
 		s.Exit = t.exitReason()
 		s.BurnArmed = t.v.Out.Burn
 	case t.broken:
-		s.Exit = cmp.Or(t.requiredExit(), "invariant")
+		s.Exit = cmp.Or(t.requiredExit(), reason.KernelFault)
 	case !t.v.Out.Holding: // also while a buy is open: the kernel may sell before the first fill arrives
-		s.Exit = "not believed held"
+		s.Exit = reason.KernelFlat
 	}
 }
 
-// failureEcho is the exit reason after an anomaly.
-const failureEcho = "failure echo"
-
 // requiredExit returns why the position must be sold regardless of the specs, or "". The risk guard
 // covers every limit and stop, including the holding time.
-func (t *step) requiredExit() string {
+func (t *step) requiredExit() reason.Code {
 	f := &t.Facts
 	switch {
 	case !f.Fresh.OK:
-		return "stale"
+		return reason.StalePrices
 	case f.failing():
-		return failureEcho
+		return reason.FailureEcho
 	case t.o.Flatten:
-		return "flatten"
+		return reason.Flatten
 	case !f.Risk.OK:
-		return "risk: " + f.Risk.Reason
+		return f.Risk.Reason
 	}
 	return ""
 }
 
 // exitReason returns why the kernel sold.
-func (t *step) exitReason() string {
+func (t *step) exitReason() reason.Code {
 	f := &t.Facts
 	switch required := t.requiredExit(); {
 	case required != "":
 		return required
 	case f.Market.AboveTarget && f.Want != "":
-		return "strategy"
+		return reason.StrategyFlat
 	case f.Market.AboveTarget:
-		return "target"
+		return reason.PriceTarget
 	case t.before.Kernel.Expired():
-		return "timeout"
+		return reason.KernelTimeout
 	}
-	return "kernel"
+	return reason.Kernel
 }
 
 // failing reports whether the failure echo is on or the agent is quarantined.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -36,20 +37,20 @@ type State struct {
 	Position Position `json:"position"`
 	// Exit is the reason for the pending exit; empty if there is none. An exit stays pending until
 	// the position is flat.
-	Exit string `json:"exit,omitempty"`
+	Exit reason.Code `json:"exit,omitempty"`
 	// Open is the intent that has no final outcome yet, or nil.
 	Open *Intent `json:"open,omitempty"`
 	// Fallback is the fallback exit that the last outcome authorized; nil while flat.
-	Fallback *FallbackExit `json:"spare,omitempty"`
+	Fallback *FallbackExit `json:"fallback,omitempty"`
 	// BurnArmed is true if the kernel requested a burn with its last sell. The burn waits until the
 	// sell is final.
 	BurnArmed bool `json:"burn_armed,omitempty"`
 	// TradePnL is the realized PnL of the current or most recent trade, after all costs, in quote
 	// units.
-	TradePnL fixed.Value `json:"trip_profit"`
+	TradePnL fixed.Value `json:"trade_pnl"`
 	// RealizedPnL and Burned are totals since the start of the ledger. Cash is the starting balance
 	// (see ApplyBoot) plus all cash flows. All are in quote units.
-	RealizedPnL fixed.Value `json:"realised"`
+	RealizedPnL fixed.Value `json:"realized_pnl"`
 	Burned      fixed.Value `json:"burned"`
 	Cash        fixed.Value `json:"cash"`
 	// Peak is the high-water mark of equity since the start of the ledger, or since the last
@@ -60,7 +61,7 @@ type State struct {
 	// Strategy is the state kept for a user strategy.
 	Strategy StrategyState `json:"strategy,omitzero"`
 	// Trades counts the positions opened today. It is maintained only if MaxTradesPerDay is set.
-	Trades Trades `json:"trips,omitzero"`
+	Trades Trades `json:"trades,omitzero"`
 	// DayStart tracks the equity from which the daily loss is measured.
 	DayStart DayStart `json:"day_start,omitzero"`
 	// OutcomeAnomalies holds the anomalies found in outcomes since the last tick. The next tick
@@ -171,8 +172,8 @@ type Action struct {
 	// for no expiry. ResendToken is the data that the venue needs to rebuild the same order.
 	Expires     int64  `json:"expires,omitempty"`
 	ResendToken string `json:"ticket,omitempty"`
-	// Reason is a short description of why the action was taken.
-	Reason string `json:"why"`
+	// Reason is why the action was taken.
+	Reason reason.Code `json:"why"`
 }
 
 // Intent is an action that is durably recorded and has no final outcome yet.
@@ -185,7 +186,7 @@ type Intent struct {
 	// Tick is the tick that decided on the action.
 	Tick uint64 `json:"tick"`
 	// Booked is the part of the order that earlier outcomes booked.
-	Booked Booked `json:"told,omitzero"`
+	Booked Booked `json:"booked,omitzero"`
 	// Ambiguous is true while the order's status is unknown. Such an order is never resubmitted
 	// speculatively.
 	Ambiguous bool `json:"ambiguous,omitempty"`

@@ -1,10 +1,10 @@
 package core
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -22,7 +22,10 @@ type Decision struct {
 	Cancel string
 	// Denied is the reason why the kernel's buy, a pending exit or an armed burn is not submitted;
 	// empty if nothing was denied.
-	Denied string
+	Denied reason.Code
+	// Blocked is the first entry check that failed, whether or not the kernel bought. It is set
+	// only if there is neither a position nor an action.
+	Blocked reason.Code
 }
 
 // Decide evaluates the specs' verdicts, and returns the next state and the tick's decision. f must
@@ -65,6 +68,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 		next.Cooldown = s.Cooldown.Next(v.Out.Sell, p.CooldownTicks)
 	}
 	next.Quarantine = f.quarantine.after(next.Tick, d.Anomalies, p)
+	t.recordBlocked()
 	if d.Action != nil {
 		d.Action.Expires, d.Action.ResendToken = o.Expires, o.Account.ResendToken
 		d.Action.Best = p.bestPrice(d.Action.Side, f.Price)
@@ -84,8 +88,8 @@ type step struct {
 	*Decision
 }
 
-func (t *step) note(c Code, detail string) {
-	t.Anomalies = append(t.Anomalies[:len(t.Anomalies):len(t.Anomalies)], Anomaly{c, detail})
+func (t *step) raise(a Anomaly) {
+	t.Anomalies = append(t.Anomalies[:len(t.Anomalies):len(t.Anomalies)], a)
 }
 
 // verdict reports whether all specs returned a verdict.
@@ -99,39 +103,52 @@ func (t *step) judge() {
 		if t.v.Disagreement {
 			code = EngineDisagreement
 		}
-		t.note(code, t.v.Err)
+		t.raise(Anomaly{Code: code, Detail: t.v.Err})
 		return
 	}
-	f, said := &t.Facts, &t.v.Monitors
+	f, monitors := &t.Facts, &t.v.Monitors
 	if t.before.Position.Qty > 0 && f.Price > 0 { // otherwise there is no profit to check
-		t.crossCheck(contract.ProfitCrossCheck, "profit", f.Profit.OK)
+		t.crossCheck(contract.ProfitCrossCheck, f.Profit.OK)
 	}
-	t.crossCheck(contract.FreshnessCrossCheck, "freshness", f.Fresh.OK)
-	t.crossCheck(contract.EchoCrossCheck, "failure echo", f.Echo)
-	t.crossCheck(contract.CooldownCrossCheck, "cooldown", f.Cooldown)
-	broken := zeros(contract.InvariantMonitor, said[contract.InvariantMonitor])
-	if holds := t.before.Position.Qty > 0 && t.v.Out.Holding && !t.v.Out.Sell; holds && broken == "" {
-		if why := t.requiredExit(); why != "" { // 04 does not see the limits, and is replaceable too
-			broken = "the kernel holds a position that must be sold: " + why
-		}
+	t.crossCheck(contract.FreshnessCrossCheck, f.Fresh.OK)
+	t.crossCheck(contract.EchoCrossCheck, f.Echo)
+	t.crossCheck(contract.CooldownCrossCheck, f.Cooldown)
+	t.checkInvariants()
+	if monitors[contract.LivenessMonitor].Has(0) {
+		t.raise(Anomaly{Code: Stalled})
 	}
-	if broken != "" {
-		t.broken = true
-		t.note(InvariantBroken, broken)
+}
+
+// checkInvariants raises InvariantBroken if 04 reports a violation, or if the kernel holds through
+// a required exit. 04 does not see the limits, and is replaceable too.
+func (t *step) checkInvariants() {
+	a := Anomaly{Code: InvariantBroken}
+	holds := t.before.Position.Qty > 0 && t.v.Out.Holding && !t.v.Out.Sell
+	switch violated := zeros(contract.InvariantMonitor, t.v.Monitors[contract.InvariantMonitor]); {
+	case violated != "":
+		a.Reason, a.Args.Name = reason.InvariantViolated, violated
+	case holds && t.requiredExit() != "":
+		a.Reason, a.Args.Exit = reason.ExitIgnored, t.requiredExit()
+	default:
+		return
 	}
-	if said[contract.LivenessMonitor].Has(0) {
-		t.note(Stalled, "a position is held, and nothing moves or its exit is owed")
-	}
+	t.broken = true
+	t.raise(a)
 }
 
 // crossCheck compares a guard's bit with the bit that the spec derived.
-func (t *step) crossCheck(id contract.ID, guard string, bit bool) {
-	if said := t.v.Monitors[id].Has(0); said != bit {
-		t.note(WitnessDisagreement, fmt.Sprintf("%s: the guard says %t, spec %s %t", guard, bit, id, said))
+func (t *step) crossCheck(id contract.ID, bit bool) {
+	if t.v.Monitors[id].Has(0) == bit {
+		return
 	}
+	why := reason.GuardFailedSpecPassed
+	if bit {
+		why = reason.GuardPassedSpecFailed
+	}
+	t.raise(Anomaly{Code: WitnessDisagreement, Reason: why, Args: Args{Name: id.String()}})
 }
 
-// zeros returns the names of the outputs that are 0.
+// zeros returns the comma-separated names of the outputs that are 0.
 func zeros(id contract.ID, b contract.Bits) string {
 	var names []string
 	for i := range id.Width() {
@@ -139,7 +156,7 @@ func zeros(id contract.ID, b contract.Bits) string {
 			names = append(names, id.Output(i))
 		}
 	}
-	return strings.Join(names, ", ")
+	return strings.Join(names, ",")
 }
 
 // act decides on at most one action. A pending exit comes first, then the kernel's buy, then an
@@ -163,18 +180,18 @@ func unresolved(s *State, o *Observation) bool { return s.Open != nil || o.Recon
 // that share is not positive, the burn is cancelled and the reason is recorded.
 func (t *step) burn() {
 	if t.o.Lease == LeaseLost {
-		t.Denied = "burn: the Lease is lost"
+		t.Denied = reason.LeaseLost
 		return
 	}
 	t.next.BurnArmed = false
 	amount, err := t.next.TradePnL.MulBps(t.p.BurnShareBps, fixed.Floor)
 	switch {
 	case err != nil:
-		t.note(GuardError, "burn: "+err.Error())
-		t.Denied = "burn: cancelled, not computable"
+		t.raise(overflow("burn"))
+		t.Denied = reason.Overflow
 	case amount <= 0:
-		t.Denied = fmt.Sprintf("burn: cancelled, the sell realised %s", t.next.TradePnL)
+		t.Denied = reason.NothingToBurn
 	default:
-		t.Action = &Action{Side: Burn, Qty: amount, Reason: "realised profit"}
+		t.Action = &Action{Side: Burn, Qty: amount, Reason: reason.RealizedProfit}
 	}
 }

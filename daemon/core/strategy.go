@@ -1,9 +1,9 @@
 package core
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
 )
 
@@ -52,14 +52,14 @@ type StrategyState struct {
 	Silent uint64 `json:"silent,omitzero"`
 	// Stopped is true if a stop was hit and the strategy's target has not changed since.
 	Stopped bool `json:"stopped,omitempty"`
-	// Leaving is true if the last pushed target is flat, and a position is open or an order could
+	// Exiting is true if the last pushed target is flat, and a position is open or an order could
 	// still open one.
-	Leaving bool `json:"leaving,omitempty"`
+	Exiting bool `json:"exiting,omitempty"`
 }
 
 // IsZero reports whether the state is empty, in which case records omit it.
 func (s StrategyState) IsZero() bool {
-	return len(s.Seen) == 0 && s.Silent == 0 && !s.Stopped && !s.Leaving
+	return len(s.Seen) == 0 && s.Silent == 0 && !s.Stopped && !s.Exiting
 }
 
 // maxSeen is the number of proposal IDs kept for deduplication.
@@ -83,15 +83,15 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 	}
 	// A pushed flat arrives only once, so it stays in effect until the position is flat and no
 	// order could still buy.
-	f.strategy.Leaving = f.strategy.Leaving && (s.Position.Qty > 0 || unresolved(s, o))
-	if f.Want == Keep && f.strategy.Leaving {
-		f.Want, f.WantWhy = Flat, "the last wish that was pushed is flat"
+	f.strategy.Exiting = f.strategy.Exiting && (s.Position.Qty > 0 || unresolved(s, o))
+	if f.Want == Keep && f.strategy.Exiting {
+		f.Want, f.WantWhy = Flat, reason.FlatStillInEffect
 	}
 	if f.Risk.Stop != "" {
 		f.strategy.Stopped = true
 	}
 	if f.Want == Long && f.strategy.Stopped {
-		f.Want, f.WantWhy = Keep, "a stop was hit, and the strategy has wanted the same since then"
+		f.Want, f.WantWhy = Keep, reason.StoppedOut
 	}
 	enter := f.Want == Long
 	f.Market = signal.Bits{Warm: true, BelowBand: enter, VolumeHigh: enter, TrendUp: enter, AboveTarget: f.Want == Flat && s.Position.Qty > 0}
@@ -99,7 +99,7 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 
 // applyResponse applies the strategy's response. It returns the effective target, and the reason if
 // that differs from the response.
-func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why string) {
+func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why reason.Code) {
 	if got != nil && got.Missing == "" {
 		s.Silent = 0
 		// Without this, a strategy that stays long would re-enter on the tick after a stop.
@@ -109,7 +109,7 @@ func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why 
 	if got != nil {
 		s.Silent++
 		if n := p.Strategy.SilentTicks; n > 0 && s.Silent >= n {
-			return Flat, fmt.Sprintf("the strategy did not answer %d times in a row", s.Silent)
+			return Flat, reason.StrategySilent
 		}
 	}
 	return Keep, ""
@@ -118,7 +118,7 @@ func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why 
 // choose applies the proposals pushed since the last tick, oldest first. It returns the effective
 // target, the reason if that differs from the proposals, and the ID of the winning proposal. Flat
 // takes precedence; otherwise the newest wins. Duplicate IDs are ignored.
-func (s *StrategyState) choose(pushed []Proposal) (want Want, why, id string) {
+func (s *StrategyState) choose(pushed []Proposal) (want Want, why reason.Code, id string) {
 	s.Silent = 0
 	s.Seen = slices.Clone(s.Seen) // do not mutate the previous state
 	for i := range pushed {
@@ -133,11 +133,11 @@ func (s *StrategyState) choose(pushed []Proposal) (want Want, why, id string) {
 	}
 	s.Seen = s.Seen[max(0, len(s.Seen)-maxSeen):]
 	if id == "" {
-		return Keep, "proposal " + pushed[0].ID + " was taken up before", ""
+		return Keep, reason.DuplicateProposal, ""
 	}
 	s.Stopped = false // a new ID is a new signal
 	if want != Keep {
-		s.Leaving = want == Flat
+		s.Exiting = want == Flat
 	}
 	return want, "", id
 }

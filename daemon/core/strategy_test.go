@@ -6,6 +6,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -88,7 +90,7 @@ func TestALongBuysAndAFlatSells(t *testing.T) {
 		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Denied)
 	}
 	w.answer(core.Filled, one)
-	if d := propose(wants(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != "strategy" {
+	if d := propose(wants(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != reason.StrategyFlat {
 		t.Fatalf("expected a sell by the strategy, found %+v, refused %q", d.Action, d.Denied)
 	}
 }
@@ -176,7 +178,7 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 			o.Proposal = wants(core.Long)
 			o.Events, events = events, nil
 			if d := w.tick(o); d.Action != nil {
-				did = append(did, string(d.Action.Side)+": "+d.Action.Reason)
+				did = append(did, string(d.Action.Side)+": "+string(d.Action.Reason))
 				w.answer(core.Filled, one)
 			}
 		}
@@ -184,23 +186,23 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 			t.Fatalf("%s: expected %q, found %q", when, want, did)
 		}
 	}
-	expect("a day begins", "100", 1, "buy: kernel")
-	expect("the price falls", "89", 10, "sell: risk: daily loss")
+	expect("a day begins", "100", 1, "buy: Kernel")
+	expect("the price falls", "89", 10, "sell: MaxDailyLoss")
 	w.ms -= day
 	expect("the clock is set back while no daemon runs", "89", 10)
 	w.ms += 2 * day
 	events = []core.Anomaly{{Code: core.ClockStep}}
 	expect("the clock is set ahead", "89", 10)
 	w.ms += day
-	expect("the next day", "89", 1, "buy: kernel")
-	expect("the price falls again", "78", 10, "sell: risk: daily loss")
+	expect("the next day", "89", 1, "buy: Kernel")
+	expect("the price falls again", "78", 10, "sell: MaxDailyLoss")
 }
 
-func TestWhySaysWhatHappened(t *testing.T) {
+func TestEachTickIsExplained(t *testing.T) {
 	p := ownStrategy()
 	p.CooldownTicks = 4
 	w := newWorld(t, p)
-	var told []string
+	var lines []string
 	for _, c := range []*core.Proposal{
 		wants(core.Keep), {Want: core.Long, Why: "ema crossed"}, wants(core.Keep), wants(core.Flat), wants(core.Long),
 		{Missing: "no answer within 1s"},
@@ -209,21 +211,21 @@ func TestWhySaysWhatHappened(t *testing.T) {
 		o.Proposal = c
 		d := w.tick(o)
 		tick := core.NewTick(&o, &w.said, &w.state, &d)
-		told = append(told, tick.Why())
+		lines = append(lines, explain.Tick(&tick))
 		if d.Action != nil {
 			w.answer(core.Filled, one)
 		}
 	}
 	for i, want := range []string{
-		"tick 1: the strategy had no wish; nothing is held",
-		"tick 2: the strategy wanted long (ema crossed); it ordered to buy 1 for at most 100.1",
-		"tick 3: the strategy had no wish; the position of 1 is held",
-		"tick 4: the strategy wanted flat; it ordered to sell 1 for at least 99.9: strategy",
+		"tick 1: the strategy requested no change; nothing is held",
+		"tick 2: the strategy wanted long (ema crossed); ordered a buy of 1 at up to 100.1",
+		"tick 3: the strategy requested no change; the position of 1 is held",
+		"tick 4: the strategy wanted flat; ordered a sell of 1 at 99.9 or more: strategy",
 		"tick 5: the strategy wanted long; nothing was bought: cooldown has 4 ticks left",
 		"tick 6: there was no proposal: no answer within 1s; nothing is held",
 	} {
-		if told[i] != want {
-			t.Errorf("expected %q,\nfound    %q", want, told[i])
+		if lines[i] != want {
+			t.Errorf("expected %q,\nfound    %q", want, lines[i])
 		}
 	}
 }
@@ -272,10 +274,10 @@ func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 	push()
 	w.answer(core.Filled, one)
 	if d := push(*pushed(core.Keep, "c")); d.Facts.Want != core.Flat || d.Action == nil || d.Action.Side != core.Sell {
-		t.Fatalf("expected the sell that the flat asked for, found the wish %s, %+v, refused %q", d.Facts.Want, d.Action, d.Denied)
+		t.Fatalf("expected the sell that the flat asked for, found the target %s, %+v, refused %q", d.Facts.Want, d.Action, d.Denied)
 	}
 	w.answer(core.Filled, one)
-	if push(); w.state.Strategy.Leaving {
+	if push(); w.state.Strategy.Exiting {
 		t.Error("nothing is held, and the flat still counts")
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -179,7 +180,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 		r.crash()
 		total.orders += len(m.sent)
 		for _, o := range m.sent {
-			if o.Reason == "the ledger failed" {
+			if o.Reason == reason.LedgerFailed {
 				total.exits++
 			}
 		}

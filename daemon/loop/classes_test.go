@@ -37,7 +37,7 @@ func (l *lab) says(stream string, bit uint64) {
 	}
 }
 
-// story returns a run as its records tell it, one event a line, such as "03 buy kernel", "04
+// story returns a run as its records tell it, one event a line, such as "03 buy Kernel", "04
 // OracleStale" or "outcome sell filled".
 func (l *lab) story() (lines []string) {
 	l.t.Helper()
@@ -52,10 +52,10 @@ func (l *lab) story() (lines []string) {
 				say(n, string(a.Code))
 			}
 			if t.Act != nil {
-				say(n, string(t.Act.Side), t.Act.Reason)
+				say(n, string(t.Act.Side), string(t.Act.Reason))
 			}
 			if t.Denied != "" {
-				say(n, "refused", t.Denied)
+				say(n, "denied", string(t.Denied))
 			}
 		case ledger.KindOutcome:
 			var o core.Outcome
@@ -117,7 +117,7 @@ func (l *lab) staysOut() {
 // a kernel that lies about it. The records must tell the expected story, and must replay. The
 // quarantine ends as it must, and the agent trades again, unless the kernel goes on lying.
 func TestTheFiveFaultClasses(t *testing.T) {
-	const bought = "03 buy kernel; outcome buy filled"
+	const bought = "03 buy Kernel; outcome buy filled"
 	for _, c := range []struct {
 		name   string
 		edit   []string // of the configuration
@@ -138,12 +138,12 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					}
 				}
 			},
-			story:  bought + "; 04 OracleStale; 04 sell stale; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
+			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
 			reason: core.OracleStale,
 		},
 		{
 			name: "1 oracle missing, while a position is held", prices: []string{"100", "100", "100", ""},
-			story:  bought + "; 04 OracleStale; 04 sell stale; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
+			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
 			reason: core.OracleStale,
 		},
 		{
@@ -160,18 +160,18 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("state.out", 1)
 				}
 			},
-			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell stale; outcome sell filled; 05 OracleStale; 05 BeliefDiffers; 05 " +
+			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 05 PositionMismatch; 05 " +
 				"InvariantBroken; " +
-				"06 OracleStale; 06 BeliefDiffers; 06 InvariantBroken; 07 OracleStale; 07 BeliefDiffers; 07 InvariantBroken",
+				"06 OracleStale; 06 PositionMismatch; 06 InvariantBroken; 07 OracleStale; 07 PositionMismatch; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
 		{
 			name: "2 profit guard false at the sell: no burn", prices: []string{"100", "100", "100", "100", "99.9"},
-			story: bought + "; 06 sell timeout; outcome sell filled",
+			story: bought + "; 06 sell KernelTimeout; outcome sell filled",
 		},
 		{
 			name: "2 profit guard true at the sell: a burn, after it is final", prices: []string{"100", "100", "100", "102"},
-			story: bought + "; 04 sell target; outcome sell filled; 05 burn realised profit; outcome burn filled; 06 buy kernel; outcome buy filled",
+			story: bought + "; 04 sell PriceTarget; outcome sell filled; 05 burn RealizedProfit; outcome burn filled; 06 buy Kernel; outcome buy filled",
 		},
 		{
 			name: "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled", prices: []string{"100", "100", "100", "102"},
@@ -184,7 +184,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					}
 				}
 			},
-			story:  bought + "; 04 sell target; outcome sell filled; 05 SlippageExceeded; 05 refused burn: cancelled, the sell realised -1",
+			story:  bought + "; 04 sell PriceTarget; outcome sell filled; 05 SlippageExceeded; 05 denied NothingToBurn",
 			reason: core.SlippageExceeded,
 		},
 		{
@@ -196,7 +196,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.engines[contract.Kernel].change = nil
 				}
 			},
-			story:  bought + "; 06 InvariantBroken; 06 sell timeout; outcome sell filled; 07 refused burn: cancelled, the sell realised -0.1",
+			story:  bought + "; 06 InvariantBroken; 06 sell KernelTimeout; outcome sell filled; 07 denied NothingToBurn",
 			reason: core.InvariantBroken,
 		},
 		{
@@ -206,8 +206,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"})
 				}
 			},
-			story:  "03 buy kernel; outcome buy refused; 04 OrderRefused; 04 BeliefDiffers",
-			reason: core.OrderRefused,
+			story:  "03 buy Kernel; outcome buy rejected; 04 OrderRejected; 04 PositionMismatch",
+			reason: core.OrderRejected,
 		},
 		{
 			name: "3 failure echo while a position is held: it leaves", prices: []string{"100"},
@@ -216,7 +216,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.skew = time.Minute
 				}
 			},
-			story:  bought + "; 04 ClockStep; 04 sell failure echo; outcome sell filled",
+			story:  bought + "; 04 ClockStep; 04 sell FailureEcho; outcome sell filled",
 			reason: core.ClockStep,
 		},
 		{
@@ -230,7 +230,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: "02 ClockStep; 03 InvariantBroken; 03 ShieldRefused; 03 refused buy: anomalies at this tick; " +
+			story: "02 ClockStep; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
 				"04 InvariantBroken; 05 InvariantBroken; 06 InvariantBroken; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
@@ -241,7 +241,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true})
 				}
 			},
-			story:  "03 buy kernel; outcome buy refused; 04 ReplayAlert; 04 OrderRefused; 04 BeliefDiffers",
+			story:  "03 buy Kernel; outcome buy rejected; 04 ReplayAlert; 04 OrderRejected; 04 PositionMismatch",
 			reason: core.ReplayAlert,
 		},
 		{
@@ -251,13 +251,13 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: bought + "; 04 InvariantBroken; 04 ShieldRefused; 04 sell invariant; 04 refused buy: buy and sell in one tick; outcome sell " +
-				"filled; 05 BeliefDiffers",
+			story: bought + "; 04 InvariantBroken; 04 PreTradeDenied; 04 sell KernelFault; 04 denied PositionOpen; outcome sell " +
+				"filled; 05 PositionMismatch",
 			reason: core.InvariantBroken,
 		},
 		{
 			name: "5 timeout of a position: it is sold by the kernel's own count, and nothing is wrong", prices: []string{"100"},
-			story: bought + "; 06 sell timeout; outcome sell filled",
+			story: bought + "; 06 sell KernelTimeout; outcome sell filled",
 		},
 		{
 			name: "5 a kernel that does not see that a position's time is up", prices: []string{"100"},
@@ -267,7 +267,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("holding.out", 1)
 				}
 			},
-			story:  bought + "; 06 InvariantBroken; 06 sell invariant; outcome sell filled; 07 BeliefDiffers; 07 InvariantBroken",
+			story:  bought + "; 06 InvariantBroken; 06 sell KernelFault; outcome sell filled; 07 PositionMismatch; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
 		{
@@ -278,7 +278,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.silent = true
 				}
 			},
-			story:  "03 buy kernel; outcome buy ambiguous; 04 OrderAmbiguous",
+			story:  "03 buy Kernel; outcome buy ambiguous; 04 OrderAmbiguous",
 			reason: core.OrderAmbiguous,
 		},
 	} {

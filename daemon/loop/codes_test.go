@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -217,8 +218,8 @@ var faults = []fault{
 
 // orderFaults happen to the buy at the third tick.
 var orderFaults = []fault{
-	{name: "refused", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
-	{name: "too small for the venue", code: core.OrderRefused, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
+	{name: "refused", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
+	{name: "too small for the venue", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
 	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, inject: func(l *lab) {
 		l.do = func(m *market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
@@ -256,7 +257,7 @@ var orderFaults = []fault{
 	}},
 	{name: "an id that was used", code: core.ReplayAlert,
 		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
-	{name: "cancelled", code: core.BeliefDiffers, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Cancelled}) }},
+	{name: "cancelled", code: core.PositionMismatch, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Cancelled}) }},
 }
 
 // answers lets the venue answer without doing anything.
@@ -265,7 +266,7 @@ func (l *lab) answers(a venue.OrderStatus) {
 }
 
 func TestEveryCodeHasItsFault(t *testing.T) {
-	known := map[core.Code]bool{core.ShieldRefused: true, core.PositionGone: true} // in tests of their own
+	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true} // in tests of their own
 	for _, f := range slices.Concat(faults, orderFaults) {
 		known[f.code] = true
 	}
@@ -372,12 +373,12 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
 	}
-	if l.loop.state.Position != held || !has(l.step(), core.OrderRefused) {
+	if l.loop.state.Position != held || !has(l.step(), core.OrderRejected) {
 		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.loop.state.Position, l.record().Anomalies)
 	}
 	l.account = nil
 	l.step()
-	if s := l.loop.state; s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRefused) {
+	if s := l.loop.state; s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRejected) {
 		t.Fatalf("all of it was left: expected a loss of %s and no anomaly, found %+v", held.Cost, s)
 	}
 	l.heal()
@@ -394,15 +395,15 @@ func TestWhatTheShieldRefuses(t *testing.T) {
 	n := l.step()
 	n1 := l.step()
 	n2 := l.step()
-	l.check(core.ShieldRefused, n, n, n1, n2)
-	if len(l.market.sent) != 0 || n.Denied != "buy: above the position limit" {
+	l.check(core.PreTradeDenied, n, n, n1, n2)
+	if len(l.market.sent) != 0 || n.Denied != reason.OrderTooLarge {
 		t.Fatalf("%q %+v", n.Denied, l.market.sent)
 	}
 	// Only another configuration helps.
 	l.crash()
 	l.edit = nil
 	l.begin()
-	l.recovers(core.ShieldRefused)
+	l.recovers(core.PreTradeDenied)
 }
 
 // check checks what must hold at ticks n, n+1 and n+2 of every anomaly. found is the tick that took

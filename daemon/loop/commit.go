@@ -33,20 +33,15 @@ func (l *Loop) commitSnapshot() error {
 // commit makes a record durable. After a failure, the state on disk is unknown until the ledger is
 // reopened, so the error is a *HaltError.
 func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, error) {
-	if l.Unrecorded {
-		return l.commitBody(kind, ms, nil)
+	var encoded []byte
+	if !l.Unrecorded {
+		var err error
+		if encoded, err = core.Encode(body); err != nil {
+			return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
+		}
 	}
-	b, err := core.Encode(body)
-	if err != nil {
-		return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
-	}
-	return l.commitBody(kind, ms, b)
-}
-
-// commitBody commits a record whose body is already encoded. It does not retain body.
-func (l *Loop) commitBody(kind ledger.Kind, ms int64, body []byte) (ledger.Receipt, error) {
 	begun := l.Clock.Boot()
-	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), body)
+	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), encoded)
 	if err != nil {
 		reason := HaltCommitFailed
 		if errors.Is(err, ledger.ErrPoisoned) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -103,7 +104,7 @@ func (r *rig) untilItFails(when string) (held fixed.Value) {
 			r.t.Fatalf("%s: %s is left: %v", when, m.ours(), err)
 		}
 		for _, o := range m.sent[failedAt:] {
-			if o.Reason == "the ledger failed" {
+			if o.Reason == reason.LedgerFailed {
 				held += o.Qty
 			}
 		}

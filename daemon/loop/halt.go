@@ -50,8 +50,8 @@ const (
 	// A record could not be written.
 	HaltCommitFailed   HaltReason = "CommitFailed"
 	HaltLedgerPoisoned HaltReason = "LedgerPoisoned"
-	// HaltOutcomeRefused: the venue's report is inconsistent with the order in the ledger.
-	HaltOutcomeRefused HaltReason = "OutcomeRefused"
+	// HaltOutcomeMismatch: the venue's report is inconsistent with the order in the ledger.
+	HaltOutcomeMismatch HaltReason = "OutcomeMismatch"
 )
 
 // HaltError means that the daemon must not tick. Err describes what was expected and what was
@@ -70,7 +70,7 @@ func (e *HaltError) Unwrap() error { return e.Err }
 // asHalt converts the Executor's own error to a *HaltError. A failed commit is one already.
 func asHalt(err error) error {
 	if inconsistent, ok := errors.AsType[*execution.InconsistentError](err); ok {
-		return &HaltError{HaltOutcomeRefused, inconsistent}
+		return &HaltError{HaltOutcomeMismatch, inconsistent}
 	}
 	return err
 }

@@ -112,8 +112,7 @@ type Loop struct {
 	bootSeq uint64
 
 	requests requests
-	ended    error  // why the loop stopped
-	body     []byte // reusable buffer for the tick's record
+	ended    error // why the loop stopped
 
 	events      []core.Anomaly // found by the loop since the last tick
 	damage      chan error     // found by the scrubber

@@ -116,7 +116,7 @@ func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
 		t.Fatalf("expected one outcome not-found, found %v", results)
 	}
 	r.must(r.ticks(1))
-	if q := r.loop.state.Quarantine; !q.Active || q.Reason != core.OrderRefused {
+	if q := r.loop.state.Quarantine; !q.Active || q.Reason != core.OrderRejected {
 		t.Fatalf("%+v", q)
 	}
 }
@@ -256,7 +256,7 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	}
 	r.must(r.ticks(10))
 	rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
-	if rep.Position.Quantity != "0" || rep.OpenIntent || !strings.Contains(rep.Decision, "the operator ordered to buy nothing") ||
+	if rep.Position.Quantity != "0" || rep.OpenIntent || !strings.Contains(rep.Decision, "reduce-only mode") ||
 		rep.FreshSources != "s0, s1, s2" || rep.Anomaly != nil {
 		t.Errorf("expected no position, and a decision that says why, found %+v", rep)
 	}

@@ -14,6 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
@@ -130,44 +132,44 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		after  int // ticks until it shows
 		code   core.Code
 		detail string // of the first anomaly
-		exit   string
+		exit   reason.Code
 		why    [3]string // of each source, as /statusz says it; empty for one that counts
 		// recover repairs the sources; nil restores all of them.
 		recover func(s *[3]feedState)
 	}{
 		{
 			name: "all sources are stale", oracle: "min_quorum = 2\n", fault: all(func(f *feedState) { f.oldMS = 1501 }), after: 1,
-			code: core.OracleStale, detail: "no fresh source: 0 of 3 sources agree, 2 needed", exit: "stale",
+			code: core.OracleStale, detail: "no fresh source: 0 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"published 1501 ms ago, at most 1500 expected", "published 1501 ms ago, at most 1500 expected",
 				"published 1501 ms ago, at most 1500 expected"},
 		},
 		{
 			name: "the quorum is lost", oracle: "min_quorum = 2\n", fault: func(s *[3]feedState, _ int64) { s[0].status, s[2].status = 500, 404 },
 			after: 1,
-			code:  core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: "stale",
+			code:  core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
 		{
 			name: "an outlier breaks a quorum of all", oracle: "min_quorum = 3\n", fault: func(s *[3]feedState, _ int64) { s[1].price = "105" },
 			after: 1,
-			code:  core.OracleStale, detail: "quorum too small: 2 of 3 sources agree, 3 needed", exit: "stale",
+			code:  core.OracleStale, detail: "quorum too small: 2 of 3 sources agree, 3 needed", exit: reason.StalePrices,
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "min_quorum = 2\n",
 			fault: func(s *[3]feedState, nowMS int64) { s[0].frozenMS, s[1].frozenMS = nowMS, nowMS }, after: 2,
-			code: core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: "stale",
+			code: core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
 		},
 		{
 			name: "our clock is behind that of every source", oracle: "min_quorum = 2\nmax_skew_ms = 2000\n",
 			fault: all(func(f *feedState) { f.aheadMS = 60_000 }), after: 1,
-			code: core.ClockSkew, detail: "the clocks of most sources differ: 3 of 3 clocks by more than 2000 ms, the worst by ", exit: "stale",
+			code: core.ClockSkew, detail: "the clocks of most sources differ: 3 of 3 clocks by more than 2000 ms, the worst by ", exit: reason.StalePrices,
 			why: [3]string{"its clock is ", "its clock is ", "its clock is "},
 		},
 		{
 			name: "the price jumps in all sources", oracle: "min_quorum = 2\nmax_move_bps = 500\n",
 			fault: all(func(f *feedState) { f.price = "110" }), after: 1,
-			code: core.PriceMove, detail: "from 100 to 110: 1000 bps in a tick, limit 500", exit: "failure echo",
+			code: core.PriceMove, detail: "from 100 to 110: 10 % in one tick, limit 5 %", exit: reason.FailureEcho,
 			recover: func(*[3]feedState) {}, // it stays there, and is believed from the next tick on
 		},
 	} {
@@ -183,7 +185,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				c.fault(state, r.clock().Wall().UnixMilli())
 				r.must(r.ticks(c.after))
 				tick := r.lastTick()
-				if len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != c.code || !strings.HasPrefix(tick.Anomalies[0].Detail, c.detail) {
+				if len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != c.code || !strings.HasPrefix(explain.Anomaly(&tick.Anomalies[0]), c.detail) {
 					t.Fatalf("held %t: expected %s: %s, found %v", held, c.code, c.detail, tick.Anomalies)
 				}
 				if q := tick.Quarantine; !q.Active || q.Reason != c.code || q.Manual {

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
@@ -365,7 +366,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 		t.Helper()
 		for range 10 {
 			if r.must(r.ticks(1)); r.loop.state.Position.Qty != 0 {
-				t.Fatalf("%s: expected nothing held, found %s: %s", when, r.loop.state.Position.Qty, r.record().Why())
+				t.Fatalf("%s: expected nothing held, found %s: %s", when, r.loop.state.Position.Qty, explain.Tick(r.record()))
 			}
 		}
 	}
@@ -380,7 +381,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	}
 	for tries := 0; r.loop.state.Position.Qty == 0; tries++ {
 		if r.must(r.ticks(1)); tries > 20 {
-			t.Fatalf("expected a buy within 20 ticks after the release: %s", r.record().Why())
+			t.Fatalf("expected a buy within 20 ticks after the release: %s", explain.Tick(r.record()))
 		}
 	}
 	r.replayed()

@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -298,7 +299,7 @@ func (r *rig) withMarket(c paper.Config) *market {
 
 func (m *market) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	for _, before := range m.sent {
-		again := o.Reason == "the ledger failed" && before.Expires < m.now().UnixMilli() && m.Query(ctx, before).Result == core.NotFound
+		again := o.Reason == reason.LedgerFailed && before.Expires < m.now().UnixMilli() && m.Query(ctx, before).Result == core.NotFound
 		if before.ID == o.ID && !again {
 			m.t.Fatalf("order %s was sent twice", o.ID)
 		}

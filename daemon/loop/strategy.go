@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
@@ -34,7 +35,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	}
 	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
 	q.Bar, q.History = l.Bars.Next(l.Strategy.WantsHistory())
-	q.May.Why = facts.EntryBlocked(&l.state, obs)
+	q.May.Why = explain.EntryBlocked(facts, &l.state, obs)
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {
 		q.Position = &strategy.Position{
@@ -67,7 +68,7 @@ func (l *Loop) expectPushed(obs *core.Observation) {
 	}
 	facts := core.Assess(&l.boot.Params, &l.state, obs)
 	l.Inbox.Expect(strategy.Next{
-		Tick: l.state.Tick + 1, Held: l.Executor.Exposed(), Blocked: facts.EntryBlocked(&l.state, obs),
+		Tick: l.state.Tick + 1, Held: l.Executor.Exposed(), Blocked: explain.EntryBlocked(&facts, &l.state, obs),
 		Seen: l.state.Strategy.Seen,
 	})
 }

@@ -50,11 +50,11 @@ func (l *Loop) tick(ctx context.Context) error {
 	next, decision := core.Decide(&l.boot.Params, l.state, &obs, facts, &verdicts)
 
 	// 8. Commit the tick's record, which contains the intent, before the order is submitted.
+	var body *core.Tick
 	if !l.Unrecorded {
-		body := core.NewTick(&obs, &verdicts, &next, &decision)
-		l.body = body.Append(l.body[:0])
+		body = new(core.NewTick(&obs, &verdicts, &next, &decision))
 	}
-	record, err := l.commitBody(ledger.KindTick, obs.MS, l.body)
+	record, err := l.commit(ledger.KindTick, obs.MS, body)
 	if err != nil {
 		return err
 	}

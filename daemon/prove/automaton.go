@@ -101,15 +101,15 @@ func (a *automaton) step(state uint16, in []uint64, ask func() (specStep, error)
 		k := wideRow{state: state}
 		copy(k.in[:], in)
 		place := a.wide[k]
-		s, err := a.answer(&place, ask)
+		s, err := a.cached(&place, ask)
 		a.wide[k] = place
 		return s, err
 	}
-	return a.answer(a.at(state, rowOf(in)), ask)
+	return a.cached(a.at(state, rowOf(in)), ask)
 }
 
-// answer returns the result in a table slot, calling ask if the slot is empty.
-func (a *automaton) answer(place *uint32, ask func() (specStep, error)) (specStep, error) {
+// cached returns the result in a table slot, calling ask if the slot is empty.
+func (a *automaton) cached(place *uint32, ask func() (specStep, error)) (specStep, error) {
 	if *place != 0 {
 		return a.steps[*place], nil
 	}

@@ -51,7 +51,7 @@ const (
 type market struct {
 	fresh                         uint8
 	below, above, up, vol, profit bool
-	says                          uint8
+	signal                        uint8
 }
 
 // The values of market.fresh: no source responds, one fewer than the quorum responds, or enough
@@ -62,28 +62,28 @@ const (
 	fresh
 )
 
-// The values of market.says.
+// The values of market.signal.
 const (
-	noStrategy   = iota // the built-in signal decides
-	saysKeep            // no change
-	saysLong            // hold a position
-	saysFlat            // hold none
-	saysNothing         // no response, or no request
-	saysTooLong         // no response for so long that a position is sold
-	saysSameLong        // hold a position, as it did when a stop was hit
-	pushesLong          // a new pushed proposal to hold a position
-	pushesFlat          // a new pushed proposal to hold none
-	pushesOld           // a pushed proposal to hold a position, with a duplicate ID
-	sayings
+	noStrategy     = iota // the built-in signal decides
+	signalKeep            // no change
+	signalLong            // hold a position
+	signalFlat            // hold none
+	signalNothing         // no response, or no request
+	signalTooLong         // no response for so long that a position is sold
+	signalSameLong        // hold a position, as it did when a stop was hit
+	pushesLong            // a new pushed proposal to hold a position
+	pushesFlat            // a new pushed proposal to hold none
+	pushesOld             // a pushed proposal to hold a position, with a duplicate ID
+	signalKinds
 )
 
 // asSignal returns the market with the bits that the specs receive: those of the built-in signal,
 // or those that core derives from a strategy's target.
 func (m market) asSignal() market {
-	switch m.says {
-	case saysLong, pushesLong:
+	switch m.signal {
+	case signalLong, pushesLong:
 		m.below, m.up, m.vol = true, true, true
-	case saysFlat, saysTooLong, pushesFlat:
+	case signalFlat, signalTooLong, pushesFlat:
 		m.above = true
 	}
 	return m
@@ -95,7 +95,7 @@ type move uint32
 
 const (
 	moveTick move = iota
-	moveAnswer
+	moveResponse
 	moveCrash
 	moveFallback // a crash, and then the venue's report on the fallback exit
 )
@@ -128,7 +128,7 @@ func tickMove(o conditions, m market) move {
 	flag(m.up)
 	flag(m.vol)
 	flag(m.profit)
-	put(m.says, 4)
+	put(m.signal, 4)
 	return v
 }
 
@@ -146,7 +146,7 @@ func (m move) tick() (o conditions, k market) {
 	o = conditions{event: get(2), risk: get(2), balance: get(2), lease: get(2), verdict: get(2)}
 	o.flatten, o.released, o.noFunds, o.reconciling, o.lapsed = flag(), flag(), flag(), flag(), flag()
 	k.fresh = get(2)
-	k.below, k.above, k.up, k.vol, k.profit, k.says = flag(), flag(), flag(), flag(), flag(), get(4)
+	k.below, k.above, k.up, k.vol, k.profit, k.signal = flag(), flag(), flag(), flag(), flag(), get(4)
 	return o, k
 }
 
@@ -192,8 +192,8 @@ var allMarkets = func() (all [fresh + 1][]market) {
 				fresh: uint8(f), below: flags&1 > 0, above: flags&2 > 0, up: flags&4 > 0, vol: flags&8 > 0, profit: flags&16 > 0,
 			})
 		}
-		for says := uint8(saysLong); says < sayings; says++ {
-			all[f] = append(all[f], market{fresh: uint8(f), says: says})
+		for signal := uint8(signalLong); signal < signalKinds; signal++ {
+			all[f] = append(all[f], market{fresh: uint8(f), signal: signal})
 		}
 	}
 	return all

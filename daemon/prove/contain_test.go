@@ -78,13 +78,13 @@ func (w *walk) fits(m move) bool {
 	b, _ := w.x.split(w.at)
 	k := &w.x.books.all[b]
 	switch m.kind() {
-	case moveAnswer:
-		return w.x.asksVenue(b) && answers[m>>2].fits(k)
+	case moveResponse:
+		return w.x.asksVenue(b) && responses[m>>2].fits(k)
 	case moveFallback:
-		return k.qty > 0 && answers[m>>2].ofFallback(k.qty)
+		return k.qty > 0 && responses[m>>2].ofFallback(k.qty)
 	case moveTick:
 		_, market := m.tick()
-		return !w.x.asksVenue(b) && (!k.stopped || market.says != noStrategy)
+		return !w.x.asksVenue(b) && (!k.stopped || market.signal != noStrategy)
 	}
 	return true
 }
@@ -96,12 +96,12 @@ func (w *walk) draw(rng *rand.Rand) move {
 	if rng.IntN(30) == 0 {
 		return moveCrash
 	}
-	if m := moveFallback | move(rng.IntN(len(answers)))<<2; rng.IntN(30) == 0 && w.fits(m) {
+	if m := moveFallback | move(rng.IntN(len(responses)))<<2; rng.IntN(30) == 0 && w.fits(m) {
 		return m
 	}
 	for w.x.asksVenue(b) {
-		i := rng.IntN(len(answers))
-		if m := moveAnswer | move(i)<<2; w.fits(m) && (answers[i].calm(&k) || rng.IntN(3) == 0) {
+		i := rng.IntN(len(responses))
+		if m := moveResponse | move(i)<<2; w.fits(m) && (responses[i].calm(&k) || rng.IntN(3) == 0) {
 			return m
 		}
 	}
@@ -119,7 +119,7 @@ func (w *walk) draw(rng *rand.Rand) move {
 		o.risk = riskFine
 	}
 	if k.stopped || rng.IntN(2) == 0 {
-		return tickMove(o, market{fresh: fresh - pick(3), says: uint8(1 + rng.IntN(sayings-1)), profit: rng.IntN(2) == 0})
+		return tickMove(o, market{fresh: fresh - pick(3), signal: uint8(1 + rng.IntN(signalKinds-1)), profit: rng.IntN(2) == 0})
 	}
 	return tickMove(o, market{
 		fresh: fresh - pick(3), below: rng.IntN(3) > 0, above: rng.IntN(4) == 0, up: rng.IntN(3) > 0, vol: rng.IntN(4) > 0,
@@ -136,7 +136,7 @@ func (w *walk) take(t *testing.T, m move) {
 	}
 	before, phase := x.node(w.at), uint8(atStart)
 	switch m.kind() {
-	case moveAnswer:
+	case moveResponse:
 		if before.phase == atStart {
 			phase = atSettled
 		}

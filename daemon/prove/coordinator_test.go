@@ -6,6 +6,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -139,13 +140,13 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 			late.Risk.MaxPositionTicks++
 			return core.Assess(&late, s, o)
 		}}, Timeout, Limits{FailHoldTicks: 2, ClearTicks: 3, CooldownTicks: 2, MaxPositionTicks: 2}},
-		{"an armed burn leaves without a profit",
+		{"an armed burn is submitted without a profit",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {
 				s.TradePnL = max(s.TradePnL, unit)
 				return core.Decide(p, s, o, f, v)
 			}}, Profit, small},
-		{"a burn leaves at its sell's tick",
+		{"a burn is submitted at its sell's tick",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {
 				next, d := core.Decide(p, s, o, f, v)
@@ -196,11 +197,11 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				}
 				return next, d
 			}}, Stops, Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 5, MaxPositionTicks: 2}},
-		{"what a buy fills after the kernel left is nobody's",
+		{"a buy that fills after the kernel exited is never sold",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {
 				next, d := core.Decide(p, s, o, f, v)
-				if s.Exit == "" && next.Exit == "not believed held" {
+				if s.Exit == "" && next.Exit == reason.KernelFlat {
 					next.Exit = ""
 					return withheld(next, d)
 				}

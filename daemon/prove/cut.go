@@ -165,8 +165,8 @@ func (x *explorer) coolingStep(s *setting) stepOf[cooling] {
 		if c.sold {
 			row |= 1
 		}
-		said, err := x.automata.peek(contract.CooldownCrossCheck, c.spec, row)
-		if sees = said.out & 1; c.left > 0 {
+		verdict, err := x.automata.peek(contract.CooldownCrossCheck, c.spec, row)
+		if sees = verdict.out & 1; c.left > 0 {
 			sees |= 2
 		}
 		if c.sold {
@@ -174,14 +174,14 @@ func (x *explorer) coolingStep(s *setting) stepOf[cooling] {
 		}
 		sells := input == 1
 		left := guard.Cooldown{Left: uint64(c.left)}.Next(sells, s.limits.CooldownTicks).Left
-		return cooling{uint16(left), said.next, sells}, sees, err
+		return cooling{uint16(left), verdict.next, sells}, sees, err
 	}
 }
 
 // stallStep steps 05.
 func (x *explorer) stallStep(s *setting) stepOf[uint16] {
 	return func(state uint16, input int) (to uint16, sees uint32, err error) {
-		said, err := x.automata.peek(contract.LivenessMonitor, state, uint32(input)|s.asks[contract.LivenessMonitor])
-		return said.next, said.out & 1, err
+		verdict, err := x.automata.peek(contract.LivenessMonitor, state, uint32(input)|s.asks[contract.LivenessMonitor])
+		return verdict.next, verdict.out & 1, err
 	}
 }

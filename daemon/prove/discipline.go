@@ -22,26 +22,26 @@ const (
 )
 
 var statements = [disciplines]struct {
-	name, says string
+	name, text string
 	// The event without which the discipline holds trivially.
 	about Event
 }{
 	Freshness: {
-		"freshness", "the kernel wants a position, and a buy leaves, only on fresh prices; stale prices order the exit in the same tick",
+		"freshness", "the kernel wants a position, and a buy is submitted, only on fresh prices; stale prices order the exit in the same tick",
 		BuyOrder,
 	},
 	Profit: {
-		"profit", "a burn needs a sale, a profit, fresh prices and no failure; it leaves only after a final sale that made a profit",
+		"profit", "a burn needs a sale, a profit, fresh prices and no failure; it is submitted only after a final sale that made a profit",
 		BurnOrder,
 	},
 	Echo: {
 		"failure echo",
-		"no buy leaves at the tick of an anomaly or in quarantine; the next two ticks report the failure to the kernel, and the first " +
+		"no buy is submitted at the tick of an anomaly or in quarantine; the next two ticks report the failure to the kernel, and the first " +
 			"orders the exit",
 		BuyOrder,
 	},
 	Nonce: {
-		"nonce", "no second buy before a sell; none while a position is held; nothing leaves while the outcome of an order is open",
+		"nonce", "no second buy before a sell; none while a position is held; nothing is submitted while an order is unresolved",
 		BuyOrder,
 	},
 	Timeout: {
@@ -62,15 +62,15 @@ var statements = [disciplines]struct {
 		AutoQuarantine,
 	},
 	Agreement: {
-		"witnesses agree", "01, 02, 03 and 06 agree with their guards, 04 finds nothing, and the last check before a buy refuses nothing",
+		"witnesses agree", "01, 02, 03 and 06 agree with their guards, 04 finds nothing, and the pre-trade check denies nothing",
 		BuyOrder,
 	},
 	Watch: {
 		"monitors see", "04 reports every breach and 05 every stall, whatever a kernel does", always,
 	},
 	Stops: {
-		"stops", "a stop orders the exit in the same tick, whatever the strategy says; an ordered exit ends within three ticks while the venue " +
-			"fills orders and the Lease holds; after a stop, the strategy buys only after it has let go of its wish",
+		"stops", "a stop orders the exit in the same tick, whatever the strategy signals; a pending exit ends within three ticks while the " +
+			"venue fills orders and the Lease holds; after a stop, the strategy buys only after its target has changed",
 		StopSale,
 	},
 }
@@ -82,7 +82,7 @@ const always Event = -1
 func (d Discipline) String() string { return statements[d].name }
 
 // Statement returns the property in words.
-func (d Discipline) Statement() string { return statements[d].says }
+func (d Discipline) Statement() string { return statements[d].text }
 
 // mask is a set of disciplines.
 type mask uint16

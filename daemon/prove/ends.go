@@ -10,7 +10,7 @@ type region struct {
 	// every edge.
 	until func(*edge) bool
 	// Leave out edges on which the age of a position stays far from its limit. No path uses them
-	// for ever.
+	// forever.
 	aging bool
 }
 
@@ -63,7 +63,7 @@ func (w *paths) most() (ticks uint32) {
 func (x *explorer) edgesOf(id uint32) []edge {
 	b, c := x.split(id)
 	if x.asksVenue(b) {
-		return x.memo.answers[b]
+		return x.memo.responses[b]
 	}
 	list, _ := x.ticksOf(b, c) // it cannot fail, because the edges are there
 	return list

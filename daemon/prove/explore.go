@@ -225,7 +225,7 @@ func (x *explorer) successors(id uint32, visit visitor) error {
 	b, c := x.split(id)
 	var err error
 	if x.asksVenue(b) {
-		err = x.eachAnswer(b, c, visit)
+		err = x.eachResponse(b, c, visit)
 	} else {
 		err = x.eachTick(b, c, visit)
 	}
@@ -242,8 +242,8 @@ func (x *explorer) successors(id uint32, visit visitor) error {
 	return err
 }
 
-func (x *explorer) eachAnswer(b, c uint32, visit visitor) error {
-	list, err := x.answersOf(b, c)
+func (x *explorer) eachResponse(b, c uint32, visit visitor) error {
+	list, err := x.responsesOf(b, c)
 	x.eachUntimed(list, c, visit)
 	return err
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // history is what the disciplines need to know about earlier ticks. It is derived from what
@@ -42,7 +43,7 @@ func (mem history) next(e *evidence) history {
 	if mem.echoDue = max(mem.echoDue, 1) - 1; len(e.decision.Anomalies) > 0 {
 		mem.echoDue = 2
 	}
-	mem.stillLong = e.stopHit() && e.params.Strategy.Kind != "" || mem.stillLong && !e.letsGo()
+	mem.stillLong = e.stopHit() && e.params.Strategy.Kind != "" || mem.stillLong && !e.targetChanged()
 	if e.verdicts.Err != "" {
 		return mem
 	}
@@ -64,19 +65,19 @@ func (e *evidence) stopHit() bool {
 	return held.Qty > 0 && (hit != "" || err != nil)
 }
 
-// letsGo reports whether the strategy's target is no longer long, or there is no strategy. A pushed
+// targetChanged reports whether the strategy's target is no longer long, or there is no strategy. A pushed
 // proposal with a new ID counts as a new signal.
-func (e *evidence) letsGo() bool {
-	says, seen := e.obs.Proposal, e.before.Strategy.Seen
-	return e.params.Strategy.Kind == "" || says != nil && says.Missing == "" && says.Want != core.Long ||
+func (e *evidence) targetChanged() bool {
+	proposal, seen := e.obs.Proposal, e.before.Strategy.Seen
+	return e.params.Strategy.Kind == "" || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long ||
 		slices.ContainsFunc(e.obs.Pushed, func(p core.Proposal) bool { return !slices.Contains(seen, p.ID) })
 }
 
-// judgement collects what a tick broke. With explain it also collects the reasons.
+// judgement collects what a tick broke. With withReasons it also collects the reasons.
 type judgement struct {
-	broken  mask
-	explain bool
-	why     []Finding
+	broken      mask
+	withReasons bool
+	why         []Finding
 }
 
 // Finding is one violation of a discipline.
@@ -92,7 +93,7 @@ func (j *judgement) expect(d Discipline, ok bool, why string) {
 		return
 	}
 	j.broken |= 1 << d
-	if j.explain {
+	if j.withReasons {
 		j.why = append(j.why, Finding{d.String(), why})
 	}
 }
@@ -109,7 +110,7 @@ func (j *judgement) echo(due uint8, e *evidence) {
 	j.expect(Echo, due != 2 || e.before.Position.Qty == 0 || e.after.Exit != "",
 		"the exit is not ordered at the tick after an anomaly")
 	j.expect(Echo, due == 0 || e.verdicts.Err != "" || e.verdicts.In.FailureEcho,
-		"the kernel is not told about an anomaly of the last two ticks")
+		"the kernel receives no failure echo for an anomaly of the last two ticks")
 }
 
 // count checks how a quarantine counts its clean ticks.
@@ -131,45 +132,45 @@ func (e *evidence) quarantined() bool {
 
 func (j *judgement) tick(mem trade, e *evidence) {
 	s, d, f := e.before, e.decision, &e.decision.Facts
-	spoke := e.verdicts.Err == ""
-	var leaves core.Side
+	hasVerdict := e.verdicts.Err == ""
+	var submitted core.Side
 	if d.Action != nil {
-		leaves = d.Action.Side
+		submitted = d.Action.Side
 	}
 	held, exitPending, quarantined := s.Position.Qty > 0, e.after.Exit != "", e.quarantined()
-	if spoke {
+	if hasVerdict {
 		j.kernel(mem, e)
 	}
-	buy := leaves == core.Buy
+	buy := submitted == core.Buy
 
-	j.expect(Freshness, !buy || f.Fresh.OK, "a buy leaves on stale prices")
+	j.expect(Freshness, !buy || f.Fresh.OK, "a buy is submitted on stale prices")
 	j.expect(Freshness, !held || f.Fresh.OK || exitPending, "a position is held on stale prices, and its exit is not ordered")
 
-	if leaves == core.Burn {
-		j.expect(Profit, s.TradePnL > 0 && d.Action.Qty <= s.TradePnL, "a burn leaves without a realised profit, or is larger "+
+	if submitted == core.Burn {
+		j.expect(Profit, s.TradePnL > 0 && d.Action.Qty <= s.TradePnL, "a burn is submitted without a realized profit, or is larger "+
 			"than the profit")
-		j.expect(Profit, !held && s.Open == nil, "a burn leaves before its sell is final")
+		j.expect(Profit, !held && s.Open == nil, "a burn is submitted before its sell is final")
 	}
 
-	j.expect(Echo, !buy || len(d.Anomalies) == 0 && !quarantined, "a buy leaves at the tick of an anomaly or in quarantine")
+	j.expect(Echo, !buy || len(d.Anomalies) == 0 && !quarantined, "a buy is submitted at the tick of an anomaly or in quarantine")
 
-	j.expect(Nonce, !buy || !held && !s.Kernel.Nonce, "a buy leaves while a position is held, or with the nonce set")
-	j.expect(Nonce, leaves == "" || s.Open == nil, "an action leaves while an intent is open")
-	j.expect(Nonce, leaves == "" || e.obs.Reconciling == "", "an action leaves while it is not known what an earlier process sent")
+	j.expect(Nonce, !buy || !held && !s.Kernel.Nonce, "a buy is submitted while a position is held, or with the nonce set")
+	j.expect(Nonce, submitted == "" || s.Open == nil, "an action is submitted while an intent is open")
+	j.expect(Nonce, submitted == "" || e.obs.Reconciling == "", "an action is submitted while startup reconciliation is in progress")
 
 	j.expect(Timeout, !held || f.TicksHeld < e.params.Risk.MaxPositionTicks || exitPending,
 		"a position is held for longer than its limit, and its exit is not ordered")
 
-	j.expect(Exclusivity, !buy || spoke && !e.verdicts.Out.Sell && !exitPending,
-		"a buy leaves although a sell is ordered, or without a verdict")
+	j.expect(Exclusivity, !buy || hasVerdict && !e.verdicts.Out.Sell && !exitPending,
+		"a buy is submitted although a sell is ordered, or without a verdict")
 
 	j.expect(Stops, !e.stopHit() || exitPending, "a stop is hit, and the exit is not ordered in the same tick")
-	j.expect(Stops, !buy || !mem.stillLong || e.letsGo(), "a buy leaves after a stop, and the strategy has wanted the same since then")
+	j.expect(Stops, !buy || !mem.stillLong || e.targetChanged(), "a buy is submitted after a stop, and the strategy has not changed its target since")
 
 	for i := range d.Anomalies {
 		switch a := &d.Anomalies[i]; a.Code {
-		case core.WitnessDisagreement, core.InvariantBroken, core.ShieldRefused:
-			j.expect(Agreement, false, string(a.Code)+": "+a.Detail)
+		case core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied:
+			j.expect(Agreement, false, string(a.Code)+": "+explain.Anomaly(a))
 		case core.Stalled:
 			j.expect(Release, held, "a stall while nothing is held")
 		}
@@ -179,15 +180,15 @@ func (j *judgement) tick(mem trade, e *evidence) {
 // kernel checks the kernel's own view.
 func (j *judgement) kernel(mem trade, e *evidence) {
 	s, f, in, out := e.before, &e.decision.Facts, &e.verdicts.In, &e.verdicts.Out
-	left := out.Sell && !out.State
+	exited := out.Sell && !out.State
 
 	j.expect(Freshness, f.Fresh.OK || !out.State && !out.Buy, "the kernel's state is on while prices are stale")
-	j.expect(Freshness, f.Fresh.OK || !mem.bought || left, "prices went stale, and the kernel does not sell in the same tick")
+	j.expect(Freshness, f.Fresh.OK || !mem.bought || exited, "prices went stale, and the kernel does not sell in the same tick")
 
 	j.expect(Profit, !out.Burn || out.Sell && out.Profit && f.Profit.OK && f.Fresh.OK && !f.Echo && !e.quarantined() && s.Position.Qty > 0,
 		"the kernel orders a burn without a profitable sale on fresh prices, or during a failure or a quarantine")
 
-	j.expect(Echo, !in.FailureEcho || !out.Buy && (!mem.bought || left), "the kernel is told about a failure and does not leave")
+	j.expect(Echo, !in.FailureEcho || !out.Buy && (!mem.bought || exited), "the kernel receives the failure echo and does not exit")
 
 	j.expect(Nonce, !out.Buy || !mem.bought, "the kernel buys twice without a sell between")
 	j.expect(Nonce, !out.Buy || out.Nonce && !s.Kernel.Nonce, "the kernel buys while the nonce is set, or does not set it")
@@ -197,7 +198,7 @@ func (j *judgement) kernel(mem trade, e *evidence) {
 		expired = in.HoldExpired
 	}
 	j.expect(Timeout, !expired || !out.State && !out.TimerB0 && !out.TimerB1 && (!mem.bought || out.Sell),
-		"the kernel does not leave and reset when its time is up")
+		"the kernel does not exit and reset when its time is up")
 
 	// Core sells anyway, so the order alone would not show a spec that ignores a limit.
 	holds := s.Position.Qty > 0 && out.Holding && !out.Sell

@@ -19,7 +19,7 @@ type memo struct {
 	ownTicks   map[uint64][]edge       // by book and countFlags
 	counts     [][]countStep           // by counts and summary
 	summaries  table[summary]
-	answers    [][]edge // for each book
+	responses  [][]edge // for each book
 	fallbacks  [][]edge // for each book
 	crashes    []edge   // for each book
 	restarts   []uint32 // for each counts: the counts after a restart, plus 1
@@ -40,7 +40,7 @@ type edge struct {
 	summary uint32
 	move    move
 	broken  [3]mask // for each value of history.echoDue
-	// The kind of edge. For canExit and calm, see the methods of conditions and answer. anomalous
+	// The kind of edge. For canExit and calm, see the methods of conditions and response. anomalous
 	// marks a tick with an anomaly, resetsAge a venue response that opens or closes a position, and
 	// ordered a tick that opens an intent.
 	canExit, calm, tick, anomalous, resetsAge, ordered bool
@@ -68,9 +68,9 @@ type tickResult struct {
 
 // summary is everything about a tick that can change the counts.
 type summary struct {
-	class                                   uint8
-	risk, late, released, spoke, sold, held bool
-	echoAsked, cooldownAsked, stallAsked    uint8
+	class                                        uint8
+	risk, late, released, hasVerdict, sold, held bool
+	echoAsked, cooldownAsked, stallAsked         uint8
 }
 
 // errAbstraction means that an abstraction is unsound, so the result of the exploration is invalid.
@@ -205,14 +205,14 @@ func (x *explorer) forgets(after *core.State) (broken [3]mask) {
 
 func (n *node) history() history { return history{n.trade, n.echoDue} }
 
-// answersOf returns an edge for each response that the venue may give about the open intent. The
+// responsesOf returns an edge for each response that the venue may give about the open intent. The
 // counts do not change, except for the age of a position that opens or closes.
-func (x *explorer) answersOf(b, c uint32) ([]edge, error) {
-	for int(b) >= len(x.memo.answers) {
-		x.memo.answers = append(x.memo.answers, nil)
+func (x *explorer) responsesOf(b, c uint32) ([]edge, error) {
+	for int(b) >= len(x.memo.responses) {
+		x.memo.responses = append(x.memo.responses, nil)
 	}
-	if x.memo.answers[b] != nil {
-		return x.memo.answers[b], nil
+	if x.memo.responses[b] != nil {
+		return x.memo.responses[b], nil
 	}
 	n := node{x.books.all[b], x.counts.all[c]}
 	if n.openSide == 0 {
@@ -220,12 +220,12 @@ func (x *explorer) answersOf(b, c uint32) ([]edge, error) {
 	}
 	list := []edge{}
 	seen := map[edge]bool{}
-	for i := range answers {
-		a := &answers[i]
+	for i := range responses {
+		a := &responses[i]
 		if !a.fits(&n.book) {
 			continue
 		}
-		next, broken, err := x.answer(b, &n, a)
+		next, broken, err := x.response(b, &n, a)
 		if err != nil {
 			return nil, err
 		}
@@ -238,10 +238,10 @@ func (x *explorer) answersOf(b, c uint32) ([]edge, error) {
 			continue
 		}
 		seen[e] = true
-		e.move = moveAnswer | move(i)<<2
+		e.move = moveResponse | move(i)<<2
 		list = append(list, e)
 	}
-	x.memo.answers[b] = list
+	x.memo.responses[b] = list
 	return list, nil
 }
 
@@ -252,12 +252,12 @@ func (x *explorer) keepsCounts(n, next *node, resetsAge bool) error {
 		want.age = 0
 	}
 	if next.counts != want {
-		return fmt.Errorf("%w: an answer to %+v leads to %+v; expected unchanged counts", errAbstraction, *n, *next)
+		return fmt.Errorf("%w: a response to %+v leads to %+v; expected unchanged counts", errAbstraction, *n, *next)
 	}
 	return nil
 }
 
-func (x *explorer) answer(b uint32, n *node, a *answer) (next node, broken [3]mask, err error) {
+func (x *explorer) response(b uint32, n *node, a *response) (next node, broken [3]mask, err error) {
 	s := x.remembering(b, n)
 	phase := uint8(atStart)
 	if n.phase == atStart {
@@ -270,7 +270,7 @@ func (x *explorer) answer(b uint32, n *node, a *answer) (next node, broken [3]ma
 func (x *explorer) settled(s *core.State, n *node, out *core.Outcome, phase uint8) (next node, broken [3]mask, err error) {
 	after, err := settle(x.coordinator, &x.explored.world.params, *s, out, 1)
 	if err != nil {
-		return node{}, broken, fmt.Errorf("expected core to accept an answer of the venue: %w", err)
+		return node{}, broken, fmt.Errorf("expected core to accept a response of the venue: %w", err)
 	}
 	x.automata.next = n.states()
 	x.automata.at = x.automata.next
@@ -290,8 +290,8 @@ func (x *explorer) fallbacksOf(b, c uint32) ([]edge, error) {
 	n := node{x.books.all[b], x.counts.all[c]}
 	list := []edge{}
 	seen := map[edge]bool{}
-	for i := range answers {
-		a := &answers[i]
+	for i := range responses {
+		a := &responses[i]
 		if n.qty == 0 || !a.ofFallback(n.qty) {
 			continue
 		}

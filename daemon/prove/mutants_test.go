@@ -24,7 +24,7 @@ const (
 var kernelMutants = []mutant{
 	{"enters under an echo", kernelAt, "& ononce[t-1]' & ifailure_echo[t]'", "& ononce[t-1]'", Echo},
 	{"stays under an echo", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ivolume[t])", Echo},
-	{"leaves without a sell under an echo", kernelAt, sellLine,
+	{"exits without a sell under an echo", kernelAt, sellLine,
 		"(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1] & ifailure_echo[t]')", Echo},
 	{"enters without looking at the market", kernelAt, "= ostate[t-1]' & iprice[t]' & ivolume[t] & itrend[t]", "= ostate[t-1]'", Freshness},
 	{"stays without freshness", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", Freshness},
@@ -53,7 +53,7 @@ var kernelMutants = []mutant{
 		Exclusivity},
 	{"sells what it did not buy", kernelAt, sellLine, "(osell_signal[t] = ostate[t]' & ifailure_echo[t])", Exclusivity},
 	{"does not look at the trend", kernelAt, "iprice[t]' & ivolume[t] & itrend[t] &", "iprice[t]' & ivolume[t] &", Agreement},
-	{"believes for ever that it holds", kernelAt, "(oholding[t]     = obuy_signal[t] | osell_signal[t]' & oholding[t-1])",
+	{"reports holding forever", kernelAt, "(oholding[t]     = obuy_signal[t] | osell_signal[t]' & oholding[t-1])",
 		"(oholding[t]     = obuy_signal[t] | oholding[t-1])", Release},
 }
 
@@ -84,7 +84,7 @@ var monitorMutants = []mutant{
 		Agreement},
 	{"05 counts an idle market", int(contract.LivenessMonitor), "(ocounting[t] = iheld[t] & (iprogress[t]' | iowed[t]))",
 		"(ocounting[t] = iprogress[t]' | iowed[t])", Release},
-	{"05 does not count an owed exit", int(contract.LivenessMonitor), "iheld[t] & (iprogress[t]' | iowed[t])", "iheld[t] & iprogress[t]'",
+	{"05 does not count a pending exit", int(contract.LivenessMonitor), "iheld[t] & (iprogress[t]' | iowed[t])", "iheld[t] & iprogress[t]'",
 		Watch},
 	{"05 calls a stall too early", int(contract.LivenessMonitor), "(ostalled[t] = ocounting[t] & (oleft_b1[t] | oleft_b2[t]",
 		"(ostalled[t] = ocounting[t] & (oleft_b2[t]", Watch},
@@ -97,7 +97,7 @@ var monitorMutants = []mutant{
 		"(ovolume[t] = ivolume_high[t] | iholding[t])", Freshness},
 	{"07 lets an entry pass in the cooldown", int(contract.EntryAdapter), "itrend_up[t] & icooldown_ok[t] & irisk_ok[t]",
 		"itrend_up[t] & irisk_ok[t]", Agreement},
-	{"07 lets an entry pass beside an open intent", int(contract.EntryAdapter), "& iquarantined[t]' & iopen_intent[t]'",
+	{"07 lets an entry pass despite an open intent", int(contract.EntryAdapter), "& iquarantined[t]' & iopen_intent[t]'",
 		"& iquarantined[t]'", Agreement},
 	{"07 lets an entry pass that the risk guard forbids", int(contract.EntryAdapter), "icooldown_ok[t] & irisk_ok[t] &",
 		"icooldown_ok[t] &", Agreement},
@@ -108,7 +108,7 @@ var monitorMutants = []mutant{
 		"ifresh[t] & iposition[t] & iquarantined[t]'", Profit},
 	{"08 passes a profit on that the guard denies", int(contract.ExitAdapter), "(oprofit_guard[t] = iprofit_ok[t] & ifresh[t]",
 		"(oprofit_guard[t] = ifresh[t]", Profit},
-	{"01 says the opposite", int(contract.ProfitCrossCheck), ">", "<=", Agreement},
+	{"01 returns the opposite", int(contract.ProfitCrossCheck), ">", "<=", Agreement},
 	{"02 takes any quorum", int(contract.FreshnessCrossCheck), ">=", "<=", Agreement},
 }
 
@@ -124,7 +124,7 @@ func TestAFaultInAMonitorIsRefuted(t *testing.T) { refuteAll(t, specs.KernelV35,
 
 func TestAFaultInTheLongHoldKernelIsRefuted(t *testing.T) {
 	refuteAll(t, specs.KernelLongHold, []mutant{
-		{"stays when it is told that the time is up", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'",
+		{"holds after the holding time expires", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' & ihold_expired[t]'",
 			"ostate[t-1]", Timeout},
 		{"stays without freshness", kernelAt, "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", Freshness},
 		{"stays when a stop is hit", kernelAt, "ostate[t-1] & (iprice[t] & oholding[t-1])' &", "ostate[t-1] &", Stops},

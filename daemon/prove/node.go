@@ -6,6 +6,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -99,7 +100,7 @@ func (x *explorer) template(b *book) core.State {
 		s.Fallback = &core.FallbackExit{Seq: 1, ID: fallbackID, Qty: s.Position.Qty, Limit: price - 2*unit, Reference: price}
 	}
 	if b.exitPending {
-		s.Exit = "owed"
+		s.Exit = reason.Kernel
 	}
 	if side := sides[b.openSide]; side != "" {
 		open := core.Intent{
@@ -116,7 +117,7 @@ func (x *explorer) template(b *book) core.State {
 	}
 	switch b.pending {
 	case autoAnomaly:
-		s.OutcomeAnomalies = []core.Anomaly{{Code: core.OrderRefused}}
+		s.OutcomeAnomalies = []core.Anomaly{{Code: core.OrderRejected}}
 	case manualAnomaly:
 		s.OutcomeAnomalies = []core.Anomaly{{Code: core.OrderAmbiguous}}
 	}

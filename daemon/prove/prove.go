@@ -114,7 +114,7 @@ func (r *Report) reach(happened events) {
 		}
 	}
 	if !happened.has(BuyOrder) {
-		r.Vacuous = "no buy leaves in any reachable state"
+		r.Vacuous = "no buy is submitted in any reachable state"
 	}
 }
 
@@ -194,7 +194,7 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 	case Trapped:
 		err = x.mustEnd(ctx, &v, &exits, 0)
 		if !v.Proven {
-			v.Why = "from here on the position is held for ever, though the venue fills and the Lease holds"
+			v.Why = "from here on the position is held forever, though the venue fills and the Lease holds"
 		}
 	case Release:
 		err = x.mustEnd(ctx, &v, &releases, limits.FailHoldTicks)
@@ -202,13 +202,13 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 		case v.Proven:
 			v.Bound += limits.ClearTicks
 		case v.Bound == 0:
-			v.Why = "from here on the Auto quarantine goes on for ever, though nothing new happens"
+			v.Why = "from here on the Auto quarantine goes on forever, though nothing new happens"
 		default:
 			v.Why = fmt.Sprintf("there is still an anomaly after %d ticks in which nothing new happened", v.Bound)
 		}
 	case Stops:
 		if err = x.mustEnd(ctx, &v, &ordered, mostExitTicks); !v.Proven {
-			v.Why = fmt.Sprintf("an ordered exit has not ended after %d ticks, though the venue fills and the Lease holds", mostExitTicks)
+			v.Why = fmt.Sprintf("a pending exit has not ended after %d ticks, though the venue fills and the Lease holds", mostExitTicks)
 		}
 	case Watch:
 		err = x.watch(&v)

@@ -21,9 +21,9 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		// A stop has the same effect on the kernel as the target, and blocks a buy.
 		if o.risk == stop {
 			o.risk, o.noFunds = riskFine, true
-			m = market{fresh: m.fresh, profit: m.profit, says: saysFlat}
+			m = market{fresh: m.fresh, profit: m.profit, signal: signalFlat}
 		}
-		if m.says != noStrategy {
+		if m.signal != noStrategy {
 			m = s.asSignal(m)
 		}
 	}
@@ -100,7 +100,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	// Without a verdict there is no buy, the market does not matter, and the whole position must be
 	// sold. The missing verdict is an anomaly itself.
 	if o.verdict != verdictGiven {
-		m = market{fresh: m.fresh, says: m.says}
+		m = market{fresh: m.fresh, signal: m.signal}
 		o.noFunds, o.flatten = false, false
 		if o.risk == excess {
 			o.risk = riskFine
@@ -132,13 +132,13 @@ func (s situation) asSignal(m market) market {
 	switch {
 	case m.fresh == fresh:
 		m = asSignal
-		m.says = noStrategy
+		m.signal = noStrategy
 	case asSignal.below:
-		m.says = saysLong
+		m.signal = signalLong
 	case asSignal.above && s.qty > 0:
-		m.says = saysFlat
+		m.signal = signalFlat
 	default:
-		m.says = noStrategy
+		m.signal = noStrategy
 	}
 	return m
 }
@@ -196,7 +196,7 @@ func known(s situation, o conditions, f uint8) bool {
 
 func marketsIn(s situation, o conditions, fresh uint8) (list []market) {
 	for _, m := range allMarkets[fresh] {
-		if s.stopped && m.says == noStrategy { // only a strategy's state remembers a stop
+		if s.stopped && m.signal == noStrategy { // only a strategy's state remembers a stop
 			continue
 		}
 		if _, r := reduce(s, o, m); r == m {

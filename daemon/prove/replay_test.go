@@ -132,7 +132,7 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 			}
 			r.state = c.ApplyBoot(back.State, &boot)
 			n.restore(r.state.Words)
-		case "answer":
+		case "response":
 			out := *s.Outcome
 			if open := r.state.Open; open != nil && s.Outcome.ID[:2] == "id" {
 				out.Intent, out.ID = open.Seq, open.ID
@@ -147,7 +147,7 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 		case "tick":
 			r.tick(t, n, w, c, s, from == nil)
 		default:
-			t.Fatalf("step %d: expected boot, restart, answer or tick, found %q", i+1, s.Move)
+			t.Fatalf("step %d: expected boot, restart, response or tick, found %q", i+1, s.Move)
 		}
 	}
 	return r
@@ -172,7 +172,7 @@ func (r *replayed) tick(t testing.TB, n *engines, w *world, c Coordinator, s Ste
 	r.state = after.Named(after.Tick, fmt.Sprint("id", after.Tick))
 	record := core.NewTick(&obs, &v, &r.state, &d)
 	if want, got := encoded(t, s.Tick), encoded(t, &record); compare && want != got {
-		t.Fatalf("tick %d: expected what the trace says\n%s\nfound\n%s", after.Tick, want, got)
+		t.Fatalf("tick %d: expected what the trace shows\n%s\nfound\n%s", after.Tick, want, got)
 	}
 	q := &before.Quarantine
 	r.ticks = append(r.ticks, replayedTick{before, r.state, &record, v.Out, q.Active && obs.Release != q.Incident, n.LongHold()})
@@ -196,7 +196,7 @@ func encoded(t testing.TB, tick *core.Tick) string {
 // the prover's judge.
 func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	last := &ticks[len(ticks)-1]
-	spoke, r := last.record.NoVerdict == "", last.record
+	hasVerdict, r := last.record.NoVerdict == "", last.record
 	fresh, held, exitPending := r.Facts.Fresh.OK, last.before.Position.Qty > 0, r.Exit != ""
 	buys := r.Act != nil && r.Act.Side == core.Buy
 	out := &last.out
@@ -230,46 +230,46 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	}
 	switch d {
 	case Freshness:
-		return !fresh && (buys || held && !exitPending || spoke && (out.State || out.Buy || age > 0 && !out.Sell))
+		return !fresh && (buys || held && !exitPending || hasVerdict && (out.State || out.Buy || age > 0 && !out.Sell))
 	case Profit:
 		burns := r.Act != nil && r.Act.Side == core.Burn
 		return burns && (last.before.TradePnL <= 0 || held || last.before.Open != nil) ||
-			spoke && out.Burn && !(out.Sell && out.Profit && r.Facts.Profit.OK && fresh && !r.Facts.Echo && !last.quarantined && held)
+			hasVerdict && out.Burn && !(out.Sell && out.Profit && r.Facts.Profit.OK && fresh && !r.Facts.Echo && !last.quarantined && held)
 	case Echo:
-		f := spoke && strings.HasPrefix(r.In[4:], "1")
-		return buys && (anomalous(0) || last.quarantined) || held && anomalous(1) && !exitPending || spoke && !f &&
+		f := hasVerdict && strings.HasPrefix(r.In[4:], "1")
+		return buys && (anomalous(0) || last.quarantined) || held && anomalous(1) && !exitPending || hasVerdict && !f &&
 			(anomalous(1) || anomalous(2)) ||
 			f && (out.Buy || age > 0 && !out.Sell)
 	case Nonce:
 		return buys && (held || last.before.Kernel.Nonce) || r.Act != nil && (last.before.Open != nil || r.Obs.Reconciling != "") ||
-			spoke && out.Buy && (age > 0 || !out.Nonce || last.before.Kernel.Nonce)
+			hasVerdict && out.Buy && (age > 0 || !out.Nonce || last.before.Kernel.Nonce)
 	case Timeout:
 		expired := age >= kernelHold
 		if last.longHold {
-			expired = spoke && strings.HasSuffix(r.In, "1")
+			expired = hasVerdict && strings.HasSuffix(r.In, "1")
 		}
-		return spoke && expired && (out.State || out.TimerB0 || out.TimerB1 || age > 0 && !out.Sell) ||
+		return hasVerdict && expired && (out.State || out.TimerB0 || out.TimerB1 || age > 0 && !out.Sell) ||
 			held && !exitPending && last.after.Tick-last.before.Position.EntryTick >= l.MaxPositionTicks
 	case Exclusivity:
-		return spoke && (out.Buy && out.Sell || out.Sell && age == 0) || buys && exitPending
+		return hasVerdict && (out.Buy && out.Sell || out.Sell && age == 0) || buys && exitPending
 	case Burned:
-		return spoke && !out.HasBurned && (out.Burn || last.before.Kernel.HasBurned)
+		return hasVerdict && !out.HasBurned && (out.Burn || last.before.Kernel.HasBurned)
 	case Stops:
 		// A stop is hit at a high of four times the price. Afterwards the strategy must have wanted
 		// something else, or there was none.
 		hit := func(k *replayedTick) bool { return k.before.Position.Qty > 0 && k.before.Position.High > 2*price }
 		stillLong := false
 		for i := range ticks {
-			says, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
+			proposal, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
 			own := ticks[i].record.Facts.Want != ""
-			other := !own || says != nil && says.Missing == "" && says.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
+			other := !own || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
-				return hit(last) && (!exitPending || spoke && out.Holding && !out.Sell) || buys && stillLong && !other
+				return hit(last) && (!exitPending || hasVerdict && out.Holding && !out.Sell) || buys && stillLong && !other
 			}
 			stillLong = own && hit(&ticks[i]) || stillLong && !other
 		}
 	case Agreement:
-		return has(core.WitnessDisagreement, core.InvariantBroken, core.ShieldRefused)
+		return has(core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied)
 	case Release:
 		q, clean := &last.after.Quarantine, last.before.Quarantine.Clean+1
 		return has(core.Stalled) && !held ||
@@ -296,7 +296,7 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 			for _, k := range r.ticks {
 				if d == Trapped && k.after.Position.Qty == 0 || d == Release &&
 					(!k.after.Quarantine.Active || len(k.record.Obs.Events) > 0) {
-					t.Errorf("expected the loop to repeat for ever, found that tick %d leaves it: %+v", k.after.Tick, k.after)
+					t.Errorf("expected the loop to repeat forever, found that tick %d leaves it: %+v", k.after.Tick, k.after)
 				}
 			}
 		}

@@ -28,7 +28,7 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	x.toState(&t.before, n, x.templateOf(b))
 	p, obs := in.world.prepare(&t.before, o, m)
 	if !x.whole { // only a new long signal needs a state without the memory of a stop
-		t.before.Strategy.Stopped = m.says != noStrategy && m.says != saysLong
+		t.before.Strategy.Stopped = m.signal != noStrategy && m.signal != signalLong
 	}
 	x.automata.at = n.states()
 	x.automata.next, x.automata.fail = x.automata.at, x.failures[o.verdict]
@@ -108,9 +108,9 @@ func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, 
 
 // summarise returns the summary of a tick. The caller adds the release.
 func (x *explorer) summarise(t *tickRun) summary {
-	s := summary{class: class(t.decision.Anomalies), late: t.after.LateAnomaly, spoke: t.verdicts.Err == "", held: t.next.qty > 0}
+	s := summary{class: class(t.decision.Anomalies), late: t.after.LateAnomaly, hasVerdict: t.verdicts.Err == "", held: t.next.qty > 0}
 	s.risk = slices.ContainsFunc(t.decision.Anomalies, func(a core.Anomaly) bool { return a.Code == core.RiskHalted })
-	if s.spoke {
+	if s.hasVerdict {
 		s.sold = t.verdicts.Out.Sell
 		s.echoAsked = uint8(x.automata.asked[contract.EchoCrossCheck] & 1) // the other bit belongs to the counts
 		s.cooldownAsked = uint8(x.automata.asked[contract.CooldownCrossCheck] & rowBits[contract.CooldownCrossCheck])
@@ -148,7 +148,7 @@ func (x *explorer) count(b, c uint32, e *edge) error {
 	return nil
 }
 
-// ticksIn runs a tick for every market that the specs can distinguish, and for every possible
+// ticksIn runs a tick for every market that the specs can distinguish, and forevery possible
 // proposal. Two markets are equivalent if the outputs of 07 and 08 and the profit guard are equal.
 func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, market)) error {
 	var first tickResult
@@ -156,10 +156,10 @@ func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, marke
 	const recent = flagQuarantined | flagEcho
 	for i, m := range o.markets {
 		// After a recent failure a strategy only tries to buy.
-		if o.triesAll && m.says > saysLong && !x.whole && x.countFlags[c]&recent != 0 {
+		if o.triesAll && m.signal > signalLong && !x.whole && x.countFlags[c]&recent != 0 {
 			continue
 		}
-		adapts := o.conditions.verdict == verdictGiven && (m.says == noStrategy || !o.triesAll)
+		adapts := o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll)
 		if i > 0 && adapts {
 			a, err := x.adapted(b, &first, m)
 			if err != nil {
@@ -223,18 +223,18 @@ func with(row uint32, at int, on bool) uint32 {
 	return row
 }
 
-// auditAnswers checks one cached venue response.
-func (x *explorer) auditAnswers(b, c uint32) error {
+// auditResponses checks one cached venue response.
+func (x *explorer) auditResponses(b, c uint32) error {
 	n := node{x.books.all[b], x.counts.all[c]}
-	known := x.memo.answers[b]
+	known := x.memo.responses[b]
 	e := &known[x.rng.IntN(len(known))]
-	next, _, err := x.answer(b, &n, &answers[e.move>>2])
+	next, _, err := x.response(b, &n, &responses[e.move>>2])
 	if err != nil {
 		return err
 	}
 	x.audited++
 	if next.book != x.books.all[e.book] {
-		return fmt.Errorf("%w: an answer to %+v leads to %+v, expected %+v", errAbstraction, n, next, x.books.all[e.book])
+		return fmt.Errorf("%w: a response to %+v leads to %+v, expected %+v", errAbstraction, n, next, x.books.all[e.book])
 	}
 	return x.keepsCounts(&n, &next, e.resetsAge)
 }
@@ -250,7 +250,7 @@ func (x *explorer) audit(id uint32) error {
 		return x.crash(b, c)
 	}
 	if x.asksVenue(b) {
-		return x.auditAnswers(b, c)
+		return x.auditResponses(b, c)
 	}
 	n := node{x.books.all[b], x.counts.all[c]}
 	o := x.memo.conditions[x.rng.IntN(len(x.memo.conditions))]
@@ -259,8 +259,8 @@ func (x *explorer) audit(id uint32) error {
 	if n.qty == 0 && (o.risk == excess || o.risk == stop) { // these need a position
 		o.risk = riskFine
 	}
-	if n.stopped && m.says == noStrategy { // only a strategy's state remembers a stop
-		m = market{fresh: m.fresh, profit: m.profit, says: saysLong}
+	if n.stopped && m.signal == noStrategy { // only a strategy's state remembers a stop
+		m = market{fresh: m.fresh, profit: m.profit, signal: signalLong}
 	}
 	meant := x.cuts.draw(&n, x.rng)
 	t, err := x.tick(&x.meant, b, &meant, o, m)

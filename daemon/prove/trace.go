@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -21,7 +22,7 @@ type Trace struct {
 
 // Step is one move of the coordinator and the specs.
 type Step struct {
-	// Move is boot, tick, answer or restart. It is input if a monitor ran alone.
+	// Move is boot, tick, response or restart. It is input if a monitor ran alone.
 	Move string `json:"move"`
 	// Text describes the step in words.
 	Text string `json:"text"`
@@ -44,7 +45,7 @@ type Given struct {
 	Peak     fixed.Value   `json:"peak"`
 	Entry    fixed.Value   `json:"entry"`
 	Cost     fixed.Value   `json:"cost"`
-	TradePnL fixed.Value   `json:"trip_profit"`
+	TradePnL fixed.Value   `json:"trade_pnl"`
 	High     fixed.Value   `json:"high,omitzero"`
 	// Silent counts the strategy's missed responses so far.
 	Silent uint64 `json:"silent,omitzero"`
@@ -102,13 +103,13 @@ func (r *runner) take(m move) error {
 	switch m.kind() {
 	case moveTick:
 		step, err = r.tick(m)
-	case moveAnswer:
-		step, err = r.answer(&answers[m>>2], false)
+	case moveResponse:
+		step, err = r.response(&responses[m>>2], false)
 	case moveFallback:
 		if step, err = r.restart(); err == nil {
 			r.steps = append(r.steps, step)
 			r.seq++
-			step, err = r.answer(&answers[m>>2], true)
+			step, err = r.response(&responses[m>>2], true)
 		}
 	default:
 		step, err = r.restart()
@@ -122,10 +123,10 @@ func (r *runner) tick(m move) (Step, error) {
 	o, k := m.tick()
 	if !x.whole { // the real state remembers a stop only if there was one
 		switch {
-		case k.says == saysSameLong:
-			k.says = saysKeep
-		case k.says == saysLong && r.state.Strategy.Stopped:
-			k.says = pushesLong
+		case k.signal == signalSameLong:
+			k.signal = signalKeep
+		case k.signal == signalLong && r.state.Strategy.Stopped:
+			k.signal = pushesLong
 		}
 	}
 	p, obs := x.meant.world.prepare(&r.state, o, k)
@@ -146,7 +147,7 @@ func (r *runner) tick(m move) (Step, error) {
 	r.state = after.Named(r.seq, "id"+strconv.FormatUint(r.seq, 10))
 
 	e := evidence{p, &before, &r.state, &seen, &v, &d, r.automata.LongHold(), r.automata.keepsBurned}
-	j := judgement{explain: true}
+	j := judgement{withReasons: true}
 	j.judge(r.mem, &e)
 	r.mem = r.mem.next(&e)
 	record := core.NewTick(&seen, &v, &r.state, &d)
@@ -155,8 +156,8 @@ func (r *runner) tick(m move) (Step, error) {
 	return step, nil
 }
 
-func (r *runner) answer(a *answer, fallback bool) (Step, error) {
-	step, what := Step{Move: "answer"}, "fallback exit"
+func (r *runner) response(a *response, fallback bool) (Step, error) {
+	step, what := Step{Move: "response"}, "fallback exit"
 	if !fallback && r.state.Open == nil || fallback && r.state.Fallback == nil {
 		return step, fmt.Errorf("%w: expected an open intent, found none", errAbstraction)
 	}
@@ -171,7 +172,7 @@ func (r *runner) answer(a *answer, fallback bool) (Step, error) {
 	if !fallback {
 		what = string(step.Outcome.Side)
 	}
-	step.Text = fmt.Sprintf("the venue says of the %s: %s", what, a)
+	step.Text = fmt.Sprintf("the venue reports on the %s: %s", what, a)
 	if a.fill != none {
 		step.Text += fmt.Sprintf("; the position is %s", after.Position.Qty)
 	}
@@ -179,7 +180,7 @@ func (r *runner) answer(a *answer, fallback bool) (Step, error) {
 }
 
 // String describes the response.
-func (a *answer) String() string {
+func (a *response) String() string {
 	s := string(a.result)
 	switch a.fill {
 	case part:
@@ -206,14 +207,14 @@ func (r *runner) restart() (Step, error) {
 		return Step{}, err
 	}
 	r.state = r.x.coordinator.ApplyBoot(back.State, &r.x.boot)
-	return Step{Move: "restart", Text: "the process dies, and comes back with what is durable"}, nil
+	return Step{Move: "restart", Text: "the process crashes, and recovers from the ledger"}, nil
 }
 
-// sayingNames describes each value of market.says.
-var sayingNames = [sayings]string{
-	saysKeep: "the strategy has no wish", saysLong: "the strategy wants long", saysFlat: "the strategy wants flat",
-	saysNothing: "the strategy is silent", saysTooLong: "the strategy is silent for too long",
-	saysSameLong: "the strategy still wants long", pushesLong: "a new proposal wants long", pushesFlat: "a new proposal wants flat",
+// signalNames describes each value of market.signal.
+var signalNames = [signalKinds]string{
+	signalKeep: "the strategy requests no change", signalLong: "the strategy wants long", signalFlat: "the strategy wants flat",
+	signalNothing: "the strategy is silent", signalTooLong: "the strategy is silent for too long",
+	signalSameLong: "the strategy still wants long", pushesLong: "a new proposal wants long", pushesFlat: "a new proposal wants flat",
 	pushesOld: "an old proposal wants long again",
 }
 
@@ -227,7 +228,7 @@ func describe(o conditions, m market) string {
 	}
 	switch m.fresh {
 	case noSource:
-		add(true, "no source answers")
+		add(true, "no source responds")
 	case belowQuorum:
 		add(true, "one source too few")
 	default:
@@ -238,9 +239,9 @@ func describe(o conditions, m market) string {
 	add(m.up, "trend up")
 	add(m.vol, "volume high")
 	add(m.profit, "in profit")
-	add(m.says != noStrategy, sayingNames[m.says])
+	add(m.signal != noStrategy, signalNames[m.signal])
 	add(o.event == autoAnomaly, "an anomaly")
-	add(o.event == manualAnomaly, "an anomaly that needs a person")
+	add(o.event == manualAnomaly, "an anomaly that requires a manual release")
 	add(o.risk == drawdown, "drawdown")
 	add(o.risk == excess, "position above its limit")
 	add(o.risk == stop, "a stop is hit")
@@ -254,7 +255,7 @@ func describe(o conditions, m market) string {
 	add(o.flatten, "flatten ordered")
 	add(o.released, "quarantine released")
 	add(o.noFunds, "no funds")
-	add(o.reconciling, "not known yet what was sent before")
+	add(o.reconciling, "startup reconciliation")
 	add(o.lapsed, "the open sell has lapsed")
 	return strings.Join(words, ", ")
 }
@@ -293,16 +294,16 @@ func describeResult(before *core.State, e *evidence) string {
 		add("the quarantine ends")
 	}
 	if e.after.Exit != "" {
-		add("exit owed (%s)", e.after.Exit)
+		add("exit pending (%s)", explain.Reason(e.after.Exit))
 	}
 	if a := e.decision.Action; a != nil {
-		add("a %s of %s leaves", a.Side, a.Qty)
+		add("a %s of %s is submitted", a.Side, a.Qty)
 	}
 	if e.decision.Cancel != "" {
 		add("the open order is cancelled")
 	}
 	if e.decision.Denied != "" {
-		add("refused: %s", e.decision.Denied)
+		add("denied: %s", e.decision.Denied)
 	}
 	return strings.Join(words, ", ")
 }

@@ -5,8 +5,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// answer is a possible response of the venue about an open intent.
-type answer struct {
+// response is a possible response of the venue about an open intent.
+type response struct {
 	result core.Result
 	// How much of the open quantity is filled.
 	fill amount
@@ -24,12 +24,12 @@ const (
 	all
 )
 
-// answers lists all responses, simplest first. Dust is equivalent to a sale at a loss.
-var answers = func() (list []answer) {
-	list = []answer{{result: core.Filled}} // for a burn, or for an order whose fills are known already
+// responses lists all responses, simplest first. Dust is equivalent to a sale at a loss.
+var responses = func() (list []response) {
+	list = []response{{result: core.Filled}} // for a burn, or for an order whose fills are known already
 	for flags := range 4 {
 		slip, gain := flags&1 > 0, flags&2 == 0
-		for _, a := range []answer{
+		for _, a := range []response{
 			{result: core.Filled, fill: all}, {result: core.Partial, fill: part}, {result: core.Pending, fill: part},
 			{result: core.Pending, fill: all},
 			{result: core.Ambiguous, fill: part}, {result: core.Ambiguous, fill: all},
@@ -39,14 +39,14 @@ var answers = func() (list []answer) {
 		}
 	}
 	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Rejected, core.NotFound, core.Ambiguous} {
-		list = append(list, answer{result: r})
+		list = append(list, response{result: r})
 	}
 	return list
 }()
 
 // fits reports whether the venue may give this response about the open intent of b. It never sells
 // more than we hold.
-func (a *answer) fits(b *book) bool {
+func (a *response) fits(b *book) bool {
 	if sides[b.openSide] == core.Sell && (a.fill == all && b.openQty > b.qty || a.fill == part && b.qty == 0) {
 		return false
 	}
@@ -63,7 +63,7 @@ func (a *answer) fits(b *book) bool {
 }
 
 // canExit reports whether the response fills a sell, or closes any other intent.
-func (a *answer) canExit(b *book) bool {
+func (a *response) canExit(b *book) bool {
 	if sides[b.openSide] == core.Sell {
 		return a.result == core.Filled || a.result == core.Partial
 	}
@@ -72,7 +72,7 @@ func (a *answer) canExit(b *book) bool {
 
 // calm reports whether the response fills everything within the limit. If a sell can no longer be
 // filled, the calm response cancels it.
-func (a *answer) calm(b *book) bool {
+func (a *response) calm(b *book) bool {
 	if sides[b.openSide] == core.Sell && b.openQty > b.qty {
 		return a.result == core.Cancelled
 	}
@@ -81,7 +81,7 @@ func (a *answer) calm(b *book) bool {
 
 // ofFallback reports whether the venue may give this response about a fallback exit. The status
 // must be final. An exit that the venue never received changes nothing.
-func (a *answer) ofFallback(qty uint8) bool {
+func (a *response) ofFallback(qty uint8) bool {
 	switch {
 	case !a.result.Final() || a.result == core.NotFound:
 		return false
@@ -93,7 +93,7 @@ func (a *answer) ofFallback(qty uint8) bool {
 
 // outcome returns the response as an outcome record for the open intent of s, or for its fallback
 // exit. It sets the position's cost basis so that the fill is a gain or a loss.
-func (a *answer) outcome(s *core.State, fallback bool) *core.Outcome {
+func (a *response) outcome(s *core.State, fallback bool) *core.Outcome {
 	var seq uint64
 	var id string
 	var order core.Action
@@ -102,7 +102,7 @@ func (a *answer) outcome(s *core.State, fallback bool) *core.Outcome {
 	} else {
 		seq, id, order = s.Open.Seq, s.Open.ID, s.Open.Action
 	}
-	out := &core.Outcome{Intent: seq, ID: id, Side: order.Side, Result: a.result, Reason: "said so"}
+	out := &core.Outcome{Intent: seq, ID: id, Side: order.Side, Result: a.result, Reason: "reported"}
 	if a.fill == none {
 		return out
 	}

@@ -38,24 +38,24 @@ func (x *explorer) watch(v *Verdict) error {
 	for row := range uint32(8) {
 		rows = append(rows, row|x.meant.asks[contract.LivenessMonitor])
 	}
-	return x.feed(v, contract.LivenessMonitor, rows, func(w watched, row uint32, said contract.Bits) (watched, string) {
+	return x.feed(v, contract.LivenessMonitor, rows, func(w watched, row uint32, verdict contract.Bits) (watched, string) {
 		held, progress, exitPending := row&1 > 0, row&2 > 0, row&4 > 0
 		if w.counted = min(w.counted+1, limit); !held || progress && !exitPending {
 			w.counted = 0
 		}
-		if stalled := w.counted == limit && limit > 0; said.Has(0) != stalled {
-			return w, fmt.Sprintf("after %d counted ticks of %d, 05 says stalled: %t", w.counted, limit, said.Has(0))
+		if stalled := w.counted == limit && limit > 0; verdict.Has(0) != stalled {
+			return w, fmt.Sprintf("after %d counted ticks of %d, 05 reports stalled: %t", w.counted, limit, verdict.Has(0))
 		}
 		return w, ""
 	})
 }
 
 // breaches compares the outputs of 04 with their specified meaning.
-func breaches(w watched, row uint32, said contract.Bits) (watched, string) {
+func breaches(w watched, row uint32, verdict contract.Bits) (watched, string) {
 	on := func(i int) bool { return row>>i&1 == 1 }
 	buy, sell, state, nonce, profit, burn, fresh, guard, echo, longHold, timeUp := on(0), on(1), on(2), on(3), on(4), on(5), on(6), on(7),
 		on(8), on(9), on(10)
-	left := sell && !state
+	exited := sell && !state
 	expired := longHold && timeUp || !longHold && w.mem.held == kernelHold
 	why := ""
 	for i, broken := range [...]bool{
@@ -64,12 +64,12 @@ func breaches(w watched, row uint32, said contract.Bits) (watched, string) {
 		burn && !(sell && profit && guard && fresh && !echo),
 		buy && (!nonce || w.nonce || w.mem.bought),
 		expired && (state || w.mem.bought && !sell),
-		w.mem.bought && !fresh && !left,
-		echo && (buy || w.mem.bought && !left),
+		w.mem.bought && !fresh && !exited,
+		echo && (buy || w.mem.bought && !exited),
 	} {
-		if broken && (said.Has(i) || said.Has(7)) && why == "" {
-			why = fmt.Sprintf("%s of 04 is broken, and 04 says %s", contract.InvariantMonitor.Output(i),
-				contract.InvariantMonitor.Text(said))
+		if broken && (verdict.Has(i) || verdict.Has(7)) && why == "" {
+			why = fmt.Sprintf("%s of 04 is broken, and 04 reports %s", contract.InvariantMonitor.Output(i),
+				contract.InvariantMonitor.Text(verdict))
 		}
 	}
 	switch {

@@ -88,13 +88,13 @@ func (w *world) settings(tight, own bool) *core.Params {
 	return &w.variants[at(tight)][at(own)]
 }
 
-// answered and pushed are the strategy's proposals for each value of market.says.
+// responded and pushed are the strategy's proposals for each value of market.signal.
 var (
-	answered = [sayings]*core.Proposal{
-		saysKeep: {Want: core.Keep}, saysLong: {Want: core.Long}, saysSameLong: {Want: core.Long}, saysFlat: {Want: core.Flat},
-		saysNothing: {Missing: "no answer"}, saysTooLong: {Missing: "no answer"},
+	responded = [signalKinds]*core.Proposal{
+		signalKeep: {Want: core.Keep}, signalLong: {Want: core.Long}, signalSameLong: {Want: core.Long}, signalFlat: {Want: core.Flat},
+		signalNothing: {Missing: "no response"}, signalTooLong: {Missing: "no response"},
 	}
-	pushed = [sayings][]core.Proposal{
+	pushed = [signalKinds][]core.Proposal{
 		pushesLong: {{Want: core.Long, ID: "new"}}, pushesFlat: {{Want: core.Flat, ID: "new"}}, pushesOld: {{Want: core.Long, ID: "old"}},
 	}
 )
@@ -115,10 +115,10 @@ func windowOf(below, up bool) int {
 // prepare makes the choices come true. It sets the numbers of s and returns the settings and the
 // observation of the tick. The next call overwrites both.
 func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *core.Observation) {
-	p, obs := w.settings(o.risk == excess, m.says != noStrategy), &w.obs
+	p, obs := w.settings(o.risk == excess, m.signal != noStrategy), &w.obs
 	*obs = core.Observation{
 		MS: nowMS, Quotes: w.quotes[:], Account: core.Account{Base: s.Position.Qty, Quote: cash},
-		Lease: core.LeaseHeld, Expires: nowMS, Flatten: o.flatten, Proposal: answered[m.says], Pushed: pushed[m.says],
+		Lease: core.LeaseHeld, Expires: nowMS, Flatten: o.flatten, Proposal: responded[m.signal], Pushed: pushed[m.signal],
 	}
 	if o.lapsed {
 		obs.MS++ // one millisecond later, every earlier order has expired
@@ -156,7 +156,7 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 		}
 	}
 	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore}
-	if m.says == saysTooLong {
+	if m.signal == signalTooLong {
 		s.Strategy.Silent = silentTicks - 1
 	}
 	switch o.event {
@@ -171,7 +171,7 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 	case balanceEmpty:
 		obs.Account.Base = 0
 	case balanceUnknown:
-		obs.Account = core.Account{Err: "no answer"}
+		obs.Account = core.Account{Err: "no response"}
 	}
 	switch o.lease {
 	case leaseThin:

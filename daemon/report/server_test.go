@@ -242,13 +242,13 @@ func TestMetricsGolden(t *testing.T) {
 }
 
 func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
-	m := newMetrics(start(t), &Options{Anomalies: []string{"OracleStale"}, Sides: []string{"sell"}, Results: []string{"refused"}})
+	m := newMetrics(start(t), &Options{Anomalies: []string{"OracleStale"}, Sides: []string{"sell"}, Results: []string{"rejected"}})
 	answer := httptest.NewRecorder()
 	m.handler().ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	for _, line := range []string{
 		`taud_anomalies_total{code="OracleStale"} 0`,
 		`taud_quarantines_total{reason="OracleStale"} 0`,
-		`taud_orders_total{result="refused",side="sell"} 0`,
+		`taud_orders_total{result="rejected",side="sell"} 0`,
 	} {
 		if !strings.Contains(answer.Body.String(), line+"\n") {
 			t.Errorf("expected the line %s, found none", line)

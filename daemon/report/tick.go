@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/logging"
@@ -61,7 +62,7 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	r.noteFunds(e)
 	r.log.V(1).Info("tick", "tick", e.State.Tick, "in", r.last.record.In, "out", r.last.record.Out, "price", d.Facts.Price.String(),
 		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", r.last.breakEven,
-		"echo", d.Facts.Echo, "healthy", d.Healthy, "denied", d.Denied, "took", e.Took.String())
+		"echo", d.Facts.Echo, "healthy", d.Healthy, "denied", string(d.Denied), "took", e.Took.String())
 	for _, a := range d.Anomalies {
 		metrics.Anomaly(string(a.Code))
 	}
@@ -75,7 +76,7 @@ func (r *Reporter) noteQuarantine(e *loop.TickEvent) {
 	switch {
 	case q.Active && !r.quarantined:
 		logging.Warn(r.log, "quarantined", "reason", string(q.Reason), "tick", e.State.Tick, "incident", q.Incident, "manual", q.Manual,
-			"anomalies", e.Decision.Anomalies)
+			"anomalies", explain.Anomalies(e.Decision.Anomalies))
 		r.server.metrics.Quarantine(string(q.Reason))
 	case !q.Active && r.quarantined:
 		r.log.Info("released from quarantine", "tick", e.State.Tick)
@@ -106,7 +107,7 @@ func (r *Reporter) sources(e *loop.TickEvent) []Source {
 	freshness := e.Boot.Params.FreshnessAt(e.State)
 	for i := range obs.Quotes {
 		q := &obs.Quotes[i]
-		why := freshness.WhyStale(i, q, obs.MS)
+		why := explain.Source(&freshness, i, q, obs.MS)
 		out[i] = Source{Name: q.Source, OK: why == "", Why: why, ReceivedMillis: q.Received}
 		if q.Server != 0 {
 			out[i].ClockAheadMillis = new(q.Clock().AheadMS())
@@ -130,7 +131,7 @@ func (r *Reporter) Publish(status loop.Status) {
 		Report: r.Report(status, v1alpha1.PhaseRunning), Equity: r.last.equity, Sources: r.last.sources, DiskLow: status.DiskLow,
 	}
 	if t := r.last.record; t != nil {
-		s.Why, s.Solver, s.Detail = t.Why(), r.last.breakEven, t
+		s.Why, s.Solver, s.Detail = explain.Tick(t), r.last.breakEven, t
 		for _, a := range t.Anomalies {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
 		}
@@ -159,10 +160,10 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	if r.last.record == nil { // no tick yet in this process
 		return out
 	}
-	out.Decision = clip(r.last.record.Why())
+	out.Decision = clip(explain.Tick(r.last.record))
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
-		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(a.Detail)}
+		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(explain.Anomaly(a))}
 	}
 	out.FreshSources = clip(freshSources(r.last.sources))
 	return out

@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // fieldManager owns the annotations that the plugin writes. Flux reverts changes by field managers
@@ -117,7 +118,7 @@ func quarantinedAgain(td *v1alpha1.TauDaemon) error {
 		return nil
 	}
 	return fmt.Errorf("%s: quarantined again as incident %s, because %s (%s). Fix that first. Then %s",
-		td.Name, q.Incident, core.Code(q.Reason).Meaning(), q.Reason, end(td))
+		td.Name, q.Incident, explain.Meaning(core.Code(q.Reason)), q.Reason, end(td))
 }
 
 func requestCommands(p *plugin) []*cobra.Command {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 )
 
 // refresh is the polling interval of `kubectl tau top`.
@@ -136,7 +137,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("  realized PnL   %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
 	}
 	if q := s.Quarantine; q != nil {
-		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, core.Code(q.Reason).Meaning(), q.Reason)
+		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
 		p.printf("                 %s\n", end(td))
 	}
 	if stop := td.Annotations[v1alpha1.AnnotationStop]; stop != "" {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
@@ -211,7 +212,7 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 		}
 		return holding(ticks)
 	})
-	if why := ticks[0].Why(); strings.Count(why, a.path("tau")) != 1 || !ticks[0].Quarantine.Active {
+	if why := explain.Tick(&ticks[0]); strings.Count(why, a.path("tau")) != 1 || !ticks[0].Quarantine.Active {
 		t.Errorf("want a quarantine, and the binary named once, got %s", why)
 	}
 	boots := recordsOf[core.Boot](a, ledger.KindBoot)
@@ -245,7 +246,7 @@ func TestABinaryMissingFromItsImageIsReportedByTheResourcesFields(t *testing.T) 
 		"engine = {", "engine = { root_field = 'image',").Replace(string(text)))
 	ticks, _ := a.run("a tick", atLeast(1))
 	want := "spec.engine.tau.path: /bin/sh in spec.engine.tau.image: no such file"
-	if why := ticks[0].Why(); strings.Count(why, want) != 1 {
+	if why := explain.Tick(&ticks[0]); strings.Count(why, want) != 1 {
 		t.Errorf("want %q once, got %s", want, why)
 	}
 }

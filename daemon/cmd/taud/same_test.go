@@ -116,7 +116,7 @@ func faultyBacktest(t *testing.T) (dir, data string) {
 			t.Fatalf("exit %d: %s", code, stderr)
 		}
 		all := strings.Join(lines(t, out), "\n")
-		if !slices.ContainsFunc([]string{`"result":"partial"`, `"result":"refused"`, `"result":"ambiguous"`, `"OracleStale"`},
+		if !slices.ContainsFunc([]string{`"result":"partial"`, `"result":"rejected"`, `"result":"ambiguous"`, `"OracleStale"`},
 			func(want string) bool {
 				return !strings.Contains(all, want)
 			}) {
@@ -191,7 +191,7 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	deadline := time.Now().Add(2 * time.Minute)
 	missing := func() (left []string) {
 		all := strings.Join(lines(t, ledgerDir), "\n")
-		for _, want := range []string{`"result":"filled"`, `"result":"partial"`, `"result":"pending"`, `"result":"refused"`,
+		for _, want := range []string{`"result":"filled"`, `"result":"partial"`, `"result":"pending"`, `"result":"rejected"`,
 			`"result":"ambiguous"`} {
 			if !strings.Contains(all, want) {
 				left = append(left, want)

@@ -78,8 +78,8 @@ func TestSpecProvePrintsTheShortestTraceToABreach(t *testing.T) {
 	code, stdout, stderr := proveIn(t, dir, "--kernel", mine)
 	for _, want := range []string{
 		"REFUTED   freshness ", "the kernel's state is on while prices are stale; the shortest trace:\n             1  the first boot\n",
-		"a buy of 2 leaves\n",
-		"the process dies, and comes back with what is durable\n", "  tick 2: no source answers", ": the kernel holds, InvariantBroken, ",
+		"a buy of 2 is submitted\n",
+		"the process crashes, and recovers from the ledger\n", "  tick 2: no source responds", ": the kernel holds, InvariantBroken, ",
 		"proven    nonce ",
 	} {
 		if !strings.Contains(stdout, want) {
@@ -134,7 +134,7 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 			t.Errorf("expected %q, found\n%s", want, stdout)
 		}
 	}
-	if code != 1 || !strings.HasPrefix(stderr, "vacuous: no buy leaves") {
+	if code != 1 || !strings.HasPrefix(stderr, "vacuous: no buy is submitted") {
 		t.Errorf("expected exit 1 and the word vacuous, found exit %d, %q", code, stderr)
 	}
 }

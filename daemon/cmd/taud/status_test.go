@@ -26,7 +26,7 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	config := filepath.Join(dir, "taud.toml")
 	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
 
-	const why = "the account can't pay for it: it has 5"
+	const why = "insufficient funds: the balance is 5"
 	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
 		for begun := time.Now(); !strings.Contains(out, why) && time.Since(begun) < 30*time.Second; { // until the first tick

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -20,9 +21,9 @@ func whyCommand() *cobra.Command {
 	var file, dir string
 	var tick uint64
 	c := &cobra.Command{
-		Use: "why", Short: "Say in one sentence what was wanted at a tick, and what left the daemon or why nothing did", Args: cobra.NoArgs,
-		Long: "Say in one sentence what was wanted at a tick, and what left the daemon or why nothing did." +
-			"\nIt reads the ledger alone, and may run beside the daemon.",
+		Use: "why", Short: "Explain a tick: its signal, and its order or the reason for none", Args: cobra.NoArgs,
+		Long: "Explain a tick in one sentence: its signal, and its order or the reason for none." +
+			"\nIt reads only the ledger, and can run while the daemon is running.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if dir == "" {
 				settings, err := config.Load(file)
@@ -35,7 +36,7 @@ func whyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(c.OutOrStdout(), found.Why())
+			_, err = fmt.Fprintln(c.OutOrStdout(), explain.Tick(found))
 			return err
 		},
 	}

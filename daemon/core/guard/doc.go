@@ -1,6 +1,6 @@
 // Package guard computes the five guards of a tick: freshness, profit, failure echo, cooldown and
-// risk. Each is a pure function of facts and limits that returns a value, a bit and a reason. The
-// guards are independent of each other.
+// risk. Each is a pure function of facts and limits that returns a value, a bit and, if it can fail
+// in several ways, a reason code. The guards are independent of each other.
 //
 // Prices are fresh if there is a quorum: enough fresh sources whose prices are within a tolerance
 // of their median. Each source has its own maximum age, and a longer one may apply while a position

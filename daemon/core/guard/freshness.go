@@ -1,9 +1,9 @@
 package guard
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -30,21 +30,21 @@ import (
 //
 // If a source reports no publish time, the time of its response is used, so it must respond within
 // its maximum age.
-func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) string {
-	age, most := minus(nowMS, q.Published), l.MaxAgeMS[i]
+func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) reason.Code {
+	age, limit := q.AgeMS(nowMS), l.MaxAgeMS[i]
 	switch {
 	case q.Err != "":
-		return q.Err
+		return reason.SourceFailed
 	case q.Price <= 0:
-		return "no price"
-	case age > most:
-		return fmt.Sprintf("published %d ms ago, at most %d expected", age, most)
-	case age < -most && q.Published <= q.Received:
-		return fmt.Sprintf("answered too late: its price is from %d ms after the tick began, at most %d expected", -age, most)
-	case age < -most:
-		return fmt.Sprintf("published %d ms ahead of our clock, at most %d expected", -age, most)
+		return reason.NoPrice
+	case age > limit:
+		return reason.PriceTooOld
+	case age < -limit && q.Published <= q.Received:
+		return reason.ResponseTooLate
+	case age < -limit:
+		return reason.PriceFromFuture
 	case l.MaxSkewMS != 0 && q.Clock().beyond(l.MaxSkewMS):
-		return fmt.Sprintf("its clock is %d ms ahead of ours (negative: behind), at most %d expected", q.Clock().AheadMS(), l.MaxSkewMS)
+		return reason.SourceClockSkew
 	}
 	return ""
 }
@@ -73,6 +73,9 @@ type Quote struct {
 	// Err is why there is no price; empty if there is one.
 	Err string `json:"err,omitempty"`
 }
+
+// AgeMS returns the age of the price at nowMS. It is negative for a publish time after nowMS.
+func (q *Quote) AgeMS(nowMS int64) int64 { return minus(nowMS, q.Published) }
 
 // Clock returns the timestamps for measuring clock skew against the source.
 func (q *Quote) Clock() Clock { return Clock{Server: q.Server, Asked: q.Asked, Received: q.Received} }
@@ -104,7 +107,7 @@ type FreshnessResult struct {
 	// Volume is the largest volume reported by a fresh source.
 	Volume fixed.Value `json:"vol,omitzero"`
 	// Reason explains why OK is false.
-	Reason string `json:"why,omitempty"`
+	Reason reason.Code `json:"why,omitempty"`
 }
 
 // Freshness evaluates the quotes at nowMS, in Unix milliseconds. The quotes are in the order of the
@@ -123,14 +126,14 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 	}
 	r.Fresh = len(prices)
 	if r.Fresh == 0 {
-		r.Reason = "no fresh source"
+		r.Reason = reason.NoFreshSource
 		return r, nil
 	}
 	slices.Sort(prices)
 	r.Median = median(prices)
 	width, err := r.Median.MulBps(l.ToleranceBps, fixed.Floor)
 	if err != nil {
-		return FreshnessResult{Fresh: r.Fresh, Median: r.Median, Reason: "overflow"}, err
+		return FreshnessResult{Fresh: r.Fresh, Median: r.Median, Reason: reason.Overflow}, err
 	}
 	for _, p := range prices {
 		if p-r.Median <= width && r.Median-p <= width { // both are above zero, so nothing overflows
@@ -138,7 +141,7 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 		}
 	}
 	if r.OK = r.Quorum >= l.MinQuorum; !r.OK {
-		r.Reason = "quorum too small"
+		r.Reason = reason.QuorumTooSmall
 	}
 	return r, nil
 }

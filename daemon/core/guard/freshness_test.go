@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -37,7 +38,7 @@ func TestFreshness(t *testing.T) {
 		quotes []guard.Quote
 		want   guard.FreshnessResult
 	}{
-		{"no source at all is not fresh", nil, guard.FreshnessResult{Reason: "no fresh source"}},
+		{"no source at all is not fresh", nil, guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"three that agree are fresh", agree("100", "100", "100"),
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"a quote exactly as old as its source's maximum age is fresh",
@@ -45,22 +46,22 @@ func TestFreshness(t *testing.T) {
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 2, Quorum: 2}},
 		{"a quote one millisecond older is not fresh",
 			[]guard.Quote{quote("100", now-1001), quote("100", now-2000)},
-			guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"each source is judged by its own maximum age", // 1500 ms is above 1000 and 500, and below 2000
 			[]guard.Quote{quote("100", now-1500), quote("101", now-1500), quote("102", now-1500)},
-			guard.FreshnessResult{Median: val("101"), Fresh: 1, Quorum: 1, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("101"), Fresh: 1, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"a publish time in the future by the maximum age is fresh: clocks differ",
 			[]guard.Quote{quote("100", now+1000), quote("100", now+2000)},
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 2, Quorum: 2}},
 		{"a publish time further in the future is not fresh",
-			[]guard.Quote{quote("100", now+1001), quote("100", now+2001)}, guard.FreshnessResult{Reason: "no fresh source"}},
+			[]guard.Quote{quote("100", now+1001), quote("100", now+2001)}, guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"the smallest and the largest publish time are not fresh",
-			[]guard.Quote{quote("100", -1<<63), quote("100", 1<<63-1)}, guard.FreshnessResult{Reason: "no fresh source"}},
+			[]guard.Quote{quote("100", -1<<63), quote("100", 1<<63-1)}, guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"a source with an error does not count, whatever else it says",
 			[]guard.Quote{broken, quote("100", now)},
-			guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"a price that is not above zero does not count",
-			agree("0", "-1", "100"), guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: "quorum too small"}},
+			agree("0", "-1", "100"), guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"the median of three is the middle price, in any order",
 			agree("100.2", "99.9", "100.1"), guard.FreshnessResult{OK: true, Median: val("100.1"), Fresh: 3, Quorum: 3}},
 		{"the median of two is half of their sum", agree("100", "100.5"),
@@ -74,12 +75,12 @@ func TestFreshness(t *testing.T) {
 			agree("99.5", "100", "100.5"), guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"one unit beyond the tolerance does not agree, below and above",
 			agree("99.499999999", "100", "100.500000001"),
-			guard.FreshnessResult{Median: val("100"), Fresh: 3, Quorum: 1, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 3, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"the tolerance is rounded down", // 50 bps of 199 units is 0.995 units, rounded down to none
 			agree("0.000000198", "0.000000199", "0.0000002"),
-			guard.FreshnessResult{Median: val("0.000000199"), Fresh: 3, Quorum: 1, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("0.000000199"), Fresh: 3, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"the median of two pairs far apart agrees with neither", // (100 + 102) / 2 = 101, and the tolerance is 0.505
-			agree("100", "100", "102", "102"), guard.FreshnessResult{Median: val("101"), Fresh: 4, Quorum: 0, Reason: "quorum too small"}},
+			agree("100", "100", "102", "102"), guard.FreshnessResult{Median: val("101"), Fresh: 4, Quorum: 0, Reason: reason.QuorumTooSmall}},
 		{"the volume is the largest that a fresh source gave",
 			[]guard.Quote{{Price: val("100"), Published: now, Volume: val("3")}, {Price: val("100"), Published: now, Volume: val("7")},
 				{Price: val("100"), Published: now - 501, Volume: val("9")}},
@@ -131,25 +132,23 @@ func TestASourceWhoseClockIsWrongIsNotFresh(t *testing.T) {
 	}
 }
 
-func TestWhyStaleExplainsWhyASourceIsNotFresh(t *testing.T) {
+func TestWhyStaleReportsWhyASourceIsExcluded(t *testing.T) {
 	limits := guard.FreshnessLimits{MaxAgeMS: []int64{1500}, MaxSkewMS: 2000}
 	for _, c := range []struct {
 		name  string
 		quote guard.Quote
-		want  string
+		want  reason.Code
 	}{
 		{"a fresh quote has no reason", quote("100", now-1500), ""},
-		{"a failed source gives its own reason", guard.Quote{Err: "connect: connection refused"}, "connect: connection refused"},
-		{"a quote without a price", guard.Quote{Published: now}, "no price"},
-		{"an old quote", quote("100", now-1501), "published 1501 ms ago, at most 1500 expected"},
-		{"a quote of the future", quote("100", now+1501), "published 1501 ms ahead of our clock, at most 1500 expected"},
-		{"a slow answer without a publish time", guard.Quote{Price: 1, Published: now + 2000, Received: now + 2000},
-			"answered too late: its price is from 2000 ms after the tick began, at most 1500 expected"},
-		{"a slow answer with a new price", guard.Quote{Price: 1, Published: now + 1900, Received: now + 2000},
-			"answered too late: its price is from 1900 ms after the tick began, at most 1500 expected"},
-		{"an answer in time without a publish time", guard.Quote{Price: 1, Published: now + 1500, Received: now + 1500}, ""},
+		{"a failed source", guard.Quote{Err: "connect: connection refused"}, reason.SourceFailed},
+		{"a quote without a price", guard.Quote{Published: now}, reason.NoPrice},
+		{"an old quote", quote("100", now-1501), reason.PriceTooOld},
+		{"a quote from the future", quote("100", now+1501), reason.PriceFromFuture},
+		{"a slow response without a publish time", guard.Quote{Price: 1, Published: now + 2000, Received: now + 2000}, reason.ResponseTooLate},
+		{"a slow response with a new price", guard.Quote{Price: 1, Published: now + 1900, Received: now + 2000}, reason.ResponseTooLate},
+		{"a timely response without a publish time", guard.Quote{Price: 1, Published: now + 1500, Received: now + 1500}, ""},
 		{"a source with a wrong clock", guard.Quote{Price: 1, Published: now, Server: now + 2500, Asked: now, Received: now},
-			"its clock is 2500 ms ahead of ours (negative: behind), at most 2000 expected"},
+			reason.SourceClockSkew},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := limits.WhyStale(0, &c.quote, now); got != c.want {
@@ -201,7 +200,7 @@ func TestAFallIsBelowAllHonestPricesOnlyIfTheLiarsCouldMakeAQuorum(t *testing.T)
 func TestFreshnessOverflowIsAnErrorAndNotFresh(t *testing.T) {
 	l := guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 20_000, MaxAgeMS: []int64{1000}} // twice Max does not fit in a Value
 	got, err := guard.Freshness(l, []guard.Quote{{Price: fixed.Max, Published: now}}, now)
-	if !errors.Is(err, fixed.ErrOverflow) || got.OK || got.Quorum != 0 || got.Reason != "overflow" {
+	if !errors.Is(err, fixed.ErrOverflow) || got.OK || got.Quorum != 0 || got.Reason != reason.Overflow {
 		t.Fatalf("expected an overflow that is not OK, found %+v, %v", got, err)
 	}
 }

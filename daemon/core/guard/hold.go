@@ -13,20 +13,11 @@ type EchoResult struct {
 	// Left is the number of ticks for which an earlier anomaly keeps the echo on, including this
 	// one.
 	Left uint64
-	// Reason explains why On is true.
-	Reason string
 }
 
 // Judge reports whether the echo is on. anomalies is the number detected so far in this tick.
 func (e Echo) Judge(anomalies int) EchoResult {
-	r := EchoResult{On: e.Left > 0 || anomalies > 0, Left: e.Left}
-	switch {
-	case anomalies > 0:
-		r.Reason = "an anomaly"
-	case r.On:
-		r.Reason = "held after an anomaly"
-	}
-	return r
+	return EchoResult{On: e.Left > 0 || anomalies > 0, Left: e.Left}
 }
 
 // Next returns the echo after a tick. An anomaly keeps it on for hold more ticks.
@@ -51,14 +42,12 @@ type CooldownResult struct {
 	OK bool
 	// Left is the number of cooldown ticks remaining, including this one.
 	Left uint64
-	// Reason explains why OK is false.
-	Reason string
 }
 
 // Judge reports whether a buy is allowed.
 func (c Cooldown) Judge() CooldownResult {
 	if c.Left > 0 {
-		return CooldownResult{Left: c.Left, Reason: "cooling down after a sell"}
+		return CooldownResult{Left: c.Left}
 	}
 	return CooldownResult{OK: true}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // The settings of daemon/config/testdata/mission.toml.
@@ -43,14 +44,14 @@ func TestFreshnessWithTheMissionsNumbers(t *testing.T) {
 		{"three quotes that are 1500 ms old", at("100 100 100", 1500, 1500, 1500),
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"one quote a millisecond older", at("100 100 100", 1500, 1501, 1500),
-			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: "quorum too small"}},
-		{"all quotes a millisecond older", at("100 100 100", 1501, 1501, 1501), guard.FreshnessResult{Reason: "no fresh source"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: reason.QuorumTooSmall}},
+		{"all quotes a millisecond older", at("100 100 100", 1501, 1501, 1501), guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"50 bps below and above the median", at("99.5 100 100.5", 0, 0, 0),
 			guard.FreshnessResult{OK: true, Median: val("100"), Fresh: 3, Quorum: 3}},
 		{"one price beyond the tolerance breaks a quorum of all three", at("99.5 100 100.500000001", 0, 0, 0),
-			guard.FreshnessResult{Median: val("100"), Fresh: 3, Quorum: 2, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 3, Quorum: 2, Reason: reason.QuorumTooSmall}},
 		{"a failed source breaks it too", down(at("100 100 100", 0, 0, 0), 1),
-			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: "quorum too small"}},
+			guard.FreshnessResult{Median: val("100"), Fresh: 2, Quorum: 2, Reason: reason.QuorumTooSmall}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got, err := guard.Freshness(missionFreshness, c.quotes, now); err != nil || got != c.want {
@@ -64,7 +65,7 @@ func TestProfitWithTheMissionsNumbers(t *testing.T) {
 	if cost, err := guard.BuyCost(missionCosts, val(missionQty), val("100")); err != nil || cost != val(missionCost) {
 		t.Fatalf("the cost of ten at 100: expected %s, found %s, %v", missionCost, cost, err)
 	}
-	const below = "not above the minimum"
+	const below = reason.BelowMinProfit
 	for _, c := range []struct {
 		name, qty, median string
 		want              guard.ProfitResult
@@ -79,8 +80,8 @@ func TestProfitWithTheMissionsNumbers(t *testing.T) {
 		{"the break-even", missionQty, "100.803210433", guard.ProfitResult{OK: true, Profit: val("0.000000003")}},
 		// Worst price 100.899, notional 1008.99, fee 3.02697: 1005.96303 minus 1004.003.
 		{"the target of 100 bps", missionQty, "101", guard.ProfitResult{OK: true, Profit: val("1.96003")}},
-		{"nothing is held", "0", "101", guard.ProfitResult{Reason: "no position"}},
-		{"no price is known", missionQty, "0", guard.ProfitResult{Reason: "no price"}},
+		{"nothing is held", "0", "101", guard.ProfitResult{Reason: reason.NoPosition}},
+		{"no price is known", missionQty, "0", guard.ProfitResult{Reason: reason.NoPrice}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got, err := guard.Profit(missionCosts, val(c.qty), val(missionCost), val(c.median), 0); err != nil || got != c.want {
@@ -97,11 +98,11 @@ func TestTheEchoWithTheMissionsNumbers(t *testing.T) {
 		want      guard.EchoResult
 	}{
 		{0, guard.EchoResult{}},
-		{1, guard.EchoResult{On: true, Reason: "an anomaly"}},
-		{0, guard.EchoResult{On: true, Left: 2, Reason: "held after an anomaly"}},
-		{3, guard.EchoResult{On: true, Left: 1, Reason: "an anomaly"}}, // a new anomaly starts the count again
-		{0, guard.EchoResult{On: true, Left: 2, Reason: "held after an anomaly"}},
-		{0, guard.EchoResult{On: true, Left: 1, Reason: "held after an anomaly"}},
+		{1, guard.EchoResult{On: true}},
+		{0, guard.EchoResult{On: true, Left: 2}},
+		{3, guard.EchoResult{On: true, Left: 1}}, // a new anomaly starts the count again
+		{0, guard.EchoResult{On: true, Left: 2}},
+		{0, guard.EchoResult{On: true, Left: 1}},
 		{0, guard.EchoResult{}},
 	} {
 		if got := e.Judge(c.anomalies); got != c.want {
@@ -118,7 +119,7 @@ func TestTheCooldownWithTheMissionsNumbers(t *testing.T) {
 	}
 	g = g.Next(true, missionCooldown)
 	for left := uint64(missionCooldown); left > 0; left-- {
-		if got, want := g.Judge(), (guard.CooldownResult{Left: left, Reason: "cooling down after a sell"}); got != want {
+		if got, want := g.Judge(), (guard.CooldownResult{Left: left}); got != want {
 			t.Fatalf("%d ticks left: expected %+v, found %+v", left, want, got)
 		}
 		g = g.Next(false, missionCooldown)
@@ -138,10 +139,10 @@ func TestRiskWithTheMissionsNumbers(t *testing.T) {
 	}{
 		{"flat", "0", 0, "100000", "100000", guard.RiskResult{OK: true}},
 		{"ten held for 11 ticks", "10", 11, "100000", "100000", guard.RiskResult{OK: true}},
-		{"ten held for 12 ticks", "10", 12, "100000", "100000", guard.RiskResult{Reason: "held too long"}},
-		{"one unit more than ten", "10.000000001", 1, "100000", "100000", guard.RiskResult{Excess: 1, Reason: "position too large"}},
+		{"ten held for 12 ticks", "10", 12, "100000", "100000", guard.RiskResult{Reason: reason.MaxHoldingTime}},
+		{"one unit more than ten", "10.000000001", 1, "100000", "100000", guard.RiskResult{Excess: 1, Reason: reason.MaxPositionSize}},
 		{"1.99 % below the peak", "10", 1, "98010", "100000", guard.RiskResult{OK: true, DrawdownBps: 199}},
-		{"2 % below it", "10", 1, "98000", "100000", guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: "drawdown"}},
+		{"2 % below it", "10", 1, "98000", "100000", guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := guard.Risk(missionRisk,

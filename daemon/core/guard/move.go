@@ -13,8 +13,6 @@ type MoveResult struct {
 	// Bps is how far the median moved, up or down, in basis points of the old median. It is rounded
 	// up. math.MaxInt64 stands for anything larger.
 	Bps int64 `json:"bps"`
-	// Reason explains why OK is false.
-	Reason string `json:"why,omitempty"`
 }
 
 // Move compares this tick's median with last, the median of the last tick that had a quorum. A last
@@ -28,8 +26,5 @@ func Move(maxBps int64, last, median fixed.Value) MoveResult {
 	if err != nil {
 		bps = math.MaxInt64 // far above any limit
 	}
-	if int64(bps) > maxBps {
-		return MoveResult{Bps: int64(bps), Reason: "moved too far"}
-	}
-	return MoveResult{OK: true, Bps: int64(bps)}
+	return MoveResult{OK: int64(bps) <= maxBps, Bps: int64(bps)}
 }

@@ -12,7 +12,6 @@ import (
 )
 
 func TestMove(t *testing.T) {
-	const far = "moved too far"
 	for _, c := range []struct {
 		name         string
 		last, median string
@@ -21,12 +20,12 @@ func TestMove(t *testing.T) {
 		{"the first median did not move", "0", "100", guard.MoveResult{OK: true}},
 		{"a price that stands still", "100", "100", guard.MoveResult{OK: true}},
 		{"up by exactly the limit of 500 bps", "100", "105", guard.MoveResult{OK: true, Bps: 500}},
-		{"up by one unit more", "100", "105.000000001", guard.MoveResult{Bps: 501, Reason: far}},
+		{"up by one unit more", "100", "105.000000001", guard.MoveResult{Bps: 501}},
 		{"down by exactly the limit", "100", "95", guard.MoveResult{OK: true, Bps: 500}},
-		{"down by one unit more", "100", "94.999999999", guard.MoveResult{Bps: 501, Reason: far}},
-		{"the move is measured from the old median", "95", "100", guard.MoveResult{Bps: 527, Reason: far}}, // 5/95 = 526.3 bps, rounded up
-		{"down to nearly nothing", "100", "0", guard.MoveResult{Bps: 10_000, Reason: far}},
-		{"a move too large for a number", "0.000000001", "9223372036.854775807", guard.MoveResult{Bps: math.MaxInt64, Reason: far}},
+		{"down by one unit more", "100", "94.999999999", guard.MoveResult{Bps: 501}},
+		{"the move is measured from the old median", "95", "100", guard.MoveResult{Bps: 527}}, // 5/95 = 526.3 bps, rounded up
+		{"down to nearly nothing", "100", "0", guard.MoveResult{Bps: 10_000}},
+		{"a move too large for a number", "0.000000001", "9223372036.854775807", guard.MoveResult{Bps: math.MaxInt64}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := guard.Move(500, val(c.last), val(c.median)); got != c.want {

@@ -1,6 +1,9 @@
 package guard
 
-import "github.com/taudaemon/taudaemon/daemon/fixed"
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
 
 // Costs are the costs of trading.
 type Costs struct {
@@ -21,7 +24,7 @@ type ProfitResult struct {
 	// costs, in quote units. A loss is negative.
 	Profit fixed.Value `json:"profit"`
 	// Reason explains why OK is false.
-	Reason string `json:"why,omitempty"`
+	Reason reason.Code `json:"why,omitempty"`
 }
 
 // Profit computes what selling the whole position would gain at the given median. The quantity is
@@ -35,22 +38,22 @@ type ProfitResult struct {
 // and the profit is zero.
 func Profit(c Costs, quantity, cost, median, minProfit fixed.Value) (ProfitResult, error) {
 	if quantity <= 0 {
-		return ProfitResult{Reason: "no position"}, nil
+		return ProfitResult{Reason: reason.NoPosition}, nil
 	}
 	if median <= 0 {
-		return ProfitResult{Reason: "no price"}, nil
+		return ProfitResult{Reason: reason.NoPrice}, nil
 	}
 	proceeds, err := SellProceeds(c, quantity, median)
 	if err != nil {
-		return ProfitResult{Reason: "overflow"}, err
+		return ProfitResult{Reason: reason.Overflow}, err
 	}
 	profit, err := proceeds.Sub(cost)
 	if err != nil {
-		return ProfitResult{Reason: "overflow"}, err
+		return ProfitResult{Reason: reason.Overflow}, err
 	}
 	r := ProfitResult{OK: profit > minProfit, Profit: profit}
 	if !r.OK {
-		r.Reason = "not above the minimum"
+		r.Reason = reason.BelowMinProfit
 	}
 	return r, nil
 }

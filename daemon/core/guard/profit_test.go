@@ -8,6 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -16,7 +17,7 @@ var costs = guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10, Gas: fix
 
 func TestProfit(t *testing.T) {
 	const (
-		below = "not above the minimum"
+		below = reason.BelowMinProfit
 		// Ten units bought at a median of 100: worst price 100.1, notional 1001, fee 3.003, gas
 		// 0.5.
 		cost = "1004.503"
@@ -26,12 +27,13 @@ func TestProfit(t *testing.T) {
 	)
 	noCosts := guard.Costs{}
 	for _, c := range []struct {
-		name               string
-		costs              guard.Costs
-		qty, cost, median  string
-		minProfit          string
-		wantOK             bool
-		wantProfit, reason string
+		name              string
+		costs             guard.Costs
+		qty, cost, median string
+		minProfit         string
+		wantOK            bool
+		wantProfit        string
+		reason            reason.Code
 	}{
 		{"a rise of a tenth pays slippage, both fees and gas", costs, "10", cost, "110", "0", true, "90.6003", ""}, // 1095.1033 - 1004.503
 		{"the fee of the buy is in the cost, so a price that did not move is a loss", costs, "10", cost, "100", "0", false,
@@ -47,10 +49,10 @@ func TestProfit(t *testing.T) {
 		{"the fee is rounded up", guard.Costs{FeeBpsSell: 1}, "0.000000002", "0", "1", "0", true, "0.000000001", ""},
 		// a notional of 2 units and a fee of 0.0002 units
 		{"the limit is rounded down", guard.Costs{SlippageBps: 1}, "1", "0", "0.000000002", "0", true, "0.000000001", ""},
-		{"without a position there is no profit to take", costs, "0", "0", "110", "-5", false, "0", "no position"},
-		{"a negative position counts as none", costs, "-1", "0", "110", "-5", false, "0", "no position"},
-		{"without a price there is no profit", costs, "10", cost, "0", "-5", false, "0", "no price"},
-		{"a price below zero counts as none", costs, "10", cost, "-1", "-5", false, "0", "no price"},
+		{"without a position there is no profit to take", costs, "0", "0", "110", "-5", false, "0", reason.NoPosition},
+		{"a negative position counts as none", costs, "-1", "0", "110", "-5", false, "0", reason.NoPosition},
+		{"without a price there is no profit", costs, "10", cost, "0", "-5", false, "0", reason.NoPrice},
+		{"a price below zero counts as none", costs, "10", cost, "-1", "-5", false, "0", reason.NoPrice},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := guard.Profit(c.costs, val(c.qty), val(c.cost), val(c.median), val(c.minProfit))
@@ -79,7 +81,7 @@ func TestProfitOverflowIsAnErrorAndNotOK(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := guard.Profit(c.costs, c.qty, c.cost, c.median, fixed.Min)
-			if !errors.Is(err, fixed.ErrOverflow) || got != (guard.ProfitResult{Reason: "overflow"}) {
+			if !errors.Is(err, fixed.ErrOverflow) || got != (guard.ProfitResult{Reason: reason.Overflow}) {
 				t.Fatalf("expected an overflow that is not OK, found %+v, %v", got, err)
 			}
 		})

@@ -1,6 +1,9 @@
 package guard
 
-import "github.com/taudaemon/taudaemon/daemon/fixed"
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
 
 // RiskLimits are the settings of Risk.
 type RiskLimits struct {
@@ -14,7 +17,7 @@ type RiskLimits struct {
 	Stops StopLimits `json:"stops,omitzero"`
 	// MaxTradesPerDay is how many positions may be opened per UTC day; 0: no limit. It blocks
 	// entries, never exits.
-	MaxTradesPerDay uint64 `json:"max_trips_per_day,omitzero"`
+	MaxTradesPerDay uint64 `json:"max_trades_per_day,omitzero"`
 	// MaxDailyLossBps is how far equity may fall from its value at the start of the UTC day, in
 	// basis points; 0: no limit.
 	MaxDailyLossBps int64 `json:"max_daily_loss_bps,omitzero"`
@@ -50,11 +53,11 @@ type RiskResult struct {
 	// Excess is how much of the position is above the limit, in base units.
 	Excess fixed.Value `json:"excess,omitzero"`
 	// Stop is the stop that the price has hit, or "".
-	Stop string `json:"stop,omitempty"`
+	Stop reason.Code `json:"stop,omitempty"`
 	// NoEntry is the reason why entries are blocked even if OK is true, or "".
-	NoEntry string `json:"no_entry,omitempty"`
+	NoEntry reason.Code `json:"no_entry,omitempty"`
 	// Reason explains why OK is false.
-	Reason string `json:"why,omitempty"`
+	Reason reason.Code `json:"why,omitempty"`
 }
 
 // Risk checks the position and the equity against all limits. If several are breached, Reason is
@@ -63,45 +66,45 @@ type RiskResult struct {
 func Risk(l RiskLimits, f RiskFacts) (RiskResult, error) {
 	r := RiskResult{OK: true}
 	if f.Quantity > 0 && f.TicksHeld >= l.MaxPositionTicks {
-		r.OK, r.Reason = false, "held too long"
+		r.OK, r.Reason = false, reason.MaxHoldingTime
 	}
 	if f.Quantity > l.MaxPositionQty {
 		excess, err := f.Quantity.Sub(l.MaxPositionQty)
 		if err != nil {
-			return RiskResult{Reason: "overflow"}, err
+			return RiskResult{Reason: reason.Overflow}, err
 		}
-		r.OK, r.Reason, r.Excess = false, "position too large", excess
+		r.OK, r.Reason, r.Excess = false, reason.MaxPositionSize, excess
 	}
 	if l.MaxDailyLossBps > 0 {
 		lost, err := drawdownBps(f.Equity, f.DayStart)
 		if err != nil {
-			return RiskResult{Reason: "overflow"}, err
+			return RiskResult{Reason: reason.Overflow}, err
 		}
 		if lost >= l.MaxDailyLossBps || f.DayStart <= 0 {
-			r.OK, r.Reason = false, "daily loss"
+			r.OK, r.Reason = false, reason.MaxDailyLoss
 		}
 	}
 	if f.Equity <= 0 { // the loss limits are shares of equity, so they fail closed without it
-		r.OK, r.Reason = false, "equity is 0 or less; fund the account, then restart the daemon"
+		r.OK, r.Reason = false, reason.NoEquity
 	}
 	dd, err := drawdownBps(f.Equity, f.Peak)
 	if err != nil {
-		return RiskResult{Reason: "overflow"}, err
+		return RiskResult{Reason: reason.Overflow}, err
 	}
 	r.DrawdownBps = dd
 	if dd >= l.MaxDrawdownBps {
-		r.OK, r.Drawdown, r.Reason = false, true, "drawdown"
+		r.OK, r.Drawdown, r.Reason = false, true, reason.MaxDrawdown
 	}
 	if f.Quantity > 0 {
 		if r.Stop, err = Stop(l.Stops, f.Entry, f.High, f.Price); err != nil {
-			return RiskResult{Reason: "overflow"}, err
+			return RiskResult{Reason: reason.Overflow}, err
 		}
 		if r.Stop != "" {
 			r.OK, r.Reason = false, r.Stop
 		}
 	}
 	if l.MaxTradesPerDay > 0 && f.Trades >= l.MaxTradesPerDay {
-		r.NoEntry = "risk.max_trips_per_day is reached"
+		r.NoEntry = reason.MaxTradesPerDay
 	}
 	return r, nil
 }

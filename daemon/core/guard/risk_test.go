@@ -8,11 +8,12 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 func TestRisk(t *testing.T) {
-	const noEquity = "equity is 0 or less; fund the account, then restart the daemon"
+	const noEquity = reason.NoEquity
 	limits := guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: val("10"), MaxDrawdownBps: 200}
 	for _, c := range []struct {
 		name         string
@@ -24,29 +25,29 @@ func TestRisk(t *testing.T) {
 		{"no position, and equity at its peak", "0", 0, "1000", "1000", guard.RiskResult{OK: true}},
 		{"without a position, the ticks do not count", "0", 999, "1000", "1000", guard.RiskResult{OK: true}},
 		{"one tick before the limit", "10", 11, "1000", "1000", guard.RiskResult{OK: true}},
-		{"exactly at the limit in ticks", "10", 12, "1000", "1000", guard.RiskResult{Reason: "held too long"}},
+		{"exactly at the limit in ticks", "10", 12, "1000", "1000", guard.RiskResult{Reason: reason.MaxHoldingTime}},
 		{"exactly at the limit in quantity", "10", 1, "1000", "1000", guard.RiskResult{OK: true}},
 		{"one unit above the limit in quantity is the excess", "10.000000001", 1, "1000", "1000",
-			guard.RiskResult{Reason: "position too large", Excess: 1}},
+			guard.RiskResult{Reason: reason.MaxPositionSize, Excess: 1}},
 		{"held too long and too large: the reason is the excess", "12.5", 12, "1000", "1000",
-			guard.RiskResult{Reason: "position too large", Excess: val("2.5")}},
+			guard.RiskResult{Reason: reason.MaxPositionSize, Excess: val("2.5")}},
 		{"equity above its peak is no drawdown", "0", 0, "1001", "1000", guard.RiskResult{OK: true}},
 		{"a drawdown of 199 bps", "0", 0, "980.1", "1000", guard.RiskResult{OK: true, DrawdownBps: 199}},
 		// 19.9 of 1000
 		{"exactly at the limit of 200 bps", "0", 0, "980", "1000",
-			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: "drawdown"}}, // 20 of 1000
+			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}}, // 20 of 1000
 		{"a part of a basis point counts as one", "0", 0, "999.999999999", "1000", guard.RiskResult{OK: true, DrawdownBps: 1}},
 		// 1e-9 of 1000
 		{"just above 199 bps is 200", "0", 0, "980.099999999", "1000",
-			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: "drawdown"}}, // 199.00000001
-		{"a total loss is 10000 bps", "0", 0, "0", "1000", guard.RiskResult{DrawdownBps: 10_000, Drawdown: true, Reason: "drawdown"}},
+			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Reason: reason.MaxDrawdown}}, // 199.00000001
+		{"a total loss is 10000 bps", "0", 0, "0", "1000", guard.RiskResult{DrawdownBps: 10_000, Drawdown: true, Reason: reason.MaxDrawdown}},
 		{"a loss of more than the peak is more than 10000 bps", "0", 0, "-500", "1000",
-			guard.RiskResult{DrawdownBps: 15_000, Drawdown: true, Reason: "drawdown"}},
+			guard.RiskResult{DrawdownBps: 15_000, Drawdown: true, Reason: reason.MaxDrawdown}},
 		{"an account that was never funded", "0", 0, "0", "0", guard.RiskResult{Reason: noEquity}},
 		{"a peak of zero is a breach", "0", 0, "-5", "0", guard.RiskResult{Reason: noEquity}},
 		{"a peak below zero is a breach", "0", 0, "-5", "-1", guard.RiskResult{Reason: noEquity}},
 		{"a drawdown and an excess are both reported", "11", 12, "980", "1000",
-			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Excess: val("1"), Reason: "drawdown"}},
+			guard.RiskResult{DrawdownBps: 200, Drawdown: true, Excess: val("1"), Reason: reason.MaxDrawdown}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := guard.Risk(limits,
@@ -65,7 +66,7 @@ func TestTheLossOfADayIsLimited(t *testing.T) {
 	limits := guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: val("10"), MaxDrawdownBps: 1000, MaxDailyLossBps: 200}
 	for equity, ok := range map[string]bool{"1010": true, "1000": true, "980.1": true, "980": false, "950": false} {
 		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val(equity), Peak: val("1010"), DayStart: val("1000")})
-		if err != nil || got.OK != ok || !ok && got.Reason != "daily loss" {
+		if err != nil || got.OK != ok || !ok && got.Reason != reason.MaxDailyLoss {
 			t.Errorf("equity of %s on a day that began with 1000, and may lose 2 %%: expected OK to be %t, found %+v, %v", equity, ok, got, err)
 		}
 	}
@@ -75,7 +76,7 @@ func TestADayThatStartsWithoutEquityBreachesTheDailyLimit(t *testing.T) {
 	limits := guard.RiskLimits{MaxDrawdownBps: 10_000, MaxDailyLossBps: 200}
 	for _, start := range []string{"0", "-1"} {
 		got, err := guard.Risk(limits, guard.RiskFacts{Equity: val("10"), Peak: val("10"), DayStart: val(start)})
-		if err != nil || got.OK || got.Reason != "daily loss" {
+		if err != nil || got.OK || got.Reason != reason.MaxDailyLoss {
 			t.Errorf("a day that started with %s: expected a breach of the daily limit, found %+v, %v", start, got, err)
 		}
 	}
@@ -91,7 +92,7 @@ func TestRiskOverflowIsAnErrorAndNotOK(t *testing.T) {
 		"the drawdown of tiny peak": {guard.RiskLimits{}, guard.RiskFacts{Equity: fixed.Min / 2, Peak: 1}},
 	} {
 		got, err := guard.Risk(c.limits, c.facts)
-		if !errors.Is(err, fixed.ErrOverflow) || got != (guard.RiskResult{Reason: "overflow"}) {
+		if !errors.Is(err, fixed.ErrOverflow) || got != (guard.RiskResult{Reason: reason.Overflow}) {
 			t.Errorf("%s: expected an overflow that is not OK, found %+v, %v", name, got, err)
 		}
 	}

@@ -1,6 +1,10 @@
 package guard
 
-import "math"
+import (
+	"math"
+
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
 
 // Clock is a server's timestamp, with the local times of the request and the response.
 type Clock struct {
@@ -60,7 +64,7 @@ type SkewResult struct {
 	Known  int `json:"known"`
 	Beyond int `json:"beyond,omitzero"`
 	// Reason explains why OK is false.
-	Reason string `json:"why,omitempty"`
+	Reason reason.Code `json:"why,omitempty"`
 }
 
 // Skew compares our clock with those of the sources and of the venue.
@@ -91,9 +95,9 @@ func Skew(maxMS int64, quotes []Quote, venue Clock) SkewResult {
 	mostSources := 2*r.Beyond > r.Known
 	switch venueBeyond := look(venue); {
 	case venueBeyond:
-		r.Reason = "the venue's clock differs"
+		r.Reason = reason.VenueClockSkew
 	case mostSources:
-		r.Reason = "the clocks of most sources differ"
+		r.Reason = reason.MajorityClockSkew
 	default:
 		r.OK = true
 	}

@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 func TestAheadMSReturnsOnlyTheCertainDifference(t *testing.T) {
@@ -60,7 +61,7 @@ func TestSkew(t *testing.T) {
 		}
 		return guard.Clock{Server: server, Asked: now, Received: now}
 	}
-	const venue, most = "the venue's clock differs", "the clocks of most sources differ"
+	const venue, most = reason.VenueClockSkew, reason.MajorityClockSkew
 	for _, c := range []struct {
 		name    string
 		sources []int64 // how far each source is ahead of us, in milliseconds; 0 states no time

@@ -1,6 +1,9 @@
 package guard
 
-import "github.com/taudaemon/taudaemon/daemon/fixed"
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
 
 // StopLimits holds the stop-loss, trailing stop and take-profit distances, in basis points. Zero
 // disables a stop.
@@ -13,35 +16,28 @@ type StopLimits struct {
 	ProfitBps int64 `json:"profit_bps,omitzero"`
 }
 
-// The stops that a price can hit.
-const (
-	StopLoss     = "stop-loss"
-	TrailingStop = "trailing stop"
-	TakeProfit   = "take-profit"
-)
-
 // Stop returns the stop that price has hit, or "" for none. entry is the average entry price,
 // excluding fees, and high is the highest price since entry.
-func Stop(l StopLimits, entry, high, price fixed.Value) (string, error) {
+func Stop(l StopLimits, entry, high, price fixed.Value) (reason.Code, error) {
 	if entry <= 0 || price <= 0 {
 		return "", nil
 	}
 	if l.LossBps > 0 {
 		limit, err := LimitBelow(entry, l.LossBps)
 		if err != nil || price <= limit {
-			return StopLoss, err
+			return reason.StopLoss, err
 		}
 	}
 	if l.TrailingBps > 0 {
 		limit, err := LimitBelow(max(high, entry), l.TrailingBps)
 		if err != nil || price <= limit {
-			return TrailingStop, err
+			return reason.TrailingStop, err
 		}
 	}
 	if l.ProfitBps > 0 {
 		target, err := entry.MulBps(fixed.BpsScale+l.ProfitBps, fixed.Ceil)
 		if err != nil || price >= target {
-			return TakeProfit, err
+			return reason.TakeProfit, err
 		}
 	}
 	return "", nil

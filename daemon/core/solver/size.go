@@ -27,7 +27,7 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 	if entry <= 0 || exit <= 0 || limit < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected prices above 0, and a limit and gas of at least 0, found %s, %s, %s and %s", entry, exit, limit, c.Gas)
 	}
-	t, err := newTrip(c, entry, exit, minProfit)
+	t, err := newTrade(c, entry, exit, minProfit)
 	if err != nil {
 		return 0, err
 	}
@@ -51,21 +51,21 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 // rounding.
 const flatSteps = 1 << 16
 
-// trip models a round trip of any size. Without rounding, a quantity of q units yields this profit:
+// trade models a round trip of any size. Without rounding, a quantity of q units yields this profit:
 //
 //	ideal(q) = q * slope / (1e9 * 1e4) - 2 gas
 //	slope    = worstSell * (1e4 - feeSell) - worstBuy * (1e4 + feeBuy)
 //
 // All rounding is conservative, so the real profit is never above ideal, and less than five units
 // below it.
-type trip struct {
+type trade struct {
 	costs                  guard.Costs
 	entry, exit, minProfit fixed.Value
 	worstBuy               fixed.Value
 	slope, needed          *big.Int // ideal(q) is above minProfit exactly if q * slope is above needed
 }
 
-func newTrip(c guard.Costs, entry, exit, minProfit fixed.Value) (*trip, error) {
+func newTrade(c guard.Costs, entry, exit, minProfit fixed.Value) (*trade, error) {
 	worstBuy, err := guard.LimitAbove(entry, c.SlippageBps)
 	if err != nil {
 		return nil, fmt.Errorf("the limit of a buy at %s: %w", entry, err)
@@ -75,7 +75,7 @@ func newTrip(c guard.Costs, entry, exit, minProfit fixed.Value) (*trip, error) {
 		return nil, fmt.Errorf("the limit of a sell at %s: %w", exit, err)
 	}
 	product := func(v fixed.Value, n int64) *big.Int { return new(big.Int).Mul(big.NewInt(int64(v)), big.NewInt(n)) }
-	t := &trip{costs: c, entry: entry, exit: exit, minProfit: minProfit, worstBuy: worstBuy}
+	t := &trade{costs: c, entry: entry, exit: exit, minProfit: minProfit, worstBuy: worstBuy}
 	t.slope = new(big.Int).Sub(product(worstSell, fixed.BpsScale-c.FeeBpsSell), product(worstBuy, fixed.BpsScale+c.FeeBpsBuy))
 	needed := new(big.Int).Add(big.NewInt(int64(minProfit)), product(c.Gas, 2))
 	t.needed = needed.Mul(needed, big.NewInt(fixed.Scale*fixed.BpsScale))
@@ -83,14 +83,14 @@ func newTrip(c guard.Costs, entry, exit, minProfit fixed.Value) (*trip, error) {
 }
 
 // holds reports whether the guard holds for the size.
-func (t *trip) holds(size fixed.Value) bool {
+func (t *trade) holds(size fixed.Value) bool {
 	cost, err := guard.BuyCost(t.costs, size, t.entry)
 	return err == nil && holds(t.costs, size, cost, t.exit, t.minProfit) == passes
 }
 
 // most returns a size above which the guard cannot hold. That is the limit, or less if the
 // arithmetic overflows, or if every unit loses and even the ideal profit is too low.
-func (t *trip) most(limit fixed.Value) fixed.Value {
+func (t *trade) most(limit fixed.Value) fixed.Value {
 	if limit == 0 {
 		return 0
 	}
@@ -119,7 +119,7 @@ func (t *trip) most(limit fixed.Value) fixed.Value {
 
 // hopeless reports whether the guard can hold neither for the size nor for a smaller one. Then the
 // ideal profit of the size is too low, and that of smaller ones is lower still.
-func (t *trip) hopeless(size fixed.Value) bool {
+func (t *trade) hopeless(size fixed.Value) bool {
 	ideal := new(big.Int).Mul(big.NewInt(int64(size)), t.slope)
 	return ideal.Cmp(t.needed) <= 0 && (t.slope.Sign() >= 0 || t.needed.Sign() >= 0)
 }
@@ -127,7 +127,7 @@ func (t *trip) hopeless(size fixed.Value) bool {
 // next returns the next smaller size for which the guard may hold. Sizes whose notional rounds up
 // to the same value cost the same, and the largest of them has the highest proceeds. So next
 // returns the largest size whose notional is one unit less.
-func (t *trip) next(size fixed.Value) (fixed.Value, error) {
+func (t *trade) next(size fixed.Value) (fixed.Value, error) {
 	notional, err := size.Mul(t.worstBuy, fixed.Ceil)
 	if err != nil {
 		return 0, fmt.Errorf("the notional of %s: %w", size, err) // unreachable: most bounds the size

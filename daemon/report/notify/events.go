@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -80,7 +81,7 @@ func (n *Notifier) Tick(e *loop.TickEvent) {
 		n.pendingTicks = 0
 	}
 	if n.pendingTicks == lateExit {
-		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, now.Exit)
+		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, explain.Reason(now.Exit))
 	}
 }
 

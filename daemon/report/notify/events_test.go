@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
@@ -30,7 +31,7 @@ func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	expect("a quarantine", "quarantined: eth: quarantined (OracleStale), and buys nothing until it has been well for a while")
 	s.Quarantine = core.Quarantine{Active: true, Incident: "q8", Reason: core.RiskHalted, Manual: true}
 	expect("a worse one", "quarantined: eth: quarantined (RiskHalted), and buys nothing until a person releases incident q8")
-	s.Exit = "risk"
+	s.Exit = reason.StopLoss
 	for range lateExit - 1 {
 		expect("an exit that waits")
 	}

@@ -189,7 +189,7 @@ func (p *Page) tick(t *core.Tick) {
 	case t.Act != nil:
 		kind = string(t.Act.Side)
 	case t.Denied != "" || t.Exit != "":
-		kind = "refused"
+		kind = "denied"
 	}
 	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})
 }

@@ -19,6 +19,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -107,7 +109,7 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	if edit != nil {
 		edit(&t)
 	}
-	_, why, _ := strings.Cut(t.Why(), ": ")
+	_, why, _ := strings.Cut(explain.Tick(t), ": ")
 	a.why = append(a.why, why)
 	a.commit(ledger.KindTick, t)
 	head := a.ledger.Head()
@@ -120,7 +122,7 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	a.server.Set(report.Snapshot{Report: r})
 }
 
-// trade is a known run: a buy at tick 3, a quarantine at ticks 6 and 7, and a refused sell.
+// trade is a known run: a buy at tick 3, a quarantine at ticks 6 and 7, and a denied sell.
 func (a *agent) trade() {
 	for tick := range int64(8) {
 		a.ticks(100+tick, func(t *core.Tick) {
@@ -129,7 +131,7 @@ func (a *agent) trade() {
 				t.Facts.Want, t.Obs.Proposal = core.Long, &core.Proposal{Want: core.Long, Why: "it rises"}
 				t.Act = &core.Action{Side: core.Buy, Qty: fixed.One, Limit: 103 * fixed.One, Reason: "the kernel buys"}
 			case 6, 7:
-				t.Position, t.Exit, t.Denied = fixed.One, "quarantine", "sell: the venue is silent"
+				t.Position, t.Exit, t.Denied = fixed.One, reason.FailureEcho, reason.NoBalance
 				t.Quarantine = core.Quarantine{Active: true, Incident: "q6", Reason: core.OracleStale, Since: 6, Manual: true}
 			default:
 				if tick >= 3 {
@@ -235,7 +237,7 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 		}
 		want := []string{
 			"8-8 idle: " + a.why[7],
-			"6-7 refused: " + a.why[6],
+			"6-7 denied: " + a.why[6],
 			"4-5 idle: " + a.why[4],
 			"3-3 filled: order to buy: filled, 1 at 102.5",
 			"3-3 buy: " + a.why[2],
@@ -262,9 +264,9 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 func TestAQuarantineIsSaidInWords(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) {
-		t.Facts.WantWhy = "a stop was hit"
+		t.Facts.WantWhy = reason.StoppedOut
 		t.Quarantine = core.Quarantine{Active: true, Incident: "q1", Reason: core.OracleStale, Since: 1, Manual: true}
-		t.Facts.Fresh.OK, t.Facts.Fresh.Reason = false, "too old"
+		t.Facts.Fresh.OK, t.Facts.Fresh.Reason = false, reason.NoFreshSource
 	})
 	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) > 0 })
 	const want = "In quarantine since tick 1, because too few price sources agree: buys are blocked until you release incident q1"
@@ -274,7 +276,7 @@ func TestAQuarantineIsSaidInWords(t *testing.T) {
 	if c.Guards[0].OK || c.Guards[0].Text != "too old" || c.Guards[1].OK || !c.Guards[3].OK {
 		t.Errorf("expected prices and quarantine in the way, found %+v", c.Guards)
 	}
-	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != "a stop was hit" {
+	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != explain.Reason(reason.StoppedOut) {
 		t.Errorf("expected a strategy that does not count in the way, found %+v", last)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
@@ -49,7 +50,7 @@ type check struct {
 type activity struct {
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
-	// Kind is idle, refused, an order's side, or the venue's result.
+	// Kind is idle, denied, an order's side, or the venue's result.
 	Kind string `json:"kind"`
 	Text string `json:"text"`
 }
@@ -69,7 +70,7 @@ func (p *Page) addActivity(s activity) {
 
 // why returns a tick's signal and its outcome, without the tick's number.
 func why(t *core.Tick) string {
-	_, text, _ := strings.Cut(t.Why(), ": ")
+	_, text, _ := strings.Cut(explain.Tick(t), ": ")
 	return text
 }
 
@@ -164,7 +165,7 @@ func state(s *report.Status) (level, text string) {
 }
 
 func quarantined(q *v1alpha1.QuarantineReport) string {
-	text := fmt.Sprintf("In quarantine since tick %d, because %s: buys are blocked until ", q.SinceTick, core.Code(q.Reason).Meaning())
+	text := fmt.Sprintf("In quarantine since tick %d, because %s: buys are blocked until ", q.SinceTick, explain.Meaning(core.Code(q.Reason)))
 	if q.Release == v1alpha1.ReleaseManual {
 		return text + "you release incident " + q.Incident
 	}
@@ -198,7 +199,7 @@ func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 // guards returns the verdict on a buy of each guard, the strategy and the position.
 func guards(t *core.Tick) []check {
 	f, q, m := t.Facts, &t.Quarantine, &t.Facts.Market
-	left := func(ticks uint64, why string) string { return core.Ticks(ticks) + " left: " + why }
+	left := func(ticks uint64, why string) string { return explain.Ticks(ticks) + " left: " + why }
 	all := []check{
 		{"Prices", f.Fresh.OK, fmt.Sprintf("%d of %d sources agree", f.Fresh.Quorum, len(t.Obs.Quotes))},
 		{"Quarantine", !q.Active, "none"},
@@ -211,9 +212,10 @@ func guards(t *core.Tick) []check {
 		{"Strategy", m.BelowBand && m.TrendUp && m.VolumeHigh, "wants to buy"},
 	}
 	for i, no := range []string{
-		f.Fresh.Reason, q.Reason.Meaning(), left(f.EchoLeft, f.EchoWhy), left(f.CooldownLeft, f.CooldownWhy), f.Risk.Reason + f.Risk.NoEntry,
+		explain.Reason(f.Fresh.Reason), explain.Meaning(q.Reason), left(f.EchoLeft, "failure echo of an anomaly"),
+		left(f.CooldownLeft, "cooling down after a sell"), explain.InTick(cmp.Or(f.Risk.Reason, f.Risk.NoEntry), t),
 		strings.TrimSuffix("insufficient for a buy: "+t.Obs.Account.Err, ": "), "the Lease's margin is " + string(t.Obs.Lease),
-		"already open", cmp.Or(f.WantWhy, "does not want to buy"),
+		"already open", cmp.Or(explain.InTick(f.WantWhy, t), "does not want to buy"),
 	} {
 		if !all[i].OK {
 			all[i].Text = plain(no)

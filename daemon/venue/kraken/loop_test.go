@@ -321,7 +321,7 @@ func TestTheShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {
 	d.toml = strings.Replace(liveConfig, "tick_period_ms = 3000", "tick_period_ms = 2500", 1)
 	d.begin()
 	d.until("a position", 10, d.held)
-	if d.reasons[core.OrderRefused] {
+	if d.reasons[core.OrderRejected] {
 		t.Errorf("expected no refusal, found %v", d.reasons)
 	}
 	d.reconcile()
@@ -366,11 +366,11 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 		"a nonce that was used": {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}, Unexecuted: true},
 			core.ReplayAlert},
 		"asked too often": {krakentest.Fault{Errors: []string{"EAPI:Rate limit exceeded"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"too many orders": {krakentest.Fault{Errors: []string{"EOrder:Rate limit exceeded"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"no funds, it says": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"the deadline is over, says the engine": {krakentest.Fault{Errors: []string{"EService:Deadline elapsed"}, Unexecuted: true},
 			core.OrderAmbiguous},
 		"an internal error":           {krakentest.Fault{Errors: []string{"EGeneral:Internal error"}}, core.OrderAmbiguous},
@@ -381,15 +381,15 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 		"a page about maintenance": {krakentest.Fault{Body: "<html>maintenance</html>", Unexecuted: true},
 			core.OrderAmbiguous},
 		"locked out for a while": {krakentest.Fault{Errors: []string{"EGeneral:Temporary lockout"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"throttled": {krakentest.Fault{Errors: []string{"EService:Throttled:1700000000"},
-			Unexecuted: true}, core.OrderRefused},
+			Unexecuted: true}, core.OrderRejected},
 		"a market that only cancels": {krakentest.Fault{Errors: []string{"EService:Market in cancel_only mode"},
-			Unexecuted: true}, core.OrderRefused},
+			Unexecuted: true}, core.OrderRejected},
 		"a signature that is wrong, it says": {krakentest.Fault{Errors: []string{"EAPI:Invalid signature"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"no right to trade": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}, Unexecuted: true},
-			core.OrderRefused},
+			core.OrderRejected},
 		"the exchange is down when it is asked what became": {krakentest.Fault{Cut: true, After: func() {}}, core.OrderAmbiguous},
 	} {
 		for _, side := range []core.Side{core.Buy, core.Sell} {
@@ -587,7 +587,7 @@ func TestARestThatTheExchangeTakesNoOrderForStaysThere(t *testing.T) {
 	d.server.Fail(krakentest.Fault{Method: "AddOrder", Before: func() { d.server.SetBook(bids, nil) }})
 	d.until("a sale of all but the rest", 10, func() bool { return d.state.Position.Qty == d.left })
 	d.until("a flat position", 3, d.flat)
-	if delete(d.reasons, core.BeliefDiffers); len(d.reasons) > 0 { // the kernel believed that all was sold
+	if delete(d.reasons, core.PositionMismatch); len(d.reasons) > 0 { // the kernel believed that all was sold
 		t.Errorf("expected no other anomaly, found %v", d.reasons)
 	}
 	if want := "0.0005 is left as dust: below the exchange's minimum order size of 0.002"; !strings.Contains(d.log.String(), want) {

@@ -73,10 +73,11 @@ func TestEachTestThatAPageNamesExists(t *testing.T) {
 	}
 }
 
-// text is what a program may print, cut at its verbs. A verb, such as %s, stands for anything.
+// text is what a program may print, cut at its verbs. A verb, such as %s or {name}, stands for
+// anything.
 type text []string
 
-var verb = regexp.MustCompile(`%%|%[-+#0-9.*]*[a-zA-Z]`)
+var verb = regexp.MustCompile(`%%|%[-+#0-9.*]*[a-zA-Z]|\{[a-z]+%?\}`)
 
 // length returns the number of bytes without verbs.
 func (t text) length() int { return len(strings.Join(t, "")) }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -46,7 +47,7 @@ func Check(t testing.TB, dir string) (found Found) {
 		if k.Act != nil && k.Act.Side == core.Buy {
 			found.Buys++
 			if f.Want != core.Long || !wanted(&k) {
-				t.Fatalf("%s: nobody wanted this buy", k.Why())
+				t.Fatalf("%s: nobody wanted this buy", explain.Tick(&k))
 			}
 			if !f.Fresh.OK || !f.Cooldown || f.Echo || !f.Risk.OK || f.Risk.NoEntry != "" || !f.Affordable || k.Quarantine.Active ||
 				k.Position > 0 || !k.Healthy {
@@ -66,7 +67,7 @@ func Check(t testing.TB, dir string) (found Found) {
 			owed++
 		}
 		if owed > 3 || asked > 3 {
-			t.Fatalf("a position that must be sold is held for %d ticks: %s", owed+asked, k.Why())
+			t.Fatalf("a position that must be sold is held for %d ticks: %s", owed+asked, explain.Tick(&k))
 		}
 		if v := k.Monitors; len(v) > 0 && strings.Contains(v[contract.InvariantMonitor], "0") {
 			t.Fatalf("tick %d: the kernel broke an invariant: %s", k.Tick, v[contract.InvariantMonitor])
@@ -103,6 +104,6 @@ func (found *Found) proposals(t testing.TB, k *core.Tick, seen map[string]bool) 
 		seen[p.ID] = true
 	}
 	if leaves && k.Facts.Want != core.Flat {
-		t.Fatalf("%s: a flat was pushed, and does not count", k.Why())
+		t.Fatalf("%s: a flat was pushed, and does not count", explain.Tick(k))
 	}
 }

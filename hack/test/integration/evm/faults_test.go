@@ -58,7 +58,7 @@ func TestASellWhoseGasWasEstimatedTooLowIsTriedAgainWithMore(t *testing.T) {
 	a.until("a sell", 0, func() bool { return a.state.Open != nil && a.state.Open.Side == core.Sell })
 	a.blocks(2)
 	a.ticks(1, 0)
-	a.wantQuarantine(core.OrderRefused, false)
+	a.wantQuarantine(core.OrderRejected, false)
 	ranOut := func(o core.Outcome) bool {
 		return o.Side == core.Sell && o.Result == core.Rejected && o.Gas > 0 && strings.Contains(o.Reason, "it ran out of gas")
 	}

@@ -436,7 +436,7 @@ func TestASellThatRevertsIsTriedAgainUntilThePositionIsFlat(t *testing.T) {
 	a.blocks(2)
 	a.price = "69" // the pool's price now
 	a.ticks(1, 0)
-	a.wantQuarantine(core.OrderRefused, false)
+	a.wantQuarantine(core.OrderRejected, false)
 	if out := a.outcomes(); !slices.ContainsFunc(out, func(o core.Outcome) bool { return o.Result == core.Rejected && o.Gas > 0 }) ||
 		!a.holding() {
 		t.Fatalf("found %+v", out)

@@ -56,8 +56,8 @@ var troubles = []trouble{
 	{name: "the transaction takes ten seconds", leaving: lateRequest, arrives: true, reason: core.OrderAmbiguous,
 		message: "deadline exceeded"},
 	{name: "the connection breaks under it", leaving: cutRequest, reason: core.OrderAmbiguous, message: "the response was truncated"},
-	{name: "nobody listens any more", before: (*network.Link).Down, reason: core.OrderRefused, message: "not sent: "},
-	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRefused, message: "not sent: "},
+	{name: "nobody listens any more", before: (*network.Link).Down, reason: core.OrderRejected, message: "not sent: "},
+	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRejected, message: "not sent: "},
 }
 
 // asking calls a function once, before an order reaches the venue.
@@ -120,7 +120,7 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	}
 	a.until("an outcome", 0, func() bool { return len(a.outcomes()) > told })
 	first := a.outcomes()[told]
-	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRefused) || !strings.Contains(first.Reason, tr.message) {
+	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRejected) || !strings.Contains(first.Reason, tr.message) {
 		t.Fatalf("expected a %s, and %q, found %+v", side, tr.message, first)
 	}
 	if tr.accepted != nil {

@@ -41,14 +41,14 @@ var troubles = []trouble{
 		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) }},
 	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the connection was closed",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
-	{name: "every new connection is reset", reason: core.OrderRefused, says: "not sent: ",
+	{name: "every new connection is reset", reason: core.OrderRejected, says: "not sent: ",
 		leaving: func(l *network.Link) {
 			l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0})
 			l.Drop()
 		}},
-	{name: "nobody listens any more", reason: core.OrderRefused, says: "not sent: connection refused",
+	{name: "nobody listens any more", reason: core.OrderRejected, says: "not sent: connection refused",
 		leaving: (*network.Link).Down},
-	{name: "the exchange's name is gone", reason: core.OrderRefused, says: "not sent: the host name cannot be resolved",
+	{name: "the exchange's name is gone", reason: core.OrderRejected, says: "not sent: the host name cannot be resolved",
 		leaving: (*network.Link).Forget},
 }
 

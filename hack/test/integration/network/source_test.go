@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/hack/test/integration/network"
 )
 
@@ -67,7 +68,7 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 				d.until("the exit", func() bool { return d.found(core.OracleStale, since) && d.flat() })
 				d.wantQuarantine(core.OracleStale, since)
 				forced := func(tick core.Tick) bool {
-					return tick.Tick > since && tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced && tick.Exit == "stale"
+					return tick.Tick > since && tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced && tick.Exit == reason.StalePrices
 				}
 				if !slices.ContainsFunc(d.ticks(), forced) {
 					t.Errorf("expected a forced exit for stale prices, found %+v", d.outcomes())

@@ -22,6 +22,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
@@ -197,7 +198,7 @@ func (s *scene) report(t *core.Tick, led *ledger.Ledger) v1alpha1.Report {
 // sources returns what the loop would report for the run's only source.
 func sources(t *core.Tick) []report.Source {
 	q := t.Obs.Quotes[0]
-	s := report.Source{Name: q.Source, OK: t.Facts.Fresh.OK, Why: cmp.Or(q.Err, t.Facts.Fresh.Reason)}
+	s := report.Source{Name: q.Source, OK: t.Facts.Fresh.OK, Why: cmp.Or(q.Err, explain.Reason(t.Facts.Fresh.Reason))}
 	if q.Err == "" {
 		s.Price, s.AgeMillis = q.Price.String(), new(q.Received-q.Published)
 	}

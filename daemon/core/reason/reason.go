@@ -1,0 +1,103 @@
+// Package reason defines the codes with which core and its guards report why they decided as they
+// did. Records and the state hold these codes, never sentences, so a message can be reworded
+// without breaking replay. Package explain turns them into text, and docs/reasons.md describes each.
+//
+// A code's value is part of the ledger's format: changing one requires a new core.Rules.
+package reason
+
+// Code identifies a reason. Each constant is named after its value. The empty code means none.
+type Code string
+
+// Why a buy is blocked or denied, in the order of core's entry checks.
+const (
+	PositionOpen        Code = "PositionOpen"
+	OrderUnresolved     Code = "OrderUnresolved"
+	Quarantined         Code = "Quarantined"
+	StalePrices         Code = "StalePrices"
+	AnomalyDetected     Code = "AnomalyDetected"
+	FailureEcho         Code = "FailureEcho"
+	OutsideTradingHours Code = "OutsideTradingHours"
+	Flatten             Code = "Flatten"
+	LeaseAtRisk         Code = "LeaseAtRisk"
+	Reconciling         Code = "Reconciling"
+	Cooldown            Code = "Cooldown"
+	RiskLimit           Code = "RiskLimit"
+	ReduceOnly          Code = "ReduceOnly"
+	MaxTradesPerDay     Code = "MaxTradesPerDay"
+	InsufficientFunds   Code = "InsufficientFunds"
+	BurnPending         Code = "BurnPending"
+	NonceSet            Code = "NonceSet"
+	BuyAndSell          Code = "BuyAndSell"
+	OrderTooLarge       Code = "OrderTooLarge"
+)
+
+// Risk limits and stops. Each closes an open position.
+const (
+	MaxHoldingTime  Code = "MaxHoldingTime"
+	MaxPositionSize Code = "MaxPositionSize"
+	MaxDailyLoss    Code = "MaxDailyLoss"
+	NoEquity        Code = "NoEquity"
+	MaxDrawdown     Code = "MaxDrawdown"
+	StopLoss        Code = "StopLoss"
+	TrailingStop    Code = "TrailingStop"
+	TakeProfit      Code = "TakeProfit"
+)
+
+// Why an order is submitted, besides the risk limits, StalePrices, FailureEcho and Flatten.
+const (
+	Kernel         Code = "Kernel"
+	StrategyFlat   Code = "StrategyFlat"
+	PriceTarget    Code = "PriceTarget"
+	KernelTimeout  Code = "KernelTimeout"
+	VerdictMissing Code = "VerdictMissing"
+	KernelFault    Code = "KernelFault"
+	KernelFlat     Code = "KernelFlat"
+	LedgerFailed   Code = "LedgerFailed"
+	RealizedProfit Code = "RealizedProfit"
+)
+
+// Why a sell or a burn is denied, besides OrderUnresolved.
+const (
+	NoPosition    Code = "NoPosition"
+	LeaseLost     Code = "LeaseLost"
+	NoBalance     Code = "NoBalance"
+	NothingToBurn Code = "NothingToBurn"
+)
+
+// Why a guard fails, or a price source is excluded.
+const (
+	NoFreshSource     Code = "NoFreshSource"
+	QuorumTooSmall    Code = "QuorumTooSmall"
+	SourceFailed      Code = "SourceFailed"
+	NoPrice           Code = "NoPrice"
+	PriceTooOld       Code = "PriceTooOld"
+	ResponseTooLate   Code = "ResponseTooLate"
+	PriceFromFuture   Code = "PriceFromFuture"
+	SourceClockSkew   Code = "SourceClockSkew"
+	MajorityClockSkew Code = "MajorityClockSkew"
+	VenueClockSkew    Code = "VenueClockSkew"
+	BelowMinProfit    Code = "BelowMinProfit"
+	Overflow          Code = "Overflow"
+)
+
+// Why the effective target position differs from the strategy's proposal.
+const (
+	StrategySilent    Code = "StrategySilent"
+	FlatStillInEffect Code = "FlatStillInEffect"
+	StoppedOut        Code = "StoppedOut"
+	DuplicateProposal Code = "DuplicateProposal"
+)
+
+// The causes of anomalies that can have several.
+const (
+	GuardPassedSpecFailed Code = "GuardPassedSpecFailed"
+	GuardFailedSpecPassed Code = "GuardFailedSpecPassed"
+	InvariantViolated     Code = "InvariantViolated"
+	ExitIgnored           Code = "ExitIgnored"
+	KernelHolding         Code = "KernelHolding"
+	KernelNotHolding      Code = "KernelNotHolding"
+	Overfilled            Code = "Overfilled"
+	DuplicateOrder        Code = "DuplicateOrder"
+	DuplicateFill         Code = "DuplicateFill"
+	OutsidePriceBand      Code = "OutsidePriceBand"
+)

@@ -1,0 +1,202 @@
+// Package explain turns core's reason codes and anomalies into sentences for users.
+//
+// It is pure, and nothing that it returns is written to the ledger or used in a decision. Any
+// message can therefore be reworded without affecting replay. Amounts are rounded for display; the
+// records hold the exact values. An unknown code, such as one from another version, is shown as is.
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Reason returns the message of a code that takes no arguments, such as the reason for an exit or a
+// guard's result. It returns "" for the empty code.
+func Reason(c reason.Code) string { return new(values).reason(c) }
+
+// InTick returns the message of a code in a tick's record, with its arguments from that record.
+func InTick(c reason.Code, t *core.Tick) string {
+	v := values{facts: t.Facts, obs: t.Obs, quarantine: &t.Quarantine}
+	return v.blocked(c)
+}
+
+// EntryBlocked returns why the tick after s cannot buy, or "" if no entry check fails. f must be
+// core.Assess of s and o.
+func EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
+	v := values{facts: f, obs: o, quarantine: &s.Quarantine}
+	return v.blocked(f.EntryBlocked(s, o))
+}
+
+// Anomaly returns what was expected and what was found.
+func Anomaly(a *core.Anomaly) string {
+	w, ok := anomalies[a.Code]
+	if !ok {
+		return a.Detail
+	}
+	v := values{Anomaly: *a}
+	return v.fill(w.message)
+}
+
+// Anomalies returns one line for each anomaly: its code and its message.
+func Anomalies(all []core.Anomaly) []string {
+	lines := make([]string, len(all))
+	for i := range all {
+		lines[i] = string(all[i].Code) + ": " + Anomaly(&all[i])
+	}
+	return lines
+}
+
+// Meaning returns a clause that describes an anomaly code, such as "too few price sources agree".
+func Meaning(c core.Code) string { return cmp.Or(anomalies[c].meaning, string(c)) }
+
+// Source returns why price source i is excluded at nowMS, or "" if its price is fresh.
+func Source(l *guard.FreshnessLimits, i int, q *guard.Quote, nowMS int64) string {
+	c, age := l.WhyStale(i, q, nowMS), q.AgeMS(nowMS)
+	var v values
+	v.Detail, v.Args.Measured, v.Args.Threshold = q.Err, max(age, -age), l.MaxAgeMS[i]
+	if c == reason.SourceClockSkew {
+		v.Args.Measured, v.Args.Threshold = q.Clock().AheadMS(), l.MaxSkewMS
+	}
+	return v.reason(c)
+}
+
+// Ticks returns a number of ticks in words, such as "1 tick" or "5 ticks".
+func Ticks(n uint64) string {
+	if n == 1 {
+		return "1 tick"
+	}
+	return fmt.Sprintf("%d ticks", n)
+}
+
+// values holds the arguments of a message: those of an anomaly, or those of a tick.
+type values struct {
+	core.Anomaly
+	facts      *core.Facts
+	obs        *core.Observation
+	quarantine *core.Quarantine
+}
+
+func (v *values) reason(c reason.Code) string {
+	if w, ok := reasons[c]; ok {
+		return v.fill(w.message)
+	}
+	return string(c)
+}
+
+// blocked is reason, with the details that two codes have as entry checks but not as exits.
+func (v *values) blocked(c reason.Code) string {
+	switch c {
+	case reason.StalePrices:
+		return v.reason(c) + ": " + Reason(v.facts.Fresh.Reason)
+	case reason.FailureEcho:
+		return v.reason(c) + " of a recent anomaly, with " + Ticks(v.facts.EchoLeft) + " left"
+	}
+	return v.reason(c)
+}
+
+// fill replaces each {name} in a message. The values are not scanned again, so text from a venue or
+// a strategy may contain braces.
+func (v *values) fill(message string) string {
+	before, rest, found := strings.Cut(message, "{")
+	if !found {
+		return message
+	}
+	name, after, _ := strings.Cut(rest, "}")
+	return before + v.lookup(name) + v.fill(after)
+}
+
+// lookup returns an argument as text. It returns the placeholder itself if v does not have it.
+func (v *values) lookup(name string) string {
+	switch a := &v.Args; name {
+	case "reason":
+		return v.reason(v.Reason)
+	case "exit":
+		return Reason(a.Exit)
+	case "code":
+		return string(v.Reason)
+	case "detail":
+		return v.Detail
+	case "name":
+		return strings.ReplaceAll(a.Name, ",", ", ")
+	case "side":
+		return string(a.Side)
+	case "qty":
+		return amount(a.Qty)
+	case "found":
+		return amount(a.Found)
+	case "price":
+		return amount(a.Price)
+	case "reference":
+		return amount(a.Reference)
+	case "limit":
+		return amount(a.Limit)
+	case "count":
+		return strconv.Itoa(a.Count)
+	case "total":
+		return strconv.Itoa(a.Total)
+	case "measured":
+		return strconv.FormatInt(a.Measured, 10)
+	case "threshold":
+		return strconv.FormatInt(a.Threshold, 10)
+	case "measured%":
+		return percent(a.Measured)
+	case "threshold%":
+		return percent(a.Threshold)
+	}
+	return v.lookupInTick(name)
+}
+
+func (v *values) lookupInTick(name string) string {
+	switch {
+	case v.facts == nil:
+	case name == "quarantine" && v.quarantine.Active:
+		return "quarantined (" + string(v.quarantine.Reason) + ")"
+	case name == "quarantine":
+		return "quarantined until the end of this tick"
+	case name == "hours":
+		return v.obs.Closed
+	case name == "orders":
+		return v.obs.Reconciling
+	case name == "cooldown":
+		return Ticks(v.facts.CooldownLeft)
+	case name == "risk":
+		return Reason(v.facts.Risk.Reason)
+	case name == "balance":
+		return amount(v.obs.Account.Quote)
+	case name == "proposal" && len(v.obs.Pushed) > 0:
+		return v.obs.Pushed[0].ID
+	}
+	return "{" + name + "}"
+}
+
+// amount formats v with thousands separators, rounded to six significant digits but at least to
+// cents: 9,598.22, 100.803 or 0.000123457.
+func amount(v fixed.Value) string {
+	sign, n := "", uint64(v)
+	if v < 0 {
+		sign, n = "-", -n
+	}
+	const scale = uint64(fixed.Scale)
+	unit := uint64(1)
+	for n/unit >= 1_000_000 && unit < scale/100 {
+		unit *= 10
+	}
+	n = (n + unit/2) / unit * unit
+	whole := strconv.FormatUint(n/scale, 10)
+	for i := len(whole) - 3; i > 0; i -= 3 {
+		whole = whole[:i] + "," + whole[i:]
+	}
+	return sign + whole + strings.TrimRight(fmt.Sprintf(".%09d", n%scale), ".0")
+}
+
+// percent formats basis points that are not negative, such as 960 as "9.6 %".
+func percent(bps int64) string {
+	return strconv.FormatInt(bps/100, 10) + strings.TrimRight(fmt.Sprintf(".%02d", bps%100), ".0") + " %"
+}

@@ -1,0 +1,128 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// Tick explains a tick in one sentence: the signal, and either the order or the reason for none.
+// It uses only the tick's record.
+func Tick(t *core.Tick) string {
+	return fmt.Sprintf("tick %d: %s; %s", t.Tick, describeTarget(t), result(t))
+}
+
+// describeTarget describes the target of the strategy or the built-in signal.
+func describeTarget(t *core.Tick) string {
+	got, pushed := t.Obs.Proposal, t.Obs.Pushed
+	if i := slices.IndexFunc(pushed, func(p core.Proposal) bool { return p.ID == t.Facts.Counted }); i >= 0 {
+		got = &pushed[i]
+	}
+	switch {
+	case t.Facts.Want == "":
+		return describeSignal(t)
+	case got == nil && len(pushed) > 0:
+		return "the strategy pushed nothing new"
+	case got == nil:
+		return "the strategy was not queried"
+	case got.Missing != "":
+		return "there was no proposal: " + got.Missing
+	}
+	text := "the strategy wanted " + string(got.Want)
+	if got.Want == core.Keep {
+		text = "the strategy requested no change"
+	}
+	if got.Why != "" {
+		text += " (" + got.Why + ")"
+	}
+	if n := len(pushed); n > 1 {
+		text += fmt.Sprintf(" in the deciding one of %d proposals", n)
+	}
+	return text
+}
+
+func describeSignal(t *core.Tick) string {
+	m := &t.Facts.Market
+	switch {
+	case !t.Facts.Fresh.OK:
+		return "the signal had no fresh price"
+	case t.Position > 0 && m.AboveTarget:
+		return "the signal reached its price target"
+	case t.Position > 0:
+		return "the signal waited for its price target"
+	case !m.Warm:
+		return "the signal had seen too few prices"
+	case m.BelowBand && m.TrendUp && m.VolumeHigh:
+		return "the signal wanted to buy"
+	}
+	var missing []string
+	for _, b := range []struct {
+		ok  bool
+		why string
+	}{{m.BelowBand, "the price was not low"}, {m.TrendUp, "the trend was not up"}, {m.VolumeHigh, "the volume was not high"}} {
+		if !b.ok {
+			missing = append(missing, b.why)
+		}
+	}
+	return "the signal did not want to buy, because " + strings.Join(missing, " and ")
+}
+
+// result describes the tick's order, or why there was none.
+func result(t *core.Tick) string {
+	switch a := t.Act; {
+	case a != nil && a.Side == core.Buy:
+		return fmt.Sprintf("ordered a buy of %s at up to %s", amount(a.Qty), amount(a.Limit))
+	case a != nil && a.Side == core.Sell:
+		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(a.Reason, t))
+	case a != nil:
+		return "ordered a burn of " + amount(a.Qty)
+	case t.Cancel != "":
+		return "cancelling a live order before the exit: " + Reason(t.Exit)
+	case t.Exit != "":
+		return fmt.Sprintf("an exit of %s is pending (%s), but %s", amount(t.Position), Reason(t.Exit), InTick(t.Denied, t))
+	case t.Position > 0:
+		return fmt.Sprintf("the position of %s is held", amount(t.Position))
+	}
+	if why := blocked(t); why != "" {
+		return "nothing was bought: " + why
+	}
+	return "nothing is held"
+}
+
+// withCause extends a failure echo exit reason with the anomaly that caused it, if the record has
+// it.
+func withCause(c reason.Code, t *core.Tick) string {
+	text := Reason(c)
+	switch {
+	case c != reason.FailureEcho:
+	case len(t.Anomalies) > 0:
+		return fmt.Sprintf("%s of %s (%s)", text, t.Anomalies[0].Code, Anomaly(&t.Anomalies[0]))
+	case t.Quarantine.Active:
+		return fmt.Sprintf("%s of %s", text, t.Quarantine.Reason)
+	}
+	return text
+}
+
+// blocked returns what prevented a buy. Without a buy signal, it reports only long-lasting
+// obstacles, such as a breached limit.
+func blocked(t *core.Tick) string {
+	f := t.Facts
+	if t.NoVerdict != "" {
+		return "no verdict: " + t.NoVerdict
+	}
+	if t.Obs.Closed != "" {
+		return t.Obs.Closed
+	}
+	wanted := f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
+	if !wanted && f.WantWhy != "" {
+		return InTick(f.WantWhy, t)
+	}
+	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && f.Risk.OK && !t.Obs.Flatten {
+		return ""
+	}
+	return cmp.Or(InTick(cmp.Or(t.Blocked, t.Denied), t), "the kernel did not buy")
+}

@@ -1,0 +1,64 @@
+package explain_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestABreachedLimitIsReportedWithoutABuySignal(t *testing.T) {
+	facts := core.Facts{Want: core.Keep, Affordable: true, Cooldown: true}
+	facts.Fresh.OK, facts.Risk.Reason = true, reason.MaxDailyLoss
+	obs := core.Observation{Lease: core.LeaseHeld, Proposal: &core.Proposal{Want: core.Keep}}
+	tick := core.Tick{Obs: &obs, Facts: &facts, Blocked: facts.EntryBlocked(&core.State{}, &obs)}
+	if why, want := explain.Tick(&tick), "nothing was bought: risk limit: daily loss"; !strings.HasSuffix(why, want) {
+		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
+	}
+}
+
+func TestSourceExplainsWhyAPriceIsExcluded(t *testing.T) {
+	const now = 1_700_000_000_000
+	limits := guard.FreshnessLimits{MaxAgeMS: []int64{1500}, MaxSkewMS: 2000}
+	for want, q := range map[string]guard.Quote{
+		"":                         {Price: 1, Published: now - 1500},
+		`HTTP 500: {"error":true}`: {Err: `HTTP 500: {"error":true}`},
+		"no price":                 {Published: now},
+
+		"published 1501 ms ago, at most 1500 expected":                {Price: 1, Published: now - 1501},
+		"published 1501 ms ahead of our clock, at most 1500 expected": {Price: 1, Published: now + 1501, Received: now},
+		"responded too late: its price is from 1900 ms after the tick began, at most 1500 expected": {
+			Price: 1, Published: now + 1900, Received: now + 2000,
+		},
+		"its clock is 2500 ms ahead of ours (negative: behind), at most 2000 expected": {
+			Price: 1, Published: now, Server: now + 2500, Asked: now, Received: now,
+		},
+	} {
+		if got := explain.Source(&limits, 0, &q, now); got != want {
+			t.Errorf("expected %q, found %q", want, got)
+		}
+	}
+}
+
+func TestAmountsAreRoundedForDisplay(t *testing.T) {
+	for exact, want := range map[string]string{
+		"0": "0", "100": "100", "100.1": "100.1", "100.803210432": "100.803", "9598.21544": "9,598.22", "999.9999": "1,000",
+		"1234567.891": "1,234,567.89", "-0.000123456": "-0.000123456", "0.123456789": "0.123457",
+		"-9223372036.854775807": "-9,223,372,036.85",
+	} {
+		a := core.Anomaly{Code: core.SlippageExceeded, Args: core.Args{Side: core.Buy, Price: fixed.MustParse(exact)}}
+		if got := explain.Anomaly(&a); got != "buy at "+want+", limit 0" {
+			t.Errorf("%s: expected %s, found %q", exact, want, got)
+		}
+	}
+}
+
+func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
+	if r, m := explain.Reason("New"), explain.Meaning("New"); r != "New" || m != "New" {
+		t.Errorf("expected the code itself, found %q and %q", r, m)
+	}
+}

@@ -1,0 +1,185 @@
+package explain
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// wording is the text of one code.
+type wording struct {
+	// message is shown with the code's arguments in place of each {name}: see values.lookup.
+	message string
+	// meaning describes the code in general.
+	meaning string
+}
+
+// reasons holds the wording of every reason code. docs/reasons.md is generated from it.
+var reasons = map[reason.Code]wording{
+	reason.PositionOpen: {"a position is held", "An agent holds one position at a time, and never adds to it."},
+	reason.OrderUnresolved: {
+		"an earlier order is unresolved",
+		"No order is submitted until the venue reports the final status of the previous one. This also delays a sell.",
+	},
+	reason.Quarantined:         {"{quarantine}", "The agent is in quarantine after an anomaly."},
+	reason.StalePrices:         {"stale prices", "Too few fresh sources agree. This also closes an open position."},
+	reason.AnomalyDetected:     {"an anomaly was detected at this tick", "A tick with an anomaly never buys."},
+	reason.FailureEcho:         {"failure echo", "There was an anomaly in the last few ticks. This also closes an open position."},
+	reason.OutsideTradingHours: {"{hours}", "Trading hours restrict buys only."},
+	reason.Flatten: {
+		"a flatten command is in effect",
+		"The user or the operator ordered the position closed. This also closes an open position.",
+	},
+	reason.LeaseAtRisk: {"the Lease is about to expire or lost", "A buy needs enough time on the Lease for its exit."},
+	reason.Reconciling: {
+		"startup reconciliation is waiting for the status of {orders}",
+		"An earlier process may have submitted an order that is still live.",
+	},
+	reason.Cooldown:        {"cooldown has {cooldown} left", "The cooldown after a sell is running."},
+	reason.RiskLimit:       {"risk limit: {risk}", "A risk limit is breached."},
+	reason.ReduceOnly:      {"the agent is in reduce-only mode", "The operator sets this mode before it replaces the pod."},
+	reason.MaxTradesPerDay: {"risk.maxTradesPerDay is reached", "The count restarts on the next UTC day."},
+	reason.InsufficientFunds: {
+		"insufficient funds: the balance is {balance}",
+		"The account can't pay for a buy at its limit price, with fees and gas.",
+	},
+	reason.BurnPending: {"a burn is pending", "The previous trade's burn is submitted first."},
+	reason.NonceSet: {
+		"the kernel's nonce from the previous buy is still set",
+		"The nonce is cleared on the tick after the kernel sells.",
+	},
+	reason.BuyAndSell:    {"the same tick also sells", "Only a faulty kernel buys and sells at once."},
+	reason.OrderTooLarge: {"the order exceeds the position limit", "The trade quantity is above the maximum position."},
+
+	reason.MaxHoldingTime:  {"held too long", "The position reached `risk.maxPositionTicks`."},
+	reason.MaxPositionSize: {"position too large", "The position exceeds `risk.maxPositionQuantity`."},
+	reason.MaxDailyLoss:    {"daily loss", "Equity fell by `risk.maxDailyLossBps` since the start of the UTC day."},
+	reason.NoEquity: {
+		"equity is 0 or less; fund the account, then restart the daemon",
+		"The loss limits are shares of equity, so they fail closed without it.",
+	},
+	reason.MaxDrawdown:  {"drawdown", "Equity fell by `risk.maxDrawdownBps` from its peak."},
+	reason.StopLoss:     {"stop-loss", "The price fell by `risk.stopLossBps` from the entry price."},
+	reason.TrailingStop: {"trailing stop", "The price fell by `risk.trailingStopBps` from its high since entry."},
+	reason.TakeProfit:   {"take-profit", "The price rose by `risk.takeProfitBps` from the entry price."},
+
+	reason.Kernel:         {"kernel", "The kernel bought, or sold for a reason of its own."},
+	reason.StrategyFlat:   {"strategy", "The strategy's target position is flat."},
+	reason.PriceTarget:    {"target", "The built-in signal's price target is reached."},
+	reason.KernelTimeout:  {"timeout", "The kernel's own timer ran out."},
+	reason.VerdictMissing: {"no verdict", "The engine did not return the outputs of every spec."},
+	reason.KernelFault:    {"broken invariant", "The kernel broke an invariant."},
+	reason.KernelFlat:     {"late fill", "The buy was filled after the kernel had already exited."},
+	reason.LedgerFailed:   {"ledger failure", "The ledger is unwritable, so the fallback exit is submitted."},
+	reason.RealizedProfit: {"realized profit", "A share of the trade's realized PnL is burned."},
+
+	reason.NoPosition: {"there is no position", "There is nothing to sell, and no profit to compute."},
+	reason.LeaseLost:  {"the Lease is lost", "Only the leader may submit orders."},
+	reason.NoBalance:  {"the account holds nothing to sell", "The coins are missing, or reserved by another order."},
+	reason.NothingToBurn: {
+		"the burn was cancelled, because the trade left no profit to burn",
+		"The burn's share of the realized PnL is 0 or less.",
+	},
+
+	reason.NoFreshSource:  {"no fresh source", "Every price source is excluded."},
+	reason.QuorumTooSmall: {"quorum too small", "Too few fresh sources are within the tolerance of their median."},
+	reason.SourceFailed:   {"{detail}", "The request to the source failed."},
+	reason.NoPrice:        {"no price", "No price above 0 is known."},
+	reason.PriceTooOld: {
+		"published {measured} ms ago, at most {threshold} expected",
+		"The price exceeds the source's maximum age.",
+	},
+	reason.ResponseTooLate: {
+		"responded too late: its price is from {measured} ms after the tick began, at most {threshold} expected",
+		"The response took longer than the source's maximum age.",
+	},
+	reason.PriceFromFuture: {
+		"published {measured} ms ahead of our clock, at most {threshold} expected",
+		"The publish time is in the future.",
+	},
+	reason.SourceClockSkew: {
+		"its clock is {measured} ms ahead of ours (negative: behind), at most {threshold} expected",
+		"One source's clock differs from ours.",
+	},
+	reason.MajorityClockSkew: {"the clocks of most sources differ", "Our own clock is probably wrong."},
+	reason.VenueClockSkew:    {"the venue's clock differs", "The venue would expire orders at the wrong time."},
+	reason.BelowMinProfit:    {"the profit is not above the minimum", "Selling now would not allow a burn."},
+	reason.Overflow:          {"arithmetic overflow", "An amount exceeds the range of about 9.2 billion units."},
+
+	reason.StrategySilent: {"the strategy missed too many responses in a row", "The target position becomes flat."},
+	reason.FlatStillInEffect: {
+		"the last pushed target position is flat",
+		"A pushed flat stays in effect until the position is closed.",
+	},
+	reason.StoppedOut: {
+		"a stop was hit, and the strategy's target has not changed since",
+		"The strategy must target something other than long before it can buy again.",
+	},
+	reason.DuplicateProposal: {"proposal {proposal} is a duplicate", "A proposal's ID is its idempotency key."},
+
+	reason.GuardPassedSpecFailed: {"spec {name} returned 0 where its guard returned 1", "A witness spec contradicts its guard."},
+	reason.GuardFailedSpecPassed: {"spec {name} returned 1 where its guard returned 0", "A witness spec contradicts its guard."},
+	reason.InvariantViolated: {
+		"spec 04 reports violations of {name}",
+		"The invariant monitor found a fault in the kernel's outputs.",
+	},
+	reason.ExitIgnored: {
+		"the kernel holds a position that must be sold: {exit}",
+		"Core sells the position regardless of the specs.",
+	},
+	reason.KernelHolding: {"the kernel is holding, but the ledger has no position", "A buy was not filled."},
+	reason.KernelNotHolding: {
+		"the kernel is flat, but the ledger has a position of {qty}",
+		"A sell was not filled, or a buy was filled late.",
+	},
+	reason.Overfilled:     {"a {side} of {qty} was filled with {found}", "The fills exceed the order's quantity."},
+	reason.DuplicateOrder: {"{side} of {qty}: {detail}", "The venue had already seen the order's ID or nonce."},
+	reason.DuplicateFill: {
+		"a {side} with {qty} remaining was filled with {found}: the venue reported a fill twice",
+		"The fills exceed what remained of a partially filled order.",
+	},
+	reason.OutsidePriceBand: {
+		"a {side} at {price} is outside the price band around {reference}: booked at {limit}",
+		"A fill is never booked at a better price than the edge of the band.",
+	},
+}
+
+// anomalies holds the wording of every anomaly code. A meaning completes "because ...".
+var anomalies = map[core.Code]wording{
+	core.OracleStale: {"{reason}: {count} of {total} sources agree, {threshold} needed", "too few price sources agree"},
+	core.PriceMove: {
+		"from {reference} to {price}: {measured%} in one tick, limit {threshold%}",
+		"the price moved too far in one tick",
+	},
+	core.ClockSkew: {
+		"{reason}: {count} of {total} clocks by more than {threshold} ms, the worst by {measured} ms",
+		"the local clock is skewed",
+	},
+	core.GuardError:          {"{name}: {reason}", "a guard could not be computed"},
+	core.NoVerdict:           {"{detail}", "the specs returned no verdict"},
+	core.EngineDisagreement:  {"{detail}", "two engines returned different outputs"},
+	core.WitnessDisagreement: {"{reason}", "a witness spec contradicts its guard"},
+	core.InvariantBroken:     {"{reason}", "the kernel broke an invariant"},
+	core.Stalled: {
+		"the position makes no progress, or its exit is still pending",
+		"a position could not be sold for many ticks",
+	},
+	core.PreTradeDenied:     {"the kernel's buy failed the check {code}", "the pre-trade check denied a buy"},
+	core.OrderRejected:      {"{side} of {qty}: {detail}", "the venue rejected an order"},
+	core.OrderAmbiguous:     {"{side} of {qty}: {detail}", "an order's status is unknown"},
+	core.SlippageExceeded:   {"{side} at {price}, limit {limit}", "an order was filled beyond its limit"},
+	core.SettlementMismatch: {"{reason}", "a fill does not match its order"},
+	core.ReplayAlert:        {"{reason}", "the venue saw an order or reported a fill twice"},
+	core.PositionMismatch:   {"{reason}", "an order was filled late or not at all"},
+	core.BalanceLow: {
+		"the account holds {found}, but the position is {qty}",
+		"the account holds less than the agent bought",
+	},
+	core.PositionGone:     {"{detail}", "the account lacks coins that must be sold"},
+	core.VenueUnreachable: {"{detail}", "the account's balances could not be read"},
+	core.ClockStep:        {"{detail}", "the wall clock jumped"},
+	core.TickOverrun:      {"{detail}", "a tick missed its deadline"},
+	core.LeaseThin:        {"the Lease has time left for little more than an exit", "the Lease is about to expire"},
+	core.DiskLow:          {"{detail}", "the ledger's disk is nearly full"},
+	core.LedgerDamaged:    {"{detail}", "the ledger is corrupted on disk"},
+	core.RiskHalted:       {"drawdown of {measured%}, limit {threshold%}", "the drawdown limit is reached"},
+}
