@@ -57,7 +57,7 @@ var mayImport = map[string][]string{
 	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx"},
 	"daemon/httpx":         nil,
 	"daemon/command":       nil,
-	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/httpx", "daemon/loop"},
+	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},

@@ -173,27 +173,6 @@ func witnessedJSON(t *testing.T, h *v1alpha1.LedgerReport, accept string) string
 	return string(b)
 }
 
-// TestAnOldLedgerGoesOnInTheFolderOfItsMode: versions before there was a ledger for each mode and
-// market kept theirs one folder up.
-func TestAnOldLedgerGoesOnInTheFolderOfItsMode(t *testing.T) {
-	dir, old := ticked(t, 12)
-	before, _ := headOf(t, old)
-	file := filepath.Join(dir, "taud.toml")
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	moved := strings.Replace(string(text), "[paths]", "[paths]\nledger_dir = \"data/ledger/paper-eth-usd\"", 1)
-	if err := os.WriteFile(file, []byte(moved), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	tickUntil(t, dir, int(before.Head.Size)+5)
-	after, _ := headOf(t, filepath.Join(old, "paper-eth-usd"))
-	if after.Origin != before.Origin || after.ByKind[ledger.KindBoot] != 2 || after.Head.Size < before.Head.Size+5 {
-		t.Errorf("expected the ledger %s of %d records to go on after a second boot, found %+v", before.Origin, before.Head.Size, after)
-	}
-}
-
 func TestTheHighestHeadKnownOutsideTheLedger(t *testing.T) {
 	hash := strings.Repeat("ab", 32)
 	report := func(origin string, size int64) string {

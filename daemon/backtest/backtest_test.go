@@ -336,7 +336,7 @@ func TestTheSummaryForAPerson(t *testing.T) {
 	if err := s.Print(&out); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"17, 82.35 % with fresh prices", "2, 2 won; 3 buys, 2 sells", "1 OracleStale, 5 ticks", "stale: 1, 1 won",
+	for _, want := range []string{"17, 82.35 % with fresh prices", "2, 2 won; 3 buys, 2 sells", "1 OracleStale, 5 ticks", "stale prices: 1, 1 won",
 		"buy and hold",
 		"the quorum is not tested", s.Ledger.Head} {
 		if !strings.Contains(out.String(), want) {

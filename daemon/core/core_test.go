@@ -37,15 +37,15 @@ func testParams() core.Params {
 
 // world steps core with the real kernel, and plays the venue.
 type world struct {
-	t      testing.TB
-	params core.Params
-	state  core.State
-	specs  *engine.Set
-	said   core.Verdicts // of the last tick
-	seq    uint64
-	ms     int64
-	base   fixed.Value
-	quote  fixed.Value
+	t        testing.TB
+	params   core.Params
+	state    core.State
+	specs    *engine.Set
+	verdicts core.Verdicts // of the last tick
+	seq      uint64
+	ms       int64
+	base     fixed.Value
+	quote    fixed.Value
 }
 
 func newWorld(t testing.TB, p core.Params) *world {
@@ -78,7 +78,7 @@ func newEditedWorld(t testing.TB, p core.Params, edits []string) *world {
 	return w
 }
 
-// observe returns a healthy observation at a price. With an empty price no source answers.
+// observe returns a healthy observation at a price. With an empty price no source responds.
 func (w *world) observe(price string) core.Observation {
 	w.ms += 1000
 	o := core.Observation{MS: w.ms, Lease: core.LeaseHeld, Account: core.Account{Base: w.base, Quote: w.quote}}
@@ -100,8 +100,8 @@ func (w *world) tick(o core.Observation) core.Decision {
 		w.t.Fatal(err)
 	}
 	facts := core.Assess(&w.params, &w.state, &o)
-	w.said = w.specs.Consult(context.Background(), &w.params, &w.state, &o, &facts)
-	next, d := core.Decide(&w.params, w.state, &o, core.Assess(&w.params, &w.state, &o), &w.said)
+	w.verdicts = w.specs.Consult(context.Background(), &w.params, &w.state, &o, &facts)
+	next, d := core.Decide(&w.params, w.state, &o, core.Assess(&w.params, &w.state, &o), &w.verdicts)
 	if after, _ := json.Marshal(w.state); string(after) != string(before) {
 		w.t.Fatalf("Step changed the state it was given:\n%s\n%s", before, after)
 	}
@@ -110,8 +110,8 @@ func (w *world) tick(o core.Observation) core.Decision {
 	return d
 }
 
-// answer gives the open intent an outcome. A fill is for qty at the intent's reference price.
-func (w *world) answer(result core.Result, qty fixed.Value) {
+// settle gives the open intent an outcome. A fill is for qty at the intent's reference price.
+func (w *world) settle(result core.Result, qty fixed.Value) {
 	w.t.Helper()
 	open := w.state.Open
 	out := core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side, Result: result, Reason: "test"}
@@ -144,13 +144,13 @@ func (w *world) enter() {
 	if d.Action == nil || d.Action.Side != core.Buy {
 		w.t.Fatalf("no buy after warm-up: %+v", d)
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 }
 
 func wantAction(t *testing.T, d core.Decision, side core.Side, forced bool, why reason.Code) {
 	t.Helper()
 	if d.Action == nil || d.Action.Side != side || d.Action.Forced != forced || d.Action.Reason != why {
-		t.Fatalf("expected a %s (forced %t, %s), found %+v refused %q anomalies %v", side, forced, why, d.Action, d.Denied, d.Anomalies)
+		t.Fatalf("expected a %s (forced %t, %s), found %+v denied %q anomalies %v", side, forced, why, d.Action, d.Denied, d.Anomalies)
 	}
 }
 
@@ -177,24 +177,24 @@ func TestAProfitableRoundTripSellsAtTheTargetAndBurnsItsShare(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	d := w.tick(w.observe("110"))
 	wantAction(t, d, core.Burn, false, reason.RealizedProfit)
-	if d.Action.Qty != one { // 10 realised, a tenth of it burned
+	if d.Action.Qty != one { // 10 realized, a tenth of it burned
 		t.Fatalf("expected to burn 1, found %s", d.Action.Qty)
 	}
-	w.answer(core.Filled, 0)
+	w.settle(core.Filled, 0)
 	if w.state.Burned != one || w.state.RealizedPnL != 10*one || w.state.BurnArmed {
 		t.Fatalf("%+v", w.state)
 	}
 }
 
-func TestABurnIsCancelledWhenTheSellRealisedNoProfit(t *testing.T) {
+func TestABurnIsCancelledWhenTheSellRealizedNoProfit(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 	w.state.Open.Reference = fixed.MustParse("99") // the venue fills far below what the guard saw
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	d := w.tick(w.observe("110"))
 	if d.Action != nil || d.Denied != reason.NothingToBurn {
 		t.Fatalf("%+v %q", d.Action, d.Denied)
@@ -252,7 +252,7 @@ func TestAnExitsLimitFollowsAMarketThatFallsWithoutAQuorum(t *testing.T) {
 				t.Errorf("expected a limit of %s, counted from %s, found %s, counted from %s", limit, from, d.Action.Limit, d.Action.Reference)
 			}
 			if best := fixed.MustParse("110"); d.Action.Best != best { // some exchange may still pay the last good price
-				t.Errorf("expected fills to be believed up to %s, found %s", best, d.Action.Best)
+				t.Errorf("expected fills to be booked up to %s, found %s", best, d.Action.Best)
 			}
 		})
 	}
@@ -276,12 +276,12 @@ func TestAnEchoIsHeldForTwoTicksAfterAnAnomalyAndQuarantineForClearTicks(t *test
 	}
 	o := w.observe("100")
 	o.Events = []core.Anomaly{{Code: core.ClockStep}}
-	if d := w.tick(o); d.Action != nil || !w.said.In.FailureEcho {
+	if d := w.tick(o); d.Action != nil || !w.verdicts.In.FailureEcho {
 		t.Fatalf("a buy or no echo at the anomaly's tick: %+v", d)
 	}
 	for i := range 3 {
 		d := w.tick(w.observe("100"))
-		if d.Action != nil || !w.said.In.FailureEcho || !d.Healthy {
+		if d.Action != nil || !w.verdicts.In.FailureEcho || !d.Healthy {
 			t.Fatalf("tick %d after the anomaly: %+v", i+1, d)
 		}
 	}
@@ -318,7 +318,7 @@ func TestAManualQuarantineEndsOnlyByTheReleaseOfItsIncident(t *testing.T) {
 	}
 }
 
-// TestAFurtherManualReasonRenamesTheIncident: a person who releases a lost order must not end a
+// TestAFurtherManualReasonRenamesTheIncident: a user who releases a lost order must not end a
 // quarantine that the ledger's damage began meanwhile.
 func TestAFurtherManualReasonRenamesTheIncident(t *testing.T) {
 	p := testParams()
@@ -360,7 +360,7 @@ func TestADrawdownBreachIsManualAndItsReleaseResetsThePeak(t *testing.T) {
 		t.Fatalf("%v %+v", d.Anomalies, w.state.Quarantine)
 	}
 	wantAction(t, d, core.Sell, true, reason.FailureEcho)
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	for range 5 {
 		if d := w.tick(w.observe("40")); !d.Healthy {
 			t.Fatalf("the same breach again: %v", d.Anomalies)
@@ -374,34 +374,34 @@ func TestADrawdownBreachIsManualAndItsReleaseResetsThePeak(t *testing.T) {
 	}
 }
 
-func TestAnExitThatIsRefusedStaysOwedAndIsTriedAtEveryTick(t *testing.T) {
+func TestARejectedExitStaysPendingAndIsRetriedEveryTick(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
-	w.answer(core.Rejected, 0)
+	w.settle(core.Rejected, 0)
 	for range 5 {
 		wantAction(t, w.tick(w.observe("")), core.Sell, true, reason.PriceTarget)
-		w.answer(core.Rejected, 0)
+		w.settle(core.Rejected, 0)
 	}
 	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
-	w.answer(core.Partial, one/4)
+	w.settle(core.Partial, one/4)
 	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
 	if got := w.state.Open.Qty; got != one-one/4 {
 		t.Fatalf("expected the rest of the position, found %s", got)
 	}
-	w.answer(core.Filled, one-one/4)
+	w.settle(core.Filled, one-one/4)
 	if w.state.Position != (core.Position{}) || w.state.Exit != "" {
 		t.Fatalf("%+v", w.state)
 	}
 }
 
-func TestARefusedBuyLeavesNoBeliefBehind(t *testing.T) {
+func TestTheKernelIsFlatAgainAfterARejectedBuy(t *testing.T) {
 	w := newWorld(t, testParams())
 	for range 2 {
 		w.tick(w.observe("100"))
 	}
 	w.tick(w.observe("100"))
-	w.answer(core.Rejected, 0)
+	w.settle(core.Rejected, 0)
 	if d := w.tick(w.observe("100")); codes(d.Anomalies) != "OrderRejected PositionMismatch " || d.Action != nil || w.state.Kernel.Holding {
 		t.Fatalf("%v %+v", d.Anomalies, d.Action)
 	}
@@ -410,13 +410,13 @@ func TestARefusedBuyLeavesNoBeliefBehind(t *testing.T) {
 	}
 }
 
-func TestAnAmbiguousOrderBlocksNewRiskUntilTheVenueTells(t *testing.T) {
+func TestAnAmbiguousOrderBlocksNewRiskUntilItIsResolved(t *testing.T) {
 	w := newWorld(t, testParams())
 	for range 3 {
 		w.tick(w.observe("100"))
 	}
 	id := w.state.Open.ID
-	w.answer(core.Ambiguous, 0)
+	w.settle(core.Ambiguous, 0)
 	for range 10 {
 		if d := w.tick(w.observe("100")); d.Action != nil {
 			t.Fatalf("%+v", d.Action)
@@ -425,14 +425,14 @@ func TestAnAmbiguousOrderBlocksNewRiskUntilTheVenueTells(t *testing.T) {
 	if w.state.Open == nil || w.state.Open.ID != id || w.state.Quarantine.Reason != core.OrderAmbiguous || !w.state.Quarantine.Manual {
 		t.Fatalf("%+v %+v", w.state.Open, w.state.Quarantine)
 	}
-	w.answer(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not believe in
+	w.settle(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not believe in
 	wantAction(t, w.tick(w.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 
 // taud spec prove found this case. The kernel sold while its buy was still pending, so there was
 // nothing to sell. What the buy fills later must be sold too, and the rest of the buy must be
 // cancelled first.
-func TestAPositionThatABuyLeavesBehindBitByBitIsOwed(t *testing.T) {
+func TestLatePartialFillsOfABuyAreSold(t *testing.T) {
 	w := newWorld(t, testParams())
 	for range 3 {
 		w.tick(w.observe("100"))
@@ -440,19 +440,19 @@ func TestAPositionThatABuyLeavesBehindBitByBitIsOwed(t *testing.T) {
 	if w.state.Open == nil || w.state.Open.Side != core.Buy {
 		t.Fatalf("expected an open buy, found %+v", w.state.Open)
 	}
-	w.answer(core.Pending, 0)
-	w.tick(w.observe("")) // the kernel sells: nothing is held, nothing is owed
-	w.answer(core.Pending, one/2)
+	w.settle(core.Pending, 0)
+	w.tick(w.observe("")) // the kernel sells: nothing is held, nothing is pending
+	w.settle(core.Pending, one/2)
 	d := w.tick(w.observe(""))
 	if w.state.Exit != reason.KernelFlat || d.Cancel != w.state.Open.ID || d.Action != nil {
-		t.Fatalf("expected the exit to be owed and the buy to be cancelled, found exit %q, cancel %q, action %+v", w.state.Exit, d.Cancel,
+		t.Fatalf("expected the exit to be pending and the buy to be cancelled, found exit %q, cancel %q, action %+v", w.state.Exit, d.Cancel,
 			d.Action)
 	}
-	w.answer(core.Cancelled, 0)
+	w.settle(core.Cancelled, 0)
 	wantAction(t, w.tick(w.observe("")), core.Sell, true, reason.KernelFlat)
 }
 
-func TestNothingLeavesWithoutALease(t *testing.T) {
+func TestNothingIsSubmittedWithoutALease(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	o := w.observe("110")
@@ -487,7 +487,7 @@ func TestFlattenSellsAndTakesOnNothing(t *testing.T) {
 	o := w.observe("100")
 	o.Flatten = true
 	wantAction(t, w.tick(o), core.Sell, false, reason.Flatten)
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	for range 10 {
 		o := w.observe("100")
 		o.Flatten = true
@@ -497,7 +497,7 @@ func TestFlattenSellsAndTakesOnNothing(t *testing.T) {
 	}
 }
 
-func TestRestBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
+func TestReduceOnlyBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	held, resting := w.state, newWorld(t, testParams())
@@ -506,10 +506,10 @@ func TestRestBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
 	if d := w.tick(o); d.Action != nil || !d.Healthy || w.state.Position != held.Position {
 		t.Fatalf("with a position: expected nothing sold and a healthy tick, found %+v", d)
 	}
-	bought := func(rest bool) bool {
+	bought := func(reduceOnly bool) bool {
 		for range 20 {
 			o := resting.observe("100")
-			o.ReduceOnly = rest
+			o.ReduceOnly = reduceOnly
 			if d := resting.tick(o); d.Action != nil {
 				return true
 			}
@@ -520,11 +520,11 @@ func TestRestBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
 		t.Error("expected nothing bought while it rests, found a buy")
 	}
 	if !bought(false) {
-		t.Error("expected a buy after the rest, found none")
+		t.Error("expected a buy after reduce-only mode, found none")
 	}
 }
 
-func TestAnotherKernelStartsAnewAndAHeldPositionIsSold(t *testing.T) {
+func TestAnotherKernelIsResetAndAHeldPositionIsSold(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	fresh := newWorld(t, testParams())
@@ -533,7 +533,7 @@ func TestAnotherKernelStartsAnewAndAHeldPositionIsSold(t *testing.T) {
 	wantAction(t, fresh.tick(fresh.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 
-// TestSafetyUnderEveryEnvironment draws prices, leases, commands and the venue's answers at random.
+// TestSafetyUnderEveryEnvironment draws prices, leases, commands and the venue's responses at random.
 func TestSafetyUnderEveryEnvironment(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := testParams()
@@ -557,10 +557,10 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 			sinceSell++
 			if a := d.Action; a != nil {
 				if before.Open != nil {
-					t.Fatalf("a second order beside the open intent %+v: %+v", before.Open, a)
+					t.Fatalf("a second order despite the open intent %+v: %+v", before.Open, a)
 				}
 				if o.Lease == core.LeaseLost {
-					t.Fatalf("%+v left without a Lease", a)
+					t.Fatalf("%+v was submitted without a Lease", a)
 				}
 				switch a.Side {
 				case core.Buy:
@@ -579,7 +579,7 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 				}
 			}
 			if before.Position.Qty > 0 && price == "" && w.state.Exit == "" {
-				t.Fatal("a position is held at a tick that is not fresh, and no exit is owed")
+				t.Fatal("a position is held at a tick that is not fresh, and no exit is pending")
 			}
 			if w.state.Exit != "" && before.Open == nil && o.Lease != core.LeaseLost && before.Position.Qty > 0 && d.Action == nil {
 				t.Fatalf("a position is trapped: %q", d.Denied)
@@ -596,20 +596,20 @@ func TestSafetyUnderEveryEnvironment(t *testing.T) {
 			if w.state.Open != nil {
 				switch rapid.IntRange(0, 5).Draw(t, "venue") {
 				case 0:
-					w.answer(core.Rejected, 0)
+					w.settle(core.Rejected, 0)
 				case 1:
-					w.answer(core.Ambiguous, 0)
+					w.settle(core.Ambiguous, 0)
 				case 2:
 					if w.state.Open.Side != core.Burn && w.state.Open.Qty > 1 {
-						w.answer(core.Partial, w.state.Open.Qty/2)
+						w.settle(core.Partial, w.state.Open.Qty/2)
 					}
-				case 3: // stays open and unanswered
+				case 3: // stays unresolved
 				default:
-					w.answer(core.Filled, w.state.Open.Qty)
+					w.settle(core.Filled, w.state.Open.Qty)
 				}
 			}
 			if got := w.state.Position.Qty; got != w.base {
-				t.Fatalf("the ledger's fills say %s, the venue %s", got, w.base)
+				t.Fatalf("the ledger's fills total %s, the venue %s", got, w.base)
 			}
 		}
 	})
@@ -626,7 +626,7 @@ func (f *fataler) Fatal(args ...any)            { f.t.Fatal(args...) }
 func (f *fataler) Fatalf(s string, args ...any) { f.t.Fatalf(s, args...) }
 
 // taud spec prove found this case with a kernel that does not look at its trend bit. Whatever the
-// specs say, nothing is bought while flatten is ordered or a burn is armed.
+// specs return, nothing is bought while flatten is ordered or a burn is armed.
 func TestThePreTradeCheckDoesNotRelyOnTheTrendBit(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -644,16 +644,16 @@ func TestThePreTradeCheckDoesNotRelyOnTheTrendBit(t *testing.T) {
 			}
 			o := w.observe("100")
 			facts := core.Assess(&w.params, &w.state, &o)
-			said := w.specs.Consult(context.Background(), &w.params, &w.state, &o, &facts)
+			verdicts := w.specs.Consult(context.Background(), &w.params, &w.state, &o, &facts)
 			c.but(&w.state, &o)
-			_, d := core.Decide(&w.params, w.state, &o, core.Assess(&w.params, &w.state, &o), &said)
+			_, d := core.Decide(&w.params, w.state, &o, core.Assess(&w.params, &w.state, &o), &verdicts)
 			if c.want == "" {
 				wantAction(t, d, core.Buy, false, reason.Kernel)
 				return
 			}
-			if want := (core.Anomaly{Code: core.PreTradeDenied, Reason: c.want}); !said.Out.Buy || d.Action != nil || len(d.Anomalies) != 1 ||
+			if want := (core.Anomaly{Code: core.PreTradeDenied, Reason: c.want}); !verdicts.Out.Buy || d.Action != nil || len(d.Anomalies) != 1 ||
 				d.Anomalies[0] != want {
-				t.Fatalf("expected %+v, found the kernel's buy %t, anomalies %+v, action %+v", want, said.Out.Buy, d.Anomalies, d.Action)
+				t.Fatalf("expected %+v, found the kernel's buy %t, anomalies %+v, action %+v", want, verdicts.Out.Buy, d.Anomalies, d.Action)
 			}
 		})
 	}

@@ -33,7 +33,7 @@ func TestOutsideTradingHoursNothingIsBoughtAndAPositionIsSoldAsEver(t *testing.T
 	if !bought("") {
 		t.Fatal("expected a buy within the hours, found none")
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	for range 20 {
 		o := w.observe("100")
 		o.Closed = closed

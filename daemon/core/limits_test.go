@@ -17,7 +17,7 @@ func (w *world) long(price string) core.Tick {
 	o := w.observe(price)
 	o.Proposal = wants(core.Long)
 	d := w.tick(o)
-	return core.NewTick(&o, &w.said, &w.state, &d)
+	return core.NewTick(&o, &w.verdicts, &w.state, &d)
 }
 
 // restart recovers the state from a snapshot, and boots with the given balance.
@@ -66,12 +66,12 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newEditedWorld(t, ownStrategy(), edits)
 			w.long("100")
-			w.answer(core.Filled, one)
+			w.settle(core.Filled, one)
 			o := w.observe(c.price)
 			c.edit(&w.params, &o)
 			d := w.tick(o)
-			if w.said.Err != "" || w.said.Out.Sell {
-				t.Fatalf("expected the edited kernel to hold on, found %+v", w.said)
+			if w.verdicts.Err != "" || w.verdicts.Out.Sell {
+				t.Fatalf("expected the edited kernel to hold on, found %+v", w.verdicts)
 			}
 			wantAction(t, d, core.Sell, true, c.reason)
 			if d.Action.Qty != one {
@@ -97,7 +97,7 @@ func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
 			w := newWorld(t, p)
 			w.ms = 1_700_000_000_000
 			w.long("100")
-			w.answer(core.Filled, one)
+			w.settle(core.Filled, one)
 			gap(w)
 			if tick := w.long("89"); tick.Facts.Risk.Reason != reason.MaxDailyLoss || tick.Act == nil || tick.Act.Side != core.Sell {
 				t.Fatalf("expected a sell and a breach of the daily limit, found %+v: %s", tick.Facts.Risk, explain.Tick(&tick))
@@ -112,10 +112,10 @@ func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
 	w := newWorld(t, p)
 	w.ms = 1_700_000_000_000
 	w.long("100")
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	w.long("")
 	w.state.Open.Reference = 89 * one // the price of the fill
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	w.ms += day
 	if risk := w.long("89").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
 		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
@@ -138,18 +138,18 @@ func TestAnUnfundedAgentBuysNothingUntilItRestartsWithFunds(t *testing.T) {
 		}
 	}
 	blocked("after the deposit")
-	w.restart(core.Account{Err: "no answer"})
+	w.restart(core.Account{Err: "no response"})
 	blocked("after a restart without a balance")
 
 	w.restart(core.Account{Quote: w.quote})
 	if tick := w.long("100"); tick.Act == nil || tick.Facts.Equity != w.quote {
 		t.Fatalf("expected a buy and an equity of %s, found %s: %s", w.quote, tick.Facts.Equity, explain.Tick(&tick))
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	if tick := w.long("80"); tick.Exit != reason.MaxDailyLoss {
 		t.Fatalf("expected the daily limit to count from the deposit, found %s", explain.Tick(&tick))
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 
 	w.restart(core.Account{Quote: w.quote})
 	if tick := w.long("80"); tick.Facts.Risk.Reason != reason.MaxDailyLoss {

@@ -11,24 +11,24 @@ import (
 )
 
 // TestTheMoveLimit runs prices, one a tick, through a limit of 500 bps a tick. It checks whether
-// the median is refused, and with which price the tick worked.
+// the median is rejected, and with which price the tick worked.
 func TestTheMoveLimit(t *testing.T) {
 	for _, c := range []struct {
-		name            string
-		limit           int64
-		prices          string // "-" is a tick without a quorum
-		refused, worked string
+		name             string
+		limit            int64
+		prices           string // "-" is a tick without a quorum
+		rejected, worked string
 	}{
 		{"a market that walks", 500, "100 104 100 97", "0000", "100 104 100 97"},
 		{"exactly the limit, up and down", 500, "100 105 99.75", "000", "100 105 99.75"},
-		{"a jump is refused at its tick and believed at the next", 500, "100 110 110 112", "0100", "100 100 110 112"},
+		{"a jump is rejected at its tick and accepted at the next", 500, "100 110 110 112", "0100", "100 100 110 112"},
 		{"a crash too", 500, "100 60 61", "010", "100 100 61"},
-		{"a spike is refused when it comes and when it goes", 500, "100 110 100 100", "0110", "100 100 100 100"},
-		{"each tick of a market that runs is refused: a move is a tick's, not a sum", 500, "100 110 121 133.1 134", "01110",
+		{"a spike is rejected when it comes and when it goes", 500, "100 110 100 100", "0110", "100 100 100 100"},
+		{"each tick of a market that runs is rejected: a move is a tick's, not a sum", 500, "100 110 121 133.1 134", "01110",
 			"100 100 100 100 134"},
 		{"ticks without a quorum have no median: the next one is compared with the last there was", 500, "100 - - 110 111", "00010",
 			"100 100 100 100 111"},
-		{"without a limit nothing is refused", 0, "100 1 100", "000", "100 1 100"},
+		{"without a limit nothing is rejected", 0, "100 1 100", "000", "100 1 100"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			p := testParams()
@@ -40,9 +40,9 @@ func TestTheMoveLimit(t *testing.T) {
 					price = ""
 				}
 				d := w.tick(w.observe(price))
-				if refused := strings.Contains(codes(d.Anomalies), string(core.PriceMove)); refused != (c.refused[i] == '1') {
-					t.Fatalf("tick %d: expected refused=%c, found anomalies %v", i+1, c.refused[i], d.Anomalies)
-				} else if refused && (d.Action != nil || codes(d.Anomalies) != "PriceMove ") {
+				if rejected := strings.Contains(codes(d.Anomalies), string(core.PriceMove)); rejected != (c.rejected[i] == '1') {
+					t.Fatalf("tick %d: expected rejected=%c, found anomalies %v", i+1, c.rejected[i], d.Anomalies)
+				} else if rejected && (d.Action != nil || codes(d.Anomalies) != "PriceMove ") {
 					t.Fatalf("tick %d: expected that anomaly alone and no action, found %v, %+v", i+1, d.Anomalies, d.Action)
 				}
 				if want := fixed.MustParse(worked[i]); d.Facts.Price != want || w.state.LastPrice != want {
@@ -63,7 +63,7 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	d := w.tick(crash)
 	wantAction(t, d, core.Sell, true, reason.FailureEcho)
 	const cause = "failure echo of PriceMove (from 100 to 60: 40 % in one tick, limit 5 %)"
-	if tick := core.NewTick(&crash, &w.said, &w.state, &d); !strings.HasSuffix(explain.Tick(&tick), cause) {
+	if tick := core.NewTick(&crash, &w.verdicts, &w.state, &d); !strings.HasSuffix(explain.Tick(&tick), cause) {
 		t.Errorf("expected a sentence that ends in %q, found %q", cause, explain.Tick(&tick))
 	}
 	if want := fixed.MustParse("98"); d.Action.Limit != want ||
@@ -76,14 +76,14 @@ func TestAMoveBeyondTheLimitOrdersTheExitByWhatWasKnownBefore(t *testing.T) {
 	if !d.Facts.Fresh.OK || d.Facts.Move.Bps != 4000 || len(w.state.Signal.Prices) != windows {
 		t.Fatalf("expected the quorum to stand and the signal not to see it, found %+v, %d prices", d.Facts, len(w.state.Signal.Prices))
 	}
-	w.answer(core.Rejected, 0)    // the market is below that limit
+	w.settle(core.Rejected, 0)    // the market is below that limit
 	d = w.tick(w.observe("60.1")) // it stays there: now it is the market, and the exit follows it
 	wantAction(t, d, core.Sell, true, reason.FailureEcho)
 	if want := fixed.MustParse("58.898"); d.Action.Limit != want {
 		t.Fatalf("expected limit %s, found %s", want, d.Action.Limit)
 	}
 	if codes(d.Anomalies) != "OrderRejected PositionMismatch " {
-		t.Fatalf("expected what the refusal left and no move, found %v", d.Anomalies)
+		t.Fatalf("expected what the rejection left and no move, found %v", d.Anomalies)
 	}
 }
 

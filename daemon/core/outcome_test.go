@@ -38,15 +38,15 @@ func holding(side core.Side, qty, limit string) core.State {
 	return s
 }
 
-func answer(side core.Side, r core.Result, gas string, fills ...core.Fill) *core.Outcome {
+func outcomeOf(side core.Side, r core.Result, gas string, fills ...core.Fill) *core.Outcome {
 	return &core.Outcome{Intent: 5, ID: "id", Side: side, Result: r, Fills: fills, Gas: val(gas)}
 }
 
 // money is what an outcome changes.
 type money struct {
-	qty, cost, entry     string
-	tick                 uint64
-	cash, realised, trip string
+	qty, cost, entry      string
+	tick                  uint64
+	cash, realized, trade string
 }
 
 func moneyOf(s core.State) money {
@@ -64,39 +64,39 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 		want    money
 	}{
 		{"a buy costs its notional, its fee and its gas", open(core.Buy, "2", "101"),
-			answer(core.Buy, core.Filled, "0.5", fill("2", "100", "0.6")),
+			outcomeOf(core.Buy, core.Filled, "0.5", fill("2", "100", "0.6")),
 			money{"2", "201.1", "100", 7, "798.9", "0", "0"}}, // 200 + 0.6 + 0.5
 		{"two fills: the entry is their average by quantity", open(core.Buy, "4", "110"),
-			answer(core.Buy, core.Filled, "0", fill("1", "100", "0.1"), fill("3", "104", "0.3")),
+			outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0.1"), fill("3", "104", "0.3")),
 			money{"4", "412.4", "103", 7, "587.6", "0", "0"}}, // (100 + 312) / 4
-		{"a partial buy is a smaller position", open(core.Buy, "4", "100"), answer(core.Buy, core.Partial, "0", fill("1", "100", "0.1")),
+		{"a partial buy is a smaller position", open(core.Buy, "4", "100"), outcomeOf(core.Buy, core.Partial, "0", fill("1", "100", "0.1")),
 			money{"1", "100.1", "100", 7, "899.9", "0", "0"}},
 		{"a buy adds to what is held, and the position stays as old as it was", holding(core.Buy, "1", "110"),
-			answer(core.Buy, core.Filled, "0", fill("1", "110", "1")),
+			outcomeOf(core.Buy, core.Filled, "0", fill("1", "110", "1")),
 			money{"5", "513", "102", 2, "889", "0", "0"}}, // (400 + 110) / 5
 		{"the notional of a buy is rounded up", open(core.Buy, "1", "2"),
-			answer(core.Buy, core.Filled, "0", fill("0.000000001", "1.000000001", "0")),
+			outcomeOf(core.Buy, core.Filled, "0", fill("0.000000001", "1.000000001", "0")),
 			money{"0.000000001", "0.000000002", "1.000000001", 7, "999.999999998", "0", "0"}},
-		{"a refused buy costs its gas only", open(core.Buy, "2", "101"), answer(core.Buy, core.Rejected, "0.5"),
+		{"a rejected buy costs its gas only", open(core.Buy, "2", "101"), outcomeOf(core.Buy, core.Rejected, "0.5"),
 			money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
-		{"a sell of all realises proceeds less fee, gas and cost", holding(core.Sell, "4", "100"),
-			answer(core.Sell, core.Filled, "0.5", fill("4", "110", "1")),
+		{"a sell of all realizes proceeds less fee, gas and cost", holding(core.Sell, "4", "100"),
+			outcomeOf(core.Sell, core.Filled, "0.5", fill("4", "110", "1")),
 			money{"0", "0", "0", 0, "1438.5", "36.5", "36.5"}}, // 440 - 1 - 402 - 0.5
 		{"a sell of a part takes its share of the cost", holding(core.Sell, "4", "100"),
-			answer(core.Sell, core.Partial, "0", fill("1", "110", "0.25")),
+			outcomeOf(core.Sell, core.Partial, "0", fill("1", "110", "0.25")),
 			money{"3", "301.5", "100", 2, "1109.75", "9.25", "9.25"}}, // 109.75 - 402/4
 		{"two fills of a sell do the same, one after the other", holding(core.Sell, "4", "100"),
-			answer(core.Sell, core.Filled, "0", fill("1", "110", "0.25"), fill("3", "90", "0.75")),
+			outcomeOf(core.Sell, core.Filled, "0", fill("1", "110", "0.25"), fill("3", "90", "0.75")),
 			money{"0", "0", "0", 0, "1379", "-23", "-23"}}, // 109.75 + 269.25 - 402
-		{"a sell at nothing loses the cost", holding(core.Sell, "4", "0"), answer(core.Sell, core.Filled, "0", fill("4", "0", "0")),
+		{"a sell at nothing loses the cost", holding(core.Sell, "4", "0"), outcomeOf(core.Sell, core.Filled, "0", fill("4", "0", "0")),
 			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
-		{"a position that is left at the venue loses its cost", holding(core.Sell, "4", "100"), answer(core.Sell, core.Dust, "0"),
+		{"a dust position loses its cost", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Dust, "0"),
 			money{"0", "0", "0", 0, "1000", "-402", "-402"}},
-		{"a sell that is not executed keeps everything", holding(core.Sell, "4", "100"), answer(core.Sell, core.NotFound, "0"),
+		{"a sell that is not executed keeps everything", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.NotFound, "0"),
 			money{"4", "402", "100", 2, "1000", "0", "0"}},
-		{"the gas of a sell is a loss of the trip", holding(core.Sell, "4", "100"), answer(core.Sell, core.Rejected, "0.5"),
+		{"the gas of a sell is a loss of the trade", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Rejected, "0.5"),
 			money{"4", "402", "100", 2, "999.5", "-0.5", "-0.5"}},
-		{"the gas of a burn that was refused is lost too", open(core.Burn, "1", "0"), answer(core.Burn, core.Rejected, "0.5"),
+		{"the gas of a burn that was rejected is lost too", open(core.Burn, "1", "0"), outcomeOf(core.Burn, core.Rejected, "0.5"),
 			money{"0", "0", "0", 0, "999.5", "-0.5", "-0.5"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -108,16 +108,16 @@ func TestWhatAnOutcomeMoves(t *testing.T) {
 				t.Fatalf("expected %+v\nfound    %+v", c.want, m)
 			}
 			if got.Open != nil || got.Position.Qty == 0 && got.Exit != "" || got.Position.Qty > 0 && got.Exit != c.state.Exit {
-				t.Fatalf("expected no open intent, and an owed exit to end with the position only, found %+v %q", got.Open, got.Exit)
+				t.Fatalf("expected no open intent, and a pending exit to end with the position only, found %+v %q", got.Open, got.Exit)
 			}
 		})
 	}
 }
 
-func TestANewPositionBeginsANewTrip(t *testing.T) {
+func TestANewPositionBeginsANewTrade(t *testing.T) {
 	s := open(core.Buy, "1", "100")
 	s.TradePnL, s.RealizedPnL = val("9"), val("9")
-	got, err := core.ApplyOutcome(s, answer(core.Buy, core.Filled, "0", fill("1", "100", "0")))
+	got, err := core.ApplyOutcome(s, outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")))
 	if err != nil || got.TradePnL != 0 || got.RealizedPnL != val("9") {
 		t.Fatalf("%+v %v", got, err)
 	}
@@ -126,7 +126,7 @@ func TestANewPositionBeginsANewTrip(t *testing.T) {
 func TestABurnIsNoLoss(t *testing.T) {
 	before := open(core.Burn, "3", "0")
 	before.DayStart = core.DayStart{Equity: val("1000"), Last: val("1010")}
-	got, err := core.ApplyOutcome(before, answer(core.Burn, core.Filled, "0.5"))
+	got, err := core.ApplyOutcome(before, outcomeOf(core.Burn, core.Filled, "0.5"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +144,7 @@ func TestAnIntentWithoutAFinalOutcomeStaysOpenForTheRest(t *testing.T) {
 		ambiguous bool
 	}{{core.Pending, false}, {core.Ambiguous, true}} {
 		s := open(core.Buy, "4", "100")
-		got, err := core.ApplyOutcome(s, answer(core.Buy, c.result, "0", fill("1", "100", "0")))
+		got, err := core.ApplyOutcome(s, outcomeOf(core.Buy, c.result, "0", fill("1", "100", "0")))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -167,19 +167,19 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 		outcome *core.Outcome
 		want    string
 	}{
-		{"a refusal", open(core.Buy, "1", "100"), answer(core.Buy, core.Rejected, "0"), "OrderRejected "},
-		{"an order that the venue never got", open(core.Buy, "1", "100"), answer(core.Buy, core.NotFound, "0"), "OrderRejected "},
-		{"an ambiguity", open(core.Buy, "1", "100"), answer(core.Buy, core.Ambiguous, "0"), "OrderAmbiguous "},
-		{"the same ambiguity again is no news", again, answer(core.Buy, core.Ambiguous, "0"), ""},
-		{"a buy above its limit", open(core.Buy, "1", "100"), answer(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")),
+		{"a rejection", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Rejected, "0"), "OrderRejected "},
+		{"an order that the venue never got", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.NotFound, "0"), "OrderRejected "},
+		{"an ambiguity", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Ambiguous, "0"), "OrderAmbiguous "},
+		{"the same ambiguity again is not raised twice", again, outcomeOf(core.Buy, core.Ambiguous, "0"), ""},
+		{"a buy above its limit", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")),
 			"SlippageExceeded "},
-		{"a buy at its limit is none", open(core.Buy, "1", "100"), answer(core.Buy, core.Filled, "0", fill("1", "100", "0")), ""},
-		{"a sell below its limit", holding(core.Sell, "1", "100"), answer(core.Sell, core.Filled, "0", fill("1", "99.999999999", "0")),
+		{"a buy at its limit is none", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")), ""},
+		{"a sell below its limit", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "99.999999999", "0")),
 			"SlippageExceeded "},
 		{"more than was ordered", open(core.Buy, "1", "100"),
-			answer(core.Buy, core.Filled, "0", fill("0.6", "100", "0"), fill("0.6", "100", "0")), "SettlementMismatch "},
-		{"a position that is left at the venue", holding(core.Sell, "4", "100"), answer(core.Sell, core.Dust, "0"), ""},
-		{"a cancelled order", open(core.Buy, "1", "100"), answer(core.Buy, core.Cancelled, "0"), ""},
+			outcomeOf(core.Buy, core.Filled, "0", fill("0.6", "100", "0"), fill("0.6", "100", "0")), "SettlementMismatch "},
+		{"a dust position", holding(core.Sell, "4", "100"), outcomeOf(core.Sell, core.Dust, "0"), ""},
+		{"a cancelled order", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Cancelled, "0"), ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			got, err := core.ApplyOutcome(c.state, c.outcome)
@@ -196,7 +196,7 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 	poor := open(core.Burn, "1", "0")
 	poor.Cash = fixed.Min
 	other := func(change func(*core.Outcome)) *core.Outcome {
-		o := answer(core.Buy, core.Filled, "0", fill("1", "100", "0"))
+		o := outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0"))
 		change(o)
 		return o
 	}
@@ -206,24 +206,24 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 		outcome  *core.Outcome
 		overflow bool
 	}{
-		{"no intent is open", core.State{}, answer(core.Buy, core.Filled, "0"), false},
+		{"no intent is open", core.State{}, outcomeOf(core.Buy, core.Filled, "0"), false},
 		{"another client order id", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.ID = "other" }), false},
 		{"another record", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.Intent = 4 }), false},
 		{"another side", open(core.Buy, "1", "100"), other(func(o *core.Outcome) { o.Side = core.Sell }), false},
-		{"a sell of more than the position", holding(core.Sell, "5", "1"), answer(core.Sell, core.Filled, "0", fill("4.000000001", "100", "0")),
+		{"a sell of more than the position", holding(core.Sell, "5", "1"), outcomeOf(core.Sell, core.Filled, "0", fill("4.000000001", "100", "0")),
 			false},
 		{"the second fill sells more than is left", holding(core.Sell, "4", "1"),
-			answer(core.Sell, core.Filled, "0", fill("3", "100", "0"), fill("2", "100", "0")), false},
-		{"a fill of nothing", open(core.Buy, "1", "100"), answer(core.Buy, core.Filled, "0", fill("0", "100", "0")), false},
-		{"a fill of less than nothing", holding(core.Sell, "1", "100"), answer(core.Sell, core.Filled, "0", fill("-1", "100", "0")), false},
-		{"a price below zero", holding(core.Sell, "1", "100"), answer(core.Sell, core.Filled, "0", fill("1", "-1", "0")), false},
-		{"a fee below zero", holding(core.Sell, "1", "100"), answer(core.Sell, core.Filled, "0", fill("1", "100", "-1")), false},
-		{"a notional that overflows", open(core.Buy, "1", "100"), answer(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: fixed.Max}),
+			outcomeOf(core.Sell, core.Filled, "0", fill("3", "100", "0"), fill("2", "100", "0")), false},
+		{"a fill of nothing", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("0", "100", "0")), false},
+		{"a fill of less than nothing", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("-1", "100", "0")), false},
+		{"a price below zero", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "-1", "0")), false},
+		{"a fee below zero", holding(core.Sell, "1", "100"), outcomeOf(core.Sell, core.Filled, "0", fill("1", "100", "-1")), false},
+		{"a notional that overflows", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: fixed.Max}),
 			true},
 		{"fills whose sum overflows", open(core.Buy, "1", "100"),
-			answer(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: 1}, core.Fill{Qty: fixed.Max, Price: 1}), true},
-		{"a cost that overflows", tooRich, answer(core.Buy, core.Filled, "0", fill("1", "1", "0")), true},
-		{"a burn from cash that overflows", poor, answer(core.Burn, core.Filled, "0"), true},
+			outcomeOf(core.Buy, core.Filled, "0", core.Fill{Qty: fixed.Max, Price: 1}, core.Fill{Qty: fixed.Max, Price: 1}), true},
+		{"a cost that overflows", tooRich, outcomeOf(core.Buy, core.Filled, "0", fill("1", "1", "0")), true},
+		{"a burn from cash that overflows", poor, outcomeOf(core.Burn, core.Filled, "0"), true},
 		{"gas that overflows after a fill that did not", open(core.Sell, "1", "1"), nil, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -242,7 +242,7 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 				t.Fatalf("expected an error, overflow=%t, found %v", c.overflow, err)
 			}
 			if !strings.HasPrefix(err.Error(), "outcome of ") {
-				t.Errorf("the error does not say of what: %v", err)
+				t.Errorf("the error does not name the record: %v", err)
 			}
 			if after, _ := json.Marshal(c.state); string(after) != string(before) {
 				t.Errorf("the state that was given has changed:\n%s\n%s", before, after)
@@ -255,7 +255,7 @@ func TestAnOutcomeThatCannotBeUnderstoodIsAnErrorAndLeavesTheState(t *testing.T)
 }
 
 // TestBooksBalance draws fills. After each, cash plus the cost of what is held must equal the
-// baseline plus what was realised.
+// baseline plus what was realized.
 func TestBooksBalance(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := core.State{Cash: val("1000")}
@@ -296,7 +296,7 @@ func TestBooksBalance(t *testing.T) {
 				t.Fatalf("expected a flow of %s, found %d", flow, got)
 			}
 			if books := next.Cash + next.Position.Cost; books != val("1000")+next.RealizedPnL {
-				t.Fatalf("cash %s and cost %s, but realised %s", next.Cash, next.Position.Cost, next.RealizedPnL)
+				t.Fatalf("cash %s and cost %s, but realized %s", next.Cash, next.Position.Cost, next.RealizedPnL)
 			}
 			if next.Position.Cost < 0 || next.Position.Qty < 0 {
 				t.Fatalf("%+v", next.Position)
@@ -306,7 +306,7 @@ func TestBooksBalance(t *testing.T) {
 	})
 }
 
-// TestALyingVenueCannotHaveTheBalanceBurned: the venue alone says what a sell brought. What is
+// TestALyingVenueCannotHaveTheBalanceBurned: the venue alone reports what a sell brought. What is
 // booked, and so what is burned, is bounded by the price at which the tick decided.
 func TestALyingVenueCannotHaveTheBalanceBurned(t *testing.T) {
 	w := newWorld(t, testParams())
@@ -353,7 +353,7 @@ func TestAFillIsBookedAtNoBetterThanTheBestPrice(t *testing.T) {
 				s = open(c.side, "1", "100")
 				s.Open.Best = val(c.best)
 			}
-			got, err := core.ApplyOutcome(s, answer(c.side, core.Filled, "0", fill("1", c.price, "0")))
+			got, err := core.ApplyOutcome(s, outcomeOf(c.side, core.Filled, "0", fill("1", c.price, "0")))
 			if err != nil || got.Cash != val(c.cash) {
 				t.Errorf("expected cash of %s, found %s, %v", c.cash, got.Cash, err)
 			}

@@ -19,7 +19,7 @@ import (
 )
 
 // decides lists the packages through which a price becomes a decision and a record. The solver is
-// among them: it tells people what a decision needs.
+// among them: it shows users what a decision needs.
 var decides = []string{"core", "core/guard", "core/reason", "core/signal", "core/contract", "fixed", "core/solver"}
 
 // TestWhatDecidesIsPure reads the source of the packages that decide. It can't see a write to a

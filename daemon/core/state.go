@@ -212,9 +212,9 @@ func (s State) Named(seq uint64, id string) State {
 	return s
 }
 
-// Authorised returns the state with the sequence number of the record that authorizes the fallback
+// Authorized returns the state with the sequence number of the record that authorizes the fallback
 // exit filled in. It does not overwrite an existing one.
-func (s State) Authorised(seq uint64) State {
+func (s State) Authorized(seq uint64) State {
 	if s.Fallback != nil && s.Fallback.Seq == 0 {
 		exit := *s.Fallback
 		exit.Seq = seq

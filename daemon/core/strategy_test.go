@@ -19,14 +19,14 @@ func ownStrategy() core.Params {
 	return p
 }
 
-// wants returns an answer to a question.
+// wants returns a response to a request.
 func wants(w core.Want) *core.Proposal { return &core.Proposal{Want: w} }
 
 // pushed returns a proposal that was pushed under an ID.
 func pushed(w core.Want, id string) *core.Proposal { return &core.Proposal{Want: w, ID: id} }
 
 func TestWhatAProposalCountsAs(t *testing.T) {
-	silence := &core.Proposal{Missing: "no answer within 1s"}
+	silence := &core.Proposal{Missing: "no response within 1s"}
 	type step struct {
 		proposal *core.Proposal // with an ID it was pushed
 		price    string
@@ -37,10 +37,10 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 		held   bool
 		steps  []step
 	}{
-		"an answer counts at its own tick only": {steps: []step{{wants(core.Long), "100", core.Long}, {nil, "100", core.Keep}}},
-		"silence is no wish":                    {held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Keep}}},
-		"long silence sells":                    {silent: 2, held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Flat}}},
-		"an answer ends silence": {silent: 2, held: true, steps: []step{
+		"a response counts at its own tick only": {steps: []step{{wants(core.Long), "100", core.Long}, {nil, "100", core.Keep}}},
+		"silence is no signal":                   {held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Keep}}},
+		"long silence sells":                     {silent: 2, held: true, steps: []step{{silence, "100", core.Keep}, {silence, "100", core.Flat}}},
+		"a response ends silence": {silent: 2, held: true, steps: []step{
 			{silence, "100", core.Keep}, {wants(core.Keep), "100", core.Keep}, {silence, "100", core.Keep}, {silence, "100", core.Flat},
 		}},
 		"the same ID is the same proposal": {steps: []step{{pushed(core.Long, "a"), "100", core.Long},
@@ -50,7 +50,7 @@ func TestWhatAProposalCountsAs(t *testing.T) {
 			{wants(core.Long), "100", core.Keep},
 			{wants(core.Keep), "100", core.Keep}, {wants(core.Long), "100", core.Long},
 		}},
-		"after a stop, a new ID is a new wish": {held: true,
+		"after a stop, a new ID is a new signal": {held: true,
 			steps: []step{{wants(core.Long), "89", core.Keep}, {pushed(core.Long, "b"), "100", core.Long}}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -84,19 +84,19 @@ func TestALongBuysAndAFlatSells(t *testing.T) {
 		return w.tick(o)
 	}
 	if d := propose(wants(core.Keep)); d.Action != nil {
-		t.Fatalf("nobody wanted anything, and %+v left", d.Action)
+		t.Fatalf("without a signal, %+v was submitted", d.Action)
 	}
 	if d := propose(wants(core.Long)); d.Action == nil || d.Action.Side != core.Buy {
-		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Denied)
+		t.Fatalf("expected a buy, found %+v, denied %q", d.Action, d.Denied)
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	if d := propose(wants(core.Flat)); d.Action == nil || d.Action.Side != core.Sell || d.Action.Reason != reason.StrategyFlat {
-		t.Fatalf("expected a sell by the strategy, found %+v, refused %q", d.Action, d.Denied)
+		t.Fatalf("expected a sell by the strategy, found %+v, denied %q", d.Action, d.Denied)
 	}
 }
 
 // TestNoProposalPassesAGuard lets the strategy want to buy at every tick, while one guard after the
-// other says no.
+// other blocks it.
 func TestNoProposalPassesAGuard(t *testing.T) {
 	for name, block := range map[string]func(*core.Params, *core.Observation){
 		"stale prices": func(_ *core.Params, o *core.Observation) {
@@ -109,7 +109,7 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 		"flatten":          func(_ *core.Params, o *core.Observation) { o.Flatten = true },
 		"an unknown order": func(_ *core.Params, o *core.Observation) { o.Reconciling = "exit a" },
 		"an anomaly":       func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} },
-		"a limit of 0 trips": func(p *core.Params, _ *core.Observation) {
+		"a limit of 0 trades": func(p *core.Params, _ *core.Observation) {
 			p.Risk = guard.RiskLimits{MaxPositionTicks: 1, MaxDrawdownBps: 1}
 		},
 	} {
@@ -142,21 +142,21 @@ func TestTripsOfADayAreLimited(t *testing.T) {
 				if d.Action.Side == core.Buy {
 					n++
 				}
-				w.answer(core.Filled, one)
+				w.settle(core.Filled, one)
 			}
 		}
 		return n
 	}
 	if n := buys(); n != 2 || w.state.Position.Qty != 0 {
-		t.Fatalf("expected 2 trips and nothing held, found %d, holding %s", n, w.state.Position.Qty)
+		t.Fatalf("expected 2 trades and nothing held, found %d, holding %s", n, w.state.Position.Qty)
 	}
 	w.ms -= day
 	if n := buys(); n != 0 {
-		t.Fatalf("the clock is set back: expected no trip, found %d", n)
+		t.Fatalf("the clock is set back: expected no trade, found %d", n)
 	}
 	w.ms += day
 	if n := buys(); n != 2 {
-		t.Fatalf("the next day: expected 2 trips, found %d", n)
+		t.Fatalf("the next day: expected 2 trades, found %d", n)
 	}
 }
 
@@ -179,7 +179,7 @@ func TestADaysLossSellsAndWaitsForTheNextDay(t *testing.T) {
 			o.Events, events = events, nil
 			if d := w.tick(o); d.Action != nil {
 				did = append(did, string(d.Action.Side)+": "+string(d.Action.Reason))
-				w.answer(core.Filled, one)
+				w.settle(core.Filled, one)
 			}
 		}
 		if !slices.Equal(did, want) {
@@ -205,15 +205,15 @@ func TestEachTickIsExplained(t *testing.T) {
 	var lines []string
 	for _, c := range []*core.Proposal{
 		wants(core.Keep), {Want: core.Long, Why: "ema crossed"}, wants(core.Keep), wants(core.Flat), wants(core.Long),
-		{Missing: "no answer within 1s"},
+		{Missing: "no response within 1s"},
 	} {
 		o := w.observe("100")
 		o.Proposal = c
 		d := w.tick(o)
-		tick := core.NewTick(&o, &w.said, &w.state, &d)
+		tick := core.NewTick(&o, &w.verdicts, &w.state, &d)
 		lines = append(lines, explain.Tick(&tick))
 		if d.Action != nil {
-			w.answer(core.Filled, one)
+			w.settle(core.Filled, one)
 		}
 	}
 	for i, want := range []string{
@@ -222,7 +222,7 @@ func TestEachTickIsExplained(t *testing.T) {
 		"tick 3: the strategy requested no change; the position of 1 is held",
 		"tick 4: the strategy wanted flat; ordered a sell of 1 at 99.9 or more: strategy",
 		"tick 5: the strategy wanted long; nothing was bought: cooldown has 4 ticks left",
-		"tick 6: there was no proposal: no answer within 1s; nothing is held",
+		"tick 6: there was no proposal: no response within 1s; nothing is held",
 	} {
 		if lines[i] != want {
 			t.Errorf("expected %q,\nfound    %q", want, lines[i])
@@ -268,15 +268,15 @@ func TestAFlatThatComesWhileAnOrderIsOpenIsNotLost(t *testing.T) {
 		return w.tick(o)
 	}
 	if d := push(*pushed(core.Long, "a")); d.Action == nil || d.Action.Side != core.Buy {
-		t.Fatalf("expected a buy, found %+v, refused %q", d.Action, d.Denied)
+		t.Fatalf("expected a buy, found %+v, denied %q", d.Action, d.Denied)
 	}
 	push(*pushed(core.Flat, "b"))
 	push()
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	if d := push(*pushed(core.Keep, "c")); d.Facts.Want != core.Flat || d.Action == nil || d.Action.Side != core.Sell {
-		t.Fatalf("expected the sell that the flat asked for, found the target %s, %+v, refused %q", d.Facts.Want, d.Action, d.Denied)
+		t.Fatalf("expected the sell that the flat asked for, found the target %s, %+v, denied %q", d.Facts.Want, d.Action, d.Denied)
 	}
-	w.answer(core.Filled, one)
+	w.settle(core.Filled, one)
 	if push(); w.state.Strategy.Exiting {
 		t.Error("nothing is held, and the flat still counts")
 	}

@@ -75,7 +75,7 @@ func (e *Executor) Submit(observed time.Duration) error {
 	defer cancel()
 	open := e.State.Open
 	e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
-		"forced", open.Forced, "why", open.Reason, "id", open.ID)
+		"forced", open.Forced, "why", string(open.Reason), "id", open.ID)
 	if why := e.tooLate(open.Side, observed); why != "" {
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why}, submitted)
 	}

@@ -307,7 +307,7 @@ func (e *Executor) record(out *core.Outcome, o venue.Order, a venue.OrderStatus)
 	if err != nil {
 		return err
 	}
-	*e.State = next.Authorised(seq)
+	*e.State = next.Authorized(seq)
 	e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
 		"position", next.Position.Qty.String())
 	e.OnOutcome(out.Side, out.Result)

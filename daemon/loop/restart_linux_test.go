@@ -53,7 +53,7 @@ func TestNoSpecIsAskedWhileOneIsNotReady(t *testing.T) {
 	r.loop.Config.Tick.Deadline = time.Second
 	r.must(r.ticks(1))
 	if tick := r.record(); !strings.Contains(tick.NoVerdict, "still starting") || r.loop.state.Position.Qty != 0 {
-		t.Errorf("want a sell without a verdict, got %s", explain.Tick(&tick))
+		t.Errorf("want a sell without a verdict, got %s", explain.Tick(tick))
 	}
 	after := doubles(t, mark)
 	for name, pid := range before {

@@ -143,7 +143,7 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 			if err != nil {
 				t.Fatalf("step %d: expected core to accept the outcome, found %v", i+1, err)
 			}
-			r.state = after.Authorised(uint64(i))
+			r.state = after.Authorized(uint64(i))
 		case "tick":
 			r.tick(t, n, w, c, s, from == nil)
 		default:

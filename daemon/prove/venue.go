@@ -140,5 +140,5 @@ func settle(c Coordinator, p *core.Params, s core.State, out *core.Outcome, seq 
 	if next, err = c.ApplyOutcome(s, out); err != nil {
 		return s, err
 	}
-	return next.Authorised(seq), nil
+	return next.Authorized(seq), nil
 }

@@ -206,7 +206,7 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 		}
 		r.OrderIDs = append(r.OrderIDs, out.Fallback.ID)
 	}
-	r.State, r.SettledMS = next.Authorised(rec.Seq), rec.UnixMilli
+	r.State, r.SettledMS = next.Authorized(rec.Seq), rec.UnixMilli
 	return nil
 }
 

@@ -67,12 +67,12 @@ func explore(t *testing.T, src string) (states int, broken map[string]string) {
 				Buy: o.Buy, Sell: o.Sell, State: o.State, Nonce: o.Nonce, Profit: o.Profit, Burn: o.Burn,
 				Fresh: fresh, ProfitGuard: in.ProfitGuard, FailureEcho: in.FailureEcho,
 			}.Append(nil), values)
-			said, err := mb.Decode(step(m, values))
+			verdicts, err := mb.Decode(step(m, values))
 			if err != nil {
 				t.Fatal(err)
 			}
 			for i := range contract.InvariantMonitor.Width() {
-				if !said.Has(i) {
+				if !verdicts.Has(i) {
 					broken[contract.InvariantMonitor.Output(i)] = fmt.Sprintf("kernel %v, monitor %v: in %s, fresh %t, out %s", at.kernel, at.monitor,
 						in.Bits(), fresh, o.Bits())
 				}
@@ -117,7 +117,7 @@ func TestAFaultyKernelIsFoundOut(t *testing.T) {
 		{"stays without freshness", "& ivolume[t] & ifailure_echo[t]')", "& ifailure_echo[t]')", "fresh_exit"},
 		{"stays when the timer has run out", "(iprice[t] & oholding[t-1])' & (otimer_b1[t-1] & otimer_b0[t-1])'", "(iprice[t] & oholding[t-1])'",
 			"timeout_exit"},
-		{"leaves without a sell", "(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1])",
+		{"exits without a sell", "(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1])",
 			"(osell_signal[t] = ostate[t-1] & ostate[t]' & oholding[t-1] & ifailure_echo[t]')", "echo_exit"},
 		{"burns without the profit guard", "oentry_price[t-1]' & iprofit_guard[t])", "oentry_price[t-1]')", "burn_profit"},
 		{"buys at every tick that it executes", "(obuy_signal[t]  = ostate[t] & ostate[t-1]' & oholding[t-1]')", "(obuy_signal[t]  = ostate[t])",

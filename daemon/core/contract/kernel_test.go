@@ -39,7 +39,7 @@ func bind(t testing.TB, i tau.Info) *contract.KernelBinding {
 	return b
 }
 
-func TestBindRefuses(t *testing.T) {
+func TestBindRejectsMismatchedStreams(t *testing.T) {
 	without := func(s []tau.Stream, file string) []tau.Stream {
 		return slices.DeleteFunc(slices.Clone(s), func(s tau.Stream) bool { return s.Path == file })
 	}
@@ -87,7 +87,7 @@ func TestBindRefuses(t *testing.T) {
 			c.change(&info)
 			b, err := contract.BindKernel(info)
 			if err == nil || b != nil {
-				t.Fatalf("expected a refusal, found %+v", b)
+				t.Fatalf("expected a rejection, found %+v", b)
 			}
 			for _, want := range append(c.want, "spec v35_integrated.tau does not have the streams that the daemon needs") {
 				if !strings.Contains(err.Error(), want) {
@@ -98,7 +98,7 @@ func TestBindRefuses(t *testing.T) {
 	}
 }
 
-func TestOnlyTheLongHoldKernelIsToldWhenItsTimeIsUp(t *testing.T) {
+func TestOnlyTheLongHoldKernelReadsHoldExpired(t *testing.T) {
 	if bind(t, v35(t)).LongHold() {
 		t.Error("V35 has no sixth input")
 	}
@@ -144,7 +144,7 @@ func TestMirrorsAreReadAndIgnored(t *testing.T) {
 	}
 }
 
-func TestDecodeRefusesWhatIsNoBitAndNamesTheStream(t *testing.T) {
+func TestDecodeRejectsWhatIsNoBitAndNamesTheStream(t *testing.T) {
 	info := v35(t)
 	b := bind(t, info)
 	for i, s := range info.Outputs {
@@ -162,7 +162,7 @@ func TestDecodeRefusesWhatIsNoBitAndNamesTheStream(t *testing.T) {
 	}
 }
 
-func TestDecodeRefusesAMissingOrExtraValue(t *testing.T) {
+func TestDecodeRejectsAMissingOrExtraValue(t *testing.T) {
 	b := bind(t, v35(t))
 	for _, n := range []int{0, 17, 19} {
 		if o, err := b.Decode(make([]uint64, n)); err == nil || o != (contract.KernelOutputs{}) {
@@ -198,7 +198,7 @@ func TestTheTimerExpiresAtThree(t *testing.T) {
 	}
 }
 
-func TestParseOutputsRefuses(t *testing.T) {
+func TestParseOutputsRejectsBadText(t *testing.T) {
 	zeros := strings.Repeat("0", 18)
 	for _, s := range []string{"", zeros[1:], zeros + "0", zeros[1:] + "2", " " + zeros[1:], zeros[2:] + "é"} {
 		if o, err := contract.ParseKernelOutputs(s); err == nil || o != (contract.KernelOutputs{}) {

@@ -115,7 +115,7 @@ func TestTheContractIsWhatTheBundledSpecsMean(t *testing.T) {
 	}
 }
 
-func TestASpecThatLacksAStreamIsRefused(t *testing.T) {
+func TestASpecThatLacksAStreamIsRejected(t *testing.T) {
 	for id := range contract.Supporting {
 		info := engine(t, id.File()).Info()
 		if id.File()[:2] != id.String() || !slices.Contains(specs.Supporting, id.File()) {
@@ -140,7 +140,7 @@ func TestANumberThatDoesNotFitIsTheLongestThereIs(t *testing.T) {
 	}
 }
 
-func TestParseBitsRefusesWhatIsNoOutput(t *testing.T) {
+func TestParseBitsRejectsWhatIsNoOutput(t *testing.T) {
 	for _, s := range []string{"", "11", "2", " ", "1111111x"} {
 		for _, id := range []contract.ID{contract.EchoCrossCheck, contract.InvariantMonitor} {
 			if _, err := id.ParseBits(s); err == nil {

@@ -57,7 +57,7 @@ func TestFreshness(t *testing.T) {
 			[]guard.Quote{quote("100", now+1001), quote("100", now+2001)}, guard.FreshnessResult{Reason: reason.NoFreshSource}},
 		{"the smallest and the largest publish time are not fresh",
 			[]guard.Quote{quote("100", -1<<63), quote("100", 1<<63-1)}, guard.FreshnessResult{Reason: reason.NoFreshSource}},
-		{"a source with an error does not count, whatever else it says",
+		{"a source with an error does not count, whatever else it reports",
 			[]guard.Quote{broken, quote("100", now)},
 			guard.FreshnessResult{Median: val("100"), Fresh: 1, Quorum: 1, Reason: reason.QuorumTooSmall}},
 		{"a price that is not above zero does not count",
@@ -101,7 +101,7 @@ func TestFreshness(t *testing.T) {
 // TestASourceWhoseClockIsWrongIsNotFresh uses a limit of 2 s.
 func TestASourceWhoseClockIsWrongIsNotFresh(t *testing.T) {
 	limits := guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}, MaxSkewMS: 2000}
-	says := func(server int64) guard.Quote {
+	withClock := func(server int64) guard.Quote {
 		return guard.Quote{Price: val("100"), Published: now, Asked: now, Received: now + 80, Server: server}
 	}
 	for _, c := range []struct {
@@ -117,7 +117,7 @@ func TestASourceWhoseClockIsWrongIsNotFresh(t *testing.T) {
 		{"a clock one millisecond further behind is not fresh", now - 2000 - 1000, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			quotes := append(agree("100", "100"), says(c.server))
+			quotes := append(agree("100", "100"), withClock(c.server))
 			got, err := guard.Freshness(limits, quotes, now)
 			if want := (guard.FreshnessResult{OK: true, Median: val("100"), Fresh: c.wantFresh, Quorum: c.wantFresh}); err != nil ||
 				got != want {

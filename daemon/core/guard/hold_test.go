@@ -59,7 +59,7 @@ func TestCooldown(t *testing.T) {
 		{"without a sell an entry is allowed", 2, "000", "111"},
 		{"no entry is allowed for two ticks after a sell", 2, "0100000", "1100111"},
 		{"a sell during a cooldown starts it again", 2, "10100000", "10000111"},
-		{"a cooldown of zero ticks never refuses", 0, "0110", "1111"},
+		{"a cooldown of zero ticks never blocks", 0, "0110", "1111"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var g guard.Cooldown

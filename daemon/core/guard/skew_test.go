@@ -18,12 +18,12 @@ func TestAheadMSReturnsOnlyTheCertainDifference(t *testing.T) {
 	}{
 		{"without a clock there is no difference", 0, 5000, 6000, 0},
 		{"a clock in whole seconds agrees if it was read in time", 5000, 5200, 5400, 0},
-		{"a clock that was read between request and answer agrees", 6000, 5200, 6100, 0},
+		{"a clock that was read between request and response agrees", 6000, 5200, 6100, 0},
 		{"ahead: it shows a time that our clock had not reached", 9000, 5200, 6000, 3000},
 		{"behind: even a full second more is before our request", 2000, 5200, 6000, -2201},
 		// the server's clock was at most at 2999, and we asked at 5200
-		{"a slow answer hides a difference", 9000, 5200, 9000, 0},
-		{"a slow answer that is one millisecond faster does not", 9000, 5200, 8999, 1},
+		{"a slow response hides a difference", 9000, 5200, 9000, 0},
+		{"a slow response that is one millisecond faster does not", 9000, 5200, 8999, 1},
 		{"the largest difference does not wrap", math.MaxInt64, math.MinInt64, math.MinInt64, math.MaxInt64},
 		{"the smallest difference does not wrap", math.MinInt64, math.MaxInt64, math.MaxInt64, math.MinInt64},
 	} {

@@ -11,7 +11,7 @@ import (
 
 // ErrFlat means that the profit is almost independent of the quantity. The result then depends on
 // rounding, over more sizes than Size searches.
-var ErrFlat = errors.New("the costs hardly depend on the size: the answer hangs on single units of rounding")
+var ErrFlat = errors.New("the costs hardly depend on the size: the result depends on single units of rounding")
 
 // Size returns the largest quantity, at most limit, for which the profit guard holds when buying at
 // the median entry and selling at the median exit. It returns 0 if there is none. Quantities are in

@@ -70,7 +70,7 @@ var (
 	})
 )
 
-// TestTheBreakEvenPassesAndAUnitBelowFails holds the answer to the guard itself; where there is
+// TestTheBreakEvenPassesAndAUnitBelowFails checks the result against the guard itself; where there is
 // none, no drawn price may pass.
 func TestTheBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -296,10 +296,10 @@ func TestAnAllowedLossBoundsTheSize(t *testing.T) {
 	})
 }
 
-// TestWhereNothingDependsOnTheSizeItIsSaid has no costs, and an exit at the entry price. A size
+// TestAProfitThatIsIndependentOfTheSizeIsReported has no costs, and an exit at the entry price. A size
 // then loses nothing if its notional is a whole number of units. Otherwise it loses one unit. The
 // price 0.999999937 shares no factor with 1e9, so only whole base units lose nothing.
-func TestWhereNothingDependsOnTheSizeItIsSaid(t *testing.T) {
+func TestAProfitThatIsIndependentOfTheSizeIsReported(t *testing.T) {
 	price := val("0.999999937")
 	for _, c := range []struct {
 		name      string

@@ -35,7 +35,7 @@ func TestATraderIsToldWhatChangesAndNothingElse(t *testing.T) {
 	for range lateExit - 1 {
 		expect("an exit that waits")
 	}
-	expect("an exit that waits for long", "unsold: eth: its position of 0.5 should have been sold 10 ticks ago (risk)")
+	expect("an exit that waits for long", "unsold: eth: its position of 0.5 should have been sold 10 ticks ago (stop-loss)")
 	expect("it is said once")
 	s.Position, s.Exit, s.TradePnL, s.Quarantine = core.Position{}, "", fixed.MustParse("-3.5"), core.Quarantine{}
 	expect("sold and released", "closed: eth: sold its position of 0.5; the round trip made -3.5", "released: eth: released from quarantine")

@@ -136,8 +136,8 @@ func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
 	case <-time.After(time.Minute):
 		t.Fatal("expected Send to return at once, found it waiting for a minute")
 	}
-	if !strings.Contains(l.String(), "too many wait") {
-		t.Errorf("expected dropped news in the log, found %s", l)
+	if !strings.Contains(l.String(), "the queue is full") {
+		t.Errorf("expected a dropped notification in the log, found %s", l)
 	}
 	close(s.hold)
 	n.Close(time.Minute)

@@ -109,7 +109,7 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	if edit != nil {
 		edit(&t)
 	}
-	_, why, _ := strings.Cut(explain.Tick(t), ": ")
+	_, why, _ := strings.Cut(explain.Tick(&t), ": ")
 	a.why = append(a.why, why)
 	a.commit(ledger.KindTick, t)
 	head := a.ledger.Head()
