@@ -273,7 +273,7 @@ func TestAQuarantineIsSaidInWords(t *testing.T) {
 	if c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
-	if c.Guards[0].OK || c.Guards[0].Text != "too old" || c.Guards[1].OK || !c.Guards[3].OK {
+	if c.Guards[0].OK || c.Guards[0].Text != "no fresh source" || c.Guards[1].OK || !c.Guards[3].OK {
 		t.Errorf("expected prices and quarantine in the way, found %+v", c.Guards)
 	}
 	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != explain.Reason(reason.StoppedOut) {
