@@ -124,7 +124,7 @@ func (u *UniswapV2Venue) checkKey(burns bool) error {
 	if err != nil {
 		return err
 	}
-	if _, err := u.KeyFile().For(node); err != nil {
+	if _, err := u.KeyFile().For(node.Reveal()); err != nil {
 		return err
 	}
 	const least = fixed.Value(1) // what an order is worth is not known yet

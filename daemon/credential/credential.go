@@ -43,23 +43,23 @@ func (e *RefusedError) Error() string {
 
 // For returns the credential, for requests to the host of address only. The hosts in usual are the
 // default if there is no allowed-hosts file. A host that is not allowed is a *RefusedError.
-func (f File) For(address string, usual ...string) (string, error) {
+func (f File) For(address string, usual ...string) (Hidden[string], error) {
 	text, err := read(string(f))
 	// The limits are read last. So a newly rotated key is never checked against the previous
 	// limits.
 	if refused := f.allow(address, usual); refused != nil {
-		return "", refused
+		return Hidden[string]{}, refused
 	}
-	return text, err
+	return Hide(text), err
 }
 
 // Token is like For, but requires a single line of printable characters, suitable for a header.
-func (f File) Token(address string, usual ...string) (string, error) {
+func (f File) Token(address string, usual ...string) (Hidden[string], error) {
 	text, err := f.line()
 	if refused := f.allow(address, usual); refused != nil {
-		return "", refused
+		return Hidden[string]{}, refused
 	}
-	return text, err
+	return Hide(text), err
 }
 
 // line returns the credential if it is one line of printable characters.
@@ -79,16 +79,16 @@ const leastExpected = 16
 
 // Expected returns the token that clients must present to authenticate. It is compared with theirs
 // and never sent, so no host needs to be allowed.
-func (f File) Expected() (string, error) {
+func (f File) Expected() (Hidden[string], error) {
 	text, err := read(string(f))
 	if err != nil {
-		return "", err
+		return Hidden[string]{}, err
 	}
 	if len(text) < leastExpected || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return "", fmt.Errorf("%s: expected one line of at least %d printable characters, found %d bytes of another form", f, leastExpected,
-			len(text))
+		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %d bytes of another form",
+			f, leastExpected, len(text))
 	}
-	return text, nil
+	return Hide(text), nil
 }
 
 func (f File) allow(address string, usual []string) error {

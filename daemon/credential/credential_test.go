@@ -70,7 +70,8 @@ func TestACredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
 				limits = nil
 			}
 			f := secretWith(t, limits)
-			text, err := f.Token(c.address, c.usual...)
+			token, err := f.Token(c.address, c.usual...)
+			text := token.Reveal()
 			switch {
 			case c.want == "" && (err != nil || text != secret):
 				t.Errorf("expected the credential, found %q, %v", text, err)

@@ -77,7 +77,12 @@ func InsertedInURL(address string) (keys []string, err error) {
 // Request returns the URL and the header of a request, with the value of a key in place of each
 // $(KEY). The Secret's owner must allow the host: otherwise the error is a *RefusedError. A URL
 // without $(KEY) may have any host if no header references a key.
-func (d Dir) Request(address string, headers map[string]string) (string, http.Header, error) {
+func (d Dir) Request(address string, headers map[string]string) (Hidden[string], Hidden[http.Header], error) {
+	address, header, err := d.expand(address, headers)
+	return Hide(address), Hide(header), err
+}
+
+func (d Dir) expand(address string, headers map[string]string) (string, http.Header, error) {
 	if _, err := InsertedInURL(address); err != nil {
 		return "", nil, err
 	}
@@ -116,9 +121,9 @@ func (d Dir) Request(address string, headers map[string]string) (string, http.He
 }
 
 // URL is Request without a header.
-func (d Dir) URL(address string) (string, error) {
-	address, _, err := d.Request(address, nil)
-	return address, err
+func (d Dir) URL(address string) (Hidden[string], error) {
+	address, _, err := d.expand(address, nil)
+	return Hide(address), err
 }
 
 // filler inserts the values of keys.

@@ -32,18 +32,18 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 		"https://api.example/$(token)":                  "https://api.example/a+b%2Fc&d",
 		"$(rpc-url)":                                    "https://api.example/v3/0123",
 	} {
-		if found, err := d.URL(text); err != nil || found != want {
-			t.Errorf("%s: expected %s, found %s, %v", text, want, found, err)
+		if found, err := d.URL(text); err != nil || found.Reveal() != want {
+			t.Errorf("%s: expected %s, found %s, %v", text, want, found.Reveal(), err)
 		}
 	}
-	_, header, err := d.Request("https://api.example/x",
+	_, hidden, err := d.Request("https://api.example/x",
 		map[string]string{"X-Key": "$(project)", "Authorization": "Bearer $(token)", "X-A": "b"})
-	if err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" || header.Get("X-A") != "b" {
+	if header := hidden.Reveal(); err != nil || header.Get("X-Key") != "0123" || header.Get("Authorization") != "Bearer a+b/c&d" || header.Get("X-A") != "b" {
 		t.Errorf("found %v, %v", header, err)
 	}
 	write(t, string(d), "project", "4567")
-	if found, err := d.URL("https://api.example/$(project)"); err != nil || found != "https://api.example/4567" {
-		t.Errorf("after the Secret was changed: found %s, %v", found, err)
+	if found, err := d.URL("https://api.example/$(project)"); err != nil || found.Reveal() != "https://api.example/4567" {
+		t.Errorf("after the Secret was changed: found %s, %v", found.Reveal(), err)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 				headers["X-Key"] = c.header
 			}
 			address, header, err := mounted(t, keys).Request(c.url, headers)
-			if err == nil || !strings.Contains(err.Error(), c.want) || address != "" || header != nil {
+			if err == nil || !strings.Contains(err.Error(), c.want) || address.Reveal() != "" || header.Reveal() != nil {
 				t.Fatalf("expected %q, found %s, %v, %v", c.want, address, header, err)
 			}
 			if strings.Contains(err.Error(), hidden) {

@@ -24,12 +24,16 @@
 // A [File] or [Dir] releases its content only for a specific URL. So a new source or venue cannot
 // send a credential where its owner did not allow it. That URL is https, or loopback. No request
 // contains a signing key. The files are read at each use, so a changed credential or limit takes
-// effect immediately. No error includes the content of a credential.
+// effect immediately. No error includes the content of a credential, and the content is returned
+// as a [Hidden], which cannot be printed.
+//
+// Nothing filters the daemon's output for credentials: a filter would tell whoever chooses its input
+// whether a guess was right. Instead, no credential gets into a text in the first place.
 //
 // # Limitations
 //
 // A token that clients present to us (File.Expected) is never sent and has no limits.
 //
-// The package cannot see what a caller does with the text. Callers follow no redirect to another
-// host.
+// The package cannot see what a caller does with a revealed value. Callers follow no redirect to
+// another host, and quote neither an expanded URL nor a response, which may echo the request.
 package credential

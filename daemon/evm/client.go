@@ -195,7 +195,7 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 	if err != nil {
 		return &Error{Kind: NotSent, Text: err.Error(), Credential: err}
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(body))
 	if err != nil {
 		return &Error{Kind: NotSent, Text: "the URL cannot be used"}
 	}

@@ -10,10 +10,14 @@ import (
 	"github.com/ethereum/go-ethereum/common/hexutil"
 	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
+
+	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
 // Key is the private key of an account. It can sign, but does not expose the secret.
-type Key struct{ secret *ecdsa.PrivateKey }
+type Key struct {
+	secret credential.Hidden[*ecdsa.PrivateKey]
+}
 
 // NewKey returns the key with these 32 bytes.
 func NewKey(secret []byte) (*Key, error) {
@@ -21,11 +25,11 @@ func NewKey(secret []byte) (*Key, error) {
 	if err != nil {
 		return nil, errors.New("expected a private key of 32 bytes, a number above 0 and below the curve's order, found another")
 	}
-	return &Key{key}, nil
+	return &Key{credential.Hide(key)}, nil
 }
 
 // Address returns the account's address.
-func (k *Key) Address() common.Address { return crypto.PubkeyToAddress(k.secret.PublicKey) }
+func (k *Key) Address() common.Address { return crypto.PubkeyToAddress(k.secret.Reveal().PublicKey) }
 
 // Sign signs an EIP-1559 transaction. The same key and transaction always give the same bytes
 // (RFC 6979).
@@ -35,7 +39,7 @@ func (k *Key) Sign(tx *types.DynamicFeeTx) (*types.Transaction, error) {
 		return nil, fmt.Errorf("expected a chain ID above 0, and a tip and a fee cap of at least 0, found %s, %s and %s",
 			tx.ChainID, tx.GasTipCap, tx.GasFeeCap)
 	}
-	return types.SignNewTx(k.secret, types.NewLondonSigner(tx.ChainID), tx)
+	return types.SignNewTx(k.secret.Reveal(), types.NewLondonSigner(tx.ChainID), tx)
 }
 
 // Send submits a signed transaction. [KindOf] reports whether the node may have it after an error.

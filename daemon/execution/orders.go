@@ -209,7 +209,8 @@ func (e *Executor) applyFallbackStatus(a venue.OrderStatus) error {
 }
 
 // compareOrders checks the venue's order list against the ledger. An order that the ledger lacks
-// starts a manual quarantine.
+// starts a manual quarantine. Its ID is the venue's own text, so too little of it is quoted to hold
+// a credential.
 func (e *Executor) compareOrders(r *Reply) {
 	s := &e.startup
 	if r.ordersErr != nil {
@@ -219,7 +220,7 @@ func (e *Executor) compareOrders(r *Reply) {
 	for _, id := range r.orders {
 		if !slices.Contains(s.known, id) {
 			e.Raise(core.OrderAmbiguous,
-				fmt.Sprintf("the venue has order %s since the last outcome, and the ledger whose torn tail was cut has not", id))
+				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after its torn tail was truncated", id))
 		}
 	}
 	s.since, s.known, s.why = 0, nil, ""

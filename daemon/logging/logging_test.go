@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"log"
 	"log/slog"
 	"regexp"
 	"strings"
@@ -101,6 +102,7 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 	defer SetDefault(logr.Discard())
 	klog.InfoS("from client-go", "n", 1)
 	slog.Warn("from a library")
+	log.Printf("Unsolicited response starting with %q", "an echoed key") // as net/http does; dropped
 	got := lines(t, &b)
 	if len(got) != 2 || got[0]["logger"] != "kubernetes" || got[0]["msg"] != "from client-go" || got[1]["level"] != "WARN" {
 		t.Errorf("got %v", got)

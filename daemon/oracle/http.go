@@ -56,7 +56,7 @@ func (s *httpSource) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fai
 		return Quote{Received: nowMS}, remote.Failed(remote.Credentials, err)
 	}
 	began := time.Now()
-	body, serverMS, failure := remote.Get(ctx, s.client, url, header)
+	body, serverMS, failure := remote.Get(ctx, s.client, url.Reveal(), header.Reveal())
 	q := answered(nowMS, began, serverMS)
 	if failure != nil {
 		return q, failure

@@ -125,7 +125,7 @@ func (p *pyth) header() (http.Header, *remote.Failure) {
 	if err != nil {
 		return nil, remote.Failed(remote.Credentials, err)
 	}
-	header.Set("Authorization", "Bearer "+token)
+	header.Set("Authorization", "Bearer "+token.Reveal())
 	return header, nil
 }
 

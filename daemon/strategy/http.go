@@ -49,7 +49,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 		if err != nil {
 			return missing("%v", err)
 		}
-		request.Header.Set("Authorization", "Bearer "+token)
+		request.Header.Set("Authorization", "Bearer "+token.Reveal())
 	}
 	response, err := s.client.Do(request)
 	if err != nil {

@@ -188,7 +188,7 @@ func (i *Inbox) authorized(r *http.Request) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	want := sha256.Sum256([]byte(token))
+	want := sha256.Sum256([]byte(token.Reveal()))
 	scheme, shown, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") {
 		// An Ingress for several services may pass on the path /inbox/TOKEN.

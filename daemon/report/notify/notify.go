@@ -119,13 +119,13 @@ func (w *webhook) post(ctx context.Context, body []byte) error {
 	if err != nil {
 		return err // the owner of the Secret may fix it meanwhile
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(body))
 	if err != nil {
 		return backoff.Permanent(errors.New("notify.url: expected a URL, found another text"))
 	}
-	header.Set("Content-Type", "application/json")
-	header.Set("User-Agent", "taud")
-	request.Header = header
+	request.Header = header.Reveal()
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("User-Agent", "taud")
 	response, err := w.client.Do(request)
 	if err != nil {
 		return httpx.Cause(err)

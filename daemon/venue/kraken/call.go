@@ -95,7 +95,7 @@ func (c *client) private(ctx context.Context, method string, form url.Values, in
 		return &failure{text: "invalid URL"}
 	}
 	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	request.Header.Set("API-Key", c.last.key)
+	request.Header.Set("API-Key", c.last.key.Reveal())
 	request.Header.Set("API-Sign", c.last.sign(path, nonce, body))
 	return c.send(request, into)
 }

@@ -110,10 +110,10 @@ func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 		return a, fmt.Errorf("balances: %w", f)
 	}
 	if a.Base, a.Held, err = balances[v.pair.Base].split(); err != nil {
-		return a, fmt.Errorf("balance of %s: %w", v.pair.Base, err)
+		return a, fmt.Errorf("balance of the base asset: %w", err)
 	}
 	if a.Quote, _, err = balances[v.pair.Quote].split(); err != nil {
-		return a, fmt.Errorf("balance of %s: %w", v.pair.Quote, err)
+		return a, fmt.Errorf("balance of the quote asset: %w", err)
 	}
 	return a, nil
 }
@@ -147,8 +147,7 @@ func (v *Venue) serverTime(ctx context.Context) (int64, error) {
 	return t.UnixTime * 1000, nil
 }
 
-// asset matches an asset's name. Such a name is the only text from a response that errors may
-// include.
+// asset matches an asset's name.
 var asset = regexp.MustCompile(`^[\w.-]{1,32}$`)
 
 // learnPair fetches the pair's canonical name, assets and precision, and caches them after the

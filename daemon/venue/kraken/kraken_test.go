@@ -85,11 +85,11 @@ func TestWhatCannotBeReadIsAnErrorUntilItCan(t *testing.T) {
 		"balances of no form": {func(m *market) {
 			m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"many"}}}`})
 		},
-			"balance of XETH: "},
+			"balance of the base asset: "},
 		"a negative balance": {func(m *market) {
 			m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"-1"}}}`})
 		},
-			"balance of XETH: the amount is negative"},
+			"balance of the base asset: the amount is negative"},
 		"a wrong key": {func(m *market) { put(m.t, m.config.KeyFile, "other") }, "balances: EAPI:Invalid key"},
 	} {
 		t.Run(name, func(t *testing.T) {

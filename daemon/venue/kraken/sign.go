@@ -12,17 +12,11 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// credentials are the API key and the private key. They print as "(credentials)".
+// credentials are the API key and the private key.
 type credentials struct {
-	key     string
-	private []byte
+	key     credential.Hidden[string]
+	private credential.Hidden[[]byte]
 }
-
-// String implements fmt.Stringer, so that a log or an error shows no credential.
-func (credentials) String() string { return "(credentials)" }
-
-// GoString implements fmt.GoStringer, for the same reason.
-func (credentials) GoString() string { return "(credentials)" }
 
 // readCredentials reads both files, for requests to the exchange at that URL. An error names the
 // file and never includes its content. If the owner of a credential does not allow that URL, it is
@@ -35,9 +29,11 @@ func readCredentials(url string, keyFile, secretFile credential.File) (c credent
 	if err != nil {
 		return credentials{}, err
 	}
-	if c.private, err = base64.StdEncoding.DecodeString(secret); err != nil || len(c.private) == 0 {
+	private, err := base64.StdEncoding.DecodeString(secret.Reveal())
+	if err != nil || len(private) == 0 {
 		return credentials{}, fmt.Errorf("%s: expected a private key in base64, found something else", secretFile)
 	}
+	c.private = credential.Hide(private)
 	return c, nil
 }
 
@@ -45,7 +41,7 @@ func readCredentials(url string, keyFile, secretFile credential.File) (c credent
 // the path and the SHA-256 of nonce and body.
 func (c credentials) sign(path, nonce, body string) string {
 	inner := sha256.Sum256([]byte(nonce + body))
-	mac := hmac.New(sha512.New, c.private)
+	mac := hmac.New(sha512.New, c.private.Reveal())
 	_, _ = mac.Write([]byte(path)) // never fails
 	_, _ = mac.Write(inner[:])
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))

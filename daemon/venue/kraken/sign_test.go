@@ -62,7 +62,7 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 			if err == nil || err.Error() != test.want || strings.Contains(err.Error(), "SECRET") {
 				t.Errorf("expected %q, found %v", test.want, err)
 			}
-			if c.key != "" || c.private != nil {
+			if c.key.Reveal() != "" || c.private.Reveal() != nil {
 				t.Error("expected no credentials beside an error")
 			}
 		})
@@ -71,8 +71,8 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if shown := fmt.Sprintf("%v %+v %#v %s %q", c, c, c, c, c); strings.Contains(shown, "KEY") || strings.Contains(shown,
-		"secret") || strings.Contains(shown, "115") {
+	if shown := fmt.Sprintf("%v %+v %#v %s %q", c, c, c, c, c); strings.Contains(shown, "KEY") ||
+		strings.Contains(shown, "secret") || strings.Contains(shown, "115 101") || strings.Contains(shown, "0x73, 0x65") {
 		t.Errorf("credentials print as %s", shown)
 	}
 }

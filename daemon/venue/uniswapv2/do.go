@@ -193,7 +193,7 @@ func (v *Venue) allowed(side core.Side, m *orderTx) error {
 	if err != nil {
 		return err
 	}
-	if _, err := v.config.KeyFile.For(node); err != nil {
+	if _, err := v.config.KeyFile.For(node.Reveal()); err != nil {
 		return err
 	}
 	t := v.transaction()

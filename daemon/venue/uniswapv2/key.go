@@ -20,12 +20,12 @@ import (
 // Decrypting a keystore of the usual strength takes 256 MiB of memory for a second. One of light
 // strength (geth account new --lightkdf) takes 4 MiB.
 func readKey(node string, keyFile, passwordFile credential.File, want common.Address) (*evm.Key, error) {
-	text, err := keyFile.For(node)
+	content, err := keyFile.For(node)
 	if err != nil {
 		return nil, err
 	}
 	var key *evm.Key
-	if strings.HasPrefix(text, "{") {
+	if text := content.Reveal(); strings.HasPrefix(text, "{") {
 		key, err = decrypt(text, node, keyFile, passwordFile)
 	} else if key, err = fromHex(strings.TrimPrefix(text, "0x")); err != nil {
 		err = fmt.Errorf("%s: expected a private key of 64 hex digits, or a keystore file, found neither", keyFile)
@@ -56,7 +56,7 @@ func decrypt(text, node string, keyFile, passwordFile credential.File) (*evm.Key
 		return nil, fmt.Errorf("the keystore's password: %w", err)
 	}
 	defer debug.FreeOSMemory() // release the memory that decryption used
-	key, err := evm.OpenKeystore([]byte(text), password)
+	key, err := evm.OpenKeystore([]byte(text), password.Reveal())
 	switch {
 	case errors.Is(err, evm.ErrPassword):
 		return nil, fmt.Errorf("%s: the password in %s is not the keystore's", keyFile, passwordFile)

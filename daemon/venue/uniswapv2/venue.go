@@ -120,7 +120,7 @@ func New(c Config) (*Venue, error) {
 	if err != nil {
 		return nil, fmt.Errorf("uniswapV2: %w", err)
 	}
-	if v.key, err = readKey(node, c.KeyFile, c.PasswordFile, v.market.account); err != nil {
+	if v.key, err = readKey(node.Reveal(), c.KeyFile, c.PasswordFile, v.market.account); err != nil {
 		return nil, fmt.Errorf("uniswapV2: %w", err)
 	}
 	if v.client, err = evm.Dial(c.RPCURL, c.Secret); err != nil {
