@@ -20,19 +20,21 @@
 //	tau/process runs the user's Tau binary; tau/shadow compares two engines
 //	engine      assigns each spec to an engine
 //	oracle      price sources: http, pyth, chainlink, uniswapV2, recorded, simulated
-//	venue       order execution: paper, kraken, uniswapv2
+//	venue       the exchanges' APIs: paper, kraken, uniswapv2
 //	ledger      records, hash chain, Merkle tree, proofs, backup
 //	replay      replays a ledger, for crash recovery and for audits
 //	command     manual requests on the daemon's machine: halt, flatten, release
 //	strategy    user strategies: a subprocess, an HTTP service, or pushed proposals
-//	connections connection limits for the daemon's servers
+//	httpx       the hardened HTTP client, server limits and root certificates
 //	lease       leader election and fencing
-//	report      HTTP status, metrics, the web page and notifications
-//	loop        the nine steps of a tick, around core
+//	execution   submits, polls, cancels and reconciles orders; the fallback exit
+//	loop        the nine steps of a tick, around core; emits a TickEvent
 //
 // Built on the loop and the core:
 //
+//	report      HTTP status, metrics, the web page and notifications
+//	agent       the process lifecycle: recover, take the Lease, run, halt
 //	backtest    runs the loop on recorded market data
 //	prove       model-checks every reachable state of core and the specs
-//	cmd/taud    the command
+//	cmd/taud    flags and printing
 package daemon

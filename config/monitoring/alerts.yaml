@@ -17,7 +17,7 @@ spec:
         description: 'It neither buys nor sells, and needs manual intervention.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonHalted.md
     - alert: TauDaemonExitPending
-      expr: 'taud_exit_owed == 1'
+      expr: 'taud_exit_pending == 1'
       for: 5m
       labels: {severity: critical}
       annotations:

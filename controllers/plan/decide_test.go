@@ -500,7 +500,7 @@ func TestOnlyADaemonThatBuysNoMoreProvesThatNothingIsHeld(t *testing.T) {
 		lastEpoch int32
 		paper     bool
 	}{
-		"it shut down in order":         {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 4, true},
+		"it shut down gracefully":       {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, 4, true},
 		"it halted":                     {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, 4, true},
 		"it rested":                     {func(s *scene) { s.Report.ReduceOnly = true }, 4, true},
 		"it was free to buy":            {func(*scene) {}, 4, false},

@@ -42,7 +42,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 		"halted": {func(s *scene) {
 			s.Report.Phase, s.Report.Reason, s.Report.Message = v1alpha1.PhaseHalted, "LedgerDamaged", "segment 3"
 		}, Result{}, v1alpha1.StateHalted, "Halted", "UpToDate", "Unknown Halted"},
-		"shut down in order": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, Result{},
+		"shut down gracefully": {func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }, Result{},
 			v1alpha1.StatePending, "Stopped", "UpToDate", "Unknown Stopped"},
 		"stale": {func(s *scene) { s.Now = s.Now.Add(35 * time.Second) }, Result{},
 			v1alpha1.StateUnknown, "StaleReport", "UpToDate", "Unknown StaleReport"},

@@ -197,8 +197,7 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 	return out
 }
 
-// prices serves one that any quorum of one believes, and repeats the credential of who asks where
-// it has one.
+// prices serves a constant price, and returns its URL.
 func prices(t *testing.T) string {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -290,7 +289,7 @@ func chain(t *testing.T, gossip string, silent string) string {
 		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):               word(big.NewInt(18)),
 		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]):       word(new(big.Int).Mul(wei, big.NewInt(100_000))),
 	}
-	answer := func(method string, params []any) any {
+	response := func(method string, params []any) any {
 		switch method {
 		case "eth_chainId":
 			return "0x1"
@@ -402,5 +401,36 @@ native_price = 2000
 				t.Errorf("expected %s to show, found %.3000s", c.expect, out.text.String())
 			}
 		})
+	}
+}
+
+// TestAStrategyLearnsNothingFromItsOwnText: a strategy chooses its reason and can read it back, so
+// what is shown must be the same whether or not the reason contains a part of a key.
+func TestAStrategyLearnsNothingFromItsOwnText(t *testing.T) {
+	guess := "guess " + nodeToken[:20] + " " + hex.EncodeToString([]byte(nodeToken[:6]))
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var request struct{ Tick uint64 }
+		_ = json.NewDecoder(r.Body).Decode(&request)
+		fmt.Fprintf(w, `{"tick":%d,"want":"keep","why":%q}`, request.Tick, guess)
+	}))
+	defer service.Close()
+	for _, key := range []string{nodeToken, pythToken} {
+		dir := folder(t, func(s string) string {
+			return strings.NewReplacer("interval_ms = 50", "interval_ms = 5000", `kernel_spec = "kernel.tau"`, "").Replace(s) +
+				fmt.Sprintf(`[daemon]
+tick_period_ms = 5000
+[strategy]
+http = %q
+[oracle]
+min_quorum = 1
+sources = [{ name = "feed", http = { url = "%s/$(token)", price = "$.p", secret_dir = "." } }]
+`, service.URL, prices(t))
+		})
+		put(t, dir, credential.Token, key)
+		put(t, dir, credential.AllowedHosts, "127.0.0.1")
+		text := showAll(t, dir, 3).text.String()
+		if all, whole := strings.Count(text, "guess "), strings.Count(text, guess); all == 0 || whole != all {
+			t.Errorf("key %s: want the reason shown unchanged in all %d places, got it in %d", key, all, whole)
+		}
 	}
 }

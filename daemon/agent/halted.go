@@ -37,9 +37,9 @@ type halted struct {
 }
 
 const (
-	// haltBeat is how often a halted daemon renews its report. The Leadership decides how often it
+	// haltHeartbeat is how often a halted daemon renews its report. The Leadership decides how often it
 	// is sent.
-	haltBeat = time.Second
+	haltHeartbeat = time.Second
 	// releaseTime bounds the release of the Lease.
 	releaseTime = 5 * time.Second
 )
@@ -61,7 +61,7 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
-	beat := time.NewTicker(haltBeat)
+	beat := time.NewTicker(haltHeartbeat)
 	defer beat.Stop()
 	var acquired chan lease.Leadership // not nil while acquire runs
 	for ctx.Err() == nil && !again {
@@ -118,7 +118,7 @@ func (h *halted) acquire(ctx context.Context) lease.Leadership {
 	t, err := h.Acquire(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
-			h.Log.Error(err, "halted without a Lease: only /statusz and this log say why")
+			h.Log.Error(err, "halted without a Lease: only /statusz and this log show why")
 		}
 		return nil
 	}
@@ -129,10 +129,10 @@ func (h *halted) acquire(ctx context.Context) lease.Leadership {
 func (h *halted) over() bool {
 	switch {
 	case h.Ordered && h.Leadership != nil && h.Leadership.Err() == nil && h.Leadership.Commands().Halt == "":
-		h.Log.Info("the order to halt was taken back: the daemon begins anew")
+		h.Log.Info("the halt command was withdrawn: starting over")
 		return true
 	case h.Released != nil && h.Released():
-		h.Log.Info("the halt is over: the daemon begins anew")
+		h.Log.Info("the halt is over: starting over")
 		return true
 	}
 	return false

@@ -37,12 +37,12 @@ func newFence() *fence {
 	return &fence{margin: time.Second, published: make(chan v1alpha1.Report, 100), released: make(chan v1alpha1.Report, 1)}
 }
 
-func TestHaltReportsAndAnswersUntilItsEnd(t *testing.T) {
+func TestAHaltReportsAndServesUntilItsEnd(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		give func(*halted, *fence)
 	}{
-		{"with the tenure of the loop that failed", func(h *halted, f *fence) { h.Leadership = f }},
+		{"with the Leadership of the loop that failed", func(h *halted, f *fence) { h.Leadership = f }},
 		{"with one that it gets itself", func(h *halted, f *fence) {
 			h.Acquire = func(context.Context) (lease.Leadership, error) { return f, nil }
 		}},
@@ -75,7 +75,7 @@ func TestHaltReportsAndAnswersUntilItsEnd(t *testing.T) {
 	}
 }
 
-func TestHaltAnswersWithoutALease(t *testing.T) {
+func TestAHaltServesWithoutALease(t *testing.T) {
 	for name, acquire := range map[string]func(context.Context) (lease.Leadership, error){
 		"outside Kubernetes":     nil,
 		"when there is none":     func(context.Context) (lease.Leadership, error) { return nil, errors.New("no Lease to be had") },
@@ -135,7 +135,7 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 				cancel()
 			}
 			if boots := <-again; boots != test.ends {
-				t.Errorf("expected the daemon to boot anew: %t, found %t", test.ends, boots)
+				t.Errorf("expected the daemon to start over: %t, found %t", test.ends, boots)
 			}
 			if r := <-f.released; r.Phase != v1alpha1.PhaseHalted {
 				t.Errorf("released with %+v", r)
@@ -157,18 +157,18 @@ func TestAHaltGetsItsLeaseBack(t *testing.T) {
 	<-next.released
 }
 
-// TestAPersonMayReleaseAHaltThatWaitsForItsLease: the wait may take eleven minutes.
-func TestAPersonMayReleaseAHaltThatWaitsForItsLease(t *testing.T) {
+// TestAHaltCanBeReleasedWhileItWaitsForItsLease: the wait may take eleven minutes.
+func TestAHaltCanBeReleasedWhileItWaitsForItsLease(t *testing.T) {
 	again := stayHalted(t.Context(), halted{
 		Report: damaged(), Server: start(t), Released: func() bool { return true },
 		Acquire: func(ctx context.Context) (lease.Leadership, error) { <-ctx.Done(); return nil, ctx.Err() },
 	})
 	if !again {
-		t.Error("expected the daemon to begin anew")
+		t.Error("expected the daemon to start over")
 	}
 }
 
-func TestAPersonsHaltEndsWhenItIsReleased(t *testing.T) {
+func TestAManualHaltEndsWhenItIsReleased(t *testing.T) {
 	s, f := start(t), newFence()
 	var released atomic.Bool
 	again := make(chan bool)
@@ -179,14 +179,14 @@ func TestAPersonsHaltEndsWhenItIsReleased(t *testing.T) {
 	<-f.published // it stays until then
 	released.Store(true)
 	if !<-again {
-		t.Error("expected the daemon to boot anew")
+		t.Error("expected the daemon to start over")
 	}
 	if r := <-f.released; r.Phase != v1alpha1.PhaseHalted {
 		t.Errorf("released with %+v", r)
 	}
 }
 
-// fence is a lease.Leadership that says what it is told to, and keeps what it is given.
+// fence is a lease.Leadership with a fixed margin and error that keeps its reports.
 type fence struct {
 	lease.Leadership
 	margin    time.Duration

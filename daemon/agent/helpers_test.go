@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// folder returns a folder with a valid configuration, changed by the edit, and the kernel beside
+// folder returns a folder with a valid configuration, changed by the edit, and the kernel next to
 // it.
 func folder(t *testing.T, edit func(string) string) string {
 	t.Helper()

@@ -12,12 +12,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-func TestThePageOfAPodSaysThatItsConfigurationIsWrong(t *testing.T) {
+func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	d := &daemon{bootID: "boot", podUID: "pod"}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}
-	defer d.hangUp()
+	defer d.stopServer()
 	const why = "tick.interval: expected a duration"
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -28,14 +28,14 @@ func TestThePageOfAPodSaysThatItsConfigurationIsWrong(t *testing.T) {
 	waitFor(t, "the halt", func() bool { return d.server.Status().Report != nil })
 
 	for path, expected := range map[string]string{"/": "<!DOCTYPE html>", "/events": "Halted, not trading: " + why} {
-		answer, err := http.Get("http://" + d.server.Addr().String() + path)
+		response, err := http.Get("http://" + d.server.Addr().String() + path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		line, err := bufio.NewReader(answer.Body).ReadString('\n')
-		answer.Body.Close()
+		line, err := bufio.NewReader(response.Body).ReadString('\n')
+		response.Body.Close()
 		if err != nil || !strings.Contains(line, expected) {
-			t.Errorf("%s: expected %q, found %s, %q, %v", path, expected, answer.Status, line, err)
+			t.Errorf("%s: expected %q, found %s, %q, %v", path, expected, response.Status, line, err)
 		}
 	}
 }

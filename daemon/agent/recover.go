@@ -18,8 +18,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/replay"
 )
 
-// remembered is the Lease's state at the start of the run.
-type remembered struct {
+// leaseHistory is the Lease's state at the start of the run.
+type leaseHistory struct {
 	// report is the last report of an earlier daemon.
 	report v1alpha1.Report
 	// witnessed is the ledger head that the operator witnessed, if any.
@@ -28,9 +28,9 @@ type remembered struct {
 	halt string
 }
 
-// remember reads the Lease. It waits until the API responds and the Lease exists. Without a Lease
+// loadHistory reads the Lease. It waits until the API responds and the Lease exists. Without a Lease
 // this daemon could not act, and would only keep the ledger's lock from another one.
-func (d *daemon) remember(ctx context.Context) error {
+func (d *daemon) loadHistory(ctx context.Context) error {
 	if d.api == nil {
 		return nil
 	}
@@ -43,9 +43,9 @@ func (d *daemon) remember(ctx context.Context) error {
 			return err
 		}
 		if err == nil {
-			err = errors.New("it has no owner, so no resource asks for this daemon")
+			err = errors.New("it has no owner, so no resource needs this daemon")
 		}
-		d.waitsFor(fmt.Sprintf("the Lease can't be used yet: %v", err))
+		d.waitingFor(fmt.Sprintf("the Lease can't be used yet: %v", err))
 		if !pause(ctx) {
 			return ctx.Err()
 		}
@@ -53,13 +53,13 @@ func (d *daemon) remember(ctx context.Context) error {
 }
 
 // readLease parses the annotations. One that can't be read is an error that halts the daemon.
-func readLease(l *coordinationv1.Lease) (k remembered, err error) {
+func readLease(l *coordinationv1.Lease) (k leaseHistory, err error) {
 	unreadable := func(reason loop.HaltReason, annotation string, err error) error {
 		return &loop.HaltError{Reason: reason, Err: fmt.Errorf("annotation %s of the Lease: %w", annotation, err)}
 	}
 	if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
 		if err := json.Unmarshal([]byte(text), &k.report); err != nil {
-			return remembered{}, unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
+			return leaseHistory{}, unreadable(loop.HaltUndecodableReport, v1alpha1.AnnotationReport, err)
 		}
 	}
 	if k.report.Position.Quantity == "0" && mayHaveBought(l, &k.report) {
@@ -68,12 +68,12 @@ func readLease(l *coordinationv1.Lease) (k remembered, err error) {
 		k.report.Position.Quantity = ""
 	}
 	if k.witnessed, err = lease.WitnessedOn(l); err != nil {
-		return remembered{}, unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
+		return leaseHistory{}, unreadable(loop.HaltUndecodableWitness, v1alpha1.AnnotationWitnessed, err)
 	}
 	var c v1alpha1.Commands
 	if text := l.Annotations[v1alpha1.AnnotationCommands]; text != "" {
 		if err := json.Unmarshal([]byte(text), &c); err != nil {
-			return remembered{}, unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
+			return leaseHistory{}, unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
 		}
 	}
 	if k.halt = c.Halt; k.halt != "" {
@@ -93,7 +93,7 @@ func mayHaveBought(l *coordinationv1.Lease, r *v1alpha1.Report) bool {
 
 // head returns the highest externally known ledger head, and its origin. That is the head that the
 // operator witnessed, unless an earlier daemon reported a later one of the same ledger.
-func (k *remembered) head() (h ledger.Head, origin string, err error) {
+func (k *leaseHistory) head() (h ledger.Head, origin string, err error) {
 	r, w := k.report.Ledger, k.witnessed
 	if w.Size > 0 && (r == nil || r.Origin != w.Origin || r.Size <= w.Size) {
 		r = &v1alpha1.LedgerReport{Origin: w.Origin, Size: w.Size, Head: w.Head, Root: w.Root}
@@ -115,7 +115,7 @@ func (k *remembered) head() (h ledger.Head, origin string, err error) {
 // other process has the ledger open.
 func (d *daemon) waitForLedger(ctx context.Context) (*ledger.Recovery, error) {
 	for reported := false; ; {
-		if err := d.remember(ctx); err != nil {
+		if err := d.loadHistory(ctx); err != nil {
 			return nil, err
 		}
 		d.server.Waiting("opening the ledger")
@@ -123,7 +123,7 @@ func (d *daemon) waitForLedger(ctx context.Context) (*ledger.Recovery, error) {
 		if d.api == nil || !errors.As(err, new(*ledger.LockedError)) {
 			return recovery, err
 		}
-		d.waitsFor(fmt.Sprintf("another process has the ledger open, and this one starts when it is closed: %v", err))
+		d.waitingFor(fmt.Sprintf("another process has the ledger open, and this one starts when it is closed: %v", err))
 		if !reported {
 			reported = true
 			r := d.known.report
@@ -136,8 +136,8 @@ func (d *daemon) waitForLedger(ctx context.Context) (*ledger.Recovery, error) {
 	}
 }
 
-// waitsFor reports in /readyz, and logs once, what startup is waiting for.
-func (d *daemon) waitsFor(why string) {
+// waitingFor reports in /readyz, and logs once, what startup is waiting for.
+func (d *daemon) waitingFor(why string) {
 	d.server.Waiting(why)
 	if why != d.waits {
 		d.waits = why
@@ -177,10 +177,10 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	if accepted {
 		known = ledger.Head{}
 		d.known.report.Ledger, d.known.report.Proof = nil, nil
-		d.log.Info("a ledger of another origin, which a person has accepted", "known", origin, "origin", name)
+		d.log.Info("opening a ledger of another origin, which the user has accepted", "known", origin, "origin", name)
 	}
 	opened, recovery, err := ledger.Open(dir, ledger.Options{
-		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: marks(d.Config),
+		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: diskThresholds(d.Config),
 	})
 	damaged := errors.As(err, new(*ledger.CorruptionError))
 	d.locked = err == nil || damaged || errors.As(err, new(*replay.RulesError))

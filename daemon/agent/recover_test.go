@@ -187,14 +187,14 @@ func TestTheHighestHeadKnownOutsideTheLedger(t *testing.T) {
 		origin                      string
 		err                         string
 	}{
-		"a new Lease":                 {"", "", "", 0, "", ""},
-		"what the daemon before said": {report("o", 9), "", "", 9, "o", ""},
-		"what the operator witnessed, on a Lease made anew": {"", witnessed("o", 7), "", 7, "o", ""},
-		"what the daemon before said, if it is later":       {report("o", 9), witnessed("o", 7), "", 9, "o", ""},
+		"a new Lease":                                       {"", "", "", 0, "", ""},
+		"what the previous daemon reported":                 {report("o", 9), "", "", 9, "o", ""},
+		"what the operator witnessed, on a Lease recreated": {"", witnessed("o", 7), "", 7, "o", ""},
+		"what the previous daemon reported, if it is later": {report("o", 9), witnessed("o", 7), "", 9, "o", ""},
 		"what the operator witnessed, if it is later":       {report("o", 9), witnessed("o", 11), "", 11, "o", ""},
 		"what the operator witnessed, of another ledger":    {report("p", 90), witnessed("o", 7), "", 7, "o", ""},
-		"never a head that the operator refused":            {report("o", 9), witnessed("o", 7), `{"halt":"LedgerForked"}`, 7, "o", ""},
-		"nothing of a refused head":                         {report("o", 9), "", `{"halt":"LedgerForked"}`, 0, "", ""},
+		"never a head that the operator rejected":           {report("o", 9), witnessed("o", 7), `{"halt":"LedgerForked"}`, 7, "o", ""},
+		"nothing of a rejected head":                        {report("o", 9), "", `{"halt":"LedgerForked"}`, 0, "", ""},
 		"a report without a ledger":                         {`{"phase":"Halted"}`, "", "", 0, "", ""},
 		"a report that is none":                             {"{", "", "", 0, "", "UndecodableReport: annotation taudaemon.io/report"},
 		"a witnessed head that is none":                     {"", "{", "", 0, "", "UndecodableWitness: annotation taudaemon.io/witnessed"},
@@ -258,7 +258,7 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := podDaemon(t, dir, newLease(map[string]string{v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, test.accept)}))
-			if err := d.remember(t.Context()); err != nil {
+			if err := d.loadHistory(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			_, err := d.openLedger()
@@ -275,19 +275,19 @@ func TestALedgerOfAnotherOriginIsOpenedOnlyIfItIsTheAcceptedOne(t *testing.T) {
 			if err == nil {
 				return
 			}
-			// A person accepts it while the daemon is halted.
+			// The user accepts it while the daemon is halted.
 			if d.accepted() {
-				t.Error("expected the halt to last until a person accepts this ledger, it ended")
+				t.Error("expected the halt to last until the user accepts this ledger, it ended")
 			}
 			d.api = newLease(map[string]string{v1alpha1.AnnotationWitnessed: witnessedJSON(t, test.known, restored.Origin)})
 			if !d.accepted() {
-				t.Error("expected the halt to end when a person accepts this ledger, it lasts")
+				t.Error("expected the halt to end when the user accepts this ledger, it lasts")
 			}
 		})
 	}
 }
 
-// TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder: the operator refused a head, a person
+// TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder: the operator rejected a head, the user
 // brought the right volume back, and nothing is written to it before the operator has seen that.
 func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
@@ -329,15 +329,15 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	case <-time.After(1500 * time.Millisecond):
 	}
 	api.annotate(v1alpha1.AnnotationCommands, "")
-	if err := <-ended; !errors.Is(err, errAgain) {
-		t.Fatalf("expected to boot anew, found %v", err)
+	if err := <-ended; !errors.Is(err, errRestart) {
+		t.Fatalf("expected to start over, found %v", err)
 	}
 	if after, _ := headOf(t, ledgerDir); after.Head != before.Head {
 		t.Errorf("the ledger was written to: %+v, then %+v", before.Head, after.Head)
 	}
 }
 
-// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon says so, and
+// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon reports that, and
 // starts when the ledger is closed.
 func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
@@ -347,7 +347,7 @@ func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
 	d := podDaemon(t, dir, api)
-	defer func() { d.hangUp() }()
+	defer func() { d.stopServer() }()
 	var l *loop.Loop
 	started := make(chan error, 1)
 	go func() {
@@ -360,14 +360,14 @@ func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 		r := api.report(t)
 		return r.Reason == string(loop.HaltLedgerLocked) && strings.HasPrefix(r.Message, why)
 	})
-	answer, err := http.Get("http://" + d.server.Addr().String() + "/readyz")
+	response, err := http.Get("http://" + d.server.Addr().String() + "/readyz")
 	if err != nil {
 		t.Fatal(err)
 	}
-	body, _ := io.ReadAll(answer.Body)
-	answer.Body.Close()
-	if answer.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), why) {
-		t.Errorf("/readyz: expected 503 and the reason, found %d %s", answer.StatusCode, body)
+	body, _ := io.ReadAll(response.Body)
+	response.Body.Close()
+	if response.StatusCode != http.StatusServiceUnavailable || !strings.Contains(string(body), why) {
+		t.Errorf("/readyz: expected 503 and the reason, found %d %s", response.StatusCode, body)
 	}
 	if err := other.Close(); err != nil {
 		t.Fatal(err)

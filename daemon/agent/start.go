@@ -105,19 +105,19 @@ func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
 
 // daemon is one run. How far startup got determines how it can report an error.
 type daemon struct {
-	*Setup            // nil until the configuration was read
-	file       string // the configuration
-	version    string
-	log        logr.Logger
-	level      *slog.LevelVar
-	obeys      logLevel // level, or what the operator orders
-	server     *report.Server
-	reporter   *report.Reporter // nil until the loop is created
-	page       *page.Page
-	hangUp     func() // stops the server, and frees its address
-	bootID     string
-	podUID     string
-	leadership lease.Leadership
+	*Setup             // nil until the configuration was read
+	file        string // the configuration
+	version     string
+	log         logr.Logger
+	level       *slog.LevelVar
+	activeLevel logLevel // level, or what the operator orders
+	server      *report.Server
+	reporter    *report.Reporter // nil until the loop is created
+	page        *page.Page
+	stopServer  func() // stops the server, and frees its address
+	bootID      string
+	podUID      string
+	leadership  lease.Leadership
 	// strategy is the user-supplied strategy, and pushes the push-based one; nil for the built-in
 	// signal.
 	strategy Strategy
@@ -127,7 +127,7 @@ type daemon struct {
 	inbox *requests.Inbox
 	// notifier sends notifications; nil if none are configured.
 	notifier *notify.Notifier
-	known    remembered
+	known    leaseHistory
 	waits    string // what startup is waiting for, as last logged
 	ledger   *ledger.Ledger
 	// found is the origin of a ledger that was not accepted.
@@ -158,7 +158,7 @@ type Options struct {
 // or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError.
 func Run(ctx context.Context, o Options) error {
 	for {
-		if err := run(ctx, &o); !errors.Is(err, errAgain) {
+		if err := run(ctx, &o); !errors.Is(err, errRestart) {
 			return err
 		}
 	}
@@ -166,16 +166,16 @@ func Run(ctx context.Context, o Options) error {
 
 func run(ctx context.Context, o *Options) error {
 	d := &daemon{file: o.File, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
-	d.obeys.own = d.level
+	d.activeLevel.own = d.level
 	newLog := logging.New
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(os.Stdout, &d.obeys)
+	d.log = newLog(os.Stdout, &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
-		if d.hangUp != nil {
-			d.hangUp()
+		if d.stopServer != nil {
+			d.stopServer()
 		}
 	}()
 	api, _, err := o.Lease(os.Getenv)
@@ -215,7 +215,7 @@ func run(ctx context.Context, o *Options) error {
 			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Executor.Venue.Name())
 		if err = l.Run(ctx); d.haltedManually(err) {
 			d.notifier.Stopped(err)
-			d.log.Info("halted by a person: taud release ends it, and the next start goes on", "why", err.Error())
+			d.log.Info("halted manually: run taud release, then start the daemon again", "why", err.Error())
 			err = nil
 		}
 	}
@@ -261,7 +261,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 			d.log.Error(err, "the HTTP server ended")
 		}
 	}()
-	d.hangUp = func() { stop(); <-ended }
+	d.stopServer = func() { stop(); <-ended }
 	return nil
 }
 
@@ -317,7 +317,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	if t := recovery.TornTail; t != nil {
 		boot.Torn, boot.Kept = t.Bytes, t.Kept
-		d.log.Info("a torn tail was cut from the ledger", "segment", t.Segment, "offset", t.Offset, "bytes", t.Bytes, "kept", t.Kept)
+		d.log.Info("truncated a torn tail of the ledger", "segment", t.Segment, "offset", t.Offset, "bytes", t.Bytes, "kept", t.Kept)
 	}
 	bars, err := replay.ReadBars(c.Paths.LedgerDir, d.ledger.Head().Size, &c.Strategy)
 	if err != nil {
@@ -367,9 +367,9 @@ func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quot
 	return oracle.Gather(ctx, d.Sources, tick, ms)
 }
 
-// marks returns the ledger's low-disk-space thresholds. On a small disk they are a share of it, so
+// diskThresholds returns the ledger's low-disk-space thresholds. On a small disk they are a share of it, so
 // that an empty volume is not below them.
-func marks(c *config.Config) (o ledger.SpaceOptions) {
+func diskThresholds(c *config.Config) (o ledger.SpaceOptions) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(c.Paths.LedgerDir, &fs); err != nil || fs.Bsize <= 0 {
 		return o // the ledger's default thresholds, which are higher
@@ -408,7 +408,7 @@ func (d *daemon) acquire(ctx context.Context) error {
 		return err
 	}
 	d.leadership = held
-	d.obeys.leadership.Store(held)
+	d.activeLevel.leadership.Store(held)
 	d.server.SetFence(held)
 	return nil
 }

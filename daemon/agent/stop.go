@@ -17,8 +17,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
-// errAgain ends a run after which the same process must start over.
-var errAgain = errors.New("the daemon begins anew")
+// errRestart ends a run after which the same process must start over.
+var errRestart = errors.New("the daemon must start over")
 
 // venuePause is the delay before a first boot retries an unreachable venue.
 const venuePause = time.Minute
@@ -43,38 +43,38 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 }
 
 // end ends a run: on request, after the loss of the Lease, or halted. It closes sources, engines
-// and ledger. It returns errAgain if the daemon must start over.
+// and ledger. It returns errRestart if the daemon must start over.
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	d.notifier.Stopped(err)
 	defer d.notifier.Close()
 	if d.Setup != nil { // before a halt, which may last indefinitely
 		if err := oracle.Close(d.Sources); err != nil {
-			d.log.Error(err, "the sources were not closed in order")
+			d.log.Error(err, "closing the sources failed")
 		}
 	}
 	if d.strategy != nil {
 		if err := d.strategy.Close(); err != nil {
-			d.log.Error(err, "the strategy was not closed in order")
+			d.log.Error(err, "closing the strategy failed")
 		}
 		d.strategy = nil
 	}
 	if d.pushes != nil {
 		if err := d.pushes.Close(); err != nil {
-			d.log.Error(err, "the inbox was not closed in order")
+			d.log.Error(err, "closing the inbox failed")
 		}
 		d.pushes = nil
 	}
 	if d.Setup != nil && d.Specs != nil {
 		defer func() {
 			if err := d.Specs.Close(); err != nil {
-				d.log.Error(err, "the engines were not closed in order")
+				d.log.Error(err, "closing the engines failed")
 			}
 		}()
 	}
 	if d.ledger != nil {
 		defer func() {
 			if err := d.ledger.Close(); err != nil {
-				d.log.Error(err, "the ledger was not closed in order")
+				d.log.Error(err, "closing the ledger failed")
 			}
 		}()
 	}
@@ -82,14 +82,14 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	switch {
 	case errors.As(err, &halt) && d.podUID != "":
 		if stayHalted(ctx, d.halted(l, halt)) {
-			return errAgain
+			return errRestart
 		}
 		return nil
 	case errors.Is(err, lease.ErrLost) || errors.Is(err, lease.ErrUnreachable):
 		// Another daemon may need the ledger's lock. And a container that exited would restart only
 		// after Kubernetes' back-off, with the position unguarded.
-		d.log.Info("the ledger is closed, and the daemon begins anew", "why", err.Error())
-		return errAgain
+		d.log.Info("closing the ledger and starting over", "why", err.Error())
+		return errRestart
 	case err != nil && ctx.Err() != nil && l == nil:
 		d.log.Info("asked to stop before the first tick")
 		err = nil
@@ -178,6 +178,6 @@ func secretsChanged(file string) func() bool {
 func (d *daemon) reportOnce(ctx context.Context, r v1alpha1.Report) {
 	r.PodUID, r.BootID, r.Phase, r.Healthy, r.UnixMilli = d.podUID, d.bootID, v1alpha1.PhaseHalted, false, time.Now().UnixMilli()
 	if err := lease.ReportOnce(ctx, d.api, r); err != nil {
-		d.log.Info("the operator was not told why the daemon does not start", "error", err.Error())
+		d.log.Info("reporting the startup failure to the operator failed", "error", err.Error())
 	}
 }

@@ -20,7 +20,7 @@ import (
 )
 
 // TestAHaltForACredentialEndsWhenItsSecretChanges: a Secret is often made without the hosts at
-// first. Nobody should have to delete the pod after that is mended.
+// first. Nobody should have to delete the pod after that is fixed.
 func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	dir := folder(t, func(s string) string {
 		return s + "[oracle]\nmin_quorum = 1\nsources = [{ name = \"a\", http = { url = \"https://api.example/$(token)\", price = \"$.p\", " +
@@ -123,7 +123,7 @@ func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing
 		lease.lease.Spec.LeaseTransitions = new(int32(9))
 		lease.annotate(v1alpha1.AnnotationReport, before)
 		d := podDaemon(t, folder(t, func(s string) string { return s }), lease)
-		if err := d.remember(t.Context()); err != nil {
+		if err := d.loadHistory(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		r := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bit is another")}).Report
@@ -133,7 +133,7 @@ func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing
 	}
 }
 
-func TestAFirstBootAsksAnUnreachableVenueAgain(t *testing.T) {
+func TestAFirstBootRetriesAnUnreachableVenue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := &daemon{podUID: "pod"}
 		h := d.halted(nil, &loop.HaltError{Reason: loop.HaltVenueUnreachable, Err: errors.New("away")})
@@ -147,9 +147,9 @@ func TestAFirstBootAsksAnUnreachableVenueAgain(t *testing.T) {
 	})
 }
 
-// TestAPersonsHaltInAPod keeps the process, which reports it, until a release waits; the next boot
+// TestAManualHaltInAPod keeps the process, which reports it, until a release waits; the next boot
 // takes that up.
-func TestAPersonsHaltInAPod(t *testing.T) {
+func TestAManualHaltInAPod(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
 	order := func(o command.Request) *command.Submitted {
@@ -181,8 +181,8 @@ func TestAPersonsHaltInAPod(t *testing.T) {
 		t.Fatalf("expected why, and the head and the tick as they are, found %+v %+v", r, r.Ledger)
 	}
 	release := order(command.Request{Release: true})
-	if err := <-ended; !errors.Is(err, errAgain) {
-		t.Fatalf("expected to boot anew, found %v", err)
+	if err := <-ended; !errors.Is(err, errRestart) {
+		t.Fatalf("expected to start over, found %v", err)
 	}
 	if result, _ := headOf(t, ledgerDir); result.Head.Leaf.String() != head.Head {
 		t.Fatalf("a halted ledger was written to: %+v, then %+v", head, result.Head)

@@ -242,7 +242,7 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 			[]string{"expected evil.example in allowed-hosts"}},
 		"a wallet on another chain": {strings.Replace(onUniswap, "chain_id = 1", "chain_id = 5", 1), wallet,
 			[]string{"expected 5 in allowed-chain"}},
-		"a wallet without a most for an order": {onUniswap, without("max-order"), []string{"in max-order beside it, found no such file"}},
+		"a wallet without a most for an order": {onUniswap, without("max-order"), []string{"in max-order next to it, found no such file"}},
 		"a wallet that burns elsewhere": {onUniswap + "burn_address = '0x6666666666666666666666666666666666666666'\n", wallet,
 			[]string{"expected 0x6666666666666666666666666666666666666666 in allowed-burn-address"}},
 		"a wallet that burns nothing, and may not": {onUniswap, without("allowed-burn-address"), nil},

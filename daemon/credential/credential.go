@@ -21,8 +21,8 @@ type File string
 // longest bounds the size of a credential or a limit. Real ones are under 1 KiB.
 const longest = 64 << 10
 
-// RefusedError reports that a credential's owner does not allow the requested use.
-type RefusedError struct {
+// DeniedError reports that a credential's owner does not allow the requested use.
+type DeniedError struct {
 	// File is the credential's file, and Limit the name of the sibling file that does not allow
 	// Wanted.
 	File          File
@@ -32,23 +32,23 @@ type RefusedError struct {
 }
 
 // Error names the credential's file, what is not allowed, and who can change that.
-func (e *RefusedError) Error() string {
+func (e *DeniedError) Error() string {
 	found := "found it without"
 	if e.Missing {
 		found = "found no such file"
 	}
-	return fmt.Sprintf("%s: expected %s in %s beside it, %s: only the credential's owner can allow it, in a cluster by that key of the Secret",
+	return fmt.Sprintf("%s: expected %s in %s next to it, %s: only the credential's owner can allow it, in a cluster by that key of the Secret",
 		e.File, e.Wanted, e.Limit, found)
 }
 
 // For returns the credential, for requests to the host of address only. The hosts in usual are the
-// default if there is no allowed-hosts file. A host that is not allowed is a *RefusedError.
+// default if there is no allowed-hosts file. A host that is not allowed is a *DeniedError.
 func (f File) For(address string, usual ...string) (Hidden[string], error) {
 	text, err := read(string(f))
 	// The limits are read last. So a newly rotated key is never checked against the previous
 	// limits.
-	if refused := f.allow(address, usual); refused != nil {
-		return Hidden[string]{}, refused
+	if denied := f.allow(address, usual); denied != nil {
+		return Hidden[string]{}, denied
 	}
 	return Hide(text), err
 }
@@ -56,8 +56,8 @@ func (f File) For(address string, usual ...string) (Hidden[string], error) {
 // Token is like For, but requires a single line of printable characters, suitable for a header.
 func (f File) Token(address string, usual ...string) (Hidden[string], error) {
 	text, err := f.line()
-	if refused := f.allow(address, usual); refused != nil {
-		return Hidden[string]{}, refused
+	if denied := f.allow(address, usual); denied != nil {
+		return Hidden[string]{}, denied
 	}
 	return Hide(text), err
 }
@@ -105,7 +105,7 @@ func (f File) allow(address string, usual []string) error {
 		return nil
 	}
 	_, err = f.limit(AllowedHosts)
-	return &RefusedError{File: f, Limit: AllowedHosts, Wanted: name, Missing: err != nil}
+	return &DeniedError{File: f, Limit: AllowedHosts, Wanted: name, Missing: err != nil}
 }
 
 // hostPattern is a host's name or address, with or without a port. An IPv6 address with a port is
@@ -122,7 +122,7 @@ func (f File) Hosts(usual ...string) ([]string, error) {
 	for i, host := range hosts {
 		if hosts[i] = strings.ToLower(host); !hostPattern.MatchString(hosts[i]) {
 			return nil, fmt.Errorf("%s: expected hosts such as api.kraken.com, without https:// and path, found another text as number %d",
-				f.beside(AllowedHosts), i+1)
+				f.sibling(AllowedHosts), i+1)
 		}
 	}
 	return hosts, err
@@ -134,11 +134,11 @@ func Private(address string) bool {
 	return err == nil && (u.Scheme == "https" || u.Scheme == "http" && (u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback()))
 }
 
-func (f File) beside(name string) string { return filepath.Join(filepath.Dir(string(f)), name) }
+func (f File) sibling(name string) string { return filepath.Join(filepath.Dir(string(f)), name) }
 
 // limit returns the values of a limit. It is never nil without an error.
 func (f File) limit(name string) ([]string, error) {
-	text, err := read(f.beside(name))
+	text, err := read(f.sibling(name))
 	if err != nil {
 		return nil, err
 	}

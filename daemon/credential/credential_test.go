@@ -43,16 +43,16 @@ func TestACredentialIsGivenOutOnlyForAHostThatItsOwnerAllows(t *testing.T) {
 		{"any port of a host", "api.example", "https://api.example:8443", nil, ""},
 		{"the port that is named", "api.example:8443", "https://api.example:8443", nil, ""},
 		{"another port than the one that is named", "api.example:8443", "https://api.example:9443", nil,
-			"expected api.example in allowed-hosts beside it, found it without"},
-		{"another host", "api.example", "https://evil.example", nil, "expected evil.example in allowed-hosts beside it, found it without"},
+			"expected api.example in allowed-hosts next to it, found it without"},
+		{"another host", "api.example", "https://evil.example", nil, "expected evil.example in allowed-hosts next to it, found it without"},
 		{"a host that only ends as the allowed one", "api.example", "https://evilapi.example", nil, "expected evilapi.example"},
 		{"a host below the allowed one", "api.example", "https://evil.api.example", nil, "expected evil.api.example"},
 		{"the allowed host as the URL's user", "api.example", "https://api.example@evil.example", nil, "expected evil.example"},
-		{"no word of the owner", noFile, "https://api.example", nil, "expected api.example in allowed-hosts beside it, found no such file"},
+		{"no word of the owner", noFile, "https://api.example", nil, "expected api.example in allowed-hosts next to it, found no such file"},
 		{"an owner who allows nothing", "", "https://api.example", nil, "expected api.example in allowed-hosts"},
 		{"the usual host without a word of the owner", noFile, "https://usual.example", []string{"usual.example"}, ""},
 		{"another than the usual host", noFile, "https://evil.example", []string{"usual.example"},
-			"expected evil.example in allowed-hosts beside it, found no such file"},
+			"expected evil.example in allowed-hosts next to it, found no such file"},
 		{"the usual host that the owner does not name", "api.example", "https://usual.example", []string{"usual.example"},
 			"expected usual.example"},
 		{"an allowed host without TLS", "api.example", "http://api.example", nil, "expected an https URL (http on this machine only)"},
@@ -90,8 +90,8 @@ func TestAReplacedLimitCountsAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, filepath.Dir(string(f)), credential.AllowedHosts, "new.example")
-	var refused *credential.RefusedError
-	if _, err := f.Token("https://old.example"); !errors.As(err, &refused) {
+	var denied *credential.DeniedError
+	if _, err := f.Token("https://old.example"); !errors.As(err, &denied) {
 		t.Errorf("expected the old host to be refused, found %v", err)
 	}
 	if _, err := f.Token("https://new.example"); err != nil {
@@ -103,7 +103,7 @@ func TestAURLInAFileIsACredentialToo(t *testing.T) {
 	f := secretWith(t, map[string]string{credential.AllowedHosts: "node.example"})
 	for text, want := range map[string]string{
 		"https://node.example/v3/" + secret: "",
-		"https://evil.example/v3/" + secret: "in allowed-hosts beside it",
+		"https://evil.example/v3/" + secret: "in allowed-hosts next to it",
 		"http://node.example/v3/" + secret:  "expected an https URL",
 		secret:                              "expected an https URL",
 	} {
@@ -141,7 +141,7 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 			"expected at least 1000.000000001 in max-order"},
 		{"a sale of any size", swap, func(t *credential.Transaction) { t.Spends = 0 }, map[string]string{credential.MaxOrder: "-"}, ""},
 		{"no most for an order", swap, nil, map[string]string{credential.MaxOrder: "-"},
-			"expected at least 1000 in max-order beside it, found no such file"},
+			"expected at least 1000 in max-order next to it, found no such file"},
 		{"no chain", swap, nil, map[string]string{credential.AllowedChain: "-"}, "found no such file"},
 		{"no router", swap, nil, map[string]string{credential.AllowedRouter: "-"}, "found no such file"},
 		{"no burn address", burn, nil, map[string]string{credential.AllowedBurnAddress: "-"}, "found no such file"},
@@ -170,7 +170,7 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 	}
 }
 
-func TestTheTermsSayWhereACredentialMayGo(t *testing.T) {
+func TestTheTermsShowWhereACredentialMayGo(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		limits map[string]string
@@ -178,7 +178,7 @@ func TestTheTermsSayWhereACredentialMayGo(t *testing.T) {
 		want   string
 	}{
 		{"an exchange's key without a word of its owner", nil, []string{"api.kraken.com"}, "may go to api.kraken.com"},
-		{"a token without one", nil, nil, "may go nowhere: allowed-hosts is missing beside it"},
+		{"a token without one", nil, nil, "may go nowhere: allowed-hosts is missing next to it"},
 		{"a wallet", map[string]string{credential.AllowedHosts: "node.example", credential.AllowedChain: "1 10", credential.MaxOrder: "1000"},
 			nil,
 			"may go to node.example; allowed-chain 1, 10; max-order 1000"},

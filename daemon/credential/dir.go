@@ -43,7 +43,7 @@ var inserted = regexp.MustCompile(`\$\(([-._a-zA-Z0-9]+)\)`)
 func Inserted(text string) (keys []string, err error) {
 	for _, found := range inserted.FindAllStringSubmatch(text, -1) {
 		if slices.Contains(neverSent, found[1]) {
-			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s, %s and %s sign, and never leave the daemon", found[0],
+			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s, %s and %s are for signing, and are never sent", found[0],
 				PrivateKey, Key, Password)
 		}
 		keys = append(keys, found[1])
@@ -75,7 +75,7 @@ func InsertedInURL(address string) (keys []string, err error) {
 }
 
 // Request returns the URL and the header of a request, with the value of a key in place of each
-// $(KEY). The Secret's owner must allow the host: otherwise the error is a *RefusedError. A URL
+// $(KEY). The Secret's owner must allow the host: otherwise the error is a *DeniedError. A URL
 // without $(KEY) may have any host if no header references a key.
 func (d Dir) Request(address string, headers map[string]string) (Hidden[string], Hidden[http.Header], error) {
 	address, header, err := d.expand(address, headers)
@@ -111,8 +111,8 @@ func (d Dir) expand(address string, headers map[string]string) (string, http.Hea
 	}
 	// The limits are read last, as in File.For.
 	err := f.last.allow(address, nil)
-	if refused := new(RefusedError); whole && errors.As(err, &refused) {
-		refused.Wanted = "the host of that URL" // its name may be a part of the credential
+	if denied := new(DeniedError); whole && errors.As(err, &denied) {
+		denied.Wanted = "the host of that URL" // its name may be a part of the credential
 	}
 	if err != nil {
 		return "", nil, err

@@ -47,8 +47,8 @@ func TestAKeyIsInsertedWhereTheConfigurationAsksForIt(t *testing.T) {
 	}
 }
 
-// TestWhoeverWritesTheConfigurationCannotLearnAKey: he may name any URL, header and Secret, and
-// sees every error.
+// TestWhoeverWritesTheConfigurationCannotLearnAKey: they may name any URL, header and Secret, and
+// see every error.
 func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 	const hidden = "s3cr3t"
 	keys := map[string]string{
@@ -57,10 +57,10 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 		"origin": "https://api.example",
 	}
 	for _, c := range []struct{ name, url, header, want string }{
-		{"to his own server", "https://evil.example/$(token)", "", "expected evil.example in allowed-hosts"},
-		{"in a header to his own server", "https://evil.example/", "$(token)", "expected evil.example in allowed-hosts"},
-		{"to his own server, with the allowed one as the user", "https://api.example@evil.example/$(token)", "", "expected evil.example in"},
-		{"as a name that he serves", "https://$(token).evil.example/", "", "after the host and a slash"},
+		{"to their own server", "https://evil.example/$(token)", "", "expected evil.example in allowed-hosts"},
+		{"in a header to their own server", "https://evil.example/", "$(token)", "expected evil.example in allowed-hosts"},
+		{"to their own server, with the allowed one as the user", "https://api.example@evil.example/$(token)", "", "expected evil.example in"},
+		{"as a name that they serve", "https://$(token).evil.example/", "", "after the host and a slash"},
 		{"as the end of a host", "https://api.example$(token)/", "", "after the host and a slash"},
 		{"as a port", "https://api.example:$(token)/", "", "after the host and a slash"},
 		{"as a password", "https://me:$(token)@api.example/", "", "after the host and a slash"},
@@ -72,10 +72,10 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 		{"in a header in the clear", "http://api.example/", "$(token)", "expected an https URL"},
 		{"as the host of the Secret's own URL", "$(host)", "", "expected the host of that URL in allowed-hosts"},
 		{"as a whole URL", "$(token)", "", "expected an https URL"},
-		{"a key that signs", "https://api.example/$(key)", "", "never leave the daemon"},
-		{"a key that signs, in a header", "https://api.example/", "$(private-key)", "never leave the daemon"},
-		{"a keystore's password", "https://api.example/?p=$(password)", "", "never leave the daemon"},
-		{"a key that signs as a whole URL", "$(key)", "", "never leave the daemon"},
+		{"a key that signs", "https://api.example/$(key)", "", "are never sent"},
+		{"a key that signs, in a header", "https://api.example/", "$(private-key)", "are never sent"},
+		{"a keystore's password", "https://api.example/?p=$(password)", "", "are never sent"},
+		{"a key that signs as a whole URL", "$(key)", "", "are never sent"},
 		{"another folder's file", "https://api.example/$(../token)", "", "expected $(KEY) with the name of a Secret's key"},
 		{"another header", "https://api.example/", "$(lines)", "expected one line of printable characters"},
 		{"a key that is not there", "https://api.example/$(none)", "", "/none: expected a readable file"},
@@ -95,8 +95,8 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 		})
 	}
 	delete(keys, credential.AllowedHosts)
-	var refused *credential.RefusedError
-	if _, err := mounted(t, keys).URL("https://api.example/$(token)"); !errors.As(err, &refused) || !refused.Missing {
+	var denied *credential.DeniedError
+	if _, err := mounted(t, keys).URL("https://api.example/$(token)"); !errors.As(err, &denied) || !denied.Missing {
 		t.Errorf("a Secret without a word of its owner: expected a refusal, found %v", err)
 	}
 	if f := credential.Dir("").File("x"); f != "" {

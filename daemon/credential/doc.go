@@ -27,8 +27,8 @@
 // effect immediately. No error includes the content of a credential, and the content is returned
 // as a [Hidden], which cannot be printed.
 //
-// Nothing filters the daemon's output for credentials: a filter would tell whoever chooses its input
-// whether a guess was right. Instead, no credential gets into a text in the first place.
+// Nothing filters the daemon's output for credentials: a filter would show whoever chooses its
+// input whether a guess was right. Instead, no credential gets into a text in the first place.
 //
 // # Limitations
 //

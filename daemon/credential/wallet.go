@@ -72,30 +72,30 @@ func (f File) holds(limit, value string) error {
 	if slices.ContainsFunc(values, func(v string) bool { return strings.EqualFold(v, value) }) {
 		return nil
 	}
-	return &RefusedError{File: f, Limit: limit, Wanted: value, Missing: err != nil}
+	return &DeniedError{File: f, Limit: limit, Wanted: value, Missing: err != nil}
 }
 
 func missing(err error) bool {
-	var refused *RefusedError
-	return errors.As(err, &refused) && refused.Missing
+	var denied *DeniedError
+	return errors.As(err, &denied) && denied.Missing
 }
 
 func (f File) affords(amount fixed.Value) error {
 	values, err := f.limit(MaxOrder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return &RefusedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String(), Missing: true}
+		return &DeniedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String(), Missing: true}
 	case err != nil:
 		return err
 	case len(values) != 1:
-		return fmt.Errorf("%s: expected one amount in quote units, found %d", f.beside(MaxOrder), len(values))
+		return fmt.Errorf("%s: expected one amount in quote units, found %d", f.sibling(MaxOrder), len(values))
 	}
 	most, err := fixed.Parse(values[0])
 	if err != nil {
-		return fmt.Errorf("%s: %w", f.beside(MaxOrder), err)
+		return fmt.Errorf("%s: %w", f.sibling(MaxOrder), err)
 	}
 	if amount > most {
-		return &RefusedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String()}
+		return &DeniedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String()}
 	}
 	return nil
 }
@@ -107,7 +107,7 @@ func (f File) Terms(usual ...string) string {
 	case err != nil:
 		return err.Error()
 	case len(hosts) == 0:
-		return "may go nowhere: " + AllowedHosts + " is missing beside it"
+		return "may go nowhere: " + AllowedHosts + " is missing next to it"
 	}
 	terms := "may go to " + strings.Join(hosts, ", ")
 	for _, name := range Limits()[1:] {

@@ -86,7 +86,7 @@ func (e *Executor) Submit(observed time.Duration) error {
 // buy, because the price is stale. Sells are always submitted while the Lease is held.
 func (e *Executor) tooLate(side core.Side, observed time.Duration) string {
 	if e.Margin() <= 0 {
-		return "the Lease ran out before it left"
+		return "the Lease expired before it was submitted"
 	}
 	if took := e.Clock.Uptime() - observed; side == core.Buy && took > e.Tick.Deadline {
 		return fmt.Sprintf("the tick took %v, at most %v expected", took.Round(time.Millisecond), e.Tick.Deadline)

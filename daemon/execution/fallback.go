@@ -57,18 +57,18 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 		e.startup.resolved(id, e.State.Fallback)
 	}
 	if orders := e.Reconciling(); orders != "" {
-		return e.kept("the venue has not said yet what became of " + orders)
+		return e.kept("startup reconciliation is still waiting for " + orders)
 	}
 	exit := e.State.Fallback
 	if e.State.Position.Qty == 0 {
-		return "nothing is held, by the venue's word"
+		return "the venue's report leaves no position"
 	}
 	if exit == nil {
-		return e.kept("no exit was authorised")
+		return e.kept("no exit was authorized")
 	}
 	qty := min(exit.Qty, e.State.Position.Qty)
-	if a := e.Venue.Account(queryCtx); a.Err == "" {
-		qty = min(qty, a.Base)
+	if account := e.Venue.Account(queryCtx); account.Err == "" {
+		qty = min(qty, account.Base)
 	}
 	if qty <= 0 {
 		return e.kept("the venue holds nothing to sell")
@@ -86,34 +86,33 @@ func (e *Executor) fallbackLife() time.Duration {
 // submitFallback submits the exit with its own deadline, and returns a description of the result.
 func (e *Executor) submitFallback(exit *core.FallbackExit, qty fixed.Value) string {
 	if e.Margin() <= 0 {
-		return e.kept("the Lease ran out before it left")
+		return e.kept("the Lease expired before it was submitted")
 	}
 	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
 	defer cancel()
 	order := fallbackOrder(exit, qty, e.Expires(e.fallbackLife()))
-	a := e.Venue.Do(ctx, order)
-	next, err := e.complete(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, a)
+	status := e.Venue.Do(ctx, order)
+	next, err := e.complete(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, order, status)
 	if err == nil { // a non-final status is an error, and leaves the position unchanged
 		*e.State = next
 	}
-	e.OnOutcome(core.Sell, a.Result)
-	return fmt.Sprintf("the fallback exit %s of %s was sent: %s %s; the position is now %s by the venue's word, and in the ledger when "+
-		"it has been opened again",
-		exit.ID, qty, a.Result, a.Reason, e.State.Position.Qty)
+	e.OnOutcome(core.Sell, status.Result)
+	return fmt.Sprintf("the fallback exit %s of %s was submitted: %s %s; the venue's report leaves a position of %s, which is "+
+		"recorded when the ledger is reopened", exit.ID, qty, status.Result, status.Reason, e.State.Position.Qty)
 }
 
 func (e *Executor) kept(why string) string {
-	return fmt.Sprintf("the position of %s is kept, unguarded: the fallback exit was not sent: %s", e.State.Position.Qty, why)
+	return fmt.Sprintf("the position of %s is kept, unguarded: the fallback exit was not submitted: %s", e.State.Position.Qty, why)
 }
 
 // cancelWithoutLedger cancels an open order and applies its outcome in memory only. It returns why
 // the order is still unresolved, or "".
 func (e *Executor) cancelWithoutLedger(ctx context.Context, open *core.Intent) (why string) {
-	a, _ := e.interpret(open, e.Venue.Cancel(ctx, venue.OrderOf(open)), queried)
-	if !a.Result.Final() || a.Result == core.NotFound && e.mayStillArrive(open) {
-		return fmt.Sprintf("%s %s", a.Result, a.Reason)
+	status, _ := e.interpret(open, e.Venue.Cancel(ctx, venue.OrderOf(open)), queried)
+	if !status.Result.Final() || status.Result == core.NotFound && e.mayStillArrive(open) {
+		return fmt.Sprintf("%s %s", status.Result, status.Reason)
 	}
-	next, err := e.complete(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), a)
+	next, err := e.complete(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), status)
 	if err != nil {
 		return err.Error()
 	}

@@ -114,14 +114,14 @@ type Reply struct {
 // open intent, then, after a torn tail, the list of all orders. It writes no record.
 func (e *Executor) query(ctx context.Context) (r Reply) {
 	if e.startup.fallback != "" && e.State.Fallback != nil {
-		a := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
-		r.fallback = &a
+		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
+		r.fallback = &status
 	}
 	if open := e.State.Open; open != nil {
 		order := venue.OrderOf(open)
 		order.Resend = e.Margin() > 0
-		a := e.Venue.Query(ctx, order)
-		r.open = &a
+		status := e.Venue.Query(ctx, order)
+		r.open = &status
 	}
 	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 {
 		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
@@ -177,25 +177,25 @@ func (e *Executor) Apply(r *Reply) error {
 // applyFallbackStatus records the status of a fallback exit that a previous process may have
 // submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
 // buy is open, because the exit sold that buy's fills.
-func (e *Executor) applyFallbackStatus(a venue.OrderStatus) error {
+func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 	exit, open := e.State.Fallback, e.State.Open
 	if exit == nil || open != nil && open.Side == core.Buy {
 		return nil
 	}
 	var sold int64
-	for _, f := range a.Fills {
+	for _, f := range status.Fills {
 		sold += int64(f.Qty)
 	}
 	switch {
-	case a.Result == core.NotFound && e.Clock.Now().UnixMilli() > e.startup.until:
+	case status.Result == core.NotFound && e.Clock.Now().UnixMilli() > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
-	case !a.Result.Final() || a.Result == core.NotFound:
+	case !status.Result.Final() || status.Result == core.NotFound:
 	case sold > int64(e.State.Position.Qty):
 		e.Raise(core.SettlementMismatch,
-			fmt.Sprintf("exit %s sold %s, and the ledger's fills say %s", exit.ID, fixed.Value(sold), e.State.Position.Qty))
+			fmt.Sprintf("exit %s sold %s, but the ledger's position is %s", exit.ID, fixed.Value(sold), e.State.Position.Qty))
 	default:
-		e.Log.Info("a fallback exit had left when the ledger failed", "id", exit.ID, "result", string(a.Result))
-		err := e.record(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, fallbackOrder(exit, exit.Qty, 0), a)
+		e.Log.Info("a fallback exit was submitted after the ledger failed", "id", exit.ID, "result", string(status.Result))
+		err := e.record(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, fallbackOrder(exit, exit.Qty, 0), status)
 		// A previous process may have received the same status, failed to record it, and submitted
 		// the exit that it authorizes. So that exit is reconciled next. If the ledger fails now,
 		// this process does not submit it either.
@@ -237,23 +237,23 @@ const (
 // interpret normalizes a response about the open intent, and reports whether it has anything new to
 // record. "Not found" is final only after the order's expiry, because it may still be in flight. In
 // response to the submission itself, "not found" is Ambiguous and not a rejection.
-func (e *Executor) interpret(open *core.Intent, a venue.OrderStatus, c call) (venue.OrderStatus, bool) {
-	switch a.Result {
+func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call) (venue.OrderStatus, bool) {
+	switch status.Result {
 	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
 	case core.NotFound:
 		if c == submitted {
-			a.Result, a.Reason = core.Ambiguous, "the venue does not find the order that it was just given: "+a.Reason
+			status.Result, status.Reason = core.Ambiguous, "the venue cannot find the order that was just submitted: "+status.Reason
 			break
 		}
 		if e.mayStillArrive(open) {
-			return a, false
+			return status, false
 		}
 	default:
-		a.Reason = fmt.Sprintf("the venue answered %q: %s", a.Result, a.Reason)
-		a.Result = core.Ambiguous
+		status.Reason = fmt.Sprintf("the venue returned the unknown result %q: %s", status.Result, status.Reason)
+		status.Result = core.Ambiguous
 	}
-	known := e.outcomes[open.ID] && open.Ambiguous == (a.Result == core.Ambiguous)
-	return a, a.Result.Final() || len(a.Fills) > 0 || !known
+	known := e.outcomes[open.ID] && open.Ambiguous == (status.Result == core.Ambiguous)
+	return status, status.Result.Final() || len(status.Fills) > 0 || !known
 }
 
 // mayStillArrive reports whether the venue would still accept the order if it arrived now.
@@ -262,15 +262,15 @@ func (e *Executor) mayStillArrive(open *core.Intent) bool {
 }
 
 // recordStatus records a response about the open intent, unless it has nothing new.
-func (e *Executor) recordStatus(open *core.Intent, a venue.OrderStatus, c call) error {
-	a, changed := e.interpret(open, a, c)
+func (e *Executor) recordStatus(open *core.Intent, status venue.OrderStatus, c call) error {
+	status, changed := e.interpret(open, status, c)
 	if !changed {
 		return nil
 	}
-	if err := e.record(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), a); err != nil {
+	if err := e.record(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), status); err != nil {
 		return err
 	}
-	if e.outcomes[open.ID] = true; a.Result.Final() {
+	if e.outcomes[open.ID] = true; status.Result.Final() {
 		delete(e.outcomes, open.ID)
 	}
 	return nil
@@ -278,18 +278,18 @@ func (e *Executor) recordStatus(open *core.Intent, a venue.OrderStatus, c call) 
 
 // complete fills in an outcome from the venue's response, and returns the resulting state. If a
 // position remains, the outcome authorizes a fallback exit.
-func (e *Executor) complete(out *core.Outcome, o venue.Order, a venue.OrderStatus) (core.State, error) {
-	if a.Result == core.Dust && (o.Side != core.Sell || o.Qty < e.State.Position.Qty) {
-		a.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
+func (e *Executor) complete(out *core.Outcome, o venue.Order, status venue.OrderStatus) (core.State, error) {
+	if status.Result == core.Dust && (o.Side != core.Sell || o.Qty < e.State.Position.Qty) {
+		status.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
 	}
-	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = a.Result, a.Fills, a.Gas, a.Reason, a.Replay
+	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = status.Result, status.Fills, status.Gas, status.Reason, status.Replay
 	next, err := core.ApplyOutcome(*e.State, out)
 	if err != nil {
 		return next, err
 	}
 	token := ""
 	if v, ok := e.Venue.(venue.ResendTokens); ok && next.Position.Qty > 0 {
-		token = v.Next(o, a)
+		token = v.Next(o, status)
 	}
 	out.Fallback, err = core.AuthorizeExit(e.Params, e.State, &next, out, token)
 	next.Fallback = out.Fallback
@@ -298,8 +298,8 @@ func (e *Executor) complete(out *core.Outcome, o venue.Order, a venue.OrderStatu
 
 // record commits an outcome. The in-memory state is updated even if the commit fails, because the
 // fallback exit needs the current position.
-func (e *Executor) record(out *core.Outcome, o venue.Order, a venue.OrderStatus) error {
-	next, err := e.complete(out, o, a)
+func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderStatus) error {
+	next, err := e.complete(out, o, status)
 	if err != nil {
 		return &InconsistentError{err}
 	}

@@ -74,7 +74,7 @@ func Cause(err error) error {
 	case errors.As(err, &number):
 		return number
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return errors.New("the answer was cut")
+		return errors.New("the response was truncated")
 	case isTimeout(err):
 		return context.DeadlineExceeded
 	}

@@ -68,11 +68,11 @@ func (l *Loop) takeRequests(ms int64) error {
 	}
 	pending, err := l.Local.Pending()
 	if err != nil {
-		l.Log.Error(err, "the requests of a person could not be read")
+		l.Log.Error(err, "manual requests could not be read")
 		return nil
 	}
 	for _, request := range pending {
-		if slices.ContainsFunc(l.requests.responses, func(a response) bool { return a.request == request }) {
+		if slices.ContainsFunc(l.requests.responses, func(r response) bool { return r.request == request }) {
 			continue // already recorded; the response is sent after the tick's record
 		}
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
@@ -83,16 +83,16 @@ func (l *Loop) takeRequests(ms int64) error {
 			}
 		}
 		before := l.state
-		l.Log.Info("request of a person", "halt", c.Halt, "flatten", c.Sell, "release", c.Release, "incident", c.Incident)
+		l.Log.Info("manual request", "halt", c.Halt, "flatten", c.Sell, "release", c.Release, "incident", c.Incident)
 		if c.Halt != "" {
 			l.requests.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
 		}
 		if err := l.command(ms, &c); err != nil {
 			return err
 		}
-		a := l.response(&c, &before)
-		a.request = request
-		l.requests.responses = append(l.requests.responses, a)
+		r := l.response(&c, &before)
+		r.request = request
+		l.requests.responses = append(l.requests.responses, r)
 		l.requests.halt = l.state.Halted
 		if c.Incident != "" {
 			l.requests.incident = c.Incident
@@ -102,21 +102,21 @@ func (l *Loop) takeRequests(ms int64) error {
 }
 
 // response describes the effect of a request. before is the state before the request.
-func (l *Loop) response(c *core.Command, before *core.State) (a response) {
+func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 	if c.Halt != "" {
-		a.Done = true
-		a.Text = fmt.Sprintf("halted after tick %d with a position of %s; taud release ends it", l.state.Tick, l.state.Position.Qty)
-		return a
+		r.Done = true
+		r.Text = fmt.Sprintf("halted after tick %d with a position of %s; taud release ends it", l.state.Tick, l.state.Position.Qty)
+		return r
 	}
 	if c.Sell && l.state.Position.Qty == 0 {
-		a.Done, a.Text = true, "nothing is held, and nothing is bought until taud release"
-		return a
+		r.Done, r.Text = true, "nothing is held, and nothing is bought until taud release"
+		return r
 	}
 	if c.Sell {
-		a.Done = true
-		a.Text = fmt.Sprintf("the position of %s is sold from tick %d on, and nothing is bought until taud release", l.state.Position.Qty,
+		r.Done = true
+		r.Text = fmt.Sprintf("the position of %s is sold from tick %d on, and nothing is bought until taud release", l.state.Position.Qty,
 			l.state.Tick+1)
-		return a
+		return r
 	}
 	var text []string
 	if before.Halted != "" {
@@ -125,22 +125,22 @@ func (l *Loop) response(c *core.Command, before *core.State) (a response) {
 	if before.Selling {
 		text = append(text, "it may buy again")
 	}
-	a.Done = len(text) > 0
+	r.Done = len(text) > 0
 	switch q := &l.state.Quarantine; {
 	case c.Incident != "" && q.Active && c.Incident == q.Incident:
-		a.Done, a.releases = true, true
+		r.Done, r.releases = true, true
 		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d", q.Incident, q.Reason, l.state.Tick+1))
 	case c.Incident == "" && q.Reason == core.PositionGone:
 		text = append(text, "no incident released: the account lacks coins, and only a release with --incident "+q.Incident+" writes them off")
 	case c.Incident != "" && q.Active:
 		text = append(text, fmt.Sprintf("no incident released: expected %s (%s), found %s", q.Incident, q.Reason, c.Incident))
 	case c.Incident != "":
-		text = append(text, "no incident released: expected none, for there is no quarantine, found "+c.Incident)
-	case !a.Done:
+		text = append(text, "no incident released: the agent is not quarantined, so there is no incident "+c.Incident)
+	case !r.Done:
 		text = append(text, "nothing to release: neither a halt nor an incident")
 	}
-	a.Text = strings.Join(text, "; ")
-	return a
+	r.Text = strings.Join(text, "; ")
+	return r
 }
 
 // checkPosition raises PositionGone for coins that stay missing from the account, or writes them
@@ -174,9 +174,9 @@ func (l *Loop) command(ms int64, c *core.Command) error {
 
 // respondToRequests sends the queued responses. The requests' effects must be durable.
 func (l *Loop) respondToRequests() {
-	for _, a := range l.requests.responses {
-		if err := l.Local.Done(a.request, a.Response); err != nil {
-			l.Log.Error(err, "a person's request was not answered")
+	for _, r := range l.requests.responses {
+		if err := l.Local.Done(r.request, r.Response); err != nil {
+			l.Log.Error(err, "the response to a manual request was not written")
 		}
 	}
 	l.requests = requests{}
@@ -192,7 +192,7 @@ func (l *Loop) operatorHalt() error {
 	}
 	halted := &HaltError{HaltOrdered, errors.New(why)}
 	if err := l.command(l.Clock.Wall().UnixMilli(), &core.Command{Flatten: l.flatten, Halt: why}); err != nil {
-		halted.Err = fmt.Errorf("%s; the halt itself is in no record: %w", why, err) // no fallback exit either
+		halted.Err = fmt.Errorf("%s; the halt was not recorded: %w", why, err) // no fallback exit either
 	}
 	return halted
 }
@@ -203,8 +203,8 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 		return err
 	}
 	for i := range l.requests.responses { // no further tick will release an incident
-		if a := &l.requests.responses[i]; a.releases {
-			a.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
+		if r := &l.requests.responses[i]; r.releases {
+			r.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
 		}
 	}
 	l.respondToRequests()
@@ -212,7 +212,7 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 }
 
 func manualHaltError(why string) error {
-	return &HaltError{HaltOrdered, fmt.Errorf("%s (a person's halt, which taud release ends)", why)}
+	return &HaltError{HaltOrdered, fmt.Errorf("%s (a manual halt, which taud release ends)", why)}
 }
 
 // requestsWait reports whether manual requests are pending.

@@ -131,10 +131,10 @@ func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
 
 	r.holding()
 	from := r.ledger.Head().Size
-	d.leave(600 << 10) // below the warning mark
+	d.leave(600 << 10) // below the warning threshold
 	r.must(r.ticks(3))
 	if low, _, _ := r.lowTicks(from); low != 1 {
-		t.Errorf("below the warning mark: expected one anomaly, found %d", low)
+		t.Errorf("below the warning threshold: expected one anomaly, found %d", low)
 	}
 	if a := r.loop.state.Quarantine; a.Reason != core.DiskLow {
 		t.Errorf("expected a quarantine of it, found %+v", a)
@@ -146,11 +146,11 @@ func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
 
 	r.holding()
 	from = r.ledger.Head().Size
-	d.leave(100 << 10) // below the stop mark
+	d.leave(100 << 10) // below the stop threshold
 	r.must(r.ticks(20))
 	low, bought, sold := r.lowTicks(from)
 	if low != 20 || bought != 0 || sold == 0 || r.loop.state.Position.Qty != 0 || r.loop.state.Quarantine.Reason != core.DiskLow {
-		t.Errorf("below the stop mark: expected an anomaly at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
+		t.Errorf("below the stop threshold: expected an anomaly at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
 			sold, r.loop.state.Position.Qty)
 	}
 	d.leave(0)

@@ -185,7 +185,7 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 		}, "the venue holds nothing to sell"},
 		"an order of an earlier process may be live": {func(r *rig) {
 			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
-		}, "has not said yet"},
+		}, "startup reconciliation is still waiting"},
 		"an order is open, and the venue does not say": {func(r *rig) {
 			r.loop.Executor.Venue = &silent{Venue: r.market}
 			open := core.Intent{Action: core.Action{Side: core.Sell, Qty: r.loop.state.Position.Qty, Expires: 1 << 60}, Seq: 1, ID: "open"}
@@ -197,8 +197,8 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 			r.loop.state.Open, r.loop.state.Fallback, r.loop.state.Position = &open, nil, core.Position{}
 			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
 			r.loop.Executor.Venue = filledWhenCancelled{r.market}
-		}, "has not said yet"},
-		"none was authorised": {func(r *rig) { r.loop.state.Fallback = nil }, "no exit was authorised"},
+		}, "startup reconciliation is still waiting"},
+		"none was authorised": {func(r *rig) { r.loop.state.Fallback = nil }, "no exit was authorized"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := holdingRig(t)

@@ -30,9 +30,9 @@ func (l *Loop) checkSpace() {
 	case err != nil:
 		l.raise(core.DiskLow, "free space of the ledger's disk: "+err.Error())
 	case s.Stop:
-		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the stop mark", s.Free>>20))
+		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the stop threshold", s.Free>>20))
 	case s.Warn && !l.diskLow:
-		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning mark", s.Free>>20))
+		l.raise(core.DiskLow, fmt.Sprintf("%d MiB free for the ledger, below the warning threshold", s.Free>>20))
 	}
 	l.diskLow = err != nil || s.Warn
 }
@@ -42,9 +42,9 @@ func (l *Loop) raise(c core.Code, detail string) {
 	l.events = append(l.events, core.Anomaly{Code: c, Detail: detail})
 }
 
-// keepHouse scrubs and prunes the ledger in the background until ctx is done or stop is called.
+// startMaintenance scrubs and prunes the ledger in the background until ctx is done or stop is called.
 // stop waits for both goroutines.
-func (l *Loop) keepHouse(ctx context.Context) (stop func()) {
+func (l *Loop) startMaintenance(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() { l.scrub(ctx) })
@@ -95,9 +95,9 @@ func (l *Loop) takeDamage() {
 	}
 }
 
-// leastRetention is the minimum retention that the configuration and the resource's schema allow. A
+// minRetention is the minimum retention that the configuration and the resource's schema allow. A
 // command for less is rejected, because pruning is irreversible.
-const leastRetention = time.Hour
+const minRetention = time.Hour
 
 // retention is the current policy for pruning the ledger.
 type retention struct {
@@ -160,8 +160,8 @@ func (l *Loop) prune(ctx context.Context, ms int64) (ledger.Pruned, error) {
 // policy, whose anchor is a checkpoint file. Only records before the anchor may be deleted.
 func (l *Loop) retention() (r retention, err error) {
 	if c := l.Leadership.Commands().Retention; c.KeepMillis != 0 {
-		if c.KeepMillis < leastRetention.Milliseconds() {
-			return r, fmt.Errorf("retention: expected a command for at least %d ms, found one for %d", leastRetention.Milliseconds(), c.KeepMillis)
+		if c.KeepMillis < minRetention.Milliseconds() {
+			return r, fmt.Errorf("retention: expected a command for at least %d ms, found one for %d", minRetention.Milliseconds(), c.KeepMillis)
 		}
 		r.keepMS = c.KeepMillis
 		r.anchor.Origin, r.anchor.Size = c.Origin, uint64(max(c.Size, 0))

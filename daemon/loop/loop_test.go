@@ -341,7 +341,7 @@ func TestAnOrderedHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	r.breaks.at = r.breaks.count + 1
 	f.commands = v1alpha1.Commands{Halt: "LedgerRollback"}
 	var halt *HaltError
-	if err := r.ticks(1); !errors.As(err, &halt) || halt.Reason != HaltOrdered || !strings.Contains(err.Error(), "in no record") {
+	if err := r.ticks(1); !errors.As(err, &halt) || halt.Reason != HaltOrdered || !strings.Contains(err.Error(), "was not recorded") {
 		t.Errorf("expected the halt that was ordered, and that it has no record; found %v", err)
 	}
 	if m.ours() != held || len(m.sent) != sent {
@@ -410,9 +410,9 @@ func TestAFullDiskTakesOnNoNewRisk(t *testing.T) {
 		trades  bool
 		repeats bool
 	}{
-		"room":                   {ledger.SpaceOptions{Warn: 1, Stop: 1}, true, false},
-		"below the warning mark": {ledger.SpaceOptions{Warn: 1 << 60, Stop: 1}, true, false},
-		"below the stop mark":    {ledger.SpaceOptions{Warn: 1 << 60, Stop: 1 << 60}, false, true},
+		"room":                        {ledger.SpaceOptions{Warn: 1, Stop: 1}, true, false},
+		"below the warning threshold": {ledger.SpaceOptions{Warn: 1 << 60, Stop: 1}, true, false},
+		"below the stop threshold":    {ledger.SpaceOptions{Warn: 1 << 60, Stop: 1 << 60}, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)

@@ -77,8 +77,8 @@ func haltOrderedBy(t *testing.T, err error, why string) {
 	}
 }
 
-// TestAPersonsHaltEndsTheTickingInOrderAndSurvivesRestarts, until a person releases it.
-func TestAPersonsHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
+// TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until a person releases it.
+func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r, data := ordering(t)
 	m := r.withMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 	r.must(r.begin())
@@ -273,7 +273,7 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 	r.must(r.ticks(2))
 	for incident, want := range map[string]string{
 		"":   "nothing to release: neither a halt nor an incident",
-		"q1": "no incident released: expected none, for there is no quarantine, found q1",
+		"q1": "no incident released: the agent is not quarantined, so there is no incident q1",
 	} {
 		g := r.order(data, command.Request{Release: true, Incident: incident})
 		r.must(r.ticks(1))

@@ -78,7 +78,7 @@ func TestOldSegmentsArePrunedBesideTheTicksAndTheLedgerGoesOn(t *testing.T) {
 	o := &operator{}
 	o.accepts(r, "before")
 	c.order(r.anchored(time.Hour))
-	stop := r.loop.keepHouse(t.Context())
+	stop := r.loop.startMaintenance(t.Context())
 	r.prunedAtLast()
 	stop()
 	before := r.verified()
@@ -226,7 +226,7 @@ func TestOutsideAPodTheAnchorIsAFileThatIsKeptElsewhere(t *testing.T) {
 		t.Fatalf("with one that nobody signed: %+v, %v", done, err)
 	}
 	r.must(os.WriteFile(anchor, checkpoint, 0o600))
-	stop := r.loop.keepHouse(t.Context())
+	stop := r.loop.startMaintenance(t.Context())
 	r.prunedAtLast()
 	stop()
 	r.crash()

@@ -29,7 +29,7 @@ const (
 // nothing is written after it. After an error that wraps lease.ErrLost, the caller must close the
 // ledger and may then start over.
 func (l *Loop) Run(ctx context.Context) error {
-	defer l.keepHouse(ctx)() // stops before the caller closes the ledger
+	defer l.startMaintenance(ctx)() // stops before the caller closes the ledger
 	beat := time.NewTicker(l.Config.Tick.Interval)
 	defer beat.Stop()
 	// Heartbeat for long tick intervals. It runs on this goroutine so that a hung loop loses the
@@ -130,7 +130,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 	if l.deleted = l.Leadership.Deleted(watching); !l.deleted {
 		return nil
 	}
-	l.Log.Info("the resource is deleted: the position is sold before the daemon ends", "position", l.state.Position.Qty.String())
+	l.Log.Info("the resource is deleted: selling the position before the daemon exits", "position", l.state.Position.Qty.String())
 	for l.Leadership.Margin() > 0 {
 		if err := l.once(ctx); err != nil {
 			return err
@@ -140,7 +140,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 		}
 		time.Sleep(sellPause)
 	}
-	l.Log.Info("the Lease ran out before the position was sold", "position", l.state.Position.Qty.String())
+	l.Log.Info("the Lease expired before the position was sold", "position", l.state.Position.Qty.String())
 	return nil
 }
 
@@ -180,6 +180,6 @@ func (l *Loop) shutdown(ctx context.Context, reason string) error {
 		return err
 	}
 	err := l.commitShutdown(reason)
-	l.Log.Info("shut down in order", "tick", l.state.Tick, "position", l.state.Position.Qty.String())
+	l.Log.Info("shut down gracefully", "tick", l.state.Tick, "position", l.state.Position.Qty.String())
 	return err
 }

@@ -150,8 +150,8 @@ func TestABadServerIsAReasonByTheDeadline(t *testing.T) {
 		{"it cuts its answer", func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "100")
 			_, _ = io.WriteString(w, `{"p":1}`)
-		}, "connect: the answer was cut"},
-		{"it hangs up", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "connect: the answer was cut"},
+		}, "connect: the response was truncated"},
+		{"it hangs up", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "connect: the response was truncated"},
 		{"it is broken", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) },
 			"status: expected 200, found 500"},
 		{"it limits the rate", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusTooManyRequests) },

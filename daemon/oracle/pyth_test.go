@@ -227,7 +227,7 @@ func TestNobodyIsSentATokenWhomItsOwnerDoesNotAllow(t *testing.T) {
 		for _, stream := range []bool{false, true} {
 			s := pythSource(t, config.PythSource{URL: evil.URL, Feed: ethUSD, MaxConfidenceBps: 50, TokenFile: credential.File(filepath.Join(dir,
 				file)), Stream: stream})
-			if q := s.Poll(t.Context(), 1, 5000); !strings.Contains(q.Err, "expected 127.0.0.1 in allowed-hosts beside it") {
+			if q := s.Poll(t.Context(), 1, 5000); !strings.Contains(q.Err, "expected 127.0.0.1 in allowed-hosts next to it") {
 				t.Errorf("%s, stream %t: expected it to be refused, found %+v", file, stream, q)
 			}
 		}

@@ -51,7 +51,7 @@ func TestADocumentThatCostsIsAskedForWithTheKeyOfNow(t *testing.T) {
 		{"the server wants another one", func() { valid = "second" }, "status: expected 200, found 401", 2},
 		{"the key is replaced", func() { put("token", "second") }, "", 3},
 		{"its owner allows another host alone", func() { put(credential.AllowedHosts, "api.example") },
-			"credentials: " + dir + "/token: expected 127.0.0.1 in allowed-hosts beside it", 3},
+			"credentials: " + dir + "/token: expected 127.0.0.1 in allowed-hosts next to it", 3},
 	} {
 		step.do()
 		q := sources[0].Poll(t.Context(), 1, 5000)

@@ -115,7 +115,7 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 	}
 	changed(next) // the commands were there before it
 
-	// The Lease is edited, and then deleted and made anew. The holder writes it again both times.
+	// The Lease is edited, and then deleted and recreated. The holder writes it again both times.
 	held := func(what string) {
 		t.Helper()
 		l := &coordinationv1.Lease{}
@@ -143,7 +143,7 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 	if err := admin.Create(t.Context(), &coordinationv1.Lease{ObjectMeta: owned}); err != nil {
 		t.Fatal(err)
 	}
-	held("made anew")
+	held("recreated")
 	if err := next.Release(t.Context(), v1alpha1.Report{Phase: v1alpha1.PhaseStopped}); err != nil {
 		t.Fatal(err)
 	}

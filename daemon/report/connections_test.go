@@ -13,7 +13,7 @@ import (
 )
 
 // TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut: whoever can reach the port may open as many
-// connections as he likes and leave them open.
+// connections as they like and leave them open.
 func TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut(t *testing.T) {
 	s, err := report.Listen(report.Options{Listen: "127.0.0.1:0", Interval: time.Minute})
 	if err != nil {
@@ -28,11 +28,11 @@ func TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut(t *testing.T) {
 		}
 		defer func() { _ = c.Close() }()
 		_, _ = fmt.Fprint(c, "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n")
-		answer, err := http.ReadResponse(bufio.NewReader(c), nil)
+		response, err := http.ReadResponse(bufio.NewReader(c), nil)
 		if err != nil {
-			t.Fatalf("connection %d: expected an answer, found %v", len(flood), err)
+			t.Fatalf("connection %d: expected an response, found %v", len(flood), err)
 		}
-		_ = answer.Body.Close()
+		_ = response.Body.Close()
 		flood = append(flood, c)
 	}
 	open := 0

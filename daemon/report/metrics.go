@@ -91,7 +91,7 @@ func newMetrics(s *Server, o *Options) *Metrics {
 		}, []string{"source", "code"}),
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "taud_build_info", Help: "Always 1; the labels say what runs.",
+		Name: "taud_build_info", Help: "Always 1; the labels identify the build.",
 		ConstLabels: prometheus.Labels{"version": o.Version, "goversion": runtime.Version()},
 	})
 	build.Set(1)
@@ -118,28 +118,28 @@ type gauges Server
 
 var (
 	tickedDesc      = desc("taud_last_tick_timestamp_seconds", "When the last tick of this process ended, as a Unix time.")
-	haltedDesc      = desc("taud_halted", "1 while the daemon refuses to tick; the reason says why.", "reason")
-	exitPendingDesc = desc("taud_exit_owed", "1 while a position must be sold and is not sold yet.")
+	haltedDesc      = desc("taud_halted", "1 while the daemon is halted, by reason.", "reason")
+	exitPendingDesc = desc("taud_exit_pending", "1 while an exit is pending.")
 	tickDesc        = desc("taud_tick", "Number of the last tick in this ledger.")
 	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly.")
-	quarantineDesc  = desc("taud_quarantine", "1 while no risk is taken on.")
-	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine waits for a person's release.")
+	quarantineDesc  = desc("taud_quarantine", "1 while the agent is quarantined and does not buy.")
+	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine needs a manual release.")
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
-	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning mark, or can't be read.")
+	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning threshold, or can't be read.")
 	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
 	priceDesc       = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
-	confidenceDesc  = desc("taud_oracle_source_confidence", "How far the source itself says that its price may be off, in quote units.",
+	confidenceDesc  = desc("taud_oracle_source_confidence", "Confidence interval that the source reports for its price, in quote units.",
 		"source")
 	ageDesc  = desc("taud_oracle_source_age_seconds", "Age of the source's price at the last tick, by its publish time.", "source")
 	skewDesc = desc("taud_oracle_source_clock_ahead_seconds",
 		"How far the clock of the source's server is ahead of ours, as far as that is certain.", "source")
 	positionDesc    = desc("taud_position_base", "Position in base units.")
-	realizedPnLDesc = desc("taud_realised_quote", "Profit realised since the ledger's start, net of all costs, in quote units.")
+	realizedPnLDesc = desc("taud_realized_pnl_quote", "Realized PnL since the ledger's start, net of all costs, in quote units.")
 	equityDesc      = desc("taud_equity_quote", "Cash and position at the median, in quote units.")
 	recordsDesc     = desc("taud_ledger_records", "Records in the ledger.")
 	marginDesc      = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
-	epochDesc       = desc("taud_epoch", "Epoch that this process took.")
+	epochDesc       = desc("taud_epoch", "Epoch (fencing token) that this process acquired.")
 )
 
 func desc(name, help string, labels ...string) *prometheus.Desc {

@@ -19,13 +19,13 @@ func TestAWebPageCannotReadUnderItsOwnName(t *testing.T) {
 				t.Fatal(err)
 			}
 			request.Host = host
-			answer, err := http.DefaultClient.Do(request)
+			response, err := http.DefaultClient.Do(request)
 			if err != nil {
 				t.Fatal(err)
 			}
-			answer.Body.Close()
-			if answer.StatusCode != want {
-				t.Errorf("%s as %s: expected %d, found %d", path, host, want, answer.StatusCode)
+			response.Body.Close()
+			if response.StatusCode != want {
+				t.Errorf("%s as %s: expected %d, found %d", path, host, want, response.StatusCode)
 			}
 		}
 	}

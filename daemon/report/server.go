@@ -67,10 +67,10 @@ func Listen(o Options) (*Server, error) {
 	s.metrics = newMetrics(s, &o)
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, wedged(s.state.Load(), time.Now(), s.limit))
+		respond(w, wedged(s.state.Load(), time.Now(), s.limit))
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit))
+		respond(w, notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit))
 	})
 	mux.HandleFunc("GET /statusz", s.statusz)
 	mux.Handle("GET /metrics", s.metrics.handler())
@@ -145,8 +145,8 @@ func (s *Server) loadWaiting() string {
 	return ""
 }
 
-// answer writes 200 if nothing is wrong, and 503 with the reason otherwise.
-func answer(w http.ResponseWriter, wrong string) {
+// respond writes 200 if nothing is wrong, and 503 with the reason otherwise.
+func respond(w http.ResponseWriter, wrong string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if wrong != "" {

@@ -90,7 +90,7 @@ func TestReadinessAndLiveness(t *testing.T) {
 	}
 }
 
-func TestSayingTheSameTickAgainIsNoSignOfLife(t *testing.T) {
+func TestRepeatingATickIsNotProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &Server{limit: time.Minute}
 		s.Set(running(5))
@@ -243,14 +243,14 @@ func TestMetricsGolden(t *testing.T) {
 
 func TestCountersAreZeroBeforeTheirFirstEvent(t *testing.T) {
 	m := newMetrics(start(t), &Options{Anomalies: []string{"OracleStale"}, Sides: []string{"sell"}, Results: []string{"rejected"}})
-	answer := httptest.NewRecorder()
-	m.handler().ServeHTTP(answer, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	response := httptest.NewRecorder()
+	m.handler().ServeHTTP(response, httptest.NewRequest(http.MethodGet, "/metrics", nil))
 	for _, line := range []string{
 		`taud_anomalies_total{code="OracleStale"} 0`,
 		`taud_quarantines_total{reason="OracleStale"} 0`,
 		`taud_orders_total{result="rejected",side="sell"} 0`,
 	} {
-		if !strings.Contains(answer.Body.String(), line+"\n") {
+		if !strings.Contains(response.Body.String(), line+"\n") {
 			t.Errorf("expected the line %s, found none", line)
 		}
 	}

@@ -118,8 +118,8 @@ sources = [{ name = "feed", http = { url = %q, price = "$.p" } }]
 				t.Fatalf("expected the daemon to end by itself with exit %d, found %v: %s %s", exitUnsaid, err, out, &said)
 			}
 			last := said.String()[strings.LastIndex(strings.TrimSpace(said.String()), "\n")+1:]
-			for _, want := range []string{fault.says, "the fallback exit " + bought.Fallback.ID + " of 1 was sent: filled",
-				"the position is now 0 by the venue's word"} {
+			for _, want := range []string{fault.says, "the fallback exit " + bought.Fallback.ID + " of 1 was submitted: filled",
+				"the venue's report leaves a position of 0,"} {
 				if !strings.Contains(last, want) {
 					t.Errorf("expected %q in what it said at last, found %q", want, last)
 				}

@@ -42,10 +42,10 @@ func useTestAPI(file string) {
 	}
 }
 
-// TestADaemonThatHungBeginsAnewInItsProcess runs taud against a real API server. The process is
+// TestADaemonThatHungStartsOverInItsProcess runs taud against a real API server. The process is
 // stopped for longer than its Lease lasts, while another pod waits for the same volume. Then one of
 // both goes on with a new epoch, and no process has ended.
-func TestADaemonThatHungBeginsAnewInItsProcess(t *testing.T) {
+func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 	cfg, admin, ns := envtest.Config(t), envtest.Client(t), envtest.Namespace(t)
 	tls, err := json.Marshal(cfg.TLSClientConfig)
 	if err != nil {

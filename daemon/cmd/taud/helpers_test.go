@@ -37,8 +37,7 @@ max_drawdown_bps = 9000
 level = "debug"
 `
 
-// prices serves one that any quorum of one believes, and repeats the credential of who asks where
-// it has one.
+// prices serves a constant price, and returns its URL.
 func prices(t *testing.T) string {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -15,8 +15,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 )
 
-// TestAHaltIsToldOnceHoweverOftenTheDaemonIsStarted runs taud as systemd would.
-func TestAHaltIsToldOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
+// TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted runs taud as systemd would.
+func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 	t.Parallel()
 	var halts atomic.Int32
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -97,13 +97,13 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	end := running(t, config, segment)
 	want("nothing to release", taud(t, "release", "--config", config), 1, "", "nothing to release: neither a halt nor an incident")
 	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0, "halted after tick ", "")
-	if code, out := end(); code != 0 || !strings.Contains(out, "halted by a person") {
+	if code, out := end(); code != 0 || !strings.Contains(out, "halted manually") {
 		t.Fatalf("expected the daemon to end in order, found exit %d: %s", code, out)
 	}
 	before := size(segment)
 	for range 2 {
 		code, out, stderr := exited(t, taud(t, "run", "--config", config))
-		if code != 2 || !strings.Contains(stderr, "HaltOrdered: maintenance (a person's halt, which taud release ends)") ||
+		if code != 2 || !strings.Contains(stderr, "HaltOrdered: maintenance (a manual halt, which taud release ends)") ||
 			size(segment) != before {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
@@ -116,7 +116,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &a); code != 0 || err != nil || !a.Done || !strings.HasPrefix(a.Text, "halted after tick ") {
 		t.Fatalf("exit %d: %s %s %v", code, out, stderr, err)
 	}
-	if code, out := end(); code != 0 || !strings.Contains(out, "request of a person") {
+	if code, out := end(); code != 0 || !strings.Contains(out, "manual request") {
 		t.Fatalf("exit %d: %s", code, out)
 	}
 	for _, bad := range [][]string{{"halt", "--reason", "a\tb"}, {"halt", "--reason", ""}, {"release", "--incident", "\x1b"}} {

@@ -57,7 +57,7 @@ func (r *radio) Listen(ctx context.Context, heard func(guard.Quote, *Failure)) *
 
 func TestAStream(t *testing.T) {
 	refused := &Failure{Code: Connect, Detail: "connection refused", Passing: true}
-	cut := &Failure{Code: Connect, Detail: "the answer was cut", Passing: true}
+	cut := &Failure{Code: Connect, Detail: "the response was truncated", Passing: true}
 	ms := time.Millisecond
 	for _, c := range []struct {
 		name        string

@@ -67,13 +67,13 @@ func (n *Notifier) Tick(e *loop.TickEvent) {
 	case had == 0 && held > 0:
 		n.post("opened", "bought %s at %s", held, now.Position.Entry)
 	case had > 0 && held == 0:
-		n.post("closed", "sold its position of %s; the round trip made %s", had, now.TradePnL)
+		n.post("closed", "sold its position of %s; the trade's PnL is %s", had, now.TradePnL)
 	}
 	switch q := &now.Quarantine; {
 	case q.Active && q.Incident != before.Quarantine.Incident && q.Manual:
-		n.post("quarantined", "quarantined (%s), and buys nothing until a person releases incident %s", q.Reason, q.Incident)
+		n.post("quarantined", "quarantined (%s), and buys nothing until you release incident %s", q.Reason, q.Incident)
 	case q.Active && q.Incident != before.Quarantine.Incident:
-		n.post("quarantined", "quarantined (%s), and buys nothing until it has been well for a while", q.Reason)
+		n.post("quarantined", "quarantined (%s), and buys nothing until it has been healthy for a while", q.Reason)
 	case !q.Active && before.Quarantine.Active:
 		n.post("released", "released from quarantine")
 	}
@@ -95,7 +95,7 @@ func (n *Notifier) Stopped(err error) {
 	if notified, _ := os.ReadFile(n.haltFile); string(notified) == string(halt.Reason) {
 		return
 	}
-	n.post("halted", "halted, and does nothing until a person looks: %s", halt)
+	n.post("halted", "halted, and needs manual intervention: %s", halt)
 	n.halt = halt.Reason
 }
 

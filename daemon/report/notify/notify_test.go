@@ -19,14 +19,14 @@ import (
 
 const hidden = "T000/B000/s3cr3t"
 
-// service answers with these statuses in turn, and then with 200.
+// service responds with these statuses in turn, and then with 200.
 type service struct {
 	*httptest.Server
 	mu       sync.Mutex
 	statuses []int
 	taken    []Notification
 	asked    int
-	hold     chan struct{} // holds every answer until it is closed; nil for none
+	hold     chan struct{} // holds every response until it is closed; nil for none
 }
 
 func serve(t *testing.T, statuses ...int) *service {
@@ -39,7 +39,7 @@ func serve(t *testing.T, statuses ...int) *service {
 		defer s.mu.Unlock()
 		var notification Notification
 		if err := json.NewDecoder(r.Body).Decode(&notification); err != nil || r.URL.Path != "/services/"+hidden || r.Method != http.MethodPost {
-			t.Errorf("expected news at the hook, found %s %s, %v", r.Method, r.URL, err)
+			t.Errorf("expected a notification at the hook, found %s %s, %v", r.Method, r.URL, err)
 		}
 		s.asked++
 		if len(s.statuses) > 0 {
@@ -83,26 +83,26 @@ func notifier(t *testing.T, url, hosts string) (*webhook, *logged) {
 	return start(&webhook{secret: credential.Dir(dir), url: "$(url)", log: funcr.New(l.add, funcr.Options{}), pause: time.Millisecond}), l
 }
 
-func TestNewsArriveInOrderAlsoAfterFailures(t *testing.T) {
+func TestNotificationsArriveInOrderAlsoAfterFailures(t *testing.T) {
 	s := serve(t, 500, 429, 503)
 	n, l := notifier(t, s.URL, "127.0.0.1")
 	for i := range 3 {
-		n.Send(Notification{Text: fmt.Sprint("news ", i), Event: "opened", Agent: "eth"})
+		n.Send(Notification{Text: fmt.Sprint("event ", i), Event: "opened", Agent: "eth"})
 	}
 	n.Close(time.Minute)
-	if len(s.taken) != 3 || s.taken[0].Text != "news 0" || s.taken[2].Text != "news 2" || s.taken[1].Agent != "eth" || s.asked != 6 {
-		t.Errorf("expected three news in order after three failures, found %+v after %d requests, %s", s.taken, s.asked, l)
+	if len(s.taken) != 3 || s.taken[0].Text != "event 0" || s.taken[2].Text != "event 2" || s.taken[1].Agent != "eth" || s.asked != 6 {
+		t.Errorf("expected three notifications in order after three failures, found %+v after %d requests, %s", s.taken, s.asked, l)
 	}
 }
 
-func TestWhatIsRefusedForGoodIsNotTriedAgainAndNoURLIsLogged(t *testing.T) {
+func TestAPermanentRejectionIsNotRetriedAndNoURLIsLogged(t *testing.T) {
 	s := serve(t, 404)
 	n, l := notifier(t, s.URL, "127.0.0.1")
 	n.Send(Notification{Event: "opened"})
 	n.Send(Notification{Event: "closed"})
 	n.Close(time.Minute)
 	if len(s.taken) != 1 || s.taken[0].Event != "closed" || s.asked != 2 || !strings.Contains(l.String(), "expected status 200, found 404") {
-		t.Errorf("expected one refusal and the next news, found %+v after %d requests, %s", s.taken, s.asked, l)
+		t.Errorf("expected one rejection and the next notification, found %+v after %d requests, %s", s.taken, s.asked, l)
 	}
 	for name, c := range map[string]struct{ url, hosts, want string }{
 		"a host that the Secret does not allow": {s.URL, "hooks.slack.com", "expected the host of that URL in allowed-hosts"},
@@ -120,7 +120,7 @@ func TestWhatIsRefusedForGoodIsNotTriedAgainAndNoURLIsLogged(t *testing.T) {
 	}
 }
 
-func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
+func TestAnUnresponsiveServiceBlocksNothing(t *testing.T) {
 	s := serve(t)
 	s.hold = make(chan struct{})
 	n, l := notifier(t, s.URL, "127.0.0.1")
@@ -142,6 +142,6 @@ func TestNobodyWaitsForAServiceThatDoesNotAnswer(t *testing.T) {
 	close(s.hold)
 	n.Close(time.Minute)
 	if len(s.taken) < queueSize || len(s.taken) > queueSize+1 {
-		t.Errorf("expected the news that had room, found %d", len(s.taken))
+		t.Errorf("expected the notifications that had room, found %d", len(s.taken))
 	}
 }

@@ -76,11 +76,11 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 // private calls a signed method, once.
 func (c *client) private(ctx context.Context, method string, form url.Values, into any) *failure {
 	fresh, err := readCredentials(c.url, c.keyFile, c.secretFile)
-	var refused *credential.RefusedError
+	var denied *credential.DeniedError
 	switch {
 	case err == nil:
 		c.last = fresh
-	case errors.As(err, &refused):
+	case errors.As(err, &denied):
 		return &failure{text: err.Error()}
 	}
 	if form == nil {

@@ -20,7 +20,7 @@ type credentials struct {
 
 // readCredentials reads both files, for requests to the exchange at that URL. An error names the
 // file and never includes its content. If the owner of a credential does not allow that URL, it is
-// a *credential.RefusedError.
+// a *credential.DeniedError.
 func readCredentials(url string, keyFile, secretFile credential.File) (c credentials, err error) {
 	if c.key, err = keyFile.Token(url, config.KrakenHost); err != nil {
 		return credentials{}, err

@@ -113,10 +113,10 @@ func TestAKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
 	if err := os.Remove(limits); err != nil {
 		t.Fatal(err)
 	}
-	if got := m.venue.Account(m.ctx()); !strings.Contains(got.Err, "expected 127.0.0.1 in allowed-hosts beside it, found no such file") {
+	if got := m.venue.Account(m.ctx()); !strings.Contains(got.Err, "expected 127.0.0.1 in allowed-hosts next to it, found no such file") {
 		t.Errorf("expected no balances, found %+v", got)
 	}
-	if _, err := New(m.config, m.clock.Now); !errors.As(err, new(*credential.RefusedError)) {
+	if _, err := New(m.config, m.clock.Now); !errors.As(err, new(*credential.DeniedError)) {
 		t.Errorf("expected no start, found %v", err)
 	}
 	if calls := m.server.Log()[before:]; len(calls) != 0 {

@@ -75,7 +75,7 @@ func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {
 			case c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)):
 				t.Fatalf("expected %q, found %v", c.want, err)
 			}
-			if _, err := readKey("https://evil.example", c.file, c.password, c.account); !errors.As(err, new(*credential.RefusedError)) {
+			if _, err := readKey("https://evil.example", c.file, c.password, c.account); !errors.As(err, new(*credential.DeniedError)) {
 				t.Errorf("expected no key for a node that its owner does not allow, found %v", err)
 			}
 			if err != nil {

@@ -56,7 +56,7 @@ const (
 // causes has, for each alert, series that differ from the healthy ones.
 var causes = map[string][]string{
 	"TauDaemonHalted":      {`taud_halted{` + agent + `,reason="LedgerDamaged"} 1x60`},
-	"TauDaemonExitPending": {`taud_exit_owed{` + agent + `} 1x60`},
+	"TauDaemonExitPending": {`taud_exit_pending{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
 	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},

@@ -32,7 +32,7 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 		{"every answer ends in the middle", func(l *network.Link) {
 			l.Poison("limit_data", network.FromServer,
 				network.Attributes{"bytes": 40})
-		}, "connect: the answer was cut", "connect: "},
+		}, "connect: the response was truncated", "connect: "},
 		{"every connection is reset", func(l *network.Link) {
 			l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0})
 			l.Drop()
