@@ -289,7 +289,7 @@ func chain(t *testing.T, gossip string, silent string) string {
 		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):               word(big.NewInt(18)),
 		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]):       word(new(big.Int).Mul(wei, big.NewInt(100_000))),
 	}
-	response := func(method string, params []any) any {
+	answer := func(method string, params []any) any {
 		switch method {
 		case "eth_chainId":
 			return "0x1"

@@ -15,10 +15,9 @@ import (
 // halted is a daemon that must not tick.
 type halted struct {
 	// Report is the last known state. Its Reason is one word, such as LedgerDamaged. Its Message
-	// states what was expected and found, where, and what to do. stayHalted sets phase, health and time.
+	// states what was expected and found, where, and what to do. stayHalted sets phase, health and
+	// time.
 	Report v1alpha1.Report
-	// Detail is shown by /statusz.
-	Detail any
 	// Ordered is set if a command on the Lease requested the halt. The halt ends when the command
 	// is withdrawn.
 	Ordered bool
@@ -32,32 +31,27 @@ type halted struct {
 	// Acquire obtains Leadership if the daemon has none or lost it, so that the halt can be
 	// reported to the operator. Acquire is nil outside Kubernetes.
 	Acquire func(context.Context) (lease.Leadership, error)
-	// Log is the logger. The zero Logger discards.
-	Log logr.Logger
+	Log     logr.Logger
 }
 
 const (
-	// haltHeartbeat is how often a halted daemon renews its report. The Leadership decides how often it
-	// is sent.
+	// haltHeartbeat is how often a halted daemon renews its report. The Leadership decides how
+	// often it is sent.
 	haltHeartbeat = time.Second
 	// releaseTime bounds the release of the Lease.
 	releaseTime = 5 * time.Second
 )
 
-// stayHalted keeps serving and reporting until ctx is done, and does nothing else. No restart hides the
-// reason, and the user can exec into the pod. stayHalted holds the Lease, so that no other daemon takes
-// over the account during the investigation, and releases it on return.
+// stayHalted keeps serving and reporting until ctx is done, and does nothing else. No restart hides
+// the reason, and the user can exec into the pod. stayHalted holds the Lease, so that no other
+// daemon takes over the account during the investigation, and releases it on return.
 //
 // An ordered halt ends when the command is withdrawn, and any other when Released returns true.
 // stayHalted then returns true, and the daemon must start over.
 func stayHalted(ctx context.Context, h halted) (again bool) {
-	if h.Log.GetSink() == nil {
-		h.Log = logr.Discard()
-	}
 	h.Report.Phase, h.Report.Healthy = v1alpha1.PhaseHalted, false
 	h.show()
-	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call", "reason",
-		h.Report.Reason)
+	h.Log.Error(errors.New(h.Report.Message), "halted: no tick, no ledger write, no venue call", "reason", h.Report.Reason)
 
 	waiting, stop := context.WithCancel(ctx)
 	defer stop()
@@ -109,7 +103,7 @@ func stayHalted(ctx context.Context, h halted) (again bool) {
 // show gives the server the report as of now, and returns it.
 func (h *halted) show() v1alpha1.Report {
 	h.Report.UnixMilli = time.Now().UnixMilli()
-	h.Server.Set(report.Snapshot{Report: h.Report, Detail: h.Detail})
+	h.Server.Set(report.Snapshot{Report: h.Report})
 	return h.Report
 }
 

@@ -28,8 +28,8 @@ type leaseHistory struct {
 	halt string
 }
 
-// loadHistory reads the Lease. It waits until the API responds and the Lease exists. Without a Lease
-// this daemon could not act, and would only keep the ledger's lock from another one.
+// loadHistory reads the Lease. It waits until the API responds and the Lease exists. Without a
+// Lease this daemon could not act, and would only keep the ledger's lock from another one.
 func (d *daemon) loadHistory(ctx context.Context) error {
 	if d.api == nil {
 		return nil

@@ -337,8 +337,8 @@ func TestAnOrderedHaltShowsThePresentHeadAndEndsWithTheOrder(t *testing.T) {
 	}
 }
 
-// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon reports that, and
-// starts when the ledger is closed.
+// TestADaemonWaitsForTheLedgersLock: another process has the ledger open. The daemon reports that,
+// and starts when the ledger is closed.
 func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	dir, ledgerDir := ticked(t, 12)
 	other, _, err := ledger.Open(ledgerDir, ledger.Options{})

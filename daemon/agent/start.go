@@ -367,8 +367,8 @@ func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quot
 	return oracle.Gather(ctx, d.Sources, tick, ms)
 }
 
-// diskThresholds returns the ledger's low-disk-space thresholds. On a small disk they are a share of it, so
-// that an empty volume is not below them.
+// diskThresholds returns the ledger's low-disk-space thresholds. On a small disk they are a share
+// of it, so that an empty volume is not below them.
 func diskThresholds(c *config.Config) (o ledger.SpaceOptions) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(c.Paths.LedgerDir, &fs); err != nil || fs.Bsize <= 0 {

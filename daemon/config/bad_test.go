@@ -142,7 +142,7 @@ var badFiles = []struct{ name, src, want string }{
 		oneSource + "http = { url = 'http://api.example/', headers = { X-Key = '$(token)' }, price = '$.p', secret_dir = 's' }",
 		`taud.toml:5: oracle.sources[0].http.url: expected an https URL (http on this machine only), found "http://api.example/": the header X-Key has a key of a Secret`},
 	{"a header that signs", oneSource + "http = { url = 'https://api.example/', headers = { X-API_KEY = '$(private-key)' }, price = '$.p', secret_dir = 's' }",
-		`taud.toml:5: oracle.sources[0].http.headers: expected headers with usable keys, found another one in X-API_KEY: expected a key that may be sent, found $(private-key): private-key, key and password sign, and never leave the daemon`},
+		`taud.toml:5: oracle.sources[0].http.headers: expected headers with usable keys, found another one in X-API_KEY: expected a key that may be sent, found $(private-key): private-key, key and password are for signing, and are never sent`},
 	{"a header that is no text", oneSource + "http = { url = 'https://api.example/', headers = { X-Key = 1 }, price = '$.p' }",
 		`taud.toml:5: oracle.sources[0].http.headers: expected a header's name, and a value of 1 to 1024 printable characters, found another one in "X-Key"`},
 	{"headers that are no table", oneSource + "http = { url = 'https://api.example/', headers = 'X-Key', price = '$.p' }",

@@ -29,8 +29,8 @@ func Limits() []string {
 // Transaction holds the fields of a transaction that the key's owner can restrict.
 type Transaction struct {
 	ChainID int64
-	// Router is the contract that takes the tokens, and BurnTo the address that a burn is sent to. One
-	// of them is set.
+	// Router is the contract that takes the tokens, and BurnTo the address that a burn is sent to.
+	// One of them is set.
 	Router, BurnTo string
 	// Tokens are the addresses of the tokens that are traded.
 	Tokens []string

@@ -12,22 +12,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Clock is an Executor's source of time.
-type Clock interface {
-	// Now returns the wall clock's time.
-	Now() time.Time
-	// Uptime returns a monotonic time that includes suspends.
-	Uptime() time.Duration
-	// WithTimeout is context.WithTimeout on this clock.
-	WithTimeout(context.Context, time.Duration) (context.Context, context.CancelFunc)
-}
-
 // Deps is everything that an Executor may use. All fields are required.
 type Deps struct {
 	// State is the agent's state. The Executor changes it only by applying outcomes.
 	State *core.State
-	// Commit makes an outcome record durable, and returns its sequence number. Its errors are passed
-	// on unchanged.
+	// Commit makes an outcome record durable, and returns its sequence number. Its errors are
+	// passed on unchanged.
 	Commit func(*core.Outcome) (seq uint64, err error)
 	// Margin returns the time until the Lease expires.
 	Margin func() time.Duration
@@ -40,7 +30,7 @@ type Deps struct {
 	Venue  venue.Venue
 	Params *core.Params
 	Tick   *config.Tick
-	Clock  Clock
+	Clock  *Clock
 	Log    logr.Logger
 }
 
@@ -68,8 +58,8 @@ func (e *Executor) Exposed() bool { return e.State.Position.Qty > 0 || e.State.O
 func (e *Executor) Resolved() bool { return e.State.Open == nil && e.Reconciling() == "" }
 
 // Submit submits the open intent, which must be durable, and records its outcome. observed is the
-// Clock's Uptime when the prices behind the intent were requested. The order gets its own deadline,
-// so that a slow source cannot take time from an exit.
+// Clock's Boot time when the prices behind the intent were requested. The order gets its own
+// deadline, so that a slow source cannot take time from an exit.
 func (e *Executor) Submit(observed time.Duration) error {
 	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
 	defer cancel()
@@ -88,7 +78,7 @@ func (e *Executor) tooLate(side core.Side, observed time.Duration) string {
 	if e.Margin() <= 0 {
 		return "the Lease expired before it was submitted"
 	}
-	if took := e.Clock.Uptime() - observed; side == core.Buy && took > e.Tick.Deadline {
+	if took := e.Clock.Boot() - observed; side == core.Buy && took > e.Tick.Deadline {
 		return fmt.Sprintf("the tick took %v, at most %v expected", took.Round(time.Millisecond), e.Tick.Deadline)
 	}
 	return ""
@@ -116,5 +106,5 @@ func (e *Executor) OrderLife() time.Duration {
 // Expires returns the expiry, in Unix milliseconds, of an order with the given time to live. It is
 // capped at the Lease's expiry.
 func (e *Executor) Expires(life time.Duration) int64 {
-	return e.Clock.Now().Add(min(life, max(e.Margin(), 0))).UnixMilli()
+	return e.Clock.Wall().Add(min(life, max(e.Margin(), 0))).UnixMilli()
 }

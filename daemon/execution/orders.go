@@ -66,7 +66,7 @@ func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
 	if r.Stopped && !buying {
 		return
 	}
-	s.until = e.Clock.Now().Add(e.fallbackLife() + MaxVenueSkew).UnixMilli()
+	s.until = e.Clock.Wall().Add(e.fallbackLife() + MaxVenueSkew).UnixMilli()
 	if exit := r.State.Fallback; exit != nil {
 		s.fallback = exit.ID
 	} else if buying {
@@ -187,7 +187,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 		sold += int64(f.Qty)
 	}
 	switch {
-	case status.Result == core.NotFound && e.Clock.Now().UnixMilli() > e.startup.until:
+	case status.Result == core.NotFound && e.Clock.Wall().UnixMilli() > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
 	case !status.Result.Final() || status.Result == core.NotFound:
 	case sold > int64(e.State.Position.Qty):
@@ -258,7 +258,7 @@ func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call
 
 // mayStillArrive reports whether the venue would still accept the order if it arrived now.
 func (e *Executor) mayStillArrive(open *core.Intent) bool {
-	return e.Clock.Now().UnixMilli() <= open.Expires+MaxVenueSkew.Milliseconds()
+	return e.Clock.Wall().UnixMilli() <= open.Expires+MaxVenueSkew.Milliseconds()
 }
 
 // recordStatus records a response about the open intent, unless it has nothing new.

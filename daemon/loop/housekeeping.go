@@ -42,8 +42,8 @@ func (l *Loop) raise(c core.Code, detail string) {
 	l.events = append(l.events, core.Anomaly{Code: c, Detail: detail})
 }
 
-// startMaintenance scrubs and prunes the ledger in the background until ctx is done or stop is called.
-// stop waits for both goroutines.
+// startMaintenance scrubs and prunes the ledger in the background until ctx is done or stop is
+// called. stop waits for both goroutines.
 func (l *Loop) startMaintenance(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup

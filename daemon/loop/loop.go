@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -21,30 +22,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// Clock is the loop's source of time.
-type Clock struct {
-	// Wall is the wall clock, for records and for the age of prices.
-	Wall func() time.Time
-	// Boot is a monotonic clock: the time since the machine booted, including suspends.
-	Boot func() time.Duration
-	// Within adds a timeout on this clock to a context. Nil means context.WithTimeout. A backtest
-	// needs one that never fires, or its records would depend on the machine's speed.
-	Within func(context.Context, time.Duration) (context.Context, context.CancelFunc)
-}
-
-// Now returns the time of Wall.
-func (c *Clock) Now() time.Time { return c.Wall() }
-
-// Uptime returns the time of Boot.
-func (c *Clock) Uptime() time.Duration { return c.Boot() }
-
-// WithTimeout adds a timeout on this clock to a context.
-func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
-	if c.Within == nil {
-		return context.WithTimeout(ctx, d)
-	}
-	return c.Within(ctx, d)
-}
+// Clock is the loop's source of time, which it shares with its Executor.
+type Clock = execution.Clock
 
 // SystemClock returns the machine's clock.
 func SystemClock() Clock { return Clock{Wall: time.Now, Boot: lease.Boottime} }
@@ -52,8 +31,6 @@ func SystemClock() Clock { return Clock{Wall: time.Now, Boot: lease.Boottime} }
 // Ledger is the subset of *ledger.Ledger that the loop uses.
 type Ledger interface {
 	Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error)
-	Head() ledger.Head
-	Origin() string
 	Space() (ledger.Space, error)
 	Scrub(ctx context.Context, bytesPerSecond int64) error
 	SealError() error
@@ -148,7 +125,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	if !first && recovered.Boot.Market != p.Boot.Market {
 		return nil, &HaltError{HaltAnotherMarket, fmt.Errorf(
 			"the ledger's position is held at %s, and the configuration names %s; use another ledger folder",
-			marketName(recovered.Boot.Market), marketName(p.Boot.Market))}
+			cmp.Or(recovered.Boot.Market, "the paper venue"), cmp.Or(p.Boot.Market, "the paper venue"))}
 	}
 	if why := l.state.Halted; why != "" && !l.requestsWait() {
 		l.boot = *recovered.Boot
@@ -216,11 +193,4 @@ func (l *Loop) commitBoot(ms int64) error {
 	l.bootSeq = receipt.Seq
 	l.state = core.ApplyBoot(l.state, &l.boot)
 	return nil
-}
-
-func marketName(name string) string {
-	if name == "" {
-		return "the paper venue"
-	}
-	return name
 }

@@ -121,8 +121,8 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	for range 2 {
 		size := len(r.bytes())
 		haltOrderedBy(t, r.begin(), "which taud release ends")
-		if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 || rep.Ledger.Size != int64(before+3) ||
-			rep.ConfigDigest == "" {
+		if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 ||
+			rep.Ledger.Size != int64(before+3) || rep.ConfigDigest == "" {
 			t.Errorf("expected what is known, found %+v", rep)
 		}
 		r.crash()

@@ -37,8 +37,8 @@ func TestAFloodOfConnectionsIsBoundedAndKeepsNobodyOut(t *testing.T) {
 	}
 	open := 0
 	for _, c := range flood {
-		// A closed connection ends a read at once. An open one is quiet, and its answer has no body left
-		// to read.
+		// A closed connection ends a read at once. An open one is quiet, and its answer has no body
+		// left to read.
 		_ = c.SetReadDeadline(time.Now().Add(time.Millisecond))
 		if _, err := c.Read(make([]byte, 100)); err != nil && isTimeout(err) {
 			open++

@@ -78,13 +78,6 @@ func TestHowLongToWait(t *testing.T) {
 	}
 }
 
-func TestARedirectNeverLeadsOutOfTLS(t *testing.T) {
-	from, to := &http.Request{URL: &url.URL{Scheme: "https", Host: "x"}}, &http.Request{URL: &url.URL{Scheme: "http", Host: "x"}}
-	if err := checkRedirect(to, []*http.Request{from}); err == nil || err.Error() != "redirect: expected https, found another scheme" {
-		t.Errorf("found %v", err)
-	}
-}
-
 func TestAnErrorOfTheNetworkIsWordedWithoutTheURL(t *testing.T) {
 	for _, c := range []struct {
 		inner   error

@@ -1,0 +1,25 @@
+package execution
+
+import (
+	"context"
+	"time"
+)
+
+// Clock is the source of time for orders and ticks.
+type Clock struct {
+	// Wall is the wall clock, for records and for the age of prices.
+	Wall func() time.Time
+	// Boot is a monotonic clock: the time since the machine booted, including suspends.
+	Boot func() time.Duration
+	// Within adds a timeout on this clock to a context. Nil means context.WithTimeout. A backtest
+	// needs one that never fires, or its records would depend on the machine's speed.
+	Within func(context.Context, time.Duration) (context.Context, context.CancelFunc)
+}
+
+// WithTimeout adds a timeout on this clock to a context.
+func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	if c.Within == nil {
+		return context.WithTimeout(ctx, d)
+	}
+	return c.Within(ctx, d)
+}
