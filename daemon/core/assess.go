@@ -21,7 +21,7 @@ type Facts struct {
 	Cooldown     bool   `json:"cooldown_ok"`
 	CooldownLeft uint64 `json:"cooldown_left,omitempty"`
 	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining.
-	Echo     bool   `json:"echo"`
+	Echo     bool   `json:"echo,omitempty"`
 	EchoLeft uint64 `json:"echo_left,omitempty"`
 	// Affordable is true if the account can pay for a buy at its limit price.
 	Affordable bool `json:"affordable"`

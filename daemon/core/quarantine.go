@@ -48,6 +48,9 @@ type Quarantine struct {
 	RiskHalted bool `json:"risk_halted,omitempty"`
 }
 
+// IsZero reports whether there is no quarantine, in which case a tick's record omits it.
+func (q *Quarantine) IsZero() bool { return *q == Quarantine{} }
+
 // AlwaysManual reports whether the code's quarantine requires a manual release, regardless of the
 // configuration.
 func (c Code) AlwaysManual() bool {

@@ -113,7 +113,7 @@ type Tick struct {
 	// Health of the tick.
 	Healthy    bool       `json:"healthy"`
 	Anomalies  []Anomaly  `json:"anomalies,omitempty"`
-	Quarantine Quarantine `json:"quarantine"`
+	Quarantine Quarantine `json:"quarantine,omitzero"`
 	// Position is the quantity held at the tick. Exit is the reason for a pending exit.
 	Position fixed.Value `json:"position"`
 	Exit     reason.Code `json:"exit,omitempty"`
@@ -204,12 +204,16 @@ type Shutdown struct {
 
 // Encode returns the JSON encoding of a record body. Decoding and re-encoding it yields the same
 // bytes.
-func Encode(body any) ([]byte, error) {
-	b, err := json.Marshal(body)
-	if err != nil {
+func Encode(body any) ([]byte, error) { return Append(nil, body) }
+
+// Append appends what Encode returns to dst, so that a caller can reuse one buffer.
+func Append(dst []byte, body any) ([]byte, error) {
+	buf := bytes.NewBuffer(dst)
+	if err := json.NewEncoder(buf).Encode(body); err != nil {
 		return nil, fmt.Errorf("encode %T: %w", body, err)
 	}
-	return plainReplacement(b), nil
+	b := buf.Bytes()
+	return append(b[:len(dst)], plainReplacement(b[len(dst):len(b)-1])...), nil // without the encoder's newline
 }
 
 // plainReplacement unescapes U+FFFD in the output of encoding/json. A venue or a source may send

@@ -194,14 +194,16 @@ func (v Value) append(b []byte) []byte {
 	}
 	units := magnitude(v)
 	b = strconv.AppendUint(b, units/Scale, 10)
-	fraction := units % Scale
+	fraction, scale := units%Scale, uint64(Scale)
 	if fraction == 0 {
 		return b
 	}
-	b = append(b, '.')
-	for place := uint64(Scale / 10); fraction != 0; place /= 10 {
-		b = append(b, byte('0'+fraction/place))
-		fraction %= place
+	for fraction%10 == 0 {
+		fraction, scale = fraction/10, scale/10
 	}
+	// Adding scale keeps the leading zeros, behind a 1 that the point then replaces.
+	point := len(b)
+	b = strconv.AppendUint(b, scale+fraction, 10)
+	b[point] = '.'
 	return b
 }

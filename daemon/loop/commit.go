@@ -33,15 +33,14 @@ func (l *Loop) commitSnapshot() error {
 // commit makes a record durable. After a failure, the state on disk is unknown until the ledger is
 // reopened, so the error is a *HaltError.
 func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, error) {
-	var encoded []byte
 	if !l.Unrecorded {
 		var err error
-		if encoded, err = core.Encode(body); err != nil {
+		if l.body, err = core.Append(l.body[:0], body); err != nil {
 			return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
 		}
 	}
 	begun := l.Clock.Boot()
-	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), encoded)
+	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), l.body)
 	if err != nil {
 		reason := HaltCommitFailed
 		if errors.Is(err, ledger.ErrPoisoned) {
@@ -58,7 +57,7 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 
 // commitOutcome commits an outcome record for the Executor.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
-	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), *out)
+	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out)
 	return receipt.Seq, err
 }
 

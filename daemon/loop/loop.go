@@ -104,6 +104,7 @@ type Loop struct {
 	last        TickEvent
 	// commitTook is how long the last commit took.
 	commitTook time.Duration
+	body       []byte // reused for the encoding of each record
 	// missingSince is when coins went missing from the account, in Unix milliseconds, or 0.
 	missingSince int64
 }

@@ -22,7 +22,7 @@ type ProfitResult struct {
 	OK bool `json:"ok"`
 	// Profit is what selling the whole position at the worst allowed price would gain, after all
 	// costs, in quote units. A loss is negative.
-	Profit fixed.Value `json:"profit"`
+	Profit fixed.Value `json:"profit,omitzero"`
 	// Reason explains why OK is false.
 	Reason reason.Code `json:"why,omitempty"`
 }

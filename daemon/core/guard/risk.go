@@ -47,7 +47,7 @@ type RiskResult struct {
 	// is bought.
 	OK bool `json:"ok"`
 	// DrawdownBps is how far equity is below its peak, in basis points, rounded up.
-	DrawdownBps int64 `json:"dd_bps"`
+	DrawdownBps int64 `json:"dd_bps,omitzero"`
 	// Drawdown reports whether the drawdown limit is breached.
 	Drawdown bool `json:"dd,omitempty"`
 	// Excess is how much of the position is above the limit, in base units.

@@ -34,15 +34,15 @@ type State struct {
 // Bits are the market bits of a tick.
 type Bits struct {
 	// Warm reports whether the windows are full. BelowBand and TrendUp are false until then.
-	Warm bool `json:"warm"`
+	Warm bool `json:"warm,omitempty"`
 	// BelowBand reports whether the price is low enough to buy.
-	BelowBand bool `json:"low"`
+	BelowBand bool `json:"low,omitempty"`
 	// AboveTarget reports whether the price has reached the target of the held position.
-	AboveTarget bool `json:"target"`
+	AboveTarget bool `json:"target,omitempty"`
 	// VolumeHigh reports whether the summed volume is high.
-	VolumeHigh bool `json:"vol"`
+	VolumeHigh bool `json:"vol,omitempty"`
 	// TrendUp reports whether the price is above the price of TrendWindow ticks ago.
-	TrendUp bool `json:"up"`
+	TrendUp bool `json:"up,omitempty"`
 }
 
 // Next compares the price and volume of a fresh tick with the windows. It returns the market bits,
