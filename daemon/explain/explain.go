@@ -23,14 +23,14 @@ func Reason(c reason.Code) string { return new(values).reason(c) }
 
 // InTick returns the message of a code in a tick's record, with its arguments from that record.
 func InTick(c reason.Code, t *core.Tick) string {
-	v := values{facts: t.Facts, obs: t.Obs, quarantine: &t.Quarantine}
+	v := tickValues(t.Facts, t.Obs, &t.Quarantine)
 	return v.blocked(c)
 }
 
 // EntryBlocked returns why the tick after s cannot buy, or "" if no entry check fails. f must be
 // core.Assess of s and o.
 func EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
-	v := values{facts: f, obs: o, quarantine: &s.Quarantine}
+	v := tickValues(f, o, &s.Quarantine)
 	return v.blocked(f.EntryBlocked(s, o))
 }
 
@@ -78,9 +78,15 @@ func Ticks(n uint64) string {
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {
 	core.Anomaly
-	facts      *core.Facts
 	obs        *core.Observation
 	quarantine *core.Quarantine
+	// These are copied from the facts. A pointer would move the facts of every tick to the heap.
+	stale, risk            reason.Code
+	echoLeft, cooldownLeft uint64
+}
+
+func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
+	return values{obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft}
 }
 
 func (v *values) reason(c reason.Code) string {
@@ -94,9 +100,9 @@ func (v *values) reason(c reason.Code) string {
 func (v *values) blocked(c reason.Code) string {
 	switch c {
 	case reason.StalePrices:
-		return v.reason(c) + ": " + Reason(v.facts.Fresh.Reason)
+		return v.reason(c) + ": " + Reason(v.stale)
 	case reason.FailureEcho:
-		return v.reason(c) + " of a recent anomaly, with " + Ticks(v.facts.EchoLeft) + " left"
+		return v.reason(c) + " of a recent anomaly, with " + Ticks(v.echoLeft) + " left"
 	}
 	return v.reason(c)
 }
@@ -155,7 +161,7 @@ func (v *values) lookup(name string) string {
 
 func (v *values) lookupInTick(name string) string {
 	switch {
-	case v.facts == nil:
+	case v.obs == nil:
 	case name == "quarantine" && v.quarantine.Active:
 		return "quarantined (" + string(v.quarantine.Reason) + ")"
 	case name == "quarantine":
@@ -165,9 +171,9 @@ func (v *values) lookupInTick(name string) string {
 	case name == "orders":
 		return v.obs.Reconciling
 	case name == "cooldown":
-		return Ticks(v.facts.CooldownLeft)
+		return Ticks(v.cooldownLeft)
 	case name == "risk":
-		return Reason(v.facts.Risk.Reason)
+		return Reason(v.risk)
 	case name == "balance":
 		return amount(v.obs.Account.Quote)
 	case name == "proposal" && len(v.obs.Pushed) > 0:

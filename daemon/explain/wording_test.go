@@ -47,7 +47,7 @@ func declared(t *testing.T) (groups []group) {
 }
 
 func TestEveryCodeHasASentence(t *testing.T) {
-	v := values{facts: &core.Facts{}, obs: &core.Observation{Pushed: []core.Proposal{{}}}, quarantine: &core.Quarantine{}}
+	v := values{obs: &core.Observation{Pushed: []core.Proposal{{}}}, quarantine: &core.Quarantine{}}
 	check := func(code string, w wording) {
 		if text := v.fill(w.message); w.message == "" || w.meaning == "" || strings.Contains(text, "{") {
 			t.Errorf("%s: expected a meaning, and a message with known arguments; found %q and %q", code, w.meaning, text)
