@@ -221,3 +221,24 @@ func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
 		})
 	}
 }
+
+// progressing counts the calls that allow a Lease to be renewed.
+type progressing struct {
+	*lease.Unfenced
+	calls int
+}
+
+func (p *progressing) Progress() { p.calls++ }
+
+func TestOnlyACompletedTickIsProgress(t *testing.T) {
+	r, leadership := newRig(t), &progressing{Unfenced: lease.NewUnfenced(1)}
+	r.leadership = leadership
+	r.must(r.begin())
+	defer r.crash()
+	r.loop.OnTick = nil // renewal must not depend on a subscriber
+	r.must(r.ticks(3))
+	r.loop.Ledger = &breaks{Ledger: r.ledger}
+	if err := r.ticks(1); !ledgerFailed(err) || leadership.calls != 3 {
+		t.Errorf("want progress for 3 ticks and none for a failed one, got %d calls and %v", leadership.calls, err)
+	}
+}
