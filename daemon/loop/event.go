@@ -19,8 +19,8 @@ type Status struct {
 	DiskLow bool
 }
 
-// TickEvent describes a completed tick. A subscriber must not modify it, and may retain only Obs
-// and Decision.
+// TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
+// the event and the structs that it points to, so a subscriber copies those that it keeps.
 type TickEvent struct {
 	// Status is the state after the tick's order.
 	Status

@@ -12,29 +12,29 @@ import (
 // inputTime returns how long after a tick's start the specs must have their inputs.
 func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Config.SpecsTime() }
 
-// gather builds the tick's observation. It queries the sources and the venue concurrently, and
+// gather fills in the tick's observation. It queries the sources and the venue concurrently, and
 // reserves a seventh of the input time for the strategy. A failed query is recorded in the
 // observation and is not an error.
-func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation, error) {
+func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration) error {
 	wall := l.Clock.Wall()
-	obs := core.Observation{MS: wall.UnixMilli()}
+	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.inputTime()*6/7)
 	defer cancel()
 	venueReply := l.async(func() execution.Reply { return l.Executor.Observe(queryCtx) })
 	obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
 	reply := venueReply()
 	if err := l.Executor.Apply(&reply); err != nil {
-		return obs, asHalt(err)
+		return asHalt(err)
 	}
 	obs.Account, obs.Reconciling = reply.Account, l.Executor.Reconciling()
 	obs.Reconciled = l.reconciling && obs.Reconciling == ""
 	l.reconciling = obs.Reconciling != ""
 	obs.Lease = l.leaseState()
-	if err := l.takeCommands(&obs); err != nil {
-		return obs, err
+	if err := l.takeCommands(obs); err != nil {
+		return err
 	}
-	if err := l.checkPosition(&obs); err != nil {
-		return obs, err
+	if err := l.checkPosition(obs); err != nil {
+		return err
 	}
 	l.checkSpace()
 	l.takeDamage()
@@ -43,7 +43,7 @@ func (l *Loop) gather(ctx context.Context, now time.Duration) (core.Observation,
 		obs.Events = append(obs.Events,
 			core.Anomaly{Code: core.ClockStep, Detail: fmt.Sprintf("the wall clock moved by %v more than time passed", step)})
 	}
-	return obs, nil
+	return nil
 }
 
 // async runs f in a goroutine and returns a function that waits for its result. On a simulated

@@ -88,6 +88,11 @@ type Loop struct {
 	boot    core.Boot
 	bootSeq uint64
 
+	// The values of the current or last tick. Allocating them for each tick slows down searches.
+	obs      core.Observation
+	facts    core.Facts
+	decision core.Decision
+
 	requests requests
 	ended    error // why the loop stopped
 

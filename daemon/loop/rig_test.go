@@ -388,7 +388,7 @@ func (r *rig) record() *core.Tick {
 	if e.Obs == nil {
 		return &core.Tick{}
 	}
-	return new(core.NewTick(e.Obs, &e.Verdicts, e.State, e.Decision))
+	return new(core.NewTick(new(*e.Obs), &e.Verdicts, e.State, new(*e.Decision)))
 }
 
 type sourceStatus struct {

@@ -82,7 +82,7 @@ func (l *Loop) pollBetweenTicks(ctx context.Context) (exitWaits bool, err error)
 	ctx, cancel := l.Clock.WithTimeout(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
 	defer cancel()
 	l.ended = l.exitIfLedgerFailed(asHalt(l.Executor.Poll(ctx))) //nolint:contextcheck // an order has a deadline of its own
-	exitWaits = l.Executor.Resolved() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.last.Decision.Denied != "")
+	exitWaits = l.Executor.Resolved() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.decision.Denied != "")
 	return exitWaits, l.ended
 }
 

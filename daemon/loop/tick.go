@@ -17,42 +17,43 @@ func (l *Loop) tick(ctx context.Context) error {
 	// A tick always runs to completion, even during shutdown. The deadline bounds its calls.
 	ctx, cancel := l.Clock.WithTimeout(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
 	defer cancel()
+	obs, facts, decision := &l.obs, &l.facts, &l.decision
 
 	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
-	obs, err := l.gather(ctx, begun)
-	if err != nil {
+	if err := l.gather(ctx, obs, begun); err != nil {
 		return err
 	}
 	if l.requests.halt != "" {
 		return l.haltManually(ctx, l.requests.halt)
 	}
-	l.takePushed(&obs)
+	l.takePushed(obs)
 	if l.Specs.Adopt() {
-		if err := l.engineStarted(&obs); err != nil {
+		if err := l.engineStarted(obs); err != nil {
 			return err
 		}
 	}
 
 	// 2. Compute the guards and market bits. A user's strategy sees the guards and sets the bits.
-	facts := core.Assess(&l.boot.Params, &l.state, &obs)
-	l.askStrategy(ctx, &obs, &facts, begun)
+	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	l.askStrategy(ctx, obs, facts, begun)
 
 	// 3. Cross-check the guards with the witness specs.
 	// 4. Derive the kernel's inputs with the adapter specs.
 	// 5. Run the kernel, which decides to buy, hold or sell.
 	// 6. Check the kernel with the monitor specs. The prover shares these four: see core.Consult.
-	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, &obs, &facts)
+	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
 
 	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
 	// that no earlier step consumes it. It is extended by the duration of the last commit, to allow
 	// for the commit in step 8.
 	obs.Expires = l.Executor.Expires(l.Executor.OrderLife() + l.commitTook)
-	next, decision := core.Decide(&l.boot.Params, l.state, &obs, facts, &verdicts)
+	var next core.State
+	next, *decision = core.Decide(&l.boot.Params, l.state, obs, *facts, &verdicts)
 
 	// 8. Commit the tick's record, which contains the intent, before the order is submitted.
 	var body *core.Tick
 	if !l.Unrecorded {
-		body = new(core.NewTick(&obs, &verdicts, &next, &decision))
+		body = new(core.NewTick(obs, &verdicts, &next, decision))
 	}
 	record, err := l.commit(ledger.KindTick, obs.MS, body)
 	if err != nil {
@@ -76,7 +77,7 @@ func (l *Loop) tick(ctx context.Context) error {
 	if err := l.snapshot(); err != nil {
 		return err
 	}
-	l.expectPushed(&obs)
-	l.emit(&obs, &decision, &verdicts, l.Clock.Boot()-begun)
+	l.expectPushed(obs)
+	l.emit(obs, decision, &verdicts, l.Clock.Boot()-begun)
 	return nil
 }
