@@ -1,4 +1,4 @@
-# A target is a command that a person types. Longer ones are scripts in hack/.
+# A target is a command that a developer types. Longer ones are scripts in hack/.
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
@@ -66,7 +66,7 @@ bench: ## Benchmarks
 	@go test -run '^$$' -bench . -benchmem ./...
 
 .PHONY: bench-scale
-bench-scale: ## The operator beside the StatefulSet controller, with 1000 resources each; RESOURCES=n
+bench-scale: ## The operator compared with the StatefulSet controller, with 1000 resources each; RESOURCES=n
 	@go test -C hack/test/e2e/scale -count=1 -timeout 2h -args -resources $(or $(RESOURCES),1000)
 
 ##@ Build it

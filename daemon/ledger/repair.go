@@ -32,7 +32,7 @@ func Repair(dir, backup string, progress Progress) (Repaired, error) {
 	defer lock.Close()
 	var done Repaired
 	// Each round repairs one file, and no file is repaired twice.
-	mended := map[string]bool{}
+	repaired := map[string]bool{}
 	for {
 		result, err := Verify(dir, VerifyOptions{Progress: progress})
 		if err == nil {
@@ -40,10 +40,10 @@ func Repair(dir, backup string, progress Progress) (Repaired, error) {
 			return done, nil
 		}
 		var damage *CorruptionError
-		if !errors.As(err, &damage) || mended[damage.Segment] {
+		if !errors.As(err, &damage) || repaired[damage.Segment] {
 			return done, err
 		}
-		mended[damage.Segment] = true
+		repaired[damage.Segment] = true
 		first, suffix, numbered := parseName(damage.Segment)
 		switch {
 		case numbered && suffix == treeSuffix:

@@ -154,7 +154,7 @@ function charts(box) {
   // later draws with the next frame, and so not while nobody sees the page.
   const later = () => { drawing ||= requestAnimationFrame(draw); };
 
-  // read shows a column's values beside a line through all charts, at the height y in box.
+  // read shows a column's values next to a line through all charts, at the height y in box.
   function read(column, y) {
     clear();
     const c = Math.max(0, Math.min(columns - 1, column)), from = tickOf(c), to = Math.max(from, Math.min(run.last, run.first + (c + 1) * run.width - 1));
