@@ -26,7 +26,8 @@
 //
 // Core reports every reason as a code from package reason, and every anomaly as a code with
 // arguments. Package explain turns them into text, and core does not import it. Text that arrives
-// as an input, such as a venue's error, is copied into records. Core tests only whether it is empty.
+// as an input, such as a venue's error, is copied into records. Core tests only whether it is
+// empty.
 //
 // # Unresolved orders
 //

@@ -23,7 +23,8 @@
 //   - The Lease is held, about to expire, or lost. A verdict may be missing, and two engines may
 //     disagree.
 //   - The user may order flatten, or release the quarantine.
-//   - The venue may report any status for every order and burn, immediately or later. See responses.
+//   - The venue may report any status for every order and burn, immediately or later. See
+//     responses.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.

@@ -65,8 +65,8 @@ func (e *evidence) stopHit() bool {
 	return held.Qty > 0 && (hit != "" || err != nil)
 }
 
-// targetChanged reports whether the strategy's target is no longer long, or there is no strategy. A pushed
-// proposal with a new ID counts as a new signal.
+// targetChanged reports whether the strategy's target is no longer long, or there is no strategy. A
+// pushed proposal with a new ID counts as a new signal.
 func (e *evidence) targetChanged() bool {
 	proposal, seen := e.obs.Proposal, e.before.Strategy.Seen
 	return e.params.Strategy.Kind == "" || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long ||

@@ -51,7 +51,8 @@ func Size(c guard.Costs, entry, exit, minProfit, limit fixed.Value) (fixed.Value
 // rounding.
 const flatSteps = 1 << 16
 
-// trade models a round trip of any size. Without rounding, a quantity of q units yields this profit:
+// trade models a round trip of any size. Without rounding, a quantity of q units yields this
+// profit:
 //
 //	ideal(q) = q * slope / (1e9 * 1e4) - 2 gas
 //	slope    = worstSell * (1e4 - feeSell) - worstBuy * (1e4 + feeBuy)

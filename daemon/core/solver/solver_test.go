@@ -70,8 +70,8 @@ var (
 	})
 )
 
-// TestTheBreakEvenPassesAndAUnitBelowFails checks the result against the guard itself; where there is
-// none, no drawn price may pass.
+// TestTheBreakEvenPassesAndAUnitBelowFails checks the result against the guard itself; where there
+// is none, no drawn price may pass.
 func TestTheBreakEvenPassesAndAUnitBelowFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c, qty, least := someCosts.Draw(t, "costs"), someAmount.Draw(t, "quantity"), someLeast.Draw(t, "least")
@@ -296,9 +296,9 @@ func TestAnAllowedLossBoundsTheSize(t *testing.T) {
 	})
 }
 
-// TestAProfitThatIsIndependentOfTheSizeIsReported has no costs, and an exit at the entry price. A size
-// then loses nothing if its notional is a whole number of units. Otherwise it loses one unit. The
-// price 0.999999937 shares no factor with 1e9, so only whole base units lose nothing.
+// TestAProfitThatIsIndependentOfTheSizeIsReported has no costs, and an exit at the entry price. A
+// size then loses nothing if its notional is a whole number of units. Otherwise it loses one unit.
+// The price 0.999999937 shares no factor with 1e9, so only whole base units lose nothing.
 func TestAProfitThatIsIndependentOfTheSizeIsReported(t *testing.T) {
 	price := val("0.999999937")
 	for _, c := range []struct {
