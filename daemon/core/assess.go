@@ -51,8 +51,8 @@ type Facts struct {
 }
 
 // Assess computes the guards and market bits of the tick after s.
-func Assess(p *Params, s *State, o *Observation) Facts {
-	f := Facts{quarantine: s.Quarantine, peak: s.Peak, signal: s.Signal, dayStart: s.DayStart}
+func Assess(p *Params, s *State, o *Observation) (f Facts) {
+	f.quarantine, f.peak, f.signal, f.dayStart = s.Quarantine, s.Peak, s.Signal, s.DayStart
 	f.anomalies = append(f.anomalies, o.Events...)
 	f.anomalies = append(f.anomalies, s.OutcomeAnomalies...)
 	riskReleased := f.release(o.Release)

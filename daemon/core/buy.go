@@ -38,36 +38,46 @@ import (
 // Anomalies reach the kernel through spec 08, and everything else through spec 07: see entryInputs.
 // Nothing else blocks a buy.
 
-// blocked returns the first entry check that fails, or "". This table is the one source of the
-// pre-trade check, of the explanation in a tick's record, and of the strategy's hint.
+// blocked returns the first entry check that fails, or "". This ordered list is the source of
+// the pre-trade check, of the explanation in a tick's record, and of the strategy's hint.
 func (c *buyCheck) blocked() reason.Code {
-	checks := [...]struct {
-		fails bool
-		code  reason.Code
-	}{
-		{c.Position > 0, reason.PositionOpen},
-		{c.OpenIntent, reason.OrderUnresolved},
-		{c.Quarantined, reason.Quarantined},
-		{!c.Fresh, reason.StalePrices},
-		{c.Anomalies > 0, reason.AnomalyDetected},
-		{c.Echo, reason.FailureEcho},
-		{c.Closed, reason.OutsideTradingHours},
-		{c.Flatten, reason.Flatten},
-		{!c.LeaseSafe, reason.LeaseAtRisk},
-		{c.Reconciling, reason.Reconciling},
-		{!c.CooldownOK, reason.Cooldown},
-		{!c.RiskOK, reason.RiskLimit},
-		{c.NoEntry != "", c.NoEntry},
-		{!c.Affordable, reason.InsufficientFunds},
-		{c.BurnArmed, reason.BurnPending},
-		{c.NonceSet, reason.NonceSet},
-		{c.SellToo, reason.BuyAndSell},
-		{c.Quantity > c.MaxPosition, reason.OrderTooLarge},
-	}
-	for i := range checks {
-		if checks[i].fails {
-			return checks[i].code
-		}
+	switch {
+	case c.Position > 0:
+		return reason.PositionOpen
+	case c.OpenIntent:
+		return reason.OrderUnresolved
+	case c.Quarantined:
+		return reason.Quarantined
+	case !c.Fresh:
+		return reason.StalePrices
+	case c.Anomalies > 0:
+		return reason.AnomalyDetected
+	case c.Echo:
+		return reason.FailureEcho
+	case c.Closed:
+		return reason.OutsideTradingHours
+	case c.Flatten:
+		return reason.Flatten
+	case !c.LeaseSafe:
+		return reason.LeaseAtRisk
+	case c.Reconciling:
+		return reason.Reconciling
+	case !c.CooldownOK:
+		return reason.Cooldown
+	case !c.RiskOK:
+		return reason.RiskLimit
+	case c.NoEntry != "":
+		return c.NoEntry
+	case !c.Affordable:
+		return reason.InsufficientFunds
+	case c.BurnArmed:
+		return reason.BurnPending
+	case c.NonceSet:
+		return reason.NonceSet
+	case c.SellToo:
+		return reason.BuyAndSell
+	case c.Quantity > c.MaxPosition:
+		return reason.OrderTooLarge
 	}
 	return ""
 }

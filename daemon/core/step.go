@@ -30,8 +30,8 @@ type Decision struct {
 
 // Decide evaluates the specs' verdicts, and returns the next state and the tick's decision. f must
 // be Assess(p, &s, o), and v the specs' verdicts on f.
-func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, Decision) {
-	next := s
+func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next State, d Decision) {
+	next = s
 	next.Tick++
 	next.OutcomeAnomalies = nil
 	next.Signal, next.Peak, next.DayStart, next.Strategy = f.signal, f.peak, f.dayStart, f.strategy
@@ -54,7 +54,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (State, De
 		next.Kernel, next.Words = v.Out, v.Words
 	}
 
-	d := Decision{Facts: f, Anomalies: f.anomalies}
+	d.Facts, d.Anomalies = f, f.anomalies
 	t := step{p: p, before: &s, next: &next, o: o, v: v, Decision: &d}
 	t.judge()
 	t.moveFallbackLimit()
