@@ -163,6 +163,11 @@ type Action struct {
 	// burn.
 	Limit     fixed.Value `json:"limit,omitzero"`
 	Reference fixed.Value `json:"ref,omitzero"`
+	// Trigger, if above 0, makes a sell an exchange stop: a good-till-cancelled stop-market order
+	// that the venue executes once the last trade is at or below this price. Limit then applies only
+	// where a market accepts nothing but stop-limit orders, and Expires is the deadline of the
+	// request, not of the order.
+	Trigger fixed.Value `json:"trigger,omitzero"`
 	// Best is the edge of the price band. A fill reported at a better price is booked at Best. 0
 	// means no bound.
 	Best fixed.Value `json:"best,omitzero"`

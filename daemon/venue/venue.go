@@ -19,6 +19,11 @@ type OrderStatus struct {
 	// Replay is set if the venue reports that our client order ID or nonce was used before. Each is
 	// used once, so either another client is using the account or an order was submitted twice.
 	Replay bool
+	// WouldTrigger is set if a stop order was rejected because it would have triggered at once.
+	WouldTrigger bool
+	// Transient is set if an order was rejected because of an outage or a rate limit, so that the
+	// same order may be accepted later.
+	Transient bool
 }
 
 // Order is an action to submit, or an open intent whose status is queried.
@@ -57,6 +62,24 @@ type OrderLister interface {
 	// OrdersSince returns the client order IDs of the orders placed at or after a Unix time in
 	// milliseconds, in any order.
 	OrdersSince(ctx context.Context, ms int64) ([]string, error)
+}
+
+// OpenOrder is an order that rests at the venue.
+type OpenOrder struct {
+	// ID is the client order ID, or the venue's own ID for an order that was placed without one.
+	ID string
+	// Stop is true for a stop order.
+	Stop bool
+}
+
+// StopOrders is a venue that accepts exchange stops: sells with a core.Action.Trigger. Do and Query
+// return Pending while such an order rests, with any fills beyond Order.Booked, and a final result
+// afterwards. Cancel returns the status after the cancellation. The base balance of Account includes
+// the coins that our stop locks.
+type StopOrders interface {
+	// OpenOrders returns the account's open orders in the agent's market, including those that other
+	// clients placed, in any order.
+	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
 // DeadMansSwitch is a venue that cancels our live orders by itself when the daemon does not renew
