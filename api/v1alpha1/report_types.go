@@ -54,6 +54,9 @@ type Report struct {
 	Quarantine QuarantineReport `json:"quarantine"`
 	// position after the last tick.
 	Position PositionReport `json:"position"`
+	// exchangeStop is present while the daemon's configuration has spec.risk.exchangeStop, or a stop
+	// order of an earlier configuration is not final yet.
+	ExchangeStop *ExchangeStopReport `json:"exchangeStop,omitempty"`
 	// ledger head that the report is about.
 	Ledger *LedgerReport `json:"ledger,omitempty"`
 	// proof that this head extends an earlier one. It is omitted if the report would exceed
@@ -66,7 +69,7 @@ type Report struct {
 	// freshSources lists the sources whose prices were used at the last tick, followed by the reason
 	// for excluding each of the others, such as "a, b; not c (connect: connection refused)".
 	FreshSources string `json:"freshSources,omitempty"`
-	// openIntent: the status of an order is not known yet.
+	// openIntent: the status of an order is not known yet. A working exchange stop does not count.
 	OpenIntent bool `json:"openIntent,omitempty"`
 	// reduceOnly: the daemon has acknowledged the ReduceOnly command. After this report it buys
 	// nothing until the command is withdrawn.
@@ -128,6 +131,43 @@ type PositionReport struct {
 	// +optional
 	ExitPending bool `json:"exitPending,omitempty"`
 }
+
+// ExchangeStopState is the state of the stop order at the exchange.
+type ExchangeStopState string
+
+// The states of an exchange stop.
+const (
+	// ExchangeStopNone means that there is no stop order. The agent is flat, is selling, or has not
+	// been able to place one.
+	ExchangeStopNone ExchangeStopState = "None"
+	// ExchangeStopPendingNew means that the order is recorded, and the exchange has not confirmed it.
+	ExchangeStopPendingNew ExchangeStopState = "PendingNew"
+	// ExchangeStopWorking means that the order rests at the exchange.
+	ExchangeStopWorking ExchangeStopState = "Working"
+	// ExchangeStopPendingCancel means that a cancel is recorded, and the final status is not known.
+	ExchangeStopPendingCancel ExchangeStopState = "PendingCancel"
+)
+
+// ExchangeStopReport is the stop order at the exchange, as the daemon last saw it.
+type ExchangeStopReport struct {
+	// state: None, PendingNew, Working or PendingCancel.
+	State ExchangeStopState `json:"state"`
+	// trigger price, in quote units. The exchange may have rounded it down to its tick size.
+	// +optional
+	Trigger string `json:"trigger,omitempty"`
+	// quantity that the order sells, in base units.
+	// +optional
+	Quantity string `json:"quantity,omitempty"`
+	// orderID is the client order ID, by which the exchange lists the order.
+	// +optional
+	OrderID string `json:"orderID,omitempty"`
+}
+
+// Open reports whether an order may rest at the exchange. It is false for nil.
+func (s *ExchangeStopReport) Open() bool { return s != nil && s.State != ExchangeStopNone }
+
+// Working reports whether the exchange has confirmed the order. It is false for nil.
+func (s *ExchangeStopReport) Working() bool { return s != nil && s.State == ExchangeStopWorking }
 
 // LedgerReport is a ledger head, signed with the ledger's key. In status it never moves backwards:
 // a rolled-back ledger cannot retract a head that the operator has published.
