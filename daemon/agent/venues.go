@@ -64,7 +64,11 @@ func paperVenue(c *config.Config, s *core.State, first bool) (venue.Venue, error
 	} else if err := checkPaperBalance(c); err != nil {
 		return nil, err
 	}
-	return paper.New(paper.Configured(c, loop.SystemClock().Wall), s.Position.Qty, quote), nil
+	v := paper.New(paper.Configured(c, loop.SystemClock().Wall), s.Position.Qty, quote)
+	if s.Open != nil && s.Open.Trigger > 0 {
+		v.Restore(venue.OrderOf(s.Open))
+	}
+	return v, nil
 }
 
 // UniswapV2Venue returns the configured venue. It reads the account's key, and makes no request.

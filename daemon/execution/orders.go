@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -107,7 +108,6 @@ type Reply struct {
 	fallback, open *venue.OrderStatus // nil if not queried
 	orders         []string
 	ordersErr      error
-	switchErr      error // of the dead man's switch
 }
 
 // query queries every unresolved order: a fallback exit that may have been submitted, then the
@@ -129,16 +129,19 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	return r
 }
 
-// Observe fetches order statuses and balances for a tick. It also renews the dead man's switch
-// while there is a position or an open order. It changes no state, so it may run concurrently with
-// other reads. Pass the result to Apply.
+// Observe fetches order statuses and balances for a tick. It changes no state, so it may run
+// concurrently with other reads. Pass the result to Apply.
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
-	if v, ok := e.Venue.(venue.DeadMansSwitch); ok && e.Exposed() {
-		r.switchErr = v.Renew(ctx)
-	}
 	r.Account = e.Venue.Account(ctx)
 	return r
+}
+
+// SetPrice gives a simulated venue the price that a quorum agrees on, if there is one.
+func (e *Executor) SetPrice(fresh *guard.FreshnessResult) {
+	if v, ok := e.Venue.(venue.Simulator); ok && fresh.OK {
+		v.SetPrice(fresh.Median)
+	}
 }
 
 // Poll queries unresolved orders and records any changes.
@@ -150,9 +153,6 @@ func (e *Executor) Poll(ctx context.Context) error {
 // Apply records the venue's responses and advances startup reconciliation.
 func (e *Executor) Apply(r *Reply) error {
 	s := &e.startup
-	if r.switchErr != nil {
-		e.Raise(core.VenueUnreachable, "the dead man's switch was not renewed: "+r.switchErr.Error())
-	}
 	if open := e.State.Open; open != nil && r.open != nil {
 		err := e.recordStatus(open, *r.open, queried)
 		s.resolved(open.ID, e.State.Fallback)

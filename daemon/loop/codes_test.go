@@ -28,12 +28,10 @@ type lab struct {
 	*rig
 	leadership *thin
 	disk       *fullDisk
-	// do answers an order instead of the market. account changes the balances. renew fails the dead
-	// man's switch. quotes changes what the sources say. All are nil for no fault. silent: the
-	// venue does not answer questions.
+	// do answers an order instead of the market. account changes the balances. quotes changes what
+	// the sources say. All are nil for no fault. silent: the venue does not answer questions.
 	do      func(*market, venue.Order) venue.OrderStatus
 	account func(*core.Account)
-	renew   error
 	quotes  func([]guard.Quote)
 	silent  bool
 	skew    time.Duration // of the wall clock
@@ -70,8 +68,6 @@ func (f *faulty) Account(ctx context.Context) core.Account {
 	}
 	return a
 }
-
-func (f *faulty) Renew(context.Context) error { return f.lab.renew }
 
 // faultyEngine fails a step, or changes its outputs.
 type faultyEngine struct {
@@ -138,7 +134,7 @@ func (l *lab) begin() {
 
 // heal ends all faults. A wall clock that was set stays set.
 func (l *lab) heal() {
-	l.do, l.account, l.renew, l.quotes, l.silent, l.slow = nil, nil, nil, nil, false, 0
+	l.do, l.account, l.quotes, l.silent, l.slow = nil, nil, nil, false, 0
 	l.leadership.margin, l.disk.full = time.Hour, false
 	l.price = at("100")
 	for _, e := range l.engines {
@@ -206,7 +202,6 @@ var faults = []fault{
 		inject: func(l *lab) { l.account = func(a *core.Account) { a.Base /= 2 } }},
 	{name: "no balances", code: core.VenueUnreachable,
 		inject: func(l *lab) { l.account = func(a *core.Account) { *a = core.Account{Err: "no route"} } }},
-	{name: "the dead man's switch", code: core.VenueUnreachable, held: true, inject: func(l *lab) { l.renew = errors.New("no route") }},
 	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
 	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
 	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.leadership.margin = 3 * time.Second }},

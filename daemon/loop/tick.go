@@ -35,6 +35,7 @@ func (l *Loop) tick(ctx context.Context) error {
 
 	// 2. Compute the guards and market bits. A user's strategy sees the guards and sets the bits.
 	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	l.Executor.SetPrice(&facts.Fresh)
 	l.askStrategy(ctx, obs, facts, begun)
 
 	// 3. Cross-check the guards with the witness specs.

@@ -59,8 +59,8 @@ type ResendTokens interface {
 // OrderLister is a venue that can list the orders of the account. It is queried after a torn tail
 // was truncated from the ledger.
 type OrderLister interface {
-	// OrdersSince returns the client order IDs of the orders placed at or after a Unix time in
-	// milliseconds, in any order.
+	// OrdersSince returns the client order IDs of the orders placed in the agent's market at or after
+	// a Unix time in milliseconds, in any order.
 	OrdersSince(ctx context.Context, ms int64) ([]string, error)
 }
 
@@ -74,23 +74,24 @@ type OpenOrder struct {
 
 // StopOrders is a venue that accepts exchange stops: sells with a core.Action.Trigger. Do and Query
 // return Pending while such an order rests, with any fills beyond Order.Booked, and a final result
-// afterwards. Cancel returns the status after the cancellation. The base balance of Account includes
-// the coins that our stop locks.
+// afterwards. Pending therefore confirms the order: a status that the venue could not read is
+// Ambiguous. Cancel returns the status after the cancellation. The base balance of Account includes
+// the coins that our stop locks, once this process has submitted or queried that stop.
 type StopOrders interface {
 	// OpenOrders returns the account's open orders in the agent's market, including those that other
 	// clients placed, in any order.
 	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
-// DeadMansSwitch is a venue that cancels our live orders by itself when the daemon does not renew
-// the switch in time. The loop renews it at every tick with a position or an open intent.
-type DeadMansSwitch interface {
-	// Renew resets the switch to its full timeout.
-	Renew(ctx context.Context) error
+// Simulator is a venue without a market of its own. The loop gives it every price that a quorum
+// agrees on, at ticks and between them, so that it can trigger its stop orders.
+type Simulator interface {
+	// SetPrice sets the market's last price.
+	SetPrice(price fixed.Value)
 }
 
-// Venue executes orders. It may also be a DeadMansSwitch, an OrderLister, or have ResendTokens. The
-// loop never makes concurrent calls. Every call returns by its context's deadline.
+// Venue executes orders. It may also be an OrderLister or a Simulator, and have StopOrders or
+// ResendTokens. The loop never makes concurrent calls. Every call returns by its context's deadline.
 type Venue interface {
 	// Name returns the kind of venue, such as "paper".
 	Name() string

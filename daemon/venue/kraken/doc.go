@@ -5,7 +5,12 @@
 // An order is one signed AddOrder, and is sent once. It is an immediate-or-cancel limit order under
 // our client order ID (cl_ord_id), with its fee in quote (fciq). The exchange rejects it after a
 // deadline that is no later than Order.Expires. Quantities are rounded down to the pair's
-// precision. A buy's limit is rounded down too, and a sell's up.
+// precision. A buy's limit is rounded down to the pair's tick size, and a sell's up.
+//
+// A sell with a trigger is a good-till-cancelled stop-loss order on the last trade, or a
+// stop-loss-limit order while the pair's status is limit_only. Its trigger is rounded down. The
+// exchange executes it at once if the market is below the trigger already. It is cancelled by its
+// client order ID, which is never reused, and no other order of the account is ever cancelled.
 //
 // An order counts as rejected only if the exchange states definitively that it did nothing (see
 // errors.go). Any other failure after the request may have been sent is ambiguous. Only queries are
@@ -32,10 +37,10 @@
 //
 // The exchange requires client order IDs to be unique among open orders only. It would execute a
 // closed order's ID again. Only the ledger prevents that, by ensuring that every intent is
-// submitted once. The exchange cannot burn, so a burn is Refused. The dead man's switch cancels
-// every order of the account, not only ours. The exchange accepts deadlines of 2 to 60 s, and an
-// order that expires sooner is not sent. The exchange rate-limits calls, so balances are read at
-// most every 4 s unless an order was sent since.
+// submitted once. The exchange cannot burn, so a burn is rejected. The exchange accepts deadlines of
+// 2 to 60 s, and an order that expires sooner is not sent. The exchange rate-limits calls, so
+// balances are read at most every 4 s unless an order was sent since. While a stop order rests, its
+// status and the balances are each read at most every 8 s; a cancel always reads the status.
 //
 // The package was tested against a local server that implements the documented protocol
 // (krakentest), never against the exchange.

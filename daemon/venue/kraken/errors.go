@@ -19,6 +19,8 @@ type failure struct {
 	replay bool
 	// limited reports that the rate limit was exceeded.
 	limited bool
+	// restricted reports that the market accepts only some kinds of requests for now.
+	restricted bool
 	// gone reports that the order does not exist or is already closed.
 	gone bool
 	// tooSmall reports that the order is below the exchange's minimum size.
@@ -31,14 +33,14 @@ type failure struct {
 // Error implements error.
 func (f *failure) Error() string { return f.text }
 
-// answer converts the failure to an order status. The order is Refused only if the request was
+// answer converts the failure to an order status. The order is Rejected only if the request was
 // never sent, or if the exchange stated definitively that it did nothing.
 func (f *failure) answer() venue.OrderStatus {
 	switch {
 	case !f.sent:
-		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text}
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text, Transient: true}
 	case f.rejected:
-		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Replay: f.replay}
+		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Replay: f.replay, Transient: f.limited || f.restricted}
 	}
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
 }
@@ -57,8 +59,8 @@ var (
 		"EOrder:Margin position size exceeded", "EOrder:Order minimum not met", "EOrder:Orders limit exceeded", "EOrder:Positions limit exceeded",
 		"EOrder:Reduce only", "EOrder:Scheduled orders limit exceeded", "EOrder:Tick size check failed", "EOrder:Trading agreement required",
 		"EQuery:Unknown asset pair", "EService:Market in cancel_only mode", "EService:Market in post_only mode",
-		"EService:Market in limit_only mode",
-		"EService:Market in", "ETrade:Invalid request",
+		limitOnlyMode,
+		restrictedMode, "ETrade:Invalid request",
 	}
 	// minimums are the rejections of an order below the minimum size.
 	minimums = []string{"EOrder:Cost minimum not met", "EOrder:Order minimum not met"}
@@ -77,7 +79,11 @@ var (
 	}
 )
 
-const invalidNonce = "EAPI:Invalid nonce"
+const (
+	invalidNonce   = "EAPI:Invalid nonce"
+	restrictedMode = "EService:Market in"
+	limitOnlyMode  = restrictedMode + " limit_only mode"
+)
 
 // classify returns the combined meaning of a response's errors, or nil if there are none. Errors
 // that begin with W are warnings. One uncertain error makes the whole response uncertain.
@@ -99,6 +105,7 @@ func classify(list []string) *failure {
 		case begins(each, rejections) != "":
 			text = begins(each, rejections)
 			f.replay = f.replay || text == invalidNonce
+			f.restricted = f.restricted || strings.HasPrefix(text, restrictedMode)
 			f.tooSmall = f.tooSmall || slices.Contains(minimums, text)
 		default:
 			f.rejected = false

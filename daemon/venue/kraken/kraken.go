@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
-	"slices"
-	"strconv"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -53,15 +51,16 @@ type Venue struct {
 	account     core.Account
 	accountAt   time.Time // when it was read; zero when it must be read again
 	pausedUntil time.Time
-	renewedAt   time.Time
+	stop        openStop
+	listing     *listing             // of OrdersSince, while it is incomplete
 	sent        []string             // the last client order IDs
 	retryAt     map[string]time.Time // when to query again for an order that the exchange did not list
 }
 
 var (
-	_ venue.Venue          = (*Venue)(nil)
-	_ venue.DeadMansSwitch = (*Venue)(nil)
-	_ venue.OrderLister    = (*Venue)(nil)
+	_ venue.Venue       = (*Venue)(nil)
+	_ venue.StopOrders  = (*Venue)(nil)
+	_ venue.OrderLister = (*Venue)(nil)
 )
 
 // New reads the credentials and makes no request. An error names a credential's file and never
@@ -77,15 +76,18 @@ func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
 // Name implements venue.Venue.
 func (*Venue) Name() string { return "kraken" }
 
-// Account implements venue.Venue. It returns the balances not held by open orders, and the
-// exchange's clock.
+// Account implements venue.Venue. It returns the balances that no open order holds, except for our
+// stop, and the exchange's clock.
 func (v *Venue) Account(ctx context.Context) core.Account {
 	if err := v.checkRateLimit(); err != nil {
 		return core.Account{Err: err.Error()}
 	}
-	now := v.client.now()
-	if age := now.Sub(v.accountAt); !v.accountAt.IsZero() && 0 <= age && age < balanceAge {
-		return v.account
+	now, maxAge := v.client.now(), balanceAge
+	if v.stop.id != "" {
+		maxAge = stopAge
+	}
+	if v.within(v.accountAt, maxAge) {
+		return v.withStop(v.account)
 	}
 	a, err := v.read(ctx)
 	if err != nil {
@@ -93,7 +95,13 @@ func (v *Venue) Account(ctx context.Context) core.Account {
 		return core.Account{Err: err.Error()}
 	}
 	v.account, v.accountAt = a, now
-	return a
+	return v.withStop(a)
+}
+
+// within reports whether t is set, and less than d in the past.
+func (v *Venue) within(t time.Time, d time.Duration) bool {
+	age := v.client.now().Sub(t)
+	return !t.IsZero() && 0 <= age && age < d
 }
 
 func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
@@ -150,12 +158,17 @@ func (v *Venue) serverTime(ctx context.Context) (int64, error) {
 // asset matches an asset's name.
 var asset = regexp.MustCompile(`^[\w.-]{1,32}$`)
 
-// learnPair fetches the pair's canonical name, assets and precision, and caches them after the
-// first success.
+// learnPair fetches the pair's metadata, unless that has succeeded before.
 func (v *Venue) learnPair(ctx context.Context) error {
 	if v.pair != nil {
 		return nil
 	}
+	return v.fetchPair(ctx)
+}
+
+// fetchPair fetches the pair's canonical name, assets, precision and status. After an error, the
+// earlier metadata stays in use.
+func (v *Venue) fetchPair(ctx context.Context) error {
 	var pairs map[string]pair
 	if f := v.paused(v.client.public(ctx, "AssetPairs", url.Values{"pair": {v.config.Pair}}, &pairs)); f != nil {
 		return fmt.Errorf("pair %s: %w", v.config.Pair, f)
@@ -169,44 +182,18 @@ func (v *Venue) learnPair(ctx context.Context) error {
 			return fmt.Errorf("pair %s: expected two assets, decimals from 0 and a lot multiplier of 1, found something else", v.config.Pair)
 		}
 		p.name, p.LotDecimals, p.PairDecimals = name, min(p.LotDecimals, fixed.Digits), min(p.PairDecimals, fixed.Digits)
+		if p.tick, _ = p.TickSize.exact(); p.tick < step(p.PairDecimals) { // tick_size is optional
+			p.tick = step(p.PairDecimals)
+		}
 		v.pair = &p
 	}
 	return nil
 }
 
-// Renew implements venue.DeadMansSwitch. It resets the dead man's switch, which cancels every order
-// of the account, to DeadMan from now. It makes at most four calls in that period.
-func (v *Venue) Renew(ctx context.Context) error {
-	now := v.client.now()
-	if age := now.Sub(v.renewedAt); v.config.DeadMan == 0 || !v.renewedAt.IsZero() && 0 <= age && age < v.config.DeadMan/4 {
-		return nil
-	}
-	if err := v.checkRateLimit(); err != nil {
-		return fmt.Errorf("dead man's switch: %w", err)
-	}
-	var set struct {
-		TriggerTime string `json:"triggerTime"`
-	}
-	timeout := strconv.FormatInt(int64(v.config.DeadMan/time.Second), 10)
-	if f := v.paused(v.client.private(ctx, "CancelAllOrdersAfter", url.Values{"timeout": {timeout}}, &set)); f != nil {
-		return fmt.Errorf("dead man's switch: %w", f)
-	}
-	if set.TriggerTime == "" || set.TriggerTime == "0" {
-		return fmt.Errorf("dead man's switch: the response has no trigger time")
-	}
-	v.renewedAt = now
-	return nil
-}
-
-// remember keeps the ID of an order that is about to be sent. It reports whether the ID was known
-// already.
-func (v *Venue) remember(id string) (known bool) {
-	if slices.Contains(v.sent, id) {
-		return true
-	}
+// remember keeps the ID of an order that is about to be sent.
+func (v *Venue) remember(id string) {
 	if len(v.sent) == remembered {
 		v.sent = v.sent[1:]
 	}
 	v.sent = append(v.sent, id)
-	return false
 }

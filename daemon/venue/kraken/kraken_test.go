@@ -522,43 +522,6 @@ func TestALiveOrderIsTakenBack(t *testing.T) {
 	}
 }
 
-func TestTheDeadMansSwitchIsRenewedFourTimesAsOftenAsItMustBe(t *testing.T) {
-	m := newMarket(t, nil)
-	for range 61 {
-		if err := m.venue.Renew(m.ctx()); err != nil {
-			t.Fatal(err)
-		}
-		m.clock.add(time.Second)
-	}
-	if got := m.server.Renewals(); got != 5 { // at 0, 15, 30, 45 and 60 s
-		t.Errorf("expected 5 renewals in 60 s, found %d", got)
-	}
-	m.server.Hold()
-	o := m.order(core.Sell, "0.1", "1990")
-	m.do(o)
-	m.clock.add(61 * time.Second) // nobody renews
-	if got := m.venue.Query(m.ctx(), o); got.Result != core.Cancelled || got.Reason != "canceled: Dead man's switch" {
-		t.Errorf("found %+v", got)
-	}
-	m.server.Fail(krakentest.Fault{Method: "CancelAllOrdersAfter", Status: 503})
-	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "dead man's switch: expected status 200, found 503") {
-		t.Errorf("found %v", err)
-	}
-	if err := m.venue.Renew(m.ctx()); err != nil {
-		t.Errorf("after a failure: expected another try at once, found %v", err)
-	}
-	m.server.Fail(krakentest.Fault{Method: "CancelAllOrdersAfter", Body: `{"error":[],"result":{"currentTime":"x","triggerTime":"0"}}`})
-	m.clock.add(time.Minute)
-	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "no trigger time") {
-		t.Errorf("not set: found %v", err)
-	}
-	before := m.server.Renewals()
-	m.venue.config.DeadMan = 0
-	if err := m.venue.Renew(m.ctx()); err != nil || m.server.Renewals() != before {
-		t.Errorf("switched off: found %v, %d renewals", err, m.server.Renewals()-before)
-	}
-}
-
 // TestEachErrorOfARead: what cannot be read is an error that says why, and after a limit nothing is
 // read for a while.
 func TestEachErrorOfARead(t *testing.T) {
@@ -624,9 +587,6 @@ func TestAfterALimitNothingIsReadForAWhileAndOrdersDoNotWait(t *testing.T) {
 	m.clock.add(9 * time.Second)
 	if got := m.venue.Account(m.ctx()); !strings.HasPrefix(got.Err, "rate limited: no requests until ") {
 		t.Fatalf("found %+v", got)
-	}
-	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "rate limited") {
-		t.Fatalf("found %v", err)
 	}
 	if _, err := m.venue.OrdersSince(m.ctx(), 0); err == nil || !strings.Contains(err.Error(), "rate limited") {
 		t.Fatalf("found %v", err)
@@ -777,7 +737,6 @@ func TestTheWordOnAnExitComesSoonWhateverTheLimitOfCalls(t *testing.T) {
 					t.Fatalf("expected the exchange's word within %v, found %+v after %v", test.most, got, took)
 				}
 				if step%4 == 0 { // a tick
-					_ = m.venue.Renew(m.ctx()) // an error while the exchange must not be asked
 					m.venue.Account(m.ctx())
 				}
 				m.clock.add(time.Duration([]int{1000, 1500, 2250, 250}[step%4]) * time.Millisecond)

@@ -308,7 +308,6 @@ func (m *mortal) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	return a
 }
 
-func (m *mortal) Renew(ctx context.Context) error { return m.Venue.(venue.DeadMansSwitch).Renew(ctx) }
 func (m *mortal) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 	return m.Venue.(venue.OrderLister).OrdersSince(ctx, ms)
 }
@@ -338,9 +337,6 @@ func TestAQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
 	}
 	if n := len(d.server.Orders()); n < 10 || partly == 0 {
 		t.Fatalf("expected trades, some in part; found %d orders, %d in part", n, partly)
-	}
-	if d.server.Renewals() == 0 {
-		t.Error("expected the dead man's switch to be renewed while a position was held")
 	}
 	d.reconcile()
 }

@@ -76,7 +76,7 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 	m.config = config.KrakenVenue{
 		URL: m.http.URL, Pair: "ETHUSD",
 		KeyFile:    credential.File(filepath.Join(dir, credential.APIKey)),
-		SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)), DeadMan: time.Minute,
+		SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),
 	}
 	m.restart()
 	return m

@@ -11,16 +11,22 @@ import (
 )
 
 // settle returns the status of our order o, which the exchange describes as x. It returns fills
-// once the exchange has closed the order. If x does not match the order that we submitted, the
-// result is ambiguous and needs manual investigation.
+// once the exchange has closed the order, and those of a stop order also while it is open. If x does
+// not match the order that we submitted, the result is ambiguous and needs manual investigation.
 func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	unclear := func(format string, args ...any) venue.OrderStatus {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
 	}
-	if x.Descr.Side != string(o.Side) || x.Descr.Type != "limit" {
+	// The type of a stop order is not compared: the exchange does not document what it is once the
+	// order has triggered.
+	stop := o.Trigger > 0
+	switch {
+	case stop && x.Descr.Side != string(o.Side):
+		return unclear("expected a stop %s, found another order", o.Side)
+	case !stop && (x.Descr.Side != string(o.Side) || x.Descr.Type != "limit"):
 		return unclear("expected a limit %s, found another order", o.Side)
 	}
-	sent, err := floorTo(o.Qty, quantityDecimals)
+	sent, err := floorTo(o.Qty, step(quantityDecimals))
 	if err != nil {
 		return unclear("%v", err)
 	}
@@ -31,11 +37,11 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 		return unclear("expected a quantity of %s, found %s", sent, x.Volume.words())
 	}
 	sent = volume
-	switch x.Status {
-	case "pending", "open":
-		return venue.OrderStatus{Result: core.Pending, Reason: "open at the exchange"}
-	case "closed", "canceled", "expired":
-	default:
+	open := x.Status == "pending" || x.Status == "open"
+	switch {
+	case open && !stop:
+		return venue.OrderStatus{Result: core.Pending, Reason: stillOpen}
+	case !open && x.Status != "closed" && x.Status != "canceled" && x.Status != "expired":
 		return unclear("undocumented order status")
 	}
 	if !hasFlag(x.Flags, "fciq") {
@@ -45,15 +51,14 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	if err != nil || executed > sent || executed < o.Booked.Qty {
 		return unclear("expected an executed quantity from %s to %s, found %s", o.Booked.Qty, sent, x.Executed.words())
 	}
-	a := venue.OrderStatus{Result: core.Partial}
+	a := venue.OrderStatus{Result: core.Partial, Reason: strings.TrimSuffix(x.Status+": "+begins(x.Reason, reasons), ": ")}
 	switch {
 	case executed == sent:
-		a.Result = core.Filled
+		a = venue.OrderStatus{Result: core.Filled}
+	case open:
+		a = venue.OrderStatus{Result: core.Pending, Reason: stillOpen}
 	case executed == 0:
 		a.Result = core.Cancelled
-	}
-	if a.Result != core.Filled {
-		a.Reason = strings.TrimSuffix(x.Status+": "+begins(x.Reason, reasons), ": ")
 	}
 	if executed == o.Booked.Qty {
 		return a
@@ -66,9 +71,12 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	return a
 }
 
+// stillOpen is the reason of an order that the exchange lists as open.
+const stillOpen = "open at the exchange"
+
 // reasons are those that the exchange gives for closing an order unfilled. Any other reason is
 // omitted.
-var reasons = []string{"User requested", "IOC order canceled", "Dead man's switch", "Out of funds", "Order replaced", "Deadline elapsed"}
+var reasons = []string{"User requested", "IOC order canceled", "Out of funds", "Order replaced", "Deadline elapsed"}
 
 // newFill returns the fill of what was executed since the last response. Its price is the average.
 // The price's rounding remainder goes into the fee, so that price, quantity and fee together give
@@ -133,21 +141,21 @@ func step(decimals int64) fixed.Value {
 	return s
 }
 
-// floorTo rounds v down to that many decimals.
-func floorTo(v fixed.Value, decimals int64) (fixed.Value, error) {
+// floorTo rounds v down to a multiple of unit, which is above 0.
+func floorTo(v, unit fixed.Value) (fixed.Value, error) {
 	if v < 0 {
 		return 0, errors.New("expected an amount of at least 0")
 	}
-	return v - v%step(decimals), nil
+	return v - v%unit, nil
 }
 
-// ceilTo rounds v up to that many decimals.
-func ceilTo(v fixed.Value, decimals int64) (fixed.Value, error) {
-	down, err := floorTo(v, decimals)
+// ceilTo rounds v up to a multiple of unit, which is above 0.
+func ceilTo(v, unit fixed.Value) (fixed.Value, error) {
+	down, err := floorTo(v, unit)
 	if err != nil || down == v {
 		return v, err
 	}
-	return down.Add(step(decimals))
+	return down.Add(unit)
 }
 
 func hasFlag(flags, want string) bool {

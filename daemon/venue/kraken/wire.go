@@ -82,6 +82,7 @@ type order struct {
 	Status   string `json:"status"`
 	Reason   string `json:"reason"`
 	Descr    struct {
+		Pair string `json:"pair"`
 		Side string `json:"type"`
 		Type string `json:"ordertype"`
 	} `json:"descr"`
@@ -102,17 +103,19 @@ type (
 		Held    amount `json:"hold_trade"`
 	}
 	pair struct {
-		name string // the pair's name in orders
+		name string      // the pair's name in orders
+		tick fixed.Value // every price is a multiple of it
 
-		Base           string `json:"base"`
-		Quote          string `json:"quote"`
-		PairDecimals   int64  `json:"pair_decimals"`
-		LotDecimals    int64  `json:"lot_decimals"`
-		LotMultiplier  int64  `json:"lot_multiplier"`
-		OrderMinimum   amount `json:"ordermin"`
-		CostMinimum    amount `json:"costmin"`
-		Status         string `json:"status"`
-		AlternateNames string `json:"altname"`
+		Base          string `json:"base"`
+		Quote         string `json:"quote"`
+		PairDecimals  int64  `json:"pair_decimals"`
+		LotDecimals   int64  `json:"lot_decimals"`
+		LotMultiplier int64  `json:"lot_multiplier"`
+		OrderMinimum  amount `json:"ordermin"`
+		CostMinimum   amount `json:"costmin"`
+		TickSize      amount `json:"tick_size"`
+		Status        string `json:"status"`
+		AlternateName string `json:"altname"`
 	}
 	placed struct {
 		TxIDs []string `json:"txid"`
@@ -165,6 +168,13 @@ func (p *pair) tooSmall(qty, price fixed.Value) string {
 		return fmt.Sprintf("below the exchange's minimum order value of %s", least)
 	}
 	return ""
+}
+
+// lists reports whether x may be an order in this pair. The exchange describes orders by the pair's
+// alternate name.
+func (p *pair) lists(x *order) bool {
+	name := x.Descr.Pair
+	return name == "" || name == p.name || name == p.AlternateName || p.AlternateName == ""
 }
 
 // normal returns a client order ID in our format. The exchange may return it as a long UUID.

@@ -6,6 +6,10 @@
 // A backtest gives the venue a recorded market. An order is then filled at the first price recorded
 // after the order arrived. If that price is beyond the limit, the order is cancelled.
 //
+// A stop order rests and locks its coins until the loop reports a price at or below its trigger. It
+// is then filled like any other order, at that price and without a limit. One that would trigger on
+// arrival is rejected.
+//
 // # Fault injection
 //
 // With a latency, an order is pending until that time has passed on the venue's clock. Configurable
@@ -17,6 +21,7 @@
 //
 // # Limitations
 //
-// The balances are rebuilt from the ledger's fills at every boot. An order that the venue does not
-// know was never executed: only this process could have executed it.
+// The balances and the stop order are rebuilt from the ledger at every boot. An order that the
+// venue does not know was never executed: only this process could have executed it. So a stop order
+// does not fill while no daemon runs, and it sees only the prices that the daemon reads.
 package paper

@@ -2,6 +2,7 @@ package paper
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -17,6 +18,10 @@ type order struct {
 	// until when its status is withheld. known is when its price is known: due, or later in a
 	// recorded market.
 	comes, due, known, silent int64
+	// triggered is set for a stop order once the price has reached its trigger.
+	triggered bool
+	// wouldTrigger is set for a stop order that was rejected because the price was at its trigger.
+	wouldTrigger bool
 
 	result core.Result
 	reason string
@@ -25,9 +30,16 @@ type order struct {
 	gas    fixed.Value
 }
 
+// never is the due time of a resting stop order.
+const never = math.MaxInt64
+
+// resting reports whether o is a stop order that the venue has accepted and not yet triggered.
+func (o *order) resting() bool { return o.due == never }
+
 // answer returns the state of the order, with the fills that the daemon has not booked yet.
 func (o *order) answer(booked core.Booked) venue.OrderStatus {
-	a := venue.OrderStatus{Result: o.result, Reason: o.reason}
+	a := venue.OrderStatus{Result: o.result, Reason: o.reason, WouldTrigger: o.wouldTrigger}
+	a.Transient = o.result == core.Rejected && o.Trigger > 0 && o.scenario.rejected // it simulates an outage
 	if booked.Qty == 0 {
 		a.Gas = o.gas // reported with the first fill
 	}

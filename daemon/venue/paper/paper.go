@@ -16,6 +16,7 @@ import (
 type Venue struct {
 	config      Config
 	base, quote fixed.Value
+	price       fixed.Value // the last one given to SetPrice; 0 before any
 	orders      map[string]*order
 	live        []*order // in arrival order
 	ids         []string // of the last remembered orders, the oldest first
@@ -25,7 +26,11 @@ type Venue struct {
 // that. The daemon has one open at a time, so an older ID is never queried.
 const remembered = 4096
 
-var _ venue.Venue = (*Venue)(nil)
+var (
+	_ venue.Venue      = (*Venue)(nil)
+	_ venue.StopOrders = (*Venue)(nil)
+	_ venue.Simulator  = (*Venue)(nil)
+)
 
 // New returns a venue with these balances.
 func New(c Config, base, quote fixed.Value) *Venue {
@@ -48,7 +53,7 @@ func (v *Venue) Account(context.Context) core.Account {
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
 	if known := v.orders[o.ID]; known != nil {
-		if known.Side != o.Side || known.Qty != o.Qty || known.Limit != o.Limit {
+		if known.Side != o.Side || known.Qty != o.Qty || known.Limit != o.Limit || known.Trigger != o.Trigger {
 			return venue.OrderStatus{Result: core.Rejected, Reason: "duplicate client order id", Replay: true}
 		}
 		return v.Query(ctx, o)
@@ -84,7 +89,7 @@ func (v *Venue) drawnFrom(id string, now int64) string {
 // schedule determines when the next part of an order is executed, and at which price.
 func (v *Venue) schedule(o *order, left, arrives int64) {
 	o.due, o.known = arrives, arrives
-	if v.config.Market != nil && o.Side != core.Burn {
+	if v.config.Market != nil && o.Side != core.Burn && (o.Trigger == 0 || o.triggered) {
 		o.Reference, o.known = v.config.Market(left, arrives)
 	}
 }
@@ -135,12 +140,15 @@ func (v *Venue) advance() (now int64) {
 func (v *Venue) execute(o *order) {
 	rest := o.Qty - o.filled
 	switch {
+	case o.triggered:
 	case o.Expires != 0 && o.due > o.Expires:
 		v.end(o, "expired")
 		return
 	case o.scenario.rejected:
-		o.result, o.reason = core.Rejected, "rejected"
-		v.drop(o)
+		v.reject(o, "rejected")
+		return
+	case o.Trigger != 0:
+		v.acceptStop(o)
 		return
 	}
 	qty := rest
@@ -153,8 +161,7 @@ func (v *Venue) execute(o *order) {
 			v.end(o, err.Error())
 			return
 		}
-		o.result, o.reason = core.Rejected, err.Error()
-		v.drop(o)
+		v.reject(o, err.Error())
 		return
 	}
 	if o.Side != core.Burn {
@@ -169,6 +176,12 @@ func (v *Venue) execute(o *order) {
 	default:
 		v.end(o, "the remainder was cancelled")
 	}
+}
+
+// reject closes an order that has no fills.
+func (v *Venue) reject(o *order, why string) {
+	o.result, o.reason = core.Rejected, why
+	v.drop(o)
 }
 
 // end closes an order with the fills that it has so far.
@@ -218,7 +231,13 @@ func (v *Venue) settle(o *order, qty fixed.Value) (core.Fill, error) {
 	case core.Buy:
 		fill, err = v.trade(o.Action, qty, gas, fixed.BpsScale+v.config.SlippageBps, fixed.Ceil, v.config.FeeBpsBuy)
 	case core.Sell:
-		fill, err = v.trade(o.Action, qty, gas, fixed.BpsScale-v.config.SlippageBps, fixed.Floor, v.config.FeeBpsSell)
+		a := o.Action
+		if o.triggered {
+			a.Limit = 0 // it is a market order now
+		} else if locked := v.locked(); locked > 0 && qty > v.base-locked {
+			return fill, fmt.Errorf("insufficient balance: %s base, of which a stop order locks %s", v.base, locked)
+		}
+		fill, err = v.trade(a, qty, gas, fixed.BpsScale-v.config.SlippageBps, fixed.Floor, v.config.FeeBpsSell)
 	default:
 		err = fmt.Errorf("expected buy, sell or burn, found %q", o.Side)
 	}

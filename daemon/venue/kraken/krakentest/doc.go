@@ -2,8 +2,9 @@
 // methods that package kraken uses.
 //
 // It checks signatures and nonces, and keeps balances and an order book. It fills
-// immediate-or-cancel orders against the book. It honours deadlines and the dead man's switch, and
-// enforces rate limits. Any call can be made to fail in any way.
+// immediate-or-cancel orders against the book. Stop orders rest and lock their coins until the book
+// reaches their trigger. It honours deadlines, and enforces rate limits. The account can hold coins
+// and orders of other clients, the lists can lag, and any call can be made to fail in any way.
 //
 // It was written from the exchange's documentation. It is not the exchange.
 package krakentest

@@ -1,6 +1,7 @@
 package krakentest
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -18,48 +19,67 @@ const (
 	orderMinimum = fixed.One / 500
 )
 
-func (s *Server) balanceEx() map[string]any {
-	held := map[string]fixed.Value{}
+// held returns how much of an asset the open sell orders lock.
+func (s *Server) held(asset string) (sum fixed.Value) {
 	for _, o := range s.orders {
-		if o.Status == "open" && o.Side == "sell" {
-			held[s.options.Base] += o.Volume
+		if o.Status == "open" && o.Side == "sell" && o.Pair == s.options.Pair && asset == s.options.Base {
+			sum += o.Volume - o.Executed
 		}
 	}
+	return sum
+}
+
+func (s *Server) balanceEx() map[string]any {
 	all := map[string]any{}
 	for asset, v := range s.balances {
-		all[asset] = map[string]string{"balance": decimal(v, 10), "hold_trade": decimal(held[asset], 10)}
+		all[asset] = map[string]string{"balance": decimal(v, 10), "hold_trade": decimal(s.held(asset), 10)}
 	}
 	return all
 }
 
-// addOrder accepts a limit order, immediate-or-cancel.
+// addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop order to sell.
 func (s *Server) addOrder(form url.Values) (any, []string) {
 	invalid := func(what string) (any, []string) { return nil, []string{"EGeneral:Invalid arguments:" + what} }
 	volume, err := fixed.Parse(form.Get("volume"))
 	if err != nil || volume <= 0 || volume%step(s.options.LotDecimals) != 0 {
 		return invalid("volume")
 	}
-	limit, err := fixed.Parse(form.Get("price"))
-	if err != nil || limit <= 0 {
+	price, err := fixed.Parse(form.Get("price"))
+	if err != nil || price <= 0 {
 		return nil, []string{"EOrder:Invalid price"}
+	}
+	var limit, trigger fixed.Value
+	kind := form.Get("ordertype")
+	switch kind + " " + cmp.Or(form.Get("timeinforce"), "GTC") {
+	case "limit IOC":
+		limit = price
+	case "stop-loss GTC":
+		trigger = price
+	case "stop-loss-limit GTC":
+		trigger = price
+		if limit, err = fixed.Parse(form.Get("price2")); err != nil || limit <= 0 {
+			return nil, []string{"EOrder:Invalid price:Invalid secondary price argument"}
+		}
+	default:
+		return invalid("ordertype: this server takes IOC limit orders and GTC stop orders")
 	}
 	id, side, now := form.Get("cl_ord_id"), form.Get("type"), s.options.Now()
 	switch {
 	case form.Get("pair") != s.options.Pair:
 		return nil, []string{"EQuery:Unknown asset pair"}
-	case side != "buy" && side != "sell":
+	case side != "sell" && (side != "buy" || trigger > 0):
 		return invalid("type")
-	case form.Get("ordertype") != "limit" || form.Get("timeinforce") != "IOC":
-		return invalid("ordertype: this server takes limit orders, immediate-or-cancel")
+	case s.status != "online" && (s.status != "limit_only" || limit == 0):
+		return nil, []string{"EService:Market in " + s.status + " mode"}
 	case form.Has("userref"):
 		return invalid("userref and cl_ord_id")
-	case limit%step(s.options.PairDecimals) != 0:
+	case limit%s.options.TickSize != 0 || trigger%s.options.TickSize != 0:
 		return nil, []string{"EOrder:Tick size check failed"}
 	case !isShortUUID(id):
 		return invalid("cl_ord_id")
 	case volume < orderMinimum:
 		return nil, []string{"EOrder:Order minimum not met"}
-	case cost(volume, limit) < s.options.CostMinimum:
+	case cost(volume, price) < s.options.CostMinimum:
 		return nil, []string{"EOrder:Cost minimum not met"}
 	}
 	if text := form.Get("deadline"); text != "" {
@@ -79,19 +99,48 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 			return nil, []string{"EOrder:Duplicate client order id"}
 		}
 	}
-	o := &Order{
-		TxID: fmt.Sprintf("OTEST%d-AAAAA-AAAAAA",
-			len(s.orders)+1), ClientID: id, Side: side, Status: "open", Flags: form.Get("oflags"), Volume: volume, Limit: limit, Opened: now,
-	}
-	if need, asset := s.need(o); s.balances[asset] < need {
+	o := &Order{ClientID: id, Side: side, Type: kind, Flags: form.Get("oflags"), Volume: volume, Limit: limit, Trigger: trigger}
+	if need, asset := s.need(o); s.balances[asset]-s.held(asset) < need {
 		return nil, []string{"EOrder:Insufficient funds"}
 	}
+	s.accept(o)
+	s.match()
+	return map[string]any{
+		"descr": map[string]string{"order": fmt.Sprintf("%s %s %s @ %s %s", side, volume, s.alternateName(), kind, price)},
+		"txid":  []string{o.TxID},
+	}, nil
+}
+
+// accept adds an order to the account. It is open and in the server's pair, unless it says
+// otherwise.
+func (s *Server) accept(o *Order) {
+	o.TxID, o.Opened = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1), s.options.Now()
+	o.Status, o.Pair, o.Type = cmp.Or(o.Status, "open"), cmp.Or(o.Pair, s.options.Pair), cmp.Or(o.Type, "limit")
 	s.orders = append(s.orders, o)
-	if !s.hold {
-		s.execute(o)
+}
+
+// end closes an order.
+func (s *Server) end(o *Order, status, reason string) {
+	o.Status, o.Reason, o.Closed = status, reason, s.options.Now()
+}
+
+// match triggers the stop orders that the market has reached, and executes the orders that are due.
+// The best bid stands for the last trade.
+func (s *Server) match() {
+	if s.hold {
+		return
 	}
-	return map[string]any{"descr": map[string]string{"order": side + " " + form.Get("volume") + " " + s.options.Pair + " @ limit " +
-		form.Get("price")}, "txid": []string{o.TxID}}, nil
+	for _, o := range s.orders {
+		if o.Status != "open" || o.Foreign {
+			continue
+		}
+		if o.Trigger > 0 && len(s.bids) > 0 && s.bids[0].Price <= o.Trigger {
+			o.Triggered = true
+		}
+		if o.Trigger == 0 || o.Triggered {
+			s.execute(o)
+		}
+	}
 }
 
 // need returns the most that an order can spend, and of which asset.
@@ -103,7 +152,8 @@ func (s *Server) need(o *Order) (fixed.Value, string) {
 	return cost + s.fee(cost), s.options.Quote
 }
 
-// execute fills the order against the book as far as its limit allows, and cancels the rest.
+// execute fills the order against the book as far as its limit allows. The rest of a stop-limit
+// order stays open, and that of any other is cancelled.
 func (s *Server) execute(o *Order) {
 	levels, crosses := &s.asks, func(p fixed.Value) bool { return p <= o.Limit }
 	if o.Side == "sell" {
@@ -123,56 +173,39 @@ func (s *Server) execute(o *Order) {
 			s.balances[s.options.Base] += qty
 			s.balances[s.options.Quote] -= paid + fee
 		} else {
+			own := max(0, s.balances[s.options.Base]-max(0, s.options.Foreign-s.oversold))
+			s.oversold += max(0, qty-own)
 			s.balances[s.options.Base] -= qty
 			s.balances[s.options.Quote] += paid - fee
 		}
 	}
-	o.Status = "closed"
-	if o.Executed < o.Volume {
-		o.Status, o.Reason = "canceled", "IOC order canceled"
+	switch {
+	case o.Executed == o.Volume:
+		s.end(o, "closed", "")
+	case o.Type == "limit":
+		s.end(o, "canceled", "IOC order canceled")
+	case o.Type == "stop-loss":
+		s.end(o, "canceled", "")
 	}
 }
 
 func (s *Server) cancelOrder(form url.Values) (any, []string) {
 	for _, o := range s.orders {
 		if o.Status == "open" && o.ClientID == form.Get("cl_ord_id") {
-			o.Status, o.Reason = "canceled", "User requested"
+			s.end(o, "canceled", "User requested")
 			return map[string]any{"count": 1}, nil
 		}
 	}
 	return nil, []string{"EOrder:Unknown order"}
 }
 
-func (s *Server) cancelAfter(form url.Values) (any, []string) {
-	seconds, err := strconv.ParseInt(form.Get("timeout"), 10, 64)
-	if err != nil || seconds < 0 || seconds >= 86400 {
-		return nil, []string{"EGeneral:Invalid arguments:timeout"}
-	}
-	now := s.options.Now()
-	answer := map[string]any{"currentTime": now.UTC().Format(time.RFC3339), "triggerTime": "0"}
-	if s.trigger = (time.Time{}); seconds > 0 {
-		s.renewals++
-		s.trigger = now.Add(time.Duration(seconds) * time.Second)
-		answer["triggerTime"] = s.trigger.UTC().Format(time.RFC3339)
-	}
-	return answer, nil
-}
-
-// deadMan cancels the open orders when the switch was not renewed in time.
-func (s *Server) deadMan() {
-	if s.trigger.IsZero() || s.options.Now().Before(s.trigger) {
-		return
-	}
-	s.trigger = time.Time{}
-	for _, o := range s.orders {
-		if o.Status == "open" {
-			o.Status, o.Reason = "canceled", "Dead man's switch"
-		}
-	}
-}
-
 // shown returns the orders that are visible in responses.
-func (s *Server) shown() []*Order { return s.orders[:max(0, len(s.orders)-s.hidden)] }
+func (s *Server) shown() []*Order {
+	now := s.options.Now()
+	return slices.DeleteFunc(slices.Clone(s.orders[:max(0, len(s.orders)-s.hidden)]), func(o *Order) bool {
+		return s.lag > 0 && (now.Sub(o.Opened) < s.lag || now.Sub(o.Closed) < s.lag)
+	})
+}
 
 func (s *Server) queryOrders(form url.Values) (any, []string) {
 	found := map[string]any{}
@@ -219,23 +252,38 @@ func object(list []listed) map[string]any {
 
 func (s *Server) describe(o *Order) map[string]any {
 	id := o.ClientID
-	if s.options.LongIDs {
+	if s.options.LongIDs && isShortUUID(id) {
 		id = strings.Join([]string{id[:8], id[8:12], id[12:16], id[16:20], id[20:]}, "-")
 	}
 	average := fixed.Value(0)
 	if o.Executed > 0 {
 		average, _ = fixed.MulDiv(o.Cost, fixed.One, o.Executed, fixed.Floor) // a test's numbers are in range
 	}
+	pair, price, price2, misc := o.Pair, o.Limit, fixed.Value(0), ""
+	if pair == s.options.Pair {
+		pair = s.alternateName()
+	}
+	if o.Trigger > 0 {
+		price, price2 = o.Trigger, o.Limit
+	}
+	if o.Triggered {
+		misc = "stopped"
+	}
 	body := map[string]any{
-		"refid": nil, "userref": nil, "cl_ord_id": id, "status": o.Status, "opentm": jsonSeconds(o.Opened), "starttm": 0, "expiretm": 0,
-		"descr": map[string]string{"pair": s.options.Pair, "type": o.Side, "ordertype": "limit", "price": decimal(o.Limit,
-			s.options.PairDecimals), "price2": "0", "leverage": "none"},
+		"refid": nil, "userref": nil, "status": o.Status, "opentm": jsonSeconds(o.Opened), "starttm": 0, "expiretm": 0,
+		"descr": map[string]string{
+			"pair": pair, "type": o.Side, "ordertype": o.Type, "leverage": "none",
+			"price": decimal(price, s.options.PairDecimals), "price2": decimal(price2, s.options.PairDecimals),
+		},
 		"vol": decimal(o.Volume, s.options.LotDecimals), "vol_exec": decimal(o.Executed, s.options.LotDecimals),
 		"cost": decimal(o.Cost, costDecimals), "fee": decimal(o.Fee, costDecimals), "price": decimal(average, costDecimals),
-		"stopprice": "0.00000", "limitprice": "0.00000", "misc": "", "oflags": o.Flags,
+		"stopprice": "0.00000", "limitprice": "0.00000", "misc": misc, "oflags": o.Flags,
+	}
+	if id != "" {
+		body["cl_ord_id"] = id
 	}
 	if o.Status != "open" {
-		body["reason"], body["closetm"] = o.Reason, jsonSeconds(o.Opened)
+		body["reason"], body["closetm"] = o.Reason, jsonSeconds(cmp.Or(o.Closed, o.Opened))
 	}
 	return body
 }

@@ -10,6 +10,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -25,12 +26,17 @@ type Options struct {
 	// Pair is the traded pair, with its assets and decimals.
 	Pair, Base, Quote         string
 	LotDecimals, PairDecimals int
+	// TickSize is the step between prices; 0 means the last of the PairDecimals.
+	TickSize fixed.Value
 	// FeeBps is the fee in basis points of the cost.
 	FeeBps int64
 	// CostMinimum is the minimum notional of an order at its limit price; 0 means no minimum.
 	CostMinimum fixed.Value
 	// Balances by asset.
 	Balances map[string]fixed.Value
+	// Foreign is a quantity of Base that the account holds on top of Balances, and that the client
+	// must not sell. See Oversold.
+	Foreign fixed.Value
 	// Now is the exchange's clock; nil means time.Now.
 	Now func() time.Time
 	// Calls is the rate limit's burst size, and CallsPerSecond its refill rate; 0 means no limit.
@@ -54,8 +60,9 @@ type Server struct {
 	orders   []*Order
 	hold     bool
 	hidden   int // how many of the newest orders the lists do not show yet
-	trigger  time.Time
-	renewals int
+	lag      time.Duration
+	status   string // of the pair
+	oversold fixed.Value
 	faults   []*Fault
 	log      []string
 }
@@ -65,9 +72,15 @@ type Level struct{ Price, Qty fixed.Value }
 
 // Order is an order that the exchange accepted.
 type Order struct {
-	TxID, ClientID, Side, Status, Reason, Flags string
-	Volume, Limit, Executed, Cost, Fee          fixed.Value
-	Opened                                      time.Time
+	TxID, ClientID, Pair, Side, Type, Status, Reason, Flags string
+	// Trigger is above 0 for a stop order. Limit is 0 for a stop-market order.
+	Volume, Limit, Trigger, Executed, Cost, Fee fixed.Value
+	// Closed is zero while the order is open.
+	Opened, Closed time.Time
+	// Triggered is set once the market has reached Trigger.
+	Triggered bool
+	// Foreign is set for an order of another client. See Place.
+	Foreign bool
 }
 
 // Fault is a failure to inject into calls.
@@ -98,18 +111,64 @@ func New(o Options) *Server {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	s := &Server{options: o, secret: secret, balances: map[string]fixed.Value{}, callsAt: o.Now()}
+	if o.TickSize == 0 {
+		o.TickSize = step(o.PairDecimals)
+	}
+	s := &Server{options: o, secret: secret, status: "online", balances: map[string]fixed.Value{}, callsAt: o.Now()}
 	for asset, v := range o.Balances {
 		s.balances[asset] = v
+	}
+	if o.Foreign > 0 {
+		s.balances[o.Base] += o.Foreign
 	}
 	return s
 }
 
-// SetBook replaces the book; best levels first.
+// SetBook replaces the book; best levels first. A best bid at or below the trigger of a stop order
+// triggers that order, whether or not a client is connected.
 func (s *Server) SetBook(bids, asks []Level) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.bids, s.asks = append([]Level(nil), bids...), append([]Level(nil), asks...)
+	s.match()
+}
+
+// SetStatus sets the pair's status: online, limit_only, post_only or cancel_only. Orders that the
+// status does not allow are rejected.
+func (s *Server) SetStatus(status string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.status = status
+}
+
+// Place adds an order of another client to the account, and returns its TxID. It is listed and
+// locks coins like any other, but never executes. Pair, Type and Status default to an open limit
+// order in the server's pair.
+func (s *Server) Place(o Order) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	o.Foreign = true
+	s.accept(&o)
+	return o.TxID
+}
+
+// Cancel cancels an open order, as the account's owner would on the exchange's website.
+func (s *Server) Cancel(txid string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, o := range s.orders {
+		if o.TxID == txid && o.Status == "open" {
+			s.end(o, "canceled", "User requested")
+		}
+	}
+}
+
+// Lag keeps each order out of the exchange's lists and responses for d after it was opened, and
+// again after it was closed. Balances do not lag.
+func (s *Server) Lag(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lag = d
 }
 
 // Fail adds a fault. Faults happen in the order they were added.
@@ -141,11 +200,7 @@ func (s *Server) Resume() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.hold = false
-	for _, o := range s.orders {
-		if o.Status == "open" {
-			s.execute(o)
-		}
-	}
+	s.match()
 }
 
 // Hide keeps the newest n orders out of the exchange's lists and responses, until it is called
@@ -188,11 +243,16 @@ func (s *Server) Log() []string {
 	return append([]string(nil), s.log...)
 }
 
-// Renewals returns how often the dead man's switch was renewed.
-func (s *Server) Renewals() int {
+// Oversold returns how much of Options.Foreign the client has sold.
+func (s *Server) Oversold() fixed.Value {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.renewals
+	return s.oversold
+}
+
+// Stops returns the client's open stop orders.
+func (s *Server) Stops() []Order {
+	return slices.DeleteFunc(s.Orders(), func(o Order) bool { return o.Status != "open" || o.Trigger == 0 || o.Foreign })
 }
 
 // ServeHTTP implements http.Handler.
@@ -276,20 +336,25 @@ func write(w http.ResponseWriter, result any, errs []string) {
 	_ = json.NewEncoder(w).Encode(map[string]any{"error": []string{}, "result": result})
 }
 
+// alternateName returns the pair's name without the prefixes of its assets, such as ETHUSD.
+func (s *Server) alternateName() string {
+	return strings.TrimPrefix(s.options.Base, "X") + strings.TrimPrefix(s.options.Quote, "Z")
+}
+
 func (s *Server) public(method string, query url.Values) (any, []string) {
 	switch method {
 	case "Time":
 		now := s.options.Now()
 		return map[string]any{"unixtime": now.Unix(), "rfc1123": now.UTC().Format(time.RFC1123)}, nil
 	case "AssetPairs":
-		other := strings.TrimPrefix(s.options.Base, "X") + strings.TrimPrefix(s.options.Quote, "Z")
+		other := s.alternateName()
 		if name := query.Get("pair"); name != s.options.Pair && name != other {
 			return nil, []string{"EQuery:Unknown asset pair"}
 		}
 		return map[string]any{s.options.Pair: map[string]any{
 			"altname": other, "base": s.options.Base, "quote": s.options.Quote, "pair_decimals": s.options.PairDecimals,
 			"lot_decimals": s.options.LotDecimals, "lot_multiplier": 1, "cost_decimals": costDecimals, "ordermin": orderMinimum.String(),
-			"costmin": s.options.CostMinimum.String(), "status": "online",
+			"costmin": s.options.CostMinimum.String(), "tick_size": s.options.TickSize.String(), "status": s.status,
 		}}, nil
 	}
 	return nil, []string{"EGeneral:Unknown method"}
@@ -330,7 +395,6 @@ func (s *Server) private(method string, r *http.Request, body string) (answer an
 	if s.limited(method) {
 		return nil, []string{"EAPI:Rate limit exceeded"}
 	}
-	s.deadMan()
 	switch method {
 	case "BalanceEx":
 		return s.balanceEx(), nil
@@ -338,8 +402,6 @@ func (s *Server) private(method string, r *http.Request, body string) (answer an
 		return s.addOrder(form)
 	case "CancelOrder":
 		return s.cancelOrder(form)
-	case "CancelAllOrdersAfter":
-		return s.cancelAfter(form)
 	case "OpenOrders":
 		return map[string]any{"open": object(s.list(form, true))}, nil
 	case "ClosedOrders":

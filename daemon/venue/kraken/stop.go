@@ -1,0 +1,127 @@
+package kraken
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// stopAge is how long the status of a resting stop is cached, and the balances with it. Together
+// they then cost as many calls as the balances alone do otherwise.
+const stopAge = 2 * balanceAge
+
+// limitOnly is the status of a pair that accepts no market orders.
+const limitOnly = "limit_only"
+
+// openStop is our stop order while it is not known to be final. The zero value means none.
+type openStop struct {
+	id string
+	// txid is the exchange's ID of the order; empty until the exchange has shown it.
+	txid string
+	// locked is the quantity that the order has yet to sell.
+	locked fixed.Value
+	// restingAt is when the exchange last showed the order as open, with nothing left to book.
+	restingAt time.Time
+	// uncoveredAt is when the balance was first found to be below locked.
+	uncoveredAt time.Time
+}
+
+// setStop turns the parameters of a limit sell into those of a stop order. The trigger is rounded
+// down, so that the exchange never sells above the price that the ledger names.
+func (v *Venue) setStop(form url.Values, o venue.Order, limit fixed.Value) error {
+	if o.Side != core.Sell {
+		return fmt.Errorf("expected a trigger only on a sell, found one on a %s", o.Side)
+	}
+	trigger, err := floorTo(o.Trigger, v.pair.tick)
+	if err != nil || trigger == 0 {
+		return fmt.Errorf("expected a trigger of at least %s, found %s", v.pair.tick, o.Trigger)
+	}
+	form.Set("ordertype", "stop-loss")
+	form.Set("timeinforce", "GTC")
+	form.Set("trigger", "last")
+	form.Set("price", trigger.String())
+	if v.pair.Status == limitOnly {
+		form.Set("ordertype", "stop-loss-limit")
+		form.Set("price2", min(limit, trigger).String())
+	}
+	return nil
+}
+
+// track notes the status of o, if it is a stop order, and returns that status. txid is empty if the
+// exchange did not show the order.
+func (v *Venue) track(o venue.Order, txid string, status venue.OrderStatus) venue.OrderStatus {
+	if o.Trigger == 0 {
+		return status
+	}
+	if status.Result.Final() || len(status.Fills) > 0 {
+		v.accountAt = time.Time{}
+	}
+	if status.Result.Final() {
+		if v.stop.id == o.ID {
+			v.stop = openStop{}
+		}
+		return status
+	}
+	if v.stop.id != o.ID {
+		v.stop = openStop{id: o.ID}
+	}
+	v.stop.locked, v.stop.restingAt = o.Qty-o.Booked.Qty, time.Time{}
+	for _, f := range status.Fills {
+		v.stop.locked -= f.Qty
+	}
+	if txid != "" {
+		v.stop.txid = txid
+	}
+	if status.Result == core.Pending && len(status.Fills) == 0 {
+		v.stop.restingAt = v.client.now()
+	}
+	return status
+}
+
+// resting reports whether the exchange has shown o as an open stop order within stopAge.
+func (v *Venue) resting(o venue.Order) bool {
+	return v.stop.id == o.ID && v.within(v.stop.restingAt, stopAge)
+}
+
+// withStop returns the account with the coins that our stop locks counted as available.
+//
+// Balances and orders are read separately, so the balance may show that the stop has filled before
+// its status does. The coins then still count for listsLag, while the status is read again.
+func (v *Venue) withStop(a core.Account) core.Account {
+	ours := min(a.Held, v.stop.locked)
+	a.Base, a.Held = a.Base+ours, a.Held-ours
+	locked, _ := floorTo(v.stop.locked, step(v.pair.LotDecimals)) // it is never negative
+	if a.Base >= locked {
+		v.stop.uncoveredAt = time.Time{}
+		return a
+	}
+	if v.stop.uncoveredAt.IsZero() {
+		v.stop.uncoveredAt, v.stop.restingAt = v.client.now(), time.Time{}
+	}
+	if v.within(v.stop.uncoveredAt, listsLag) {
+		a.Base = v.stop.locked
+	}
+	return a
+}
+
+// OpenOrders implements venue.StopOrders.
+func (v *Venue) OpenOrders(ctx context.Context) ([]venue.OpenOrder, error) {
+	open, err := v.openInPair(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var all []venue.OpenOrder
+	for id, x := range open {
+		if x.ClientID != "" {
+			id = normal(x.ClientID)
+		}
+		all = append(all, venue.OpenOrder{ID: id, Stop: strings.Contains(x.Descr.Type, "stop")})
+	}
+	return all, nil
+}

@@ -1,0 +1,75 @@
+package paper
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// acceptStop lets a stop order that has arrived rest, or rejects it.
+func (v *Venue) acceptStop(o *order) {
+	switch free := v.base - v.locked(); {
+	case o.Side != core.Sell || o.Qty <= 0 || o.Trigger < 0:
+		v.reject(o, fmt.Sprintf("expected a stop order to sell a quantity above 0 at a trigger above 0, found %s %s at %s", o.Side, o.Qty, o.Trigger))
+	case o.Qty > free:
+		v.reject(o, fmt.Sprintf("insufficient balance: %s base is available", free))
+	case v.price > 0 && v.price <= o.Trigger:
+		o.wouldTrigger = true
+		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.price, o.Trigger))
+	default:
+		o.due, o.known = never, never
+	}
+}
+
+// locked returns the quantity that accepted stop orders have yet to sell.
+func (v *Venue) locked() (sum fixed.Value) {
+	for _, o := range v.live {
+		if o.resting() || o.triggered {
+			sum += o.Qty - o.filled
+		}
+	}
+	return sum
+}
+
+// SetPrice implements venue.Simulator. A stop order whose trigger is at or above the price becomes
+// a market order at that price, however far it is below the trigger.
+func (v *Venue) SetPrice(price fixed.Value) {
+	if price <= 0 {
+		return
+	}
+	now := v.advance()
+	v.price = price
+	for _, o := range v.live {
+		if o.resting() && price <= o.Trigger {
+			o.triggered, o.Reference = true, price
+			v.schedule(o, now, now)
+		}
+	}
+	v.advance()
+}
+
+// Restore lets a stop order of an earlier process rest again. The balances given to New must
+// already reflect o.Booked.
+func (v *Venue) Restore(o venue.Order) {
+	known := &order{Order: o, scenario: scenario{part: fixed.BpsScale}, result: core.Pending, due: never, known: never}
+	if o.Booked.Qty > 0 {
+		known.fills, known.filled = []core.Fill{{Qty: o.Booked.Qty}}, o.Booked.Qty // never reported again
+	}
+	v.orders[o.ID], v.live = known, append(v.live, known)
+	v.forget(o.ID)
+}
+
+// OpenOrders implements venue.StopOrders.
+func (v *Venue) OpenOrders(context.Context) ([]venue.OpenOrder, error) {
+	now := v.advance()
+	var open []venue.OpenOrder
+	for _, o := range v.live {
+		if now >= o.comes && o.Side != core.Burn {
+			open = append(open, venue.OpenOrder{ID: o.ID, Stop: o.Trigger > 0})
+		}
+	}
+	return open, nil
+}
