@@ -44,7 +44,7 @@ func TestCreatedResourceHasAllItsChildrenAndWaitsForItsPod(t *testing.T) {
 	template, err := desired.ApprovedTemplate(set)
 	w.must(err)
 	w.must(w.c.Get(w.ctx, w.key(template.ConfigMap), config))
-	if !ptr.Deref(config.Immutable, false) || !strings.Contains(config.Data["taud.toml"], "trade_qty = 10000000000") {
+	if !ptr.Deref(config.Immutable, false) || !strings.Contains(config.Data["agent.yaml"], `tradeQuantity: "10"`) {
 		t.Errorf("ConfigMap: expected it immutable and with the spec's economics, found %v", config)
 	}
 	if *set.Spec.Replicas != 1 || set.Spec.UpdateStrategy.Type != "OnDelete" || len(set.Spec.VolumeClaimTemplates) != 0 {

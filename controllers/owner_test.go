@@ -181,14 +181,14 @@ func TestAForgedConfigMapIsReplaced(t *testing.T) {
 	w.running(nil)
 	cm := &corev1.ConfigMap{}
 	w.must(w.c.Get(w.ctx, w.key(w.resource().Status.Daemon.ConfigMap), cm))
-	want := cm.Data["taud.toml"]
+	want := cm.Data["agent.yaml"]
 	w.must(w.c.Delete(w.ctx, cm))
 	cm.UID, cm.ResourceVersion, cm.ManagedFields = "", "", nil
-	cm.Data["taud.toml"] = strings.ReplaceAll(want, "paper", "evil")
+	cm.Data["agent.yaml"] = strings.ReplaceAll(want, "Paper", "Evil")
 	w.must(w.c.Create(w.ctx, cm))
 	w.settle()
 	w.must(w.c.Get(w.ctx, client.ObjectKeyFromObject(cm), cm))
-	if cm.Data["taud.toml"] != want {
+	if cm.Data["agent.yaml"] != want {
 		t.Error("expected the configuration of the ConfigMap's name, found another")
 	}
 }

@@ -25,6 +25,7 @@ var mayImport = map[string][]string{
 	"specs": nil,
 	// The sample strategies, which taud init writes.
 	"config/samples/strategies": nil,
+	"config/crd":                nil,
 
 	"daemon":               nil,
 	"daemon/fixed":         nil,
@@ -39,7 +40,7 @@ var mayImport = map[string][]string{
 	"daemon/core/guard":    {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
 	"daemon/core/signal":   {"daemon/fixed"},
-	"daemon/config":        {"daemon/credential", "daemon/fixed", "daemon/tau/lang"},
+	"daemon/config":        {"api/v1alpha1", "daemon/core/...", "daemon/credential", "daemon/fixed"},
 	"daemon/core/contract": {"daemon/tau"},
 	"daemon/core":          {"daemon/fixed"},
 	"daemon/explain":       {"daemon/core/...", "daemon/fixed"},
@@ -47,6 +48,9 @@ var mayImport = map[string][]string{
 	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
 	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
 	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
+	// The operator links agentspec, so it must not import core. Only manifest links CEL.
+	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed"},
+	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
 	// The prover runs core and the specs against an environment of its own. Nothing that trades
 	// imports it.
 	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
@@ -95,15 +99,15 @@ var mayImport = map[string][]string{
 	// The operator checks a configuration and a spec before it touches a pod. Nothing else of the
 	// daemon is its business. A user's spec is good if the language accepts it and its streams are
 	// those of the contract. These packages are pure.
-	"controllers": {"api/v1alpha1/...", "daemon/config", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
+	"controllers": {"api/v1alpha1/...", "daemon/config/agentspec", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
 		"daemon/tau/lang"},
 	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/..."},
-	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan"},
+	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},
 
-	"hack": {"api/...", "controllers/...", "daemon/...", "specs"},
+	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
 }
 
 // pure lists core and the packages that it is made of. None of them reads a clock, a file, the

@@ -16,7 +16,7 @@
 //
 // I/O. These packages make no risk decisions.
 //
-//	config      loads and validates taud.toml
+//	config      reads the manifest, and derives the configuration from it
 //	tau/process runs the user's Tau binary; tau/shadow compares two engines
 //	engine      assigns each spec to an engine
 //	oracle      price sources: http, pyth, chainlink, uniswapV2, recorded, simulated

@@ -39,7 +39,8 @@ type Report struct {
 	Phase   Phase  `json:"phase"`
 	Reason  string `json:"reason,omitempty"`
 	Message string `json:"message,omitempty"`
-	// configDigest is the digest of taud.toml, and specDigest that of the kernel: "sha256:<hex>".
+	// configDigest is the digest of the configuration, and specDigest that of the kernel:
+	// "sha256:<hex>".
 	ConfigDigest string `json:"configDigest,omitempty"`
 	SpecDigest   string `json:"specDigest,omitempty"`
 	// engine that runs the specs, such as "embedded".

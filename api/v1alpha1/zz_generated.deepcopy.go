@@ -772,8 +772,8 @@ func (in *RiskSpec) DeepCopyInto(out *RiskSpec) {
 		*out = new(int32)
 		**out = **in
 	}
-	if in.MaxTripsPerDay != nil {
-		in, out := &in.MaxTripsPerDay, &out.MaxTripsPerDay
+	if in.MaxTradesPerDay != nil {
+		in, out := &in.MaxTradesPerDay, &out.MaxTradesPerDay
 		*out = new(int32)
 		**out = **in
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
@@ -26,7 +27,7 @@ var tauSpecs = map[string]string{"v35_integrated.tau": "# kernel\n", "01_profit_
 
 // sample returns a resource that uses much of the API.
 func sample() *v1alpha1.TauDaemon {
-	return resourceOf(`
+	return configtest.Resource(`
 metadata: {name: eth-usd, namespace: trading, uid: uid-1, generation: 1}
 spec:
   tick: {interval: 1s}
@@ -66,7 +67,7 @@ func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	golden.Compare(t, "testdata/taud.toml", agent.ConfigMap.Data["taud.toml"])
+	golden.Compare(t, "testdata/mounted.yaml", agent.ConfigMap.Data["agent.yaml"])
 	for name, object := range map[string]any{
 		"statefulset.yaml":    set,
 		"role.yaml":           desired.BuildRole(td),
@@ -89,13 +90,16 @@ func TestRenderedObjectsAreThoseOfTheGoldenFiles(t *testing.T) {
 func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 	before := render(t, sample())
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
-		"suspend":      func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
-		"log level":    func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
-		"updatePolicy": func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual },
-		"onStop":       func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
-		"volume size":  func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.Size = resource.MustParse("20Gi") },
-		"retention":    func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Retention = "24h" },
-		"onDelete":     func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
+		"suspend":                      func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
+		"log level":                    func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
+		"updatePolicy":                 func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual },
+		"onStop":                       func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
+		"volume size":                  func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.Size = resource.MustParse("20Gi") },
+		"a derived value, written out": func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" },
+		"another spelling":             func(s *v1alpha1.TauDaemonSpec) { s.Oracle.MaxAge, s.Risk.MaxPositionQuantity = "1500ms", "25.0" },
+		"the name of the specs":        func(s *v1alpha1.TauDaemonSpec) { s.Engine.Specs = &v1alpha1.SpecsSource{} },
+		"retention":                    func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Retention = "24h" },
+		"onDelete":                     func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
 	} {
 		t.Run(name, func(t *testing.T) {
 			td := sample()
@@ -106,6 +110,24 @@ func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 					before.Template.Digest, *before.ConfigMap.Name, after.Template.Digest, *after.ConfigMap.Name)
 			}
 		})
+	}
+}
+
+func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
+	mounted := func(td *v1alpha1.TauDaemon) string { return render(t, td).ConfigMap.Data["agent.yaml"] }
+	dryRun := func() *v1alpha1.TauDaemon {
+		td := fromSample(t, onKraken)
+		td.Spec.Mode, td.Spec.Strategy = v1alpha1.ModePaper, &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "a"}}
+		return td
+	}
+	td := dryRun()
+	td.Generation, td.ResourceVersion, td.UID, td.Status.Tick = 7, "7", "another", 7
+	td.Labels, td.Annotations = map[string]string{"a": "b"}, map[string]string{"a": "b"}
+	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}
+	td.Spec.Venue.Kraken.DeadMan = "20s"
+	td.Spec.Strategy.Container.Env = []v1alpha1.EnvVar{{Name: "MODEL_KEY", Value: "pasted"}}
+	if want, got := mounted(dryRun()), mounted(td); got != want || strings.Contains(got, "secretRef") {
+		t.Errorf("expected the same file, without the venue's Secret:\n%s\nfound\n%s", want, got)
 	}
 }
 
@@ -146,22 +168,25 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 		want   string
 	}{
 		"quorum above the sources": {func(s *v1alpha1.TauDaemonSpec) { s.Oracle.MinQuorum = ptr.To(int32(5)) },
-			"spec.oracle.minQuorum: expected at most"},
+			"spec.oracle.minQuorum: must be at most"},
 		"no trade quantity": {func(s *v1alpha1.TauDaemonSpec) { s.Economics.TradeQuantity = "0" },
-			"spec.economics.tradeQuantity: expected"},
+			"spec.economics.tradeQuantity: must be above 0"},
 		"decimal with an exponent": {func(s *v1alpha1.TauDaemonSpec) { s.Economics.MinProfit = "1e3" }, "spec.economics.minProfit"},
-		"Live without a venue":     {func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive }, "spec.mode is live"},
+		"Live without a venue":     {func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive }, "spec.mode: Live needs"},
 		"a key that signs in a URL": {func(s *v1alpha1.TauDaemonSpec) { s.Oracle.Sources[0].HTTP.URL = "https://feed.test/$(private-key)" },
-			"spec.oracle.sources[kraken]"},
+			"spec.oracle.sources[0].http.url"},
 		"a lease for less than four ticks": {func(s *v1alpha1.TauDaemonSpec) { s.Tick.Interval, s.Lease.Duration = "5s", "15s" },
-			"spec.lease.duration (ms): expected at least 20000, four of spec.tick.deadline (ms), found 15000"},
+			"spec.lease.duration: must be at least four times tick.deadline (5s), got 15s"},
 		"a URL without a host, beside exchanges": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Market, s.Oracle.Exchanges = "ETH/USD", []v1alpha1.Exchange{v1alpha1.ExchangeBitstamp}
 			s.Oracle.Sources[0].HTTP.URL = "http:///price"
-		}, "spec.oracle.sources[kraken].http.url: expected"},
+		}, "spec.oracle.sources[0].http.url: must be"},
 		"a proxy beside a Secret": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Env = []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}
 		}, "spec.pod.env: expected none in a pod with a Secret"},
+		"a flag of taud": {func(s *v1alpha1.TauDaemonSpec) {
+			s.Oracle, s.Pod.Env = v1alpha1.OracleSpec{}, []v1alpha1.EnvVar{{Name: "TAUD_LEDGER_DIR", Value: "/tmp"}}
+		}, "spec.pod.env: must not set TAUD_LEDGER_DIR"},
 		"certificates beside a Secret": {func(s *v1alpha1.TauDaemonSpec) { s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"} },
 			"spec.pod.caBundleRef: expected none"},
 	} {
@@ -172,7 +197,7 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("expected an error that names %s, found %v", test.want, err)
 			}
-			if strings.Contains(fmt.Sprint(err), "taud.toml") {
+			if strings.Contains(fmt.Sprint(err), "agent.yaml") {
 				t.Errorf("expected nothing about a file that users of the cluster never see, found %v", err)
 			}
 		})

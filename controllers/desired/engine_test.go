@@ -33,7 +33,7 @@ func TestPodOfTheBinaryIsThatOfTheGoldenFile(t *testing.T) {
 
 func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 	td := withBinary()
-	c := render(t, td).Config
+	c := configOf(t, render(t, td))
 	if c.Engine.Type != config.EngineBoth || c.Engine.FileProtocol || c.Engine.KernelOnly || c.Paths.TauBin != "/usr/bin/tau" ||
 		c.Paths.TauRoot != "/opt/tau" || c.Engine.BinaryField != "spec.engine.tau.path" || c.Engine.RootField != "spec.engine.tau.image" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
@@ -41,12 +41,12 @@ func TestDaemonIsToldWhereTheBinaryIsAndHowToUseIt(t *testing.T) {
 	td.Spec.Engine = v1alpha1.EngineSpec{Type: v1alpha1.EngineTau, Tau: &v1alpha1.TauBinarySpec{
 		ClaimName: "tau", Path: "/tau", Protocol: v1alpha1.ProtocolFile, Runs: v1alpha1.RunsKernel,
 	}}
-	c = render(t, td).Config
+	c = configOf(t, render(t, td))
 	if c.Engine.Type != config.EngineTau || !c.Engine.FileProtocol || !c.Engine.KernelOnly || c.Paths.TauBin != "/tau" ||
 		c.Engine.RootField != "spec.engine.tau.claimName" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
-	if c := render(t, sample()).Config; c.Engine.Type != config.EngineEmbedded || c.Paths.TauBin != "" {
+	if c := configOf(t, render(t, sample())); c.Engine.Type != config.EngineEmbedded || c.Paths.TauBin != "" {
 		t.Errorf("found %+v %s", c.Engine, c.Paths.TauBin)
 	}
 }
@@ -100,7 +100,7 @@ func TestDefaultsFitTheMeasuredBinary(t *testing.T) {
 	if cpu := agent.Template.Apply.Spec.Containers[0].Resources.Requests.Cpu().String(); cpu != "500m" {
 		t.Errorf("expected a CPU request of 500m, found %s", cpu)
 	}
-	if c := agent.Config; c.Tick.Deadline != 30*time.Second || c.Engine.StartDeadline != time.Minute {
+	if c := configOf(t, agent); c.Tick.Deadline != 30*time.Second || c.Engine.StartDeadline != time.Minute {
 		t.Errorf("expected 30s for a tick and 1m for a start, found %v and %v", c.Tick.Deadline, c.Engine.StartDeadline)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	applyrbac "k8s.io/client-go/applyconfigurations/rbac/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // This file holds the rules for who may write which parts of an agent's Lease:
@@ -42,6 +43,11 @@ func Epoch(td *v1alpha1.TauDaemon) int64 {
 		return 0
 	}
 	return max(td.Status.Daemon.Epoch, 0)
+}
+
+// LeaseDuration returns how long the agent's Lease is valid after its last renewal.
+func LeaseDuration(td *v1alpha1.TauDaemon) time.Duration {
+	return agentspec.Effective(&td.Spec).Lease.Duration.Value()
 }
 
 // BuildLease returns the Lease as the operator creates it. The operator writes the Lease's spec

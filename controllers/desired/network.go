@@ -89,7 +89,7 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 }
 
 // urlForm matches a URL and captures the s of https or wss, the host, and the port.
-var urlForm = regexp.MustCompile(`\b(?:http|ws)(s?)://(?:[^/"@\s]*@)?(\[[^\]"]*\]|[^:/?#"\s]+)(?::(\d{1,5}))?`)
+var urlForm = regexp.MustCompile(`\b(?:http|ws)(s?)://(?:[^/"@\s]*@)?(\[[^\]"]*\]|[^:/?#"'\s]+)(?::(\d{1,5}))?`)
 
 // destinations returns the ports of all URLs in the configuration, and the namespaces of those that
 // name a Service in this cluster. A Service may forward to any port of its pods.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -19,14 +20,14 @@ import (
 
 // Paths in the pod.
 const (
-	// ConfigDir holds taud.toml and the specs.
+	// ConfigDir holds the agent's manifest and the specs.
 	ConfigDir = "/etc/taud"
 	// DataDir is where the volume is mounted. LedgerDir has a folder on it for each ledger: see
 	// LedgerFolder.
 	DataDir   = "/var/lib/taud"
 	LedgerDir = DataDir + "/ledger"
 
-	configFile = "taud.toml"
+	configFile = "agent.yaml"
 	tokenDir   = "/var/run/secrets/kubernetes.io/serviceaccount"
 )
 
@@ -51,7 +52,7 @@ const tokenSeconds = 3600
 // buildTemplate returns the template of the pod that runs the daemon. The pod meets the restricted
 // Pod Security Standard, and its token and configuration are read-only. The daemon writes only to
 // its volume, and the Tau binary only to a small in-memory folder.
-func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap string) (*Template, error) {
+func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap, kernel string) (*Template, error) {
 	p, image := &td.Spec.Pod, cmp.Or(td.Spec.Pod.Image, settings.Image)
 	security := applycore.PodSecurityContext().
 		WithRunAsNonRoot(true).
@@ -66,7 +67,7 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 		WithEnableServiceLinks(false).
 		WithTerminationGracePeriodSeconds(stopSeconds(td)).
 		WithSecurityContext(security).
-		WithContainers(container(td, settings, secrets, image)).
+		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernel)...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
 	if strategy := containerOf(td.Spec.Strategy); strategy != nil {
 		spec.WithContainers(strategy)
@@ -129,7 +130,7 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 		WithName(ContainerName).
 		WithImage(image).
 		WithCommand("/taud").
-		WithArgs("run", "--config", ConfigDir+"/"+configFile).
+		WithArgs("run").
 		WithEnv(
 			fieldEnv("POD_UID", "metadata.uid"),
 			fieldEnv("POD_NAME", "metadata.name"),
@@ -159,6 +160,27 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 	}
 	mountSettings(ac, td, settings)
 	return ac
+}
+
+// machineEnv returns taud's flags as variables, so that they also apply to commands that kubectl exec
+// runs in the pod.
+func machineEnv(td *v1alpha1.TauDaemon, kernel string) (env []*applycore.EnvVarApplyConfiguration) {
+	set := func(name, value string) { env = append(env, applycore.EnvVar().WithName(name).WithValue(value)) }
+	set("TAUD_CONFIG", ConfigDir+"/"+configFile)
+	set("TAUD_ADMITTED", "true")
+	set("TAUD_SPECS_DIR", ConfigDir)
+	set("TAUD_KERNEL", ConfigDir+"/"+kernel)
+	set("TAUD_DATA_DIR", DataDir)
+	set("TAUD_LEDGER_DIR", LedgerDir+"/"+LedgerFolder(td))
+	set("TAUD_SECRETS_DIR", secretsDir)
+	set("TAUD_LISTEN", ":"+strconv.Itoa(HTTPPort))
+	if hasInbox(td) {
+		set("TAUD_INBOX_LISTEN", ":"+strconv.Itoa(inboxPort))
+	}
+	if td.Spec.Engine.Tau != nil {
+		set("TAUD_TAU_ROOT", binaryDir)
+	}
+	return env
 }
 
 // restricted returns the security context of every container of the pod.

@@ -16,14 +16,6 @@ const secretsDir = "/secrets"
 // SecretsVolume is the pod's volume with all Secrets.
 const SecretsVolume = "secrets"
 
-// secretDir returns the folder of a Secret in the pod, or "" without a Secret.
-func secretDir(ref *v1alpha1.SecretReference) string {
-	if ref == nil {
-		return ""
-	}
-	return secretsDir + "/" + ref.Name
-}
-
 // secretKeys maps each Secret's name to the keys that the pod mounts.
 type secretKeys map[string]map[string]bool
 

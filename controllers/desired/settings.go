@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -41,7 +42,7 @@ var errOpenPod = errors.New("expected none in a pod with a Secret, since an edit
 	"set proxy and certificates at the operator")
 
 // checkPod returns an error if the spec sets the environment or the CA bundle of a pod with
-// Secrets.
+// Secrets, or sets one of taud's flags through the environment.
 func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 	var errs []error
 	if len(secrets) > 0 && len(td.Spec.Pod.Env) > 0 {
@@ -49,6 +50,11 @@ func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 	}
 	if len(secrets) > 0 && td.Spec.Pod.CABundleRef != nil {
 		errs = append(errs, fieldError("pod.caBundleRef", errOpenPod))
+	}
+	for _, v := range td.Spec.Pod.Env {
+		if strings.HasPrefix(v.Name, "TAUD_") {
+			errs = append(errs, fieldError("pod.env", fmt.Errorf("must not set %s: the operator sets taud's flags", v.Name)))
+		}
 	}
 	return errors.Join(errs...)
 }

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
@@ -30,7 +31,7 @@ const (
 // strategy.
 func specsOf(td *v1alpha1.TauDaemon, set map[string]string) map[string]string {
 	set = maps.Clone(set)
-	if ownStrategy(&td.Spec) {
+	if agentspec.OwnStrategy(&td.Spec) {
 		delete(set, bundledKernel)
 	} else {
 		delete(set, longHoldKernel)

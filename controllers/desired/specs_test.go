@@ -72,7 +72,7 @@ func TestUsersSpecsTakeThePlaceOfTheBundledOnes(t *testing.T) {
 					t.Errorf("%s: expected the text that was given, found %q", file, agent.ConfigMap.Data[file])
 				}
 			}
-			if got := agent.Config.Paths.KernelSpec; got != test.kernel {
+			if got := variable(agent, "TAUD_KERNEL"); got != test.kernel {
 				t.Errorf("kernel: expected %s, found %s", test.kernel, got)
 			}
 			if bundled, _ := desired.Render(sample(), settings, specs.Bundled()); bundled.Template.Digest == agent.Template.Digest {
@@ -99,8 +99,8 @@ func TestUsersSpecsThatTheDaemonCouldNotRunAreRefusedWithTheirPlace(t *testing.T
 		want []string
 	}{
 		"no key": {own(nil), []string{"ConfigMap my-specs", "found no key"}},
-		"a key that is no spec": {own(map[string]string{"taud.toml": "x"}),
-			[]string{"key taud.toml: expected kernel.tau, or a file name from 01_profit_witness.tau to 08_exit_adapter.tau"}},
+		"a key that is no spec": {own(map[string]string{"agent.yaml": "x"}),
+			[]string{"key agent.yaml: expected kernel.tau, or a file name from 01_profit_witness.tau to 08_exit_adapter.tau"}},
 		"the bundled one's name": {own(map[string]string{"v35_integrated.tau": "x"}), []string{"key v35_integrated.tau: expected kernel.tau"}},
 		"bytes": {&corev1.ConfigMap{BinaryData: map[string][]byte{"kernel.tau": {1}}},
 			[]string{"key kernel.tau: expected text under data"}},

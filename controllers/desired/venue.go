@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config"
 )
 
 // liveVenue is the operator's view of a venue that trades real money. Each one has a file
@@ -14,8 +13,6 @@ import (
 type liveVenue interface {
 	// account names the account for Account, or returns "" if the spec names none.
 	account(namespace string) string
-	// table returns the venue's table in taud.toml.
-	table(market v1alpha1.Market, a *amounts) config.VenueTable
 	// addSecrets adds the keys that the pod needs to trade.
 	addSecrets(to secretKeys) error
 	needs() venueNeeds
@@ -24,8 +21,6 @@ type liveVenue interface {
 // venueNeeds are a venue's requirements on the daemon's pod. They also apply to paper trading, so
 // that a dry run uses the same pod as the live agent.
 type venueNeeds struct {
-	// deadline is the default of spec.tick.deadline.
-	deadline time.Duration
 	// confirmation is the time until a sell is final.
 	confirmation time.Duration
 	// memory is added to the daemon's limit, in bytes.
@@ -74,22 +69,4 @@ func AccountDigest(td *v1alpha1.TauDaemon) string {
 	}
 	sum := sha256.Sum256([]byte(account))
 	return hex.EncodeToString(sum[:16])
-}
-
-// venueTable returns the venue's table in taud.toml. In mode Paper it is the simulated venue, even
-// if a live one is configured too.
-func venueTable(s *v1alpha1.TauDaemonSpec, a *amounts) (t config.VenueTable) {
-	if s.Mode == v1alpha1.ModeLive {
-		if v := venueOf(s); v != nil {
-			t = v.table(s.Market, a)
-		}
-		return t
-	}
-	p := &s.Venue.Paper
-	t.Paper = config.DefaultFile().Venue.Paper
-	t.Paper.SlippageBps = int64(p.SlippageBps)
-	t.Paper.Seed, t.Paper.LatencyMS = p.Seed, milliseconds(p.Latency)
-	t.Paper.PartialBps, t.Paper.RejectBps, t.Paper.AmbiguousBps = int64(p.PartialBps), int64(p.RejectBps), int64(p.AmbiguousBps)
-	a.set(&t.Paper.QuoteBalance, "venue.paper.quoteBalance", p.QuoteBalance)
-	return t
 }

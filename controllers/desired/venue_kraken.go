@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
@@ -19,15 +18,9 @@ func (k kraken) account(namespace string) string {
 	return fmt.Sprintf("kraken, Secret %s/%s", namespace, k.SecretRef.Name)
 }
 
-func (k kraken) table(market v1alpha1.Market, _ *amounts) config.VenueTable {
-	return config.VenueTable{Kraken: &config.KrakenTable{
-		URL: k.URL, Pair: krakenPair(market), SecretDir: secretDir(k.SecretRef), DeadManMS: milliseconds(k.DeadMan),
-	}}
-}
-
 func (k kraken) addSecrets(to secretKeys) error {
 	to.add(k.SecretRef, credential.APIKey, credential.PrivateKey)
 	return nil
 }
 
-func (kraken) needs() venueNeeds { return venueNeeds{deadline: usualDeadline} }
+func (kraken) needs() venueNeeds { return venueNeeds{} }

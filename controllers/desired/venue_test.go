@@ -13,7 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
 
@@ -25,7 +27,7 @@ func fromSample(t *testing.T, file string) *v1alpha1.TauDaemon {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(string(text), "\n---\n")
-	td := resourceOf(first)
+	td := configtest.Resource(first)
 	td.Namespace, td.UID = "trading", "uid-1"
 	return td
 }
@@ -64,7 +66,7 @@ func TestEverySampleBecomesAPod(t *testing.T) {
 			t.Fatal(err)
 		}
 		name := "testdata/sample-" + filepath.Dir(file)
-		golden.Compare(t, name+".toml", agent.ConfigMap.Data["taud.toml"])
+		golden.Compare(t, name+".mounted.yaml", agent.ConfigMap.Data["agent.yaml"])
 		golden.Compare(t, name+".yaml", string(pod))
 	}
 	if rendered < 12 {
@@ -87,7 +89,7 @@ func TestALiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 			if found := secretFiles(t, paper); found != "" {
 				t.Errorf("Paper: expected no Secret, found %q", found)
 			}
-			if c := paper.Config; c.Mode != config.ModePaper || c.Venue.Live != nil {
+			if c := configOf(t, paper); c.Mode != config.ModePaper || c.Venue.Live != nil {
 				t.Errorf("Paper: expected the simulated venue alone, found %+v", c.Venue)
 			}
 		})
@@ -197,7 +199,7 @@ func TestWhatIsLeftOutIsDerived(t *testing.T) {
 		"all said": {`tick: {deadline: 3s}, lease: {duration: 12s}, oracle: {minQuorum: 3, maxAgeHeld: 7s}, risk: {maxPositionQuantity: "9", ` +
 			`maxPositionTicks: 5, maxDrawdownBps: 50}`, "deadline 3s, lease 12s, quorum 3, age 7s, position 9 for 5, drawdown 50"},
 	} {
-		e := desired.Effective(resourceOf(`{spec: {economics: {tradeQuantity: "2"}, ` + test.spec + `}}`))
+		e := agentspec.Effective(&configtest.Resource(`{spec: {economics: {tradeQuantity: "2"}, ` + test.spec + `}}`).Spec)
 		found := fmt.Sprintf("deadline %s, lease %s, quorum %d, age %s, position %s for %d, drawdown %d", e.Tick.Deadline, e.Lease.Duration,
 			e.Oracle.MinQuorum, e.Oracle.MaxAgeHeld, e.Risk.MaxPositionQuantity, e.Risk.MaxPositionTicks, e.Risk.MaxDrawdownBps)
 		if found != test.want {
@@ -246,8 +248,8 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	configured := func(market, exchanges string) []config.Source {
-		return render(t, resourceOf(`{metadata: {name: a, namespace: b}, spec: {market: `+market+`, oracle: {exchanges: [`+exchanges+
-			`]}, economics: {tradeQuantity: "1"}}}`)).Config.Oracle.Sources
+		return configOf(t, render(t, configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {market: `+market+`, oracle: {exchanges: [`+exchanges+
+			`]}, economics: {tradeQuantity: "1"}}}`))).Oracle.Sources
 	}
 	for market, exchanges := range map[string]string{"ETH/USD": "Bitstamp, Coinbase, Kraken", "ETH/USDT": "Binance"} {
 		for _, s := range configured(market, exchanges) {

@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // shortHeadDigits is how many digits of the ledger's head the column HEAD shows.
@@ -31,7 +32,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		}
 	}
 	if o.Wanted != nil && p.Template != nil && p.Template.Digest == o.Wanted.Template.Digest {
-		s.Effective = new(desired.Effective(o.TauDaemon))
+		s.Effective = new(agentspec.Effective(&o.TauDaemon.Spec))
 	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {
 		// These facts belong to the previous ledger. A paper position must not show as a live one.

@@ -31,6 +31,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // The credentials of the runs below. Each has bytes of which forms differ: + and / in base64,
@@ -103,37 +104,25 @@ func (s *shown) holdsNone(t *testing.T, secrets []string) {
 	}
 }
 
-// put writes a credential's file.
+// put writes a file, such as a credential, and creates its folder.
 func put(t *testing.T, dir, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 }
-
-const tradesAtOnce = `[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-[log]
-level = "debug"
-`
 
 // showAll runs a daemon in a pod for so many ticks, without waiting for their beat, and collects
 // all that it shows.
 func showAll(t *testing.T, dir string, ticks int) *shown {
 	t.Helper()
 	out := &shown{}
-	s, err := Load(filepath.Join(dir, "taud.toml"))
+	s, err := load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
+	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
 	d.level.Set(slog.LevelDebug)
 	d.log = logging.New(out, d.level)
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
@@ -251,20 +240,17 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 				http.Error(w, r.Header.Get("Authorization")+text, http.StatusUnauthorized)
 			}))
 			t.Cleanup(hermes.Close)
-			dir := folder(t, func(s string) string {
-				return strings.NewReplacer("interval_ms = 50", "interval_ms = 5000", "trade_qty", "burn_share_bps = 0\ntrade_qty").Replace(s) +
-					tradesAtOnce + fmt.Sprintf(`[daemon]
-mode = "live"
-tick_period_ms = 3000
-[oracle]
-min_quorum = 1
-sources = [{ name = "feed", http = { url = %q, price = "$.p" } }, { name = "hermes", pyth = { url = %q, feed = "%064d", secret_dir = "." } }]
-`+krakenVenue, prices(t), hermes.URL, 1, server.URL)
-			})
-			put(t, dir, credential.APIKey, c.key)
-			put(t, dir, credential.PrivateKey, apiSecret)
-			put(t, dir, credential.Token, pythToken)
-			put(t, dir, credential.AllowedHosts, "127.0.0.1")
+			dir := folder(t, configtest.Eager, fmt.Sprintf(`tick: {interval: 5s, deadline: 3s}
+oracle:
+  minQuorum: 1
+  sources:
+  - {name: feed, http: {url: %q, price: $.p}}
+  - {name: hermes, pyth: {url: %q, feed: "%064d", secretRef: {name: secret}}}
+`+krakenVenue, prices(t), hermes.URL, 1, server.URL))
+			put(t, secretOf(dir), credential.APIKey, c.key)
+			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
+			put(t, secretOf(dir), credential.Token, pythToken)
+			put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
 			out := showAll(t, dir, c.ticks)
 			out.holdsNone(t, append(secrets, c.key))
 			if !strings.Contains(out.text.String(), c.expect) {
@@ -370,31 +356,30 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 			t.Parallel()
 			secrets := append(secrets[:len(secrets):len(secrets)], c.key)
 			node := chain(t, strings.Join(gossip(secrets), " "), c.silent)
-			dir := folder(t, func(s string) string {
-				return strings.NewReplacer("interval_ms = 50", "interval_ms = 5000", "trade_qty", "burn_share_bps = 0\ntrade_qty").Replace(s) +
-					tradesAtOnce + fmt.Sprintf(`[daemon]
-mode = "live"
-tick_period_ms = 3000
-[oracle]
-min_quorum = 1
-sources = [{ name = "feed", http = { url = %q, price = "$.p" } }, { name = "link", chainlink = { feed = "0x%040x", chain_id = 1, secret_dir = ".", rpc_url = "$(node)" } }]
-[venue.uniswap_v2]
-secret_dir = "."
-rpc_url = "$(node)"
-chain_id = 1
-router = "0x0000000000000000000000000000000000000010"
-base = "0x0000000000000000000000000000000000000020"
-quote = "0x0000000000000000000000000000000000000030"
-account = %q
-native_price = 2000
-`, prices(t), 0x77, crypto.PubkeyToAddress(key.PublicKey).Hex())
-			})
-			put(t, dir, "node", node+"/v3/"+nodeToken)
-			put(t, dir, "key", c.key)
-			put(t, dir, credential.AllowedHosts, "127.0.0.1")
-			put(t, dir, credential.AllowedChain, "1")
-			put(t, dir, credential.AllowedRouter, "0x0000000000000000000000000000000000000010")
-			put(t, dir, credential.MaxOrder, "1000000")
+			dir := folder(t, configtest.Eager, fmt.Sprintf(`mode: Live
+tick: {interval: 5s, deadline: 3s}
+oracle:
+  minQuorum: 1
+  sources:
+  - {name: feed, http: {url: %q, price: $.p}}
+  - {name: link, chainlink: {feed: "0x%040x", chainID: 1, secretRef: {name: secret}, rpcURL: $(node)}}
+venue:
+  uniswapV2:
+    secretRef: {name: secret}
+    rpcURL: $(node)
+    chainID: 1
+    router: "0x0000000000000000000000000000000000000010"
+    base: "0x0000000000000000000000000000000000000020"
+    quote: "0x0000000000000000000000000000000000000030"
+    account: %q
+    nativePrice: "0.000002"
+`, prices(t), 0x77, crypto.PubkeyToAddress(key.PublicKey).Hex()))
+			put(t, secretOf(dir), "node", node+"/v3/"+nodeToken)
+			put(t, secretOf(dir), "key", c.key)
+			put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
+			put(t, secretOf(dir), credential.AllowedChain, "1")
+			put(t, secretOf(dir), credential.AllowedRouter, "0x0000000000000000000000000000000000000010")
+			put(t, secretOf(dir), credential.MaxOrder, "1000000")
 			out := showAll(t, dir, 5)
 			out.holdsNone(t, secrets)
 			if !strings.Contains(out.text.String(), c.expect) {
@@ -415,19 +400,12 @@ func TestAStrategyLearnsNothingFromItsOwnText(t *testing.T) {
 	}))
 	defer service.Close()
 	for _, key := range []string{nodeToken, pythToken} {
-		dir := folder(t, func(s string) string {
-			return strings.NewReplacer("interval_ms = 50", "interval_ms = 5000", `kernel_spec = "kernel.tau"`, "").Replace(s) +
-				fmt.Sprintf(`[daemon]
-tick_period_ms = 5000
-[strategy]
-http = %q
-[oracle]
-min_quorum = 1
-sources = [{ name = "feed", http = { url = "%s/$(token)", price = "$.p", secret_dir = "." } }]
-`, service.URL, prices(t))
-		})
-		put(t, dir, credential.Token, key)
-		put(t, dir, credential.AllowedHosts, "127.0.0.1")
+		dir := folder(t, fmt.Sprintf(`tick: {interval: 5s, deadline: 5s}
+strategy: {http: {url: %q}}
+oracle: {sources: [{name: feed, http: {url: "%s/$(token)", price: $.p, secretRef: {name: secret}}}]}
+`, service.URL, prices(t)))
+		put(t, secretOf(dir), credential.Token, key)
+		put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
 		text := showAll(t, dir, 3).text.String()
 		if all, whole := strings.Count(text, "guess "), strings.Count(text, guess); all == 0 || whole != all {
 			t.Errorf("key %s: want the reason shown unchanged in all %d places, got it in %d", key, all, whole)

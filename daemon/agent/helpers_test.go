@@ -6,35 +6,45 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/specs"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// folder returns a folder with a valid configuration, changed by the edit, and the kernel next to
-// it.
-func folder(t *testing.T, edit func(string) string) string {
+// folder returns a folder with the manifest of an agent that ticks fast, with more merged into its
+// spec.
+func folder(t *testing.T, more ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	src, err := specs.FS.ReadFile("kernel/v35_integrated.tau")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := edit("[paths]\nkernel_spec = \"kernel.tau\"\n[economics]\ntrade_qty = 1_000_000_000\n[tick]\ninterval_ms = " +
-		"50\n[report]\nlisten = \"127.0.0.1:0\"\n")
-	for name, b := range map[string][]byte{"kernel.tau": src, "taud.toml": []byte(text)} {
-		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	put(t, dir, "agent.yaml", configtest.Manifest(append([]string{configtest.Simulated, "tick: {interval: 50ms}"}, more...)...))
 	return dir
 }
 
-// krakenVenue returns the table of the venue at a URL. Its credentials lie in the configuration's
-// folder.
-const krakenVenue = `[venue.kraken]
-url = %q
-pair = "ETHUSD"
-secret_dir = "."
-`
+// loader returns the Options.Load of the agent in dir.
+func loader(dir string) func() (*config.Config, error) {
+	return func() (*config.Config, error) {
+		text, err := os.ReadFile(filepath.Join(dir, "agent.yaml"))
+		if err != nil {
+			return nil, err
+		}
+		return config.New(configtest.Resource(string(text)), config.Machine{}.WithDefaults(dir), agentspec.Origin{})
+	}
+}
+
+// load returns the setup of the agent in dir.
+func load(dir string) (*Setup, error) {
+	c, err := loader(dir)()
+	if err != nil {
+		return nil, err
+	}
+	return NewSetup(c)
+}
+
+// krakenVenue is the spec of a live agent on the exchange at a URL. See secretOf for its credentials.
+const krakenVenue = "mode: Live\nmarket: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
+
+// secretOf returns the folder of the Secret named secret, for the agent in dir.
+func secretOf(dir string) string { return filepath.Join(dir, "secrets", "secret") }
 
 // waitFor waits until a condition holds. It fails the test after two minutes.
 func waitFor(t *testing.T, what string, so func() bool) {

@@ -19,7 +19,7 @@ type logLevel struct {
 func (l *logLevel) Level() slog.Level {
 	if t := l.leadership.Load(); t != nil {
 		if text := t.Commands().LogLevel; text != "" {
-			if ordered, err := logging.Choose(text, "", ""); err == nil {
+			if ordered, err := logging.ParseLevel(text); err == nil {
 				return ordered
 			}
 		}

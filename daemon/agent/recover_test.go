@@ -108,11 +108,11 @@ func (l *oneLease) report(t *testing.T) (r v1alpha1.Report) {
 // podDaemon is a daemon in a pod, on the folder of a configuration.
 func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 	t.Helper()
-	s, err := Load(filepath.Join(dir, "taud.toml"))
+	s, err := load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
+	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}
@@ -122,7 +122,7 @@ func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 // ticked is a folder with a configuration, and a ledger of so many records or more.
 func ticked(t *testing.T, records int) (dir, ledgerDir string) {
 	t.Helper()
-	dir = folder(t, func(s string) string { return s })
+	dir = folder(t)
 	tickUntil(t, dir, records)
 	return dir, filepath.Join(dir, "data", "ledger")
 }
@@ -130,11 +130,11 @@ func ticked(t *testing.T, records int) (dir, ledgerDir string) {
 // tickUntil runs the daemon of a folder until its ledger has so many records or more.
 func tickUntil(t *testing.T, dir string, records int) {
 	t.Helper()
-	s, err := Load(filepath.Join(dir, "taud.toml"))
+	s, err := load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &daemon{Setup: s, level: new(slog.LevelVar), bootID: "before"}
+	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "before"}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}

@@ -48,12 +48,8 @@ type Setup struct {
 	Sources []oracle.Source
 }
 
-// Load reads and checks a configuration and its specs.
-func Load(file string, settings ...config.Setting) (*Setup, error) {
-	c, err := config.Load(file, settings...)
-	if err != nil {
-		return nil, err
-	}
+// NewSetup checks the files that a configuration names, and reads its specs.
+func NewSetup(c *config.Config) (*Setup, error) {
 	if err := c.CheckFiles(); err != nil {
 		return nil, err
 	}
@@ -67,9 +63,8 @@ func Load(file string, settings ...config.Setting) (*Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	params := loop.Params(c)
-	if err := params.CheckStallLimit(nine.LongHold()); err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
+	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
+		return nil, err
 	}
 	sources, err := oracle.New(c.Oracle.Sources)
 	if err != nil {
@@ -87,26 +82,35 @@ func runDir(c *config.Config) string {
 	return filepath.Join(c.Paths.DataDir, "taud-run")
 }
 
-// ReadSpecs reads the kernel and the supporting specs. If specs_root holds one of the supporting
-// specs, it must hold all. If it holds none, the bundled ones are used.
+// ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the
+// supporting specs, it must hold all. What the user does not supply is taken from the bundled set,
+// whose long-hold kernel serves a user's strategy.
 func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
+	own := func(name string) bool {
+		_, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, name))
+		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
+	}
 	read := specs.FS.ReadFile
 	for id := range contract.Supporting {
-		if _, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, id.File())); err == nil {
+		if own(id.File()) {
 			read = func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name)) }
 		}
 	}
-	kernel := os.ReadFile
-	if _, err := os.Stat(c.Paths.KernelSpec); errors.Is(err, fs.ErrNotExist) && !c.Given("paths.kernel_spec") {
-		kernel = func(name string) ([]byte, error) { return specs.FS.ReadFile("kernel/" + filepath.Base(name)) }
+	switch {
+	case c.Paths.KernelSpec != "":
+		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
+	case own("kernel.tau"):
+		return engine.ReadTexts(read, os.ReadFile, filepath.Join(c.Paths.SpecsRoot, "kernel.tau"))
+	case c.Strategy.Kind() != "":
+		return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelLongHold)
 	}
-	return engine.ReadTexts(read, kernel, c.Paths.KernelSpec)
+	return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelV35)
 }
 
 // daemon is one run. How far startup got determines how it can report an error.
 type daemon struct {
-	*Setup             // nil until the configuration was read
-	file        string // the configuration
+	*Setup      // nil until the configuration was read
+	load        func() (*config.Config, error)
 	version     string
 	log         logr.Logger
 	level       *slog.LevelVar
@@ -142,10 +146,8 @@ type daemon struct {
 
 // Options configure Run.
 type Options struct {
-	// File is the path of the configuration.
-	File string
-	// LogLevel and Listen override the configuration unless they are empty.
-	LogLevel, Listen string
+	// Load reads the configuration. It is called again whenever the agent starts over.
+	Load func() (*config.Config, error)
 	// Version is the program's version, for the boot record and the metrics.
 	Version string
 	// Warnings returns what to log about a valid configuration before the first tick.
@@ -165,7 +167,7 @@ func Run(ctx context.Context, o Options) error {
 }
 
 func run(ctx context.Context, o *Options) error {
-	d := &daemon{file: o.File, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+	d := &daemon{load: o.Load, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
 	d.activeLevel.own = d.level
 	newLog := logging.New
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
@@ -184,21 +186,14 @@ func run(ctx context.Context, o *Options) error {
 	}
 	d.api = api
 
-	s, err := Load(o.File)
-	if err == nil {
-		d.Setup = s
-		var l slog.Level
-		if l, err = logging.Choose(o.LogLevel, os.Getenv(logging.EnvLevel), s.Config.Log.Level); err == nil {
-			d.level.Set(l)
-		}
-	}
-	if err != nil {
+	if err := d.configure(); err != nil {
 		return d.refuse(ctx, loop.HaltInvalidConfig, err)
 	}
+	s := d.Setup
 	for _, w := range o.Warnings(ctx, s) {
 		logging.Warn(d.log, w)
 	}
-	if err := d.listen(ctx, cmp.Or(o.Listen, s.Config.Report.Listen), s.Config.Tick.Interval); err != nil {
+	if err := d.listen(ctx, s.Config.Report.Listen, s.Config.Tick.Interval); err != nil {
 		return err
 	}
 	if i := s.Config.Strategy.Inbox; i != nil {
@@ -222,6 +217,21 @@ func run(ctx context.Context, o *Options) error {
 	return d.end(ctx, l, err)
 }
 
+// configure loads the configuration, and sets the log's level.
+func (d *daemon) configure() error {
+	c, err := d.load()
+	if err != nil {
+		return err
+	}
+	level, err := logging.ParseLevel(c.Log.Level)
+	if err != nil {
+		return fmt.Errorf("--log-level: %w", err)
+	}
+	d.level.Set(level)
+	d.Setup, err = NewSetup(c)
+	return err
+}
+
 // labels returns the values as labels of a metric.
 func labels[T ~string](values ...T) []string {
 	all := make([]string, len(values))
@@ -238,8 +248,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("%w; taud may run there already: end it, or set another address for this one, such as listen = \"127.0.0.1:8082\" in "+
-			"[report]", err)
+		return fmt.Errorf("%w; another taud may be listening there: stop it, or pass another address, such as --listen 127.0.0.1:8082", err)
 	}
 	if err != nil {
 		return err
@@ -355,7 +364,7 @@ type Strategy interface {
 func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strategy {
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
-		return strategy.NewExec(strategy.Program{Command: s.Exec, Dir: s.Dir, Timeout: timeout, Pause: time.Second,
+		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
 			Log: log.WithName("strategy")})
 	case "http":
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)

@@ -130,7 +130,7 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 		h.Released = d.accepted
 	}
 	if halt.Reason == loop.HaltInvalidConfig || halt.Reason == loop.HaltVenueFailed {
-		h.Released = secretsChanged(d.file)
+		h.Released = secretsChanged(d.load)
 	}
 	if halt.Reason == loop.HaltVenueUnreachable {
 		begun := time.Now()
@@ -152,8 +152,8 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 // secretsChanged returns a function that reports whether a Secret has changed since now. A halt for
 // a credential that was missing or not allowed can then end. It returns nil if the file can't be
 // read: a pod's configuration never changes.
-func secretsChanged(file string) func() bool {
-	c, err := config.Load(file)
+func secretsChanged(load func() (*config.Config, error)) func() bool {
+	c, err := load()
 	if err != nil {
 		return nil
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,25 +16,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // TestAHaltForACredentialEndsWhenItsSecretChanges: a Secret is often made without the hosts at
 // first. Nobody should have to delete the pod after that is fixed.
 func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
-	dir := folder(t, func(s string) string {
-		return s + "[oracle]\nmin_quorum = 1\nsources = [{ name = \"a\", http = { url = \"https://api.example/$(token)\", price = \"$.p\", " +
-			"secret_dir = \"secret\" } }]\n"
-	})
-	secret, file := filepath.Join(dir, "secret"), filepath.Join(dir, "taud.toml")
-	if err := os.Mkdir(secret, 0o700); err != nil {
-		t.Fatal(err)
-	}
+	dir := folder(t, `oracle: {sources: [{name: a, http: {url: "https://api.example/$(token)", price: $.p, secretRef: {name: secret}}}]}`)
+	secret := secretOf(dir)
 	put(t, secret, credential.Token, "abc")
-	_, err := Load(file)
+	_, err := load(dir)
 	if err == nil || !strings.Contains(err.Error(), "expected api.example in allowed-hosts") {
 		t.Fatalf("expected a credential that may not be used, found %v", err)
 	}
-	d := &daemon{file: file, podUID: "pod"}
+	d := &daemon{load: loader(dir), podUID: "pod"}
 	h := d.halted(nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: err})
 	if h.Released() {
 		t.Error("expected the halt to last while nothing changes")
@@ -44,7 +38,7 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 	if !h.Released() {
 		t.Error("expected the halt to end after the Secret was changed")
 	}
-	if _, err := Load(file); err != nil {
+	if _, err := load(dir); err != nil {
 		t.Errorf("expected the daemon to start, found %v", err)
 	}
 	if h := d.halted(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: err}); h.Released != nil {
@@ -53,17 +47,10 @@ func TestAHaltForACredentialEndsWhenItsSecretChanges(t *testing.T) {
 }
 
 func TestAWrongCredentialShowsBeforeTheWaitForTheLease(t *testing.T) {
-	dir := folder(t, func(s string) string {
-		return strings.Replace(s, "interval_ms = 50", "interval_ms = 5000", 1) + `[daemon]
-mode = "live"
-tick_period_ms = 5000
-[oracle]
-min_quorum = 1
-sources = [{ name = "a", http = { url = "https://api.example", price = "$.p" } }]
-` + fmt.Sprintf(krakenVenue, "https://api.kraken.com")
-	})
-	put(t, dir, credential.APIKey, "key")
-	put(t, dir, credential.PrivateKey, "no-base64")
+	dir := folder(t, "tick: {interval: 5s, deadline: 5s}", `oracle: {sources: [{name: a, http: {url: "https://api.example", price: $.p}}]}`,
+		fmt.Sprintf(krakenVenue, "https://api.kraken.com"))
+	put(t, secretOf(dir), credential.APIKey, "key")
+	put(t, secretOf(dir), credential.PrivateKey, "no-base64")
 	lease := newLease(nil)
 	lease.annotate(v1alpha1.AnnotationReleased, "") // another daemon may still act
 	d := podDaemon(t, dir, lease)
@@ -82,9 +69,7 @@ sources = [{ name = "a", http = { url = "https://api.example", price = "$.p" } }
 // TestAHaltBeforeTheFirstTickReportsTheLedgersPosition: without a position in the report, the
 // operator would let the agent leave its market.
 func TestAHaltBeforeTheFirstTickReportsTheLedgersPosition(t *testing.T) {
-	dir := folder(t, func(s string) string {
-		return s + "[strategy.signal]\nband_window = 2\nband_bps = -5000\ntrend_window = 0\n"
-	})
+	dir := folder(t, configtest.Eager)
 	before := podDaemon(t, dir, newLease(nil))
 	l, err := before.start(t.Context())
 	if err != nil {
@@ -122,7 +107,7 @@ func TestAHaltRepeatsThatNothingIsHeldOnlyIfNothingCouldBeBoughtSince(t *testing
 		lease := newLease(nil)
 		lease.lease.Spec.LeaseTransitions = new(int32(9))
 		lease.annotate(v1alpha1.AnnotationReport, before)
-		d := podDaemon(t, folder(t, func(s string) string { return s }), lease)
+		d := podDaemon(t, folder(t), lease)
 		if err := d.loadHistory(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,7 @@ func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	case *config.KrakenVenue:
 		return kraken.New(*v, loop.SystemClock().Wall)
 	case *config.UniswapV2Venue:
-		return UniswapV2Venue(v, c.Economics)
+		return UniswapV2Venue(v, &c.Params)
 	}
 	if c.Mode != config.ModePaper { // never simulate what should be real
 		return nil, fmt.Errorf("venue: expected one that this program can trade on in mode %s, found %q", c.Mode, c.Venue.Kind)
@@ -46,8 +46,8 @@ func checkPaperBalance(c *config.Config) error {
 			return fmt.Errorf("record %d: %w", record.Seq, err)
 		}
 		if had, now := first.Baseline.Quote, c.Venue.Paper.QuoteBalance; had != now {
-			return fmt.Errorf("venue.paper.quote_balance: expected %s, with which the ledger %s began, found %s: set it back, or set "+
-				"paths.ledger_dir to a new folder", had, dir, now)
+			return fmt.Errorf("spec.venue.paper.quoteBalance: expected %s, with which the ledger %s began, found %s: set it back, or set "+
+				"--ledger-dir to a new folder", had, dir, now)
 		}
 		break
 	}
@@ -68,11 +68,11 @@ func paperVenue(c *config.Config, s *core.State, first bool) (venue.Venue, error
 }
 
 // UniswapV2Venue returns the configured venue. It reads the account's key, and makes no request.
-func UniswapV2Venue(u *config.UniswapV2Venue, e config.Economics) (*uniswapv2.Venue, error) {
+func UniswapV2Venue(u *config.UniswapV2Venue, p *core.Params) (*uniswapv2.Venue, error) {
 	return uniswapv2.New(uniswapv2.Config{
 		RPCURL: u.RPCURL, Secret: u.Secret, ChainID: u.ChainID,
 		Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account, BurnAddress: u.BurnAddress,
-		KeyFile: u.KeyFile(), PasswordFile: u.PasswordFile(), FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell, TradeQty: e.TradeQty,
+		KeyFile: u.KeyFile(), PasswordFile: u.PasswordFile(), FeeBpsBuy: p.Costs.FeeBpsBuy, FeeBpsSell: p.Costs.FeeBpsSell, TradeQty: p.TradeQty,
 		Confirmations: u.Confirmations, GasMarginBps: u.GasMarginBps, MaxGasPriceGwei: u.MaxGasPriceGwei, NativePrice: u.NativePrice,
 	})
 }

@@ -128,8 +128,8 @@ func (*unrecorded) SealError() error { return nil }
 
 // run drives the loop over the recording.
 func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, recovered *replay.Replayer) (*Summary, error) {
-	c := asBacktest(o.Config)
-	params := loop.Params(c)
+	c := o.Config.ForRecording()
+	params := c.Params
 	if err := params.CheckStallLimit(specs.LongHold()); err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	f := newFeed(o.Data, len(c.Oracle.Sources), c.Tick.Interval)
 	book := newBook(c, o.Watch)
 	if o.Watch != nil {
-		o.Watch.Hold = c.Economics.TradeQty
+		o.Watch.Hold = c.Params.TradeQty
 	}
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
@@ -202,20 +202,6 @@ func makeEmpty(dir string) error {
 	return nil
 }
 
-// asBacktest returns the configuration with the recording in place of its sources.
-func asBacktest(c *config.Config) *config.Config {
-	b := *c
-	b.Oracle.Sources = make([]config.Source, c.Oracle.MinQuorum)
-	for i := range b.Oracle.Sources {
-		b.Oracle.Sources[i].MaxAge = maxAge(c)
-	}
-	return &b
-}
-
-func maxAge(c *config.Config) time.Duration {
-	return time.Duration(c.Written.Oracle.MaxAgeMS) * time.Millisecond
-}
-
 // paperVenue returns the configured paper venue, on the recording's clock and prices.
 func paperVenue(c *config.Config, f *feed) venue.Venue {
 	p := paper.Configured(c, f.clock().Wall)
@@ -225,10 +211,10 @@ func paperVenue(c *config.Config, f *feed) venue.Venue {
 
 // hold returns the buy-and-hold result: one buy at the first price, sold at the last.
 func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
-	e := &c.Economics
+	e := &c.Params.Costs
 	v := paper.New(paper.Config{SlippageBps: c.Venue.Paper.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell,
-		Gas: e.GasUnitCost}, 0, fixed.Max/2)
-	h := Hold{Qty: e.TradeQty, Entry: d.Rows[0].Price, Exit: d.Rows[len(d.Rows)-1].Price}
+		Gas: e.Gas}, 0, fixed.Max/2)
+	h := Hold{Qty: c.Params.TradeQty, Entry: d.Rows[0].Price, Exit: d.Rows[len(d.Rows)-1].Price}
 	for _, a := range []core.Action{
 		{Side: core.Buy, Qty: h.Qty, Reference: h.Entry, Limit: fixed.Max}, {Side: core.Sell, Qty: h.Qty, Reference: h.Exit},
 	} {
@@ -248,11 +234,11 @@ var notes = []string{
 
 // checkSpacing rejects a configuration in which ticks between candles would see only stale prices.
 func checkSpacing(c *config.Config, d *Data) error {
-	tick, age := c.Tick.Interval.Milliseconds(), maxAge(c).Milliseconds()
-	if tick >= d.SpacingMS || age >= d.SpacingMS {
+	spacing := time.Duration(d.SpacingMS) * time.Millisecond
+	if c.Tick.Interval >= spacing || c.Oracle.MaxAge >= spacing {
 		return nil
 	}
-	return fmt.Errorf("tick.interval_ms: expected at least %d, the spacing of the candles, found %d; most ticks would find no fresh price, "+
-		"because oracle.max_age_ms is %d; for one tick a candle add --set tick.interval_ms=%d --set oracle.max_age_ms=%d",
-		d.SpacingMS, tick, age, d.SpacingMS, 5*d.SpacingMS/2)
+	return fmt.Errorf("spec.tick.interval must be at least %v, the spacing of the candles, got %v: most ticks would find no fresh price, "+
+		"because spec.oracle.maxAge is %v; for one tick per candle, add --set tick.interval=%[1]v --set oracle.maxAge=%[4]v",
+		spacing, c.Tick.Interval, c.Oracle.MaxAge, min(5*spacing/2, 24*time.Hour))
 }

@@ -1,7 +1,6 @@
 package backtest_test
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
@@ -38,24 +38,21 @@ func bundled(t testing.TB) [contract.Count]core.Spec {
 	return set
 }
 
-// byHand returns the configuration in testdata, changed by pairs of old and new text.
+// handSpec is the spec whose results are worked out by hand below. The price is low when it is not
+// above the one before. Neither a trend nor a volume is required.
+const handSpec = configtest.Simulated + `
+quarantine: {clearTicks: 3}
+oracle: {maxAge: 3s}
+economics: {tradeQuantity: "2", feeBpsBuy: 10, feeBpsSell: 20, slippageBpsLimit: 150, gasUnitCost: "0.01", burnShareBps: 1000}
+strategy: {signal: {bandWindow: 1, bandBps: 0, targetBps: 100, trendWindow: 0}}
+risk: {cooldownTicks: 0, maxDrawdownBps: 9000}
+venue: {paper: {quoteBalance: "1000", slippageBps: 5}}
+`
+
+// byHand returns the configuration of handSpec, with the changes merged into it.
 func byHand(t testing.TB, changes ...string) *config.Config {
 	t.Helper()
-	text, err := os.ReadFile("testdata/taud.toml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := 0; i < len(changes); i += 2 {
-		if !bytes.Contains(text, []byte(changes[i])) {
-			t.Fatalf("no %q in testdata/taud.toml", changes[i])
-		}
-		text = bytes.Replace(text, []byte(changes[i]), []byte(changes[i+1]), 1)
-	}
-	c, err := config.Parse("testdata/taud.toml", text)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return c
+	return configtest.New(t, config.Machine{SegmentBytes: 64 << 10}, append([]string{handSpec}, changes...)...)
 }
 
 func read(t testing.TB, csv string) *backtest.Data {
@@ -150,7 +147,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 			if kind == backtest.Candles { // the candle that ends the gap says its open when it begins, a tick earlier
 				want.Trades[1].ExitTick, want.Trades[1].ExitMS, want.ExposureBps = 12, 1700000011000, 7*10_000/17
 			}
-			got := run(t, byHand(t, "max_age_ms = 3000", "max_age_ms = 1000"), readFile(t, "testdata/"+string(kind)+".csv"),
+			got := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/"+string(kind)+".csv"),
 				filepath.Join(t.TempDir(), "ledger"))
 			if got.Data.Kind != kind || got.Data.FirstMS != 1700000000000 || got.Data.LastMS != 1700000016000 {
 				t.Errorf("data: %+v", got.Data)
@@ -315,7 +312,7 @@ func sorted(rows []string) []string {
 // TestTheAccountsMeetTheLedgersOwn compares the book's sum of the fills with core's cash. They
 // must agree to the last unit.
 func TestTheAccountsMeetTheLedgersOwn(t *testing.T) {
-	c := byHand(t, "slippage_bps = 5", "slippage_bps = 7", "gas_unit_cost = 10", "gas_unit_cost = 3")
+	c := byHand(t, "venue: {paper: {slippageBps: 7}}", `economics: {gasUnitCost: "0.003"}`)
 	rapid.Check(t, func(r *rapid.T) {
 		s := run(t, c, asTrades(t, recording(r, 60)), t.TempDir())
 		p := s.PnL
@@ -331,7 +328,7 @@ func TestTheAccountsMeetTheLedgersOwn(t *testing.T) {
 }
 
 func TestTheSummaryForAPerson(t *testing.T) {
-	s := run(t, byHand(t, "max_age_ms = 3000", "max_age_ms = 1000"), readFile(t, "testdata/trades.csv"), t.TempDir())
+	s := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), t.TempDir())
 	var out strings.Builder
 	if err := s.Print(&out); err != nil {
 		t.Fatal(err)
@@ -349,7 +346,7 @@ func TestTheSummaryForAPerson(t *testing.T) {
 // open and continue them like those of any other ledger.
 func TestWhoOpensTheLedgerNextPacksIt(t *testing.T) {
 	dir := t.TempDir()
-	c := byHand(t, "interval_ms = 1000", "interval_ms = 50") // 321 ticks fill several segments
+	c := byHand(t, "tick: {interval: 50ms}") // 321 ticks fill several segments
 	s := run(t, c, readFile(t, "testdata/trades.csv"), dir)
 	count := func(pattern string) int {
 		names, err := filepath.Glob(filepath.Join(dir, pattern))

@@ -46,9 +46,10 @@ func processor(b *testing.B) time.Duration {
 // dayConfig returns a configuration for day: ticks of 250 ms.
 func dayConfig(b *testing.B, more ...string) *config.Config {
 	b.Helper()
-	return byHand(b, append([]string{"interval_ms = 1000", "interval_ms = 250", "min_quorum = 2", "min_quorum = 3", "segment_bytes = 65_536",
-		"segment_bytes = 16_777_216", "quote_balance = 1_000_000", "quote_balance = 100_000_000", "fee_bps_buy = 10", "fee_bps_buy = 1",
-		"fee_bps_sell = 20", "fee_bps_sell = 1"}, more...)...)
+	c := byHand(b, append([]string{"tick: {interval: 250ms}", "oracle: {minQuorum: 3}", `venue: {paper: {quoteBalance: "100000"}}`,
+		"economics: {feeBpsBuy: 1, feeBpsSell: 1}"}, more...)...)
+	c.Ledger.SegmentBytes = 16 << 20
+	return c
 }
 
 // BenchmarkBacktestDay runs a day of 250 ms ticks (345,600) with all nine specs. "quiet" never
@@ -65,7 +66,7 @@ func BenchmarkBacktestDay(b *testing.B) {
 		{"quiet", "5000", false}, {"busy", "-5000", false},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			config := dayConfig(b, "target_bps = 100", "target_bps = 10", "band_bps = 0", "band_bps = "+c.band)
+			config := dayConfig(b, "strategy: {signal: {targetBps: 10, bandBps: "+c.band+"}}")
 			defer debug.SetGCPercent(debug.SetGCPercent(200)) // as the command does
 			spent, ticks, trades := processor(b), uint64(0), 0
 			for b.Loop() {
@@ -96,7 +97,7 @@ func BenchmarkSearch(b *testing.B) {
 			s := &backtest.Search{Data: data, HoldoutPercent: 30, Folds: 1, Workers: workers, ReleaseAfter: time.Minute}
 			for i := range 12 {
 				s.Candidates = append(s.Candidates, backtest.Candidate{Specs: bundled(b),
-					Config: dayConfig(b, "target_bps = 100", "target_bps = 10", "band_bps = 0", fmt.Sprint("band_bps = ", i))})
+					Config: dayConfig(b, fmt.Sprintf("strategy: {signal: {targetBps: 10, bandBps: %d}}", i))})
 			}
 			spent := processor(b)
 			for b.Loop() {

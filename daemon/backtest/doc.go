@@ -18,9 +18,9 @@
 //
 // # The run
 //
-// Ticks are tick.interval_ms apart, from the moment when the first row becomes known to that of the
+// Ticks are tick.interval apart, from the moment when the first row becomes known to that of the
 // last row. A tick sees the newest known row, with that row's time as publish time. So the price
-// goes stale in a gap, and past oracle.max_age_ms the quorum is lost, as it would be live. A tick's
+// goes stale in a gap, and past oracle.maxAge the quorum is lost, as it would be live. A tick's
 // volume is that of all rows since the tick before.
 //
 // An order arrives after the configured latency. It is filled at the first price after that, never
@@ -38,7 +38,7 @@
 // Equal data, configuration and binary give equal record bytes, however fast the machine is. There
 // is no look-ahead: no record depends on a price that was not known at its tick.
 //
-// The configuration's sources are not used. The recording stands for oracle.min_quorum equal
+// The configuration's sources are not used. The recording stands for oracle.minQuorum equal
 // sources, so there is a quorum whenever the recording is fresh. The summary notes that this proves
 // nothing about a quorum.
 //

@@ -13,8 +13,8 @@ import (
 // buyer returns a configuration that buys at the second tick, without costs or slippage.
 func buyer(t *testing.T, more ...string) *config.Config {
 	t.Helper()
-	return byHand(t, append([]string{"slippage_bps = 5", "slippage_bps = 0", "fee_bps_buy = 10", "fee_bps_buy = 0", "fee_bps_sell = 20",
-		"fee_bps_sell = 0", "gas_unit_cost = 10", "gas_unit_cost = 0", "slippage_bps_limit = 150", "slippage_bps_limit = 5000"}, more...)...)
+	return byHand(t, append([]string{"venue: {paper: {slippageBps: 0}}",
+		`economics: {feeBpsBuy: 0, feeBpsSell: 0, gasUnitCost: "0", slippageBpsLimit: 5000}`}, more...)...)
 }
 
 // TestAnOrderMeetsTheNextPrice checks the price of the first buy. The agent decides on it at the
@@ -52,7 +52,7 @@ func TestAnOrderMeetsTheNextPrice(t *testing.T) {
 					fmt.Fprintf(&csv, "%s,%s,200,1,%s,1\n", later(t, at), open, last)
 				}
 			}
-			late := buyer(t, "slippage_bps = 0", fmt.Sprintf("slippage_bps = 0\nlatency_ms = %d", c.latency))
+			late := buyer(t, fmt.Sprintf("venue: {paper: {latency: %dms}}", c.latency))
 			s := run(t, late, read(t, csv.String()), t.TempDir())
 			if len(s.Trades) == 0 || s.Trades[0].Entry != val(c.want) {
 				t.Fatalf("expected a buy at %s, found %+v", c.want, s.Trades)
@@ -65,12 +65,12 @@ func TestAnOrderMeetsTheNextPrice(t *testing.T) {
 func TestTicksBetweenCandlesNeedPricesThatLast(t *testing.T) {
 	d := read(t, "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1\n")
 	_, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t), Data: d, Specs: bundled(t)})
-	if err == nil || !strings.Contains(err.Error(), "add --set tick.interval_ms=60000 --set oracle.max_age_ms=150000") {
+	if err == nil || !strings.Contains(err.Error(), "add --set tick.interval=1m0s --set oracle.maxAge=2m30s") {
 		t.Errorf("expected what to add, found %v", err)
 	}
-	for _, good := range [][]string{{"max_age_ms = 3000", "max_age_ms = 60_000"}, {"interval_ms = 1000", "interval_ms = 60_000"}} {
-		if _, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t, good...), Data: d, Specs: bundled(t)}); err != nil {
-			t.Errorf("%s: %v", good[1], err)
+	for _, good := range []string{"oracle: {maxAge: 1m}", "tick: {interval: 1m}"} {
+		if _, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t, good), Data: d, Specs: bundled(t)}); err != nil {
+			t.Errorf("%s: %v", good, err)
 		}
 	}
 }
@@ -100,7 +100,7 @@ func falling(t *testing.T, n int) *backtest.Data {
 
 // TestADrawdownLimitEndsTheRunOrIsReleased loses money until the limit is reached.
 func TestADrawdownLimitEndsTheRunOrIsReleased(t *testing.T) {
-	c := buyer(t, "max_drawdown_bps = 9000", "max_drawdown_bps = 300", "quote_balance = 1_000_000", "quote_balance = 5_000_000")
+	c := buyer(t, "risk: {maxDrawdownBps: 300}", `venue: {paper: {quoteBalance: "5000"}}`)
 	d := falling(t, 300)
 	for _, after := range []time.Duration{0, 20 * time.Second} {
 		s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: t.TempDir(), Specs: bundled(t), ReleaseAfter: after})
@@ -129,7 +129,7 @@ func TestANoteSaysWhatTheFiguresHide(t *testing.T) {
 	for i, price := range []int{100, 100, 80, 80, 80, 80} { // the buy is decided at 100
 		jump += fmt.Sprintf("%d,%d,1,buy\n", 1_700_000_000_000+1000*i, price)
 	}
-	once := buyer(t, "[risk]", "[risk]\nmax_trips_per_day = 1", "quote_balance = 1_000_000", "quote_balance = 5_000_000")
+	once := buyer(t, "risk: {maxTradesPerDay: 1}", `venue: {paper: {quoteBalance: "5000"}}`)
 	for expected, s := range map[string]*backtest.Summary{
 		"of the ticks: risk.maxTradesPerDay is reached":                             run(t, once, falling(t, 50), t.TempDir()),
 		"lower than net PnL implies: a fill was far better than its decision price": run(t, buyer(t), read(t, jump), t.TempDir()),

@@ -28,8 +28,8 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 		fmt.Fprintf(&csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", at.UnixMilli(), row.Price)
 	}
 	// A weekend makes the price three days old; a tick is a day.
-	c := byHand(t, "interval_ms = 1000", "interval_ms = 86_400_000", "max_age_ms = 3000", "max_age_ms = 86_400_000",
-		"quote_balance = 1_000_000", "quote_balance = 100_000_000")
+	c := byHand(t, "tick: {interval: 24h}", "oracle: {maxAge: 24h}",
+		`venue: {paper: {quoteBalance: "100000"}}`)
 	dir := t.TempDir()
 	s := run(t, c, read(t, csv.String()), dir)
 	if s.Data.SpacingMS != day.Milliseconds() {
@@ -49,11 +49,11 @@ func TestRecordedMarkets(t *testing.T) {
 		changes []string
 	}{
 		{"ethusdt-trades-2023-02-02.csv", []string{
-			"interval_ms = 1000", "interval_ms = 250", "gas_unit_cost = 10", "gas_unit_cost = 0",
-			"quote_balance = 1_000_000", "quote_balance = 100_000_000",
+			"tick: {interval: 250ms}", `economics: {gasUnitCost: "0"}`,
+			`venue: {paper: {quoteBalance: "100000"}}`,
 		}},
 		{"altbtc-1m-2017-11.csv", []string{
-			"interval_ms = 1000", "interval_ms = 60_000", "max_age_ms = 3000", "max_age_ms = 150_000", "gas_unit_cost = 10", "gas_unit_cost = 0",
+			"tick: {interval: 1m}", "oracle: {maxAge: 150s}", `economics: {gasUnitCost: "0"}`,
 		}},
 	} {
 		t.Run(m.file, func(t *testing.T) {

@@ -25,7 +25,7 @@ import (
 // are overfitted to the in-sample part.
 type Search struct {
 	Data *Data
-	// Keys are the settings that differ, such as signal.band_bps.
+	// Keys are the settings that differ, such as risk.stopLossBps.
 	Keys []string
 	// Candidates are the configurations.
 	Candidates []Candidate

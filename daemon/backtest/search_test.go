@@ -14,11 +14,11 @@ import (
 // searched returns a search over 12 configurations on a venue that makes faults.
 func searched(t testing.TB, d *backtest.Data, folds int) *backtest.Search {
 	t.Helper()
-	s := &backtest.Search{Data: d, Keys: []string{"signal.band_bps", "signal.target_bps"}, HoldoutPercent: 40, Folds: folds}
+	s := &backtest.Search{Data: d, Keys: []string{"signal.bandBps", "signal.targetBps"}, HoldoutPercent: 40, Folds: folds}
 	for _, band := range []string{"-20", "0", "20", "40"} {
 		for _, target := range []string{"20", "50", "100"} {
-			c := byHand(t, "band_bps = 0", "band_bps = "+band, "target_bps = 100", "target_bps = "+target, "slippage_bps = 5",
-				"slippage_bps = 5\nseed = 3\npartial_bps = 2000\nreject_bps = 500\nlatency_ms = 300")
+			c := byHand(t, "strategy: {signal: {bandBps: "+band+", targetBps: "+target+"}}",
+				"venue: {paper: {seed: 3, partialBps: 2000, rejectBps: 500, latency: 300ms}}")
 			s.Candidates = append(s.Candidates, backtest.Candidate{Values: []string{band, target}, Config: c, Specs: bundled(t)})
 		}
 	}

@@ -25,7 +25,7 @@ func (f *forgetful) Ask(context.Context, *strategy.Request) core.Proposal {
 
 // TestMissingAnswersAreCounted also checks that a result without trades has lists and no null.
 func TestMissingAnswersAreCounted(t *testing.T) {
-	c := byHand(t, "[signal]", "[strategy]\nhttp = \"http://127.0.0.1:1/\"\n[signal]")
+	c := byHand(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: walk(t, 100), Specs: bundled(t), Strategy: &forgetful{}})
 	if err != nil {
 		t.Fatal(err)

@@ -15,32 +15,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-const strategyConfig = `
-[tick]
-interval_ms = 1000
-[oracle]
-min_quorum = 1
-[economics]
-trade_qty = 1_000_000_000
-fee_bps_buy = 1
-fee_bps_sell = 1
-burn_share_bps = 0
-[cooldown]
-ticks = 3
-[risk]
-max_trips_per_day = 2000
-stop_loss_bps = 100
-trailing_stop_bps = 150
-max_drawdown_bps = 10000
-[strategy]
-exec = ["python3", %q]
-history = 100
+const strategySpec = configtest.Simulated + `
+oracle: {minQuorum: 1}
+economics: {feeBpsBuy: 1, feeBpsSell: 1}
+risk: {cooldownTicks: 3, maxTradesPerDay: 2000, stopLossBps: 100, trailingStopBps: 150, maxDrawdownBps: 10000}
+strategy: {signal: {}, history: 100}
 `
 
 // traded runs a strategy of config/samples/strategies over a random walk with so many ticks. It
@@ -52,10 +38,7 @@ func traded(t testing.TB, file string, ticks int, timeout time.Duration) (*backt
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := config.Parse("taud.toml", fmt.Appendf(nil, strategyConfig, file))
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := configtest.New(t, config.Machine{Program: []string{python, file}}, strategySpec)
 	var csv strings.Builder
 	csv.WriteString("ts_ms,price,quantity,taker_side\n")
 	random, price := rand.New(rand.NewPCG(1, 2)), 100_000

@@ -1,59 +1,60 @@
 package config
 
 import (
-	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
+
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// CheckFiles checks the files that the configuration names. The kernel's spec, recorded series and
-// credentials must be there, as must the folder of the supporting specs if the file names one.
-// Other users must not be able to read a credential, and its owner must allow its use. The error
-// joins one *Error for each problem.
+// CheckFiles checks the files that the configuration names: the user's specs, recordings and
+// credentials must exist. Other users must not be able to read a credential, and its owner must allow
+// its use. The error joins one *agentspec.Error for each problem.
 func (c *Config) CheckFiles() error {
-	r := &reader{file: c.file, lines: c.lines, bad: map[string]bool{}}
-	if c.given["paths.kernel_spec"] { // otherwise the bundled kernel serves
-		r.needFile("paths.kernel_spec", c.Paths.KernelSpec)
+	var p agentspec.Problems
+	if c.Paths.KernelSpec != "" {
+		needFile(&p, "--kernel", c.Paths.KernelSpec)
 	}
-	if c.given["paths.specs_root"] {
-		if info, err := os.Stat(c.Paths.SpecsRoot); err != nil || !info.IsDir() {
-			r.problem("paths.specs_root", "a folder at "+c.Paths.SpecsRoot, found(info, err), "")
+	if dir := c.Paths.SpecsRoot; dir != "" {
+		if info, err := os.Stat(dir); err != nil || !info.IsDir() {
+			p.Add("--specs-dir", "expected a folder at %s, found %s", dir, found(info, err))
 		}
 	}
-	for i, s := range c.Oracle.Sources {
+	for _, s := range c.Oracle.Sources {
 		if s.Replay != nil && s.Replay.File != "" {
-			r.needFile(element("oracle.sources", i)+".replay.file", s.Replay.File)
+			needFile(&p, "--replay-file", s.Replay.File)
 		}
 	}
 	for _, each := range c.Credentials() {
-		r.needCredential(each)
+		needCredential(&p, each)
 	}
-	return joinErrors(r.problems)
+	return p.Err(c.origin)
 }
 
 // needCredential checks a credential's file, its permissions and its owner's limits.
-func (r *reader) needCredential(c Credential) {
+func needCredential(p *agentspec.Problems, c Credential) {
 	path := string(c.File)
 	info, err := os.Stat(path)
 	if c.Inbound && os.IsNotExist(err) {
-		r.problem(c.Key, "a file with a token at "+path, "none", "make one: (umask 077; openssl rand -hex 20 > "+path+")")
+		p.Add(c.Key, "expected a file with a token at %s, found none; create one: (umask 077; mkdir -p %s; openssl rand -hex 20 > %[1]s)",
+			path, filepath.Dir(path))
 		return
 	}
-	if c.Optional && os.IsNotExist(err) || !r.needFile(c.Key, path) {
+	if c.Optional && os.IsNotExist(err) || !needFile(p, c.Key, path) {
 		return
 	}
 	if err == nil && info.Mode().Perm()&0o007 != 0 {
-		r.problem(c.Key, "a file that others cannot read or write", fmt.Sprintf("mode %04o of %s", info.Mode().Perm(), path),
-			"run chmod o= on the file")
+		p.Add(c.Key, "expected a file that others cannot read or write, found mode %04o of %s: run chmod o= on the file", info.Mode().Perm(), path)
 		return
 	}
 	if err := c.Check(); err != nil {
-		r.problem(c.Key, "a credential that may be used as configured", "one that may not", err.Error())
+		p.Add(c.Key, "the credential may not be used as configured: %v", err)
 	}
 }
 
 // needFile reports whether there is a file to read.
-func (r *reader) needFile(key, path string) bool {
+func needFile(p *agentspec.Problems, key, path string) bool {
 	info, err := os.Stat(path)
 	if err == nil && info.Mode().IsRegular() {
 		file, openErr := os.Open(path)
@@ -63,11 +64,11 @@ func (r *reader) needFile(key, path string) bool {
 		}
 		err = openErr
 	}
-	r.problem(key, "a readable file at "+path, found(info, err), "")
+	p.Add(key, "expected a readable file at %s, found %s", path, found(info, err))
 	return false
 }
 
-// found returns in words what is at a path.
+// found describes what is at a path.
 func found(info fs.FileInfo, err error) string {
 	switch {
 	case os.IsNotExist(err):
@@ -76,12 +77,6 @@ func found(info fs.FileInfo, err error) string {
 		return "one without permission to read it"
 	case err != nil:
 		return "an error (" + err.Error() + ")"
-	}
-	return kindOf(info)
-}
-
-func kindOf(info fs.FileInfo) string {
-	switch {
 	case info.IsDir():
 		return "a folder"
 	case info.Mode().IsRegular():

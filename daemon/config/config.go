@@ -3,51 +3,43 @@ package config
 import (
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Config is a validated configuration: what the daemon runs on. All paths are absolute if the
-// file's name was.
+// Config is a validated configuration: what the daemon runs on.
 type Config struct {
-	// Name of the agent, used in the ledger's origin.
+	// Name of the agent, with its namespace if it has one.
 	Name string
-	// Mode of the agent.
 	Mode Mode
+	// Params holds every setting that affects a decision.
+	Params core.Params
 
-	Tick       Tick
-	Quarantine Quarantine
-	Engine     Engine
-	Paths      Paths
-	Oracle     Oracle
-	Economics  Economics
-	Signal     Signal
-	Strategy   Strategy
-	Cooldown   Cooldown
-	Risk       Risk
+	Tick     Tick
+	Engine   Engine
+	Paths    Paths
+	Oracle   Oracle
+	Strategy Strategy
 	// Hours in which the agent may buy; nil for all.
 	Hours  *Hours
 	Venue  Venue
 	Ledger Ledger
 	Report Report
 	Log    Log
-	// Notify is where news are posted; nil for nowhere.
+	// Notify is where notifications are posted; nil for nowhere.
 	Notify *Notify
 
-	// Digest is the SHA-256 of the file's bytes and of the settings that replaced some of them, in
-	// lower-case hex.
+	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
+	// machine, or on the manifest's comments and layout.
 	Digest string
-	// Written is the file with its defaults filled in.
-	Written File
-	// Warnings are what a person should know and the daemon can live with, one line each.
+	// Warnings are problems that do not prevent a start, one line each.
 	Warnings []string
 
-	file  string
-	lines lineIndex
-	given map[string]bool
+	origin agentspec.Origin
 }
 
-// Mode says whether orders are simulated or real.
+// Mode selects whether orders are simulated or real.
 type Mode string
 
 const (
@@ -58,18 +50,7 @@ const (
 	ModeLive Mode = "live"
 )
 
-// Release says how a quarantine ends.
-type Release string
-
-const (
-	// ReleaseAuto ends a quarantine after ClearTicks clean ticks in a row, unless its reason is one
-	// that is always manual.
-	ReleaseAuto Release = "auto"
-	// ReleaseManual ends a quarantine when a person releases its incident.
-	ReleaseManual Release = "manual"
-)
-
-// EngineType says what runs the specs.
+// EngineType selects what runs the specs.
 type EngineType string
 
 const (
@@ -83,35 +64,15 @@ const (
 	EngineBoth EngineType = "both"
 )
 
-// LeaseRisk says what the daemon does with a position while its Lease's margin is thin.
-type LeaseRisk string
-
-const (
-	// LeaseRiskExit sells while the Lease still holds.
-	LeaseRiskExit LeaseRisk = "exit"
-	// LeaseRiskHold keeps the position and takes on nothing new.
-	LeaseRiskHold LeaseRisk = "hold"
-)
-
-// Tick is the beat of the daemon.
+// Tick is the timing of the ticks.
 type Tick struct {
 	// Interval between the starts of two ticks, 50 ms to 24 h.
 	Interval time.Duration
-	// Deadline of one tick, gather to commit, 10 ms to 10 min.
+	// Deadline of one tick, gather to commit, 10 ms to 150 s.
 	Deadline time.Duration
-	// FailHoldTicks: for how many ticks after an anomaly the failure echo is held, 2 to 63.
-	FailHoldTicks int64
 }
 
-// Quarantine says how a quarantine ends.
-type Quarantine struct {
-	// ClearTicks: clean ticks in a row that end an auto quarantine, 1 to 100000.
-	ClearTicks int64
-	// Release is auto or manual.
-	Release Release
-}
-
-// Engine says what runs the specs.
+// Engine configures what runs the specs.
 type Engine struct {
 	Type EngineType
 	// FileProtocol: one process of the binary a tick, on files; else one a spec, over pipes.
@@ -124,62 +85,46 @@ type Engine struct {
 	BinaryField, RootField string
 }
 
-// Paths of files and folders. TauBin may be empty or not there; the kernel's folders, DataDir and
-// LedgerDir are created where missing.
+// SpecsTime returns how much of a tick's deadline is reserved for the specs. That is an eighth, or
+// as much as the Tau binary was measured to need.
+func (c *Config) SpecsTime() time.Duration {
+	share := c.Tick.Deadline / 8
+	if e := &c.Engine; e.Type == EngineTau || e.Type == EngineBoth {
+		return max(share, agentspec.ShortestTick(e.FileProtocol, e.KernelOnly)*55/100)
+	}
+	return share
+}
+
+// Paths of files and folders.
 type Paths struct {
-	TauBin, TauRoot, KernelSpec, KernelInputs, KernelOutputs, SpecsRoot, DataDir, LedgerDir string
-}
-
-// Economics is the size and the costs of a trade. Bps are basis points of a notional, 0 to 5000
-// unless said otherwise.
-type Economics struct {
-	FeeBpsBuy, FeeBpsSell, SlippageBpsLimit int64
-	// GasUnitCost of one order, in quote units, at least 0.
-	GasUnitCost fixed.Value
-	// TradeQty of one buy, in base units, above 0.
-	TradeQty fixed.Value
-	// MinProfit that selling everything now must exceed, in quote units.
-	MinProfit fixed.Value
-	// BurnShareBps of a realised profit is burned, 0 to 10000.
-	BurnShareBps int64
-}
-
-// Signal turns prices into the market bits of the kernel; windows are in ticks, 1 to 1024.
-type Signal struct {
-	BandWindow int64
-	// BandBps below the mean, -5000 to 5000.
-	BandBps int64
-	// TargetBps above the entry price, 0 to 100000.
-	TargetBps int64
-	// TrendWindow may be 0: the trend is always up.
-	TrendWindow  int64
-	VolumeWindow int64
-	// MinVolume may be 0: volume is always high.
-	MinVolume fixed.Value
+	// TauBin may be empty or missing. If TauRoot is set, TauBin is a path inside it.
+	TauBin, TauRoot string
+	// KernelSpec and SpecsRoot locate the user's specs. Both are empty for the bundled ones.
+	KernelSpec, SpecsRoot string
+	// DataDir and LedgerDir are created if they are missing.
+	DataDir, LedgerDir string
 }
 
 // Strategy is a strategy of the user's own: Exec, HTTP or Inbox. With none of them the built-in
 // signal decides.
 type Strategy struct {
-	// Exec is a program and its arguments, and Dir the folder that it runs in.
+	// Exec is a program and its arguments.
 	Exec []string
-	Dir  string
-	// HTTP is the URL that a question is posted to, with the token of HTTPToken if there is one.
+	// HTTP is the URL that requests are posted to, with the token in HTTPToken if that is set.
 	HTTP      string
 	HTTPToken credential.File
-	// Inbox takes pushed proposals.
+	// Image is the container that serves HTTP in a pod, or "".
+	Image string
+	// Inbox receives pushed proposals.
 	Inbox *Inbox
-	// Every so many ticks it is asked, for at most Timeout.
+	// Every is the number of ticks between two requests, and Timeout bounds each request.
 	Every   int64
 	Timeout time.Duration
-	// History is how many of the last bars the first question has.
+	// History is the number of recent bars in the first request.
 	History int64
-	// SilentTicks: after so many questions in a row without an answer, what is held is sold; 0:
-	// never.
-	SilentTicks int64
 }
 
-// Inbox takes pushed proposals at the address Listen, from those who have the token.
+// Inbox receives pushed proposals at the address Listen. Each must carry the token.
 type Inbox struct {
 	Listen string
 	Token  credential.File
@@ -198,34 +143,9 @@ func (s Strategy) Kind() string {
 	return ""
 }
 
-// Cooldown blocks entries after a sell.
-type Cooldown struct {
-	Enabled bool
-	// Ticks after a sell, 0 to 1023.
-	Ticks int64
-}
-
-// Risk limits the position.
-type Risk struct {
-	// MaxPositionTicks since the fill, 1 to 1000000.
-	MaxPositionTicks int64
-	// MaxPositionQty in base units, above 0.
-	MaxPositionQty fixed.Value
-	// MaxDrawdownBps from the peak of equity, 1 to 10000.
-	MaxDrawdownBps int64
-	// MaxTripsPerDay is how many positions may be opened in a day of UTC; 0: no limit.
-	MaxTripsPerDay int64
-	// MaxDailyLossBps from the equity with which the day of UTC began; 0: no limit.
-	MaxDailyLossBps int64
-	// The stops, in basis points; 0: off.
-	StopLossBps, TrailingStopBps, TakeProfitBps int64
-	// EmergencySlippageBps is the limit of a forced exit, 0 to 5000.
-	EmergencySlippageBps int64
-}
-
 // Ledger keeps the record of every tick.
 type Ledger struct {
-	// SnapshotTicks between two snapshots, 10 to 1000000.
+	// SnapshotTicks between two snapshots.
 	SnapshotTicks int64
 	// SegmentBytes after which a segment is sealed, 64 KiB to 1 GiB.
 	SegmentBytes int64
@@ -237,19 +157,18 @@ type Ledger struct {
 	Anchor string
 }
 
-// Report says how the daemon reports, and how it holds its Lease.
+// Report configures how the daemon reports, and how it holds its Lease.
 type Report struct {
-	// Interval between two reports, 1 s to 5 min, at most half of LeaseDuration.
+	// Interval between two reports: a third of LeaseDuration.
 	Interval time.Duration
 	// LeaseDuration, 5 s to 10 min, at least four tick deadlines: two tries of an exit must fit
 	// into half of it.
 	LeaseDuration time.Duration
-	OnLeaseRisk   LeaseRisk
 	// Listen is the address of the HTTP server.
 	Listen string
 }
 
-// Notify is the service that news are posted to.
+// Notify is the service that notifications are posted to.
 type Notify struct {
 	// Secret has the keys that URL and Headers ask for as $(KEY).
 	Secret  credential.Dir
@@ -262,6 +181,3 @@ type Log struct {
 	// Level is debug, info, warn or error.
 	Level string
 }
-
-// Given reports whether the file sets a key, such as "paths.kernel_spec".
-func (c *Config) Given(key string) bool { return c.given[key] }

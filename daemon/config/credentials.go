@@ -9,7 +9,7 @@ import (
 
 // Credential is a credential that the configuration names.
 type Credential struct {
-	// Key in taud.toml that names the credential, such as venue.kraken.secret_dir.
+	// Key is the field or flag that names the credential, such as spec.venue.kraken.secretRef.
 	Key string
 	// File that holds the credential.
 	File credential.File
@@ -29,33 +29,33 @@ type Credential struct {
 // Credentials returns the credentials that the configuration names. The list must be whole: taud
 // check and the permissions of files go by it.
 func (c *Config) Credentials() (all []Credential) {
-	for i, s := range c.Oracle.Sources {
-		at := element("oracle.sources", i)
+	for _, s := range c.Oracle.Sources {
+		at := s.path
 		if h := s.HTTP; h != nil {
-			all = append(all, inserted(at+".http.secret_dir", h.Secret, h.URL, h.Headers)...)
+			all = append(all, inserted(at+".http.secretRef", h.Secret, h.URL, h.Headers)...)
 		}
 		if s.Chainlink != nil {
-			all = append(all, inserted(at+".chainlink.secret_dir", s.Chainlink.Secret, s.Chainlink.RPCURL, nil)...)
+			all = append(all, inserted(at+".chainlink.secretRef", s.Chainlink.Secret, s.Chainlink.RPCURL, nil)...)
 		}
 		if s.UniswapV2 != nil {
-			all = append(all, inserted(at+".uniswap_v2.secret_dir", s.UniswapV2.Secret, s.UniswapV2.RPCURL, nil)...)
+			all = append(all, inserted(at+".uniswapV2.secretRef", s.UniswapV2.Secret, s.UniswapV2.RPCURL, nil)...)
 		}
 		if s.Pyth != nil && s.Pyth.TokenFile != "" {
-			all = append(all, token(at+".pyth.secret_dir", s.Pyth.TokenFile, s.Pyth.URL))
+			all = append(all, token(at+".pyth.secretRef", s.Pyth.TokenFile, s.Pyth.URL))
 		}
 	}
 	if s := c.Strategy; s.HTTPToken != "" {
-		all = append(all, token("strategy.http_token_file", s.HTTPToken, s.HTTP))
+		all = append(all, token("spec.strategy.http.secretRef", s.HTTPToken, s.HTTP))
 	}
 	if i := c.Strategy.Inbox; i != nil {
-		all = append(all, Credential{Key: "strategy.inbox.token_file", File: i.Token, Inbound: true,
+		all = append(all, Credential{Key: "spec.strategy.inbox.secretRef", File: i.Token, Inbound: true,
 			Check: func() error { _, err := i.Token.Expected(); return err }})
 	}
 	if n := c.Notify; n != nil {
-		all = append(all, inserted("notify.secret_dir", n.Secret, n.URL, n.Headers)...)
+		all = append(all, inserted("--notify-secret", n.Secret, n.URL, n.Headers)...)
 	}
 	if v := c.Venue.Live; v != nil {
-		all = append(all, v.credentials(c.Economics)...)
+		all = append(all, v.credentials(&c.Params)...)
 	}
 	return all
 }
@@ -69,7 +69,7 @@ func token(key string, f credential.File, to string, usual ...string) Credential
 func inserted(key string, dir credential.Dir, url string, headers map[string]string) (all []Credential) {
 	check := func() error { _, _, err := dir.Request(url, headers); return err }
 	for _, text := range append([]string{url}, slices.Sorted(maps.Values(headers))...) {
-		keys, _ := credential.Inserted(text) // Parse has refused an unusable one
+		keys, _ := credential.Inserted(text) // New has rejected an unusable one
 		for _, name := range keys {
 			all = append(all, Credential{Key: key, File: dir.File(name), IsURL: text == url && credential.IsKey(url), Check: check})
 		}

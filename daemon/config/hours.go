@@ -3,8 +3,10 @@ package config
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Hours are the hours in which the agent may buy. It may always sell.
@@ -16,8 +18,8 @@ type Hours struct {
 	Zone *time.Location
 	// Days on which the hours begin.
 	Days []time.Weekday
-	// Flatten sells a position that is held when the hours end. In a pod, spec.onStop: Flatten does
-	// the same.
+	// Flatten sells a position that is held when the hours end: spec.onStop is Flatten. In a pod it is
+	// false, and the operator's command on the Lease does the same.
 	Flatten bool
 }
 
@@ -57,59 +59,30 @@ func noon(now time.Time, day int) time.Time {
 	return time.Date(now.Year(), now.Month(), now.Day()+day, 12, 0, 0, 0, time.UTC)
 }
 
-// weekday returns the day that Mon to Sun name.
-func weekday(name string) (time.Weekday, bool) {
-	for day := time.Sunday; day <= time.Saturday; day++ {
-		if day.String()[:3] == name {
-			return day, true
-		}
-	}
-	return 0, false
-}
-
-// isZone reports whether s names a time zone. Local would mean another one on each machine. The
-// operator has no data of time zones, so there any name passes. The API server has checked it, and
-// the daemon does.
-func isZone(s string) bool {
-	_, err := time.LoadLocation(s)
-	if err != nil {
-		_, noData := time.LoadLocation("Europe/Berlin")
-		return noData != nil
-	}
-	return s != "" && s != "Local"
-}
-
-// checkHours checks the hours beyond what their tags say.
-func (r *reader) checkHours(t *TradingHoursTable) {
-	if t == nil {
-		return
-	}
-	for i, name := range t.Days {
-		if _, ok := weekday(name); !ok {
-			r.problem("trading_hours.days", "days of Mon, Tue, Wed, Thu, Fri, Sat, Sun", show(name)+" at place "+strconv.Itoa(i+1), "")
-		}
-	}
-}
-
-// resolveHours returns nil for no table.
-func resolveHours(t *TradingHoursTable) *Hours {
+// newHours returns the trading hours of a spec, or nil if it has none.
+func newHours(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) *Hours {
+	t := s.Risk.TradingHours
 	if t == nil {
 		return nil
 	}
 	minutes := func(text string) int {
-		at, _ := time.Parse("15:04", text) // the pattern has accepted it
+		at, _ := time.Parse("15:04", text) // the CRD has checked the format
 		return 60*at.Hour() + at.Minute()
 	}
-	h := &Hours{From: minutes(t.From), To: minutes(t.To), Flatten: t.AtEnd == "flatten"}
-	h.Zone, _ = time.LoadLocation(t.TimeZone) // isZone has accepted it
-	for _, name := range t.Days {
-		day, _ := weekday(name)
-		h.Days = append(h.Days, day)
+	zone, err := time.LoadLocation(t.TimeZone)
+	if err != nil || zone == time.Local { // Local would differ between machines
+		p.Add("spec.risk.tradingHours.timeZone", "must be a time zone by its IANA name, such as Europe/Berlin, got %q", t.TimeZone)
 	}
-	if len(t.Days) == 0 {
-		for day := time.Sunday; day <= time.Saturday; day++ {
+	h := &Hours{From: minutes(t.From), To: minutes(t.To), Zone: zone, Flatten: s.OnStop == v1alpha1.StopFlatten}
+	for day := time.Sunday; day <= time.Saturday; day++ {
+		if len(t.Days) == 0 || slices.Contains(t.Days, v1alpha1.Day(day.String()[:3])) {
 			h.Days = append(h.Days, day)
 		}
 	}
 	return h
+}
+
+// String returns the hours such as "07:00 to 22:00, Europe/Berlin".
+func (h *Hours) String() string {
+	return fmt.Sprintf("%02d:%02d to %02d:%02d, %s", h.From/60, h.From%60, h.To/60, h.To%60, h.Zone)
 }

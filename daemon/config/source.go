@@ -1,26 +1,24 @@
 package config
 
 import (
+	"cmp"
+	"fmt"
+	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// Oracle says where prices come from and when they count as fresh.
+// Oracle lists the price sources.
 type Oracle struct {
-	// MinQuorum: how many fresh sources must lie within ToleranceBps of their median, 1 to the
-	// number of Sources.
-	MinQuorum int64
-	// ToleranceBps around the median, 1 to 5000.
-	ToleranceBps int64
-	// MaxMoveBps of the median from one tick to the next, 0 to 100000; 0 is no limit.
-	MaxMoveBps int64
-	// MaxAgeHeld of a price while a position is held, where that is longer than the source's own;
-	// 0: the same.
-	MaxAgeHeld time.Duration
-	// MaxSkew between our clock and the servers', 0 to 1 h; 0 is no limit.
-	MaxSkew time.Duration
+	// MaxAge is that of a source that sets none. While a position is held, MaxAgeHeld applies if it is
+	// longer than a source's own.
+	MaxAge, MaxAgeHeld time.Duration
 	// Sources of the price, 1 to 16, in the configured order, with unique names.
 	Sources []Source
 }
@@ -38,9 +36,12 @@ type Source struct {
 	UniswapV2 *UniswapV2Source
 	Replay    *ReplaySource
 	Simulated *SimulatedSource
+
+	// path locates the source in the spec, for errors.
+	path string
 }
 
-// Kind returns the name of the source's table in the file, such as http.
+// Kind returns the source's field in the spec, such as http.
 func (s Source) Kind() string {
 	switch {
 	case s.HTTP != nil:
@@ -50,7 +51,7 @@ func (s Source) Kind() string {
 	case s.Chainlink != nil:
 		return "chainlink"
 	case s.UniswapV2 != nil:
-		return "uniswap_v2"
+		return "uniswapV2"
 	case s.Replay != nil:
 		return "replay"
 	}
@@ -125,4 +126,81 @@ type SimulatedSource struct {
 	Start fixed.Value
 	// StepBps is the largest move of one tick, 0 to 1000.
 	StepBps int64
+}
+
+// newSources returns the sources of a spec, exchanges first. The CRD sets no defaults inside lists,
+// so that appliers do not fight over them. Those defaults are set here.
+func newSources(s *v1alpha1.TauDaemonSpec, m *Machine) (all []Source) {
+	for _, exchange := range s.Oracle.Exchanges {
+		all = append(all, Source{Name: strings.ToLower(string(exchange)), MaxAge: duration(s.Oracle.MaxAge), HTTP: ticker(exchange, s.Market)})
+	}
+	listed := s.Oracle.Sources
+	if len(all)+len(listed) == 0 {
+		listed = []v1alpha1.OracleSource{{Name: "simulated", Simulated: &v1alpha1.SimulatedSource{}}}
+	}
+	for i := range listed {
+		source := newSource(&listed[i], m)
+		source.MaxAge, source.path = duration(cmp.Or(listed[i].MaxAge, s.Oracle.MaxAge)), fmt.Sprintf("spec.oracle.sources[%d]", i)
+		all = append(all, source)
+	}
+	return all
+}
+
+func newSource(s *v1alpha1.OracleSource, m *Machine) Source {
+	out := Source{Name: s.Name}
+	switch {
+	case s.HTTP != nil:
+		h := s.HTTP
+		out.HTTP = &HTTPSource{Secret: m.secret(h.SecretRef), Headers: agentspec.Headers(h), URL: h.URL, Price: h.Price, Time: h.Time, Volume: h.Volume}
+	case s.Pyth != nil:
+		p := s.Pyth
+		out.Pyth = &PythSource{
+			URL: p.URL, Feed: strings.ToLower(strings.TrimPrefix(p.Feed, "0x")), MaxConfidenceBps: int64(ptr.Deref(p.MaxConfidenceBps, 50)),
+			TokenFile: m.secret(p.SecretRef).File(credential.Token), Stream: p.Updates == v1alpha1.PythStream,
+		}
+	case s.Chainlink != nil:
+		c := s.Chainlink
+		out.Chainlink = &ChainlinkSource{RPCURL: string(c.RPCURL), Secret: m.secret(c.SecretRef), ChainID: c.ChainID, Feed: string(c.Feed)}
+		if c.Decimals != nil {
+			out.Chainlink.Decimals = new(int64(*c.Decimals))
+		}
+	case s.UniswapV2 != nil:
+		u := s.UniswapV2
+		out.UniswapV2 = &UniswapV2Source{
+			RPCURL: string(u.RPCURL), Secret: m.secret(u.SecretRef), ChainID: u.ChainID, Pair: string(u.Pair), Base: string(u.Base),
+			MinReserve: amount(u.MinReserve),
+		}
+	case s.Replay != nil:
+		r := &ReplaySource{File: m.ReplayFiles[s.Name], Recorded: s.Replay.Times == v1alpha1.ReplayRecorded, Offset: int64(s.Replay.Offset)}
+		if r.File == "" {
+			r.Series = s.Replay.Series
+		}
+		if r.Recorded {
+			r.BeginMS = m.ReplayBeginMS
+		}
+		out.Replay = r
+	case s.Simulated != nil:
+		w := s.Simulated
+		out.Simulated = &SimulatedSource{Seed: w.Seed, Start: amount(cmp.Or(w.Start, "100")), StepBps: int64(ptr.Deref(w.StepBps, 20))}
+	}
+	return out
+}
+
+// ticker returns the HTTP source for an exchange's public price of a market. docs/oracles.md
+// explains each one.
+func ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
+	base, quote, _ := strings.Cut(string(market), "/")
+	switch exchange {
+	case v1alpha1.ExchangeBinance:
+		return &HTTPSource{URL: "https://api.binance.com/api/v3/trades?symbol=" + base + quote + "&limit=1",
+			Price: "$[0].price", Time: "$[0].time"}
+	case v1alpha1.ExchangeBitstamp:
+		return &HTTPSource{URL: "https://www.bitstamp.net/api/v2/ticker/" + strings.ToLower(base+quote) + "/",
+			Price: "$.last", Time: "$.timestamp"}
+	case v1alpha1.ExchangeCoinbase:
+		return &HTTPSource{URL: "https://api.exchange.coinbase.com/products/" + base + "-" + quote + "/ticker",
+			Price: "$.price", Time: "$.time"}
+	}
+	// The result has a single member, keyed by Kraken's own name for the pair.
+	return &HTTPSource{URL: "https://api.kraken.com/0/public/Ticker?pair=" + krakenPair(market), Price: "$.result.*.c[0]"}
 }

@@ -1,76 +1,25 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// UniswapV2Table is [venue.uniswap_v2]. The tokens' own units are read from the chain.
-type UniswapV2Table struct {
-	// SecretDir is the folder of a Secret. Its file key is the private key of the account in hex,
-	// or a keystore that the file password opens.
-	SecretDir string `toml:"secret_dir" required:"true" form:"credential"`
-	// RPCURL is the URL of the JSON-RPC of a node. $(KEY) stands for the value of another key of the
-	// Secret, which is read again at every request.
-	RPCURL string `toml:"rpc_url" required:"true" form:"node"`
-	// ChainID of the chain. A node of another chain is refused.
-	ChainID int64 `toml:"chain_id" min:"1"`
-	// Router is the router's contract.
-	Router string `toml:"router" required:"true" form:"address"`
-	// Base is the token that is traded.
-	Base string `toml:"base" required:"true" form:"address"`
-	// Quote is the token that it is paid with.
-	Quote string `toml:"quote" required:"true" form:"address"`
-	// Account is the account that trades. SecretDir must hold its key.
-	Account string `toml:"account" required:"true" form:"address"`
-	// Confirmations is after how many blocks a transaction is final.
-	Confirmations int64 `toml:"confirmations" default:"12" min:"1" max:"256" unit:"blocks"`
-	// GasMarginBps is added to the gas that the node estimates, because estimates were seen to be
-	// too low by more than half.
-	GasMarginBps int64 `toml:"gas_margin_bps" default:"15000" min:"0" max:"50000"`
-	// MaxGasPriceGwei is the highest gas price. Nothing is sent above it.
-	MaxGasPriceGwei int64 `toml:"max_gas_price_gwei" default:"100" min:"1" max:"100000"`
-	// NativePrice is the price of one native coin in quote units, to book gas. 0: base is the
-	// wrapped native coin, and its own price counts.
-	NativePrice Scaled `toml:"native_price" default:"0" min:"0"`
-	// BurnAddress is where a burn is sent. Without it, the quote token's own burn function is
-	// called.
-	BurnAddress string `toml:"burn_address,omitempty" form:"address"`
-}
+// uniswapRouter is Uniswap's own V2 router on chain 1.
+const uniswapRouter = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D"
 
-func (*UniswapV2Table) inResource() map[string]string {
-	return map[string]string{
-		"venue.uniswap_v2.secret_dir":         "",
-		"venue.uniswap_v2.rpc_url":            "venue.uniswapV2.rpcURL",
-		"venue.uniswap_v2.chain_id":           "venue.uniswapV2.chainID",
-		"venue.uniswap_v2.router":             "venue.uniswapV2.router",
-		"venue.uniswap_v2.base":               "venue.uniswapV2.base",
-		"venue.uniswap_v2.quote":              "venue.uniswapV2.quote",
-		"venue.uniswap_v2.account":            "venue.uniswapV2.account",
-		"venue.uniswap_v2.confirmations":      "venue.uniswapV2.confirmations",
-		"venue.uniswap_v2.gas_margin_bps":     "venue.uniswapV2.gasMarginBps",
-		"venue.uniswap_v2.max_gas_price_gwei": "venue.uniswapV2.maxGasPriceGwei",
-		"venue.uniswap_v2.native_price":       "venue.uniswapV2.nativePrice",
-		"venue.uniswap_v2.burn_address":       "venue.uniswapV2.burnAddress",
-	}
-}
-
-func (u *UniswapV2Table) check(r *reader, _ *File) {
-	r.checkInserted("venue.uniswap_v2", u.SecretDir, "rpc_url", u.RPCURL, nil)
-	if r.good("venue.uniswap_v2.base", "venue.uniswap_v2.quote") && strings.EqualFold(u.Base, u.Quote) {
-		r.problem("venue.uniswap_v2.quote", "another token than base", show(u.Quote), "")
-	}
-}
-
-func (u *UniswapV2Table) resolve(f *File, secret func(string) credential.Dir) LiveVenue {
+func newUniswapV2(u *v1alpha1.UniswapV2Venue, m *Machine) *UniswapV2Venue {
 	return &UniswapV2Venue{
-		Secret: secret(u.SecretDir), RPCURL: u.RPCURL, ChainID: u.ChainID,
-		Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account,
-		Confirmations: u.Confirmations, GasMarginBps: u.GasMarginBps, MaxGasPriceGwei: u.MaxGasPriceGwei,
-		NativePrice: f.Economics.units(u.NativePrice), BurnAddress: u.BurnAddress,
+		Secret: m.secret(u.SecretRef), RPCURL: string(u.RPCURL), ChainID: u.ChainID,
+		Router: string(cmp.Or(u.Router, uniswapRouter)), Base: string(u.Base), Quote: string(u.Quote), Account: string(u.Account),
+		Confirmations: int64(u.Confirmations), GasMarginBps: optional(u.GasMarginBps), MaxGasPriceGwei: int64(u.MaxGasPriceGwei),
+		NativePrice: amount(u.NativePrice), BurnAddress: string(u.BurnAddress),
 	}
 }
 
@@ -104,10 +53,10 @@ func (u *UniswapV2Venue) market() string {
 	return strings.ToLower(fmt.Sprintf("uniswap_v2 chain %d account %s %s/%s", u.ChainID, u.Account, u.Base, u.Quote))
 }
 
-func (u *UniswapV2Venue) credentials(e Economics) []Credential {
-	const key = "venue.uniswap_v2.secret_dir"
+func (u *UniswapV2Venue) credentials(p *core.Params) []Credential {
+	const key = "spec.venue.uniswapV2.secretRef"
 	return append(inserted(key, u.Secret, u.RPCURL, nil),
-		Credential{Key: key, File: u.KeyFile(), Check: func() error { return u.checkKey(e.BurnShareBps > 0) }},
+		Credential{Key: key, File: u.KeyFile(), Check: func() error { return u.checkKey(p.BurnShareBps > 0) }},
 		Credential{Key: key, File: u.PasswordFile(), Optional: true, Check: func() error { return nil }}) // it leaves no process
 }
 

@@ -102,7 +102,7 @@ func (p *Params) CheckStallLimit(longHold bool) error {
 	if stallLimit(p, longHold) <= maxStallLimit {
 		return nil
 	}
-	return fmt.Errorf("risk.max_position_ticks: expected at most %d with the long-hold kernel, because 05 "+
+	return fmt.Errorf("risk.maxPositionTicks: expected at most %d with the long-hold kernel, because 05 "+
 		"counts to %d; found %d",
 		maxStallLimit-StallLimit, maxStallLimit, p.Risk.MaxPositionTicks)
 }

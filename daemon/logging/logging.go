@@ -1,6 +1,7 @@
 package logging
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"log"
@@ -12,9 +13,6 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/klog/v2"
 )
-
-// EnvLevel is the environment variable that sets the level.
-const EnvLevel = "TAUD_LOG"
 
 // New returns a logger that writes messages at or above level to w, with one Write per line.
 func New(w io.Writer, level slog.Leveler) logr.Logger {
@@ -61,21 +59,13 @@ func SetDefault(l logr.Logger) {
 	shareLog.Do(func() { klog.SetLogger(l.WithName("kubernetes")) })
 }
 
-// Choose returns the first level that is set: that of the flag, of the environment's TAUD_LOG, or
-// of the configuration. "" means not set, and info is the default. An error names the source of the
-// invalid value.
-func Choose(flag, env, config string) (slog.Level, error) {
-	for _, c := range []struct{ from, text string }{{"--log-level", flag}, {EnvLevel, env}, {"log.level", config}} {
-		if c.text == "" {
-			continue
-		}
-		l, ok := levels[strings.ToLower(c.text)]
-		if !ok {
-			return 0, fmt.Errorf("%s: expected debug, info, warn or error, found %q", c.from, c.text)
-		}
-		return l, nil
+// ParseLevel returns the level of that name, in upper or lower case. The empty name is info.
+func ParseLevel(name string) (slog.Level, error) {
+	level, ok := levels[strings.ToLower(cmp.Or(name, "info"))]
+	if !ok {
+		return 0, fmt.Errorf("expected debug, info, warn or error, found %q", name)
 	}
-	return slog.LevelInfo, nil
+	return level, nil
 }
 
 var levels = map[string]slog.Level{"debug": slog.LevelDebug, "info": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError}

@@ -15,31 +15,16 @@ import (
 	"k8s.io/klog/v2"
 )
 
-func TestChoose(t *testing.T) {
-	for _, c := range []struct {
-		name, flag, env, config string
-		want                    slog.Level
-		err                     string
-	}{
-		{"nothing set is info", "", "", "", slog.LevelInfo, ""},
-		{"the configuration", "", "", "warn", slog.LevelWarn, ""},
-		{"the environment before the configuration", "", "error", "warn", slog.LevelError, ""},
-		{"the flag before both", "debug", "error", "warn", slog.LevelDebug, ""},
-		{"in any case", "DEBUG", "", "", slog.LevelDebug, ""},
-		{"a wrong flag", "loud", "", "", 0, `--log-level: expected debug, info, warn or error, found "loud"`},
-		{"a wrong environment", "", "5", "", 0, `TAUD_LOG: expected debug, info, warn or error, found "5"`},
-		{"a wrong configuration", "", "", "trace", 0, `log.level: expected debug, info, warn or error, found "trace"`},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			got, err := Choose(c.flag, c.env, c.config)
-			if c.err != "" {
-				if err == nil || err.Error() != c.err {
-					t.Errorf("got %v, want %s", err, c.err)
-				}
-			} else if err != nil || got != c.want {
-				t.Errorf("got %v, %v; want %v", got, err, c.want)
-			}
-		})
+func TestParseLevel(t *testing.T) {
+	for name, want := range map[string]slog.Level{"": slog.LevelInfo, "warn": slog.LevelWarn, "error": slog.LevelError, "DEBUG": slog.LevelDebug} {
+		if got, err := ParseLevel(name); err != nil || got != want {
+			t.Errorf("%q: got %v, %v; want %v", name, got, err, want)
+		}
+	}
+	for _, name := range []string{"loud", "5", "trace"} {
+		if _, err := ParseLevel(name); err == nil || err.Error() != `expected debug, info, warn or error, found "`+name+`"` {
+			t.Errorf("%q: got %v, want an error that lists the levels", name, err)
+		}
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -94,8 +95,8 @@ func BenchmarkBytesATick(b *testing.B) {
 func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *rig {
 	r := newRig(b)
 	r.plain = plain
-	r.config = strings.NewReplacer("snapshot_ticks = 10", "snapshot_ticks = 1000", "band_window = 2\nband_bps = -5000",
-		"band_window = 20\nband_bps = 5").Replace(testConfig)
+	r.config += "strategy: {signal: {bandWindow: 20, bandBps: 5}}\n"
+	r.edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
 	lags, next := []int64{40, 310, 720}, make([]int, 3)
 	begun := r.clock().Wall().UnixMilli() - 2000
 	r.sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {

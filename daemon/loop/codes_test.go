@@ -100,7 +100,7 @@ func (d *fullDisk) Space() (ledger.Space, error) { return ledger.Space{Stop: d.f
 
 func newLab(t *testing.T, edit ...string) *lab {
 	l := &lab{rig: newRig(t), leadership: &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}}
-	l.config = strings.NewReplacer(edit...).Replace(testConfig)
+	l.config = testConfig + strings.Join(edit, "\n")
 	l.rig.leadership = l.leadership
 	m := l.withMarket(paper.Config{})
 	m.foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.clock().Wall() }}, 0, fixed.MustParse("1000"))
@@ -175,7 +175,7 @@ type fault struct {
 	late bool
 	// held: the fault needs a position.
 	held bool
-	// edit changes the configuration, in pairs as for a strings.Replacer.
+	// edit holds fragments that are merged into the spec.
 	edit []string
 }
 
@@ -186,8 +186,8 @@ var faults = []fault{
 		l.quotes = func(q []guard.Quote) { q[0].Price, q[1].Price = fixed.MustParse("90"), fixed.MustParse("110") }
 	}},
 	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.price = at("104") },
-		edit: []string{"min_quorum", "max_move_bps = 300\nmin_quorum"}},
-	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"min_quorum", "max_skew_ms = 2000\nmin_quorum"}, inject: func(l *lab) {
+		edit: []string{"oracle: {maxMoveBps: 300}"}},
+	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
 		l.account = func(a *core.Account) {
 			a.Asked = l.clock().Wall().UnixMilli()
 			a.Received, a.Server = a.Asked, a.Asked+60_000
@@ -213,7 +213,7 @@ var faults = []fault{
 	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.disk.full = true }},
 	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.loop.damage <- errors.New("a bit is another") }},
 	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.price = at("90") },
-		edit: []string{"max_drawdown_bps = 9000", "max_drawdown_bps = 50"}},
+		edit: []string{"risk: {maxDrawdownBps: 50}"}},
 }
 
 // orderFaults happen to the buy at the third tick.
@@ -389,7 +389,7 @@ func TestWhatTheShieldRefuses(t *testing.T) {
 	l := newLab(t)
 	l.crash()
 	// A configuration file with such a limit is refused, so the shield is the second line of defence.
-	l.edit = func(c *config.Config) { c.Risk.MaxPositionQty = fixed.MustParse("0.5") }
+	l.edit = func(c *config.Config) { c.Params.Risk.MaxPositionQty = fixed.MustParse("0.5") }
 	l.begin()
 	l.must(l.ticks(2))
 	n := l.step()

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 
@@ -45,7 +44,7 @@ func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 		// Real deadlines apply here, so that calls run at the same time. They are long enough for a
 		// slow machine.
 		r.real, r.price, r.segmentBytes = true, wave, 64<<10
-		r.config = strings.Replace(testConfig, "[daemon]", "[daemon]\ntick_period_ms = 60_000", 1) + "[report]\nlease_duration_ms = 300_000\n"
+		r.config += "tick: {deadline: 1m}\nlease: {duration: 5m}\n"
 		r.must(os.WriteFile(filepath.Join(r.dir, "ledger.key"), []byte(key), 0o600))
 		r.withMarket(paper.Config{
 			FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 3, Seed: 11, Latency: 1500 * time.Millisecond, PartialBps: 3000, RejectBps: 1500,

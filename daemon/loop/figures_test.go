@@ -28,7 +28,7 @@ func BenchmarkLiveTick(b *testing.B) {
 		r := newRig(b)
 		file, err := filepath.Abs("../../config/samples/strategies/ema.py")
 		r.must(err)
-		r.config += "[strategy]\nexec = ['python3']\n"
+		r.machine.Program = []string{"python3"}
 		program := strategy.NewExec(strategy.Program{Command: []string{"python3", file}, Timeout: time.Minute, Log: logr.Discard()})
 		defer program.Close()
 		r.strategy = program

@@ -21,11 +21,11 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 	}{
 		"nobody says anything":       {"", v1alpha1.Commands{}, false},
 		"the operator wants it sold": {"", v1alpha1.Commands{FlattenIfDeleted: true}, true},
-		"the file wants it sold":     {"at_end = 'flatten'\n", v1alpha1.Commands{}, true},
+		"the file wants it sold":     {"onStop: Flatten\n", v1alpha1.Commands{}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
-			r.config += "\n[trading_hours]\nfrom = '21:00'\nto = '22:14'\n" + c.atEnd
+			r.config += "risk: {tradingHours: {from: '21:00', to: '22:14'}}\n" + c.atEnd
 			r.leadership = &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: c.commands}
 			r.must(r.begin())
 			r.must(r.ticks(60))

@@ -175,14 +175,14 @@ func (l *Loop) retention() (r retention, err error) {
 	}
 	text, err := os.ReadFile(l.Config.Ledger.Anchor)
 	if err != nil {
-		return r, fmt.Errorf("retention: ledger.anchor: expected a checkpoint of this ledger: %w", err)
+		return r, fmt.Errorf("retention: --ledger-anchor: expected a checkpoint of this ledger: %w", err)
 	}
 	key, err := l.Ledger.Key()
 	if err == nil {
 		r.anchor, err = ledger.ParseCheckpoint(text, key)
 	}
 	if err != nil {
-		err = fmt.Errorf("retention: ledger.anchor %s: %w", l.Config.Ledger.Anchor, err)
+		err = fmt.Errorf("retention: --ledger-anchor %s: %w", l.Config.Ledger.Anchor, err)
 	}
 	return r, err
 }

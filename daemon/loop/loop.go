@@ -173,7 +173,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 
 // writeBoot commits the boot record of this process's start.
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
-	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, Params(l.Config), "sha256:"+l.Config.Digest
+	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, l.Config.Params, "sha256:"+l.Config.Digest
 	l.boot.Baseline = l.Executor.Venue.Account(ctx)
 	if first && l.boot.Baseline.Err != "" {
 		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's balances: %s", l.boot.Baseline.Err)}

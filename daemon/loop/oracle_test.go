@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -19,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // feed is the server of one source. It serves a price with its publish time, by the rig's clock.
@@ -59,7 +59,7 @@ func (f *feed) set(s feedState, nowMS int64) {
 
 // oracleRig is a rig over three real http sources, each with a server of its own. Before every tick
 // the test tells the servers the time and, by state, what to answer.
-func oracleRig(t *testing.T, oracleTable string) (r *rig, state *[3]feedState) {
+func oracleRig(t *testing.T, limits string) (r *rig, state *[3]feedState) {
 	r, state = newRig(t), &[3]feedState{}
 	var feeds [3]*feed
 	var sources strings.Builder
@@ -68,13 +68,10 @@ func oracleRig(t *testing.T, oracleTable string) (r *rig, state *[3]feedState) {
 		state[i].price = "100"
 		server := httptest.NewServer(feeds[i])
 		t.Cleanup(server.Close)
-		fmt.Fprintf(&sources, "[[oracle.sources]]\nname = 's%d'\nhttp = { url = '%s', price = '$.price', time = '$.time' }\n", i, server.URL)
+		fmt.Fprintf(&sources, "{name: s%d, http: {url: '%s', price: $.price, time: $.time}},", i, server.URL)
 	}
-	r.config = strings.Replace(testConfig, "[oracle]\nmin_quorum = 2\n", "[oracle]\n"+oracleTable+sources.String(), 1)
-	c, err := config.Parse("taud.toml", []byte(r.config))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r.config += "oracle: {" + limits + ", sources: [" + sources.String() + "]}\n"
+	c := configtest.New(t, r.machine, r.config)
 	made, err := oracle.New(c.Oracle.Sources)
 	if err != nil {
 		t.Fatal(err)
@@ -138,36 +135,36 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		recover func(s *[3]feedState)
 	}{
 		{
-			name: "all sources are stale", oracle: "min_quorum = 2\n", fault: all(func(f *feedState) { f.oldMS = 1501 }), after: 1,
+			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }), after: 1,
 			code: core.OracleStale, detail: "no fresh source: 0 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"published 1501 ms ago, at most 1500 expected", "published 1501 ms ago, at most 1500 expected",
 				"published 1501 ms ago, at most 1500 expected"},
 		},
 		{
-			name: "the quorum is lost", oracle: "min_quorum = 2\n", fault: func(s *[3]feedState, _ int64) { s[0].status, s[2].status = 500, 404 },
+			name: "the quorum is lost", oracle: "minQuorum: 2", fault: func(s *[3]feedState, _ int64) { s[0].status, s[2].status = 500, 404 },
 			after: 1,
 			code:  core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
 		{
-			name: "an outlier breaks a quorum of all", oracle: "min_quorum = 3\n", fault: func(s *[3]feedState, _ int64) { s[1].price = "105" },
+			name: "an outlier breaks a quorum of all", oracle: "minQuorum: 3", fault: func(s *[3]feedState, _ int64) { s[1].price = "105" },
 			after: 1,
 			code:  core.OracleStale, detail: "quorum too small: 2 of 3 sources agree, 3 needed", exit: reason.StalePrices,
 		},
 		{
-			name: "the publish times of two sources are frozen", oracle: "min_quorum = 2\n",
+			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
 			fault: func(s *[3]feedState, nowMS int64) { s[0].frozenMS, s[1].frozenMS = nowMS, nowMS }, after: 2,
 			code: core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
 			why: [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
 		},
 		{
-			name: "our clock is behind that of every source", oracle: "min_quorum = 2\nmax_skew_ms = 2000\n",
+			name: "our clock is behind that of every source", oracle: "minQuorum: 2, maxSkew: 2s",
 			fault: all(func(f *feedState) { f.aheadMS = 60_000 }), after: 1,
 			code: core.ClockSkew, detail: "the clocks of most sources differ: 3 of 3 clocks by more than 2000 ms, the worst by ", exit: reason.StalePrices,
 			why: [3]string{"its clock is ", "its clock is ", "its clock is "},
 		},
 		{
-			name: "the price jumps in all sources", oracle: "min_quorum = 2\nmax_move_bps = 500\n",
+			name: "the price jumps in all sources", oracle: "minQuorum: 2, maxMoveBps: 500",
 			fault: all(func(f *feedState) { f.price = "110" }), after: 1,
 			code: core.PriceMove, detail: "from 100 to 110: 10 % in one tick, limit 5 %", exit: reason.FailureEcho,
 			recover: func(*[3]feedState) {}, // it stays there, and is believed from the next tick on
@@ -235,7 +232,7 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 }, "ratelimit: "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, state := oracleRig(t, "min_quorum = 2\nmax_skew_ms = 2000\nmax_move_bps = 500\n")
+			r, state := oracleRig(t, "minQuorum: 2, maxSkew: 2s, maxMoveBps: 500")
 			defer r.crash()
 			c.fault(&state[1], r.clock().Wall().UnixMilli())
 			r.enter()
@@ -253,7 +250,7 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 // TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt asks the running daemon, without and
 // with a position.
 func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
-	r, state := oracleRig(t, "min_quorum = 2\n")
+	r, state := oracleRig(t, "minQuorum: 2")
 	defer r.crash()
 	state[0].oldMS, state[0].aheadMS, state[2].status = 700, 9000, 404
 	type solution struct {

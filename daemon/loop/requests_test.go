@@ -235,7 +235,7 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, data := ordering(t)
-			r.config = testConfig + "[quarantine]\nrelease = \"manual\"\n"
+			r.config += "quarantine: {release: Manual}\n"
 			m := r.withMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
 			r.must(r.begin())
 			r.must(r.ticks(3))
@@ -288,7 +288,7 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 // released the incident.
 func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r, data := ordering(t)
-	r.config = testConfig + "[quarantine]\nrelease = \"manual\"\n"
+	r.config += "quarantine: {release: Manual}\n"
 	r.must(r.begin())
 	r.must(r.ticks(2))
 	r.price = at("")

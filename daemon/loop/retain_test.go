@@ -212,7 +212,7 @@ func TestOutsideAPodTheAnchorIsAFileThatIsKeptElsewhere(t *testing.T) {
 	r, _ := aged(t)
 	r.crash()
 	anchor := filepath.Join(t.TempDir(), "checkpoint")
-	r.config = strings.Replace(testConfig, "[ledger]", "[ledger]\nretention_hours = 1\nanchor = '"+anchor+"'", 1)
+	r.config, r.machine.LedgerAnchor = testConfig+"ledger: {retention: 1h}\n", anchor
 	r.must(r.begin())
 	now := func() int64 { return r.clock().Wall().UnixMilli() }
 	if done, err := r.loop.prune(t.Context(), now()); !errors.Is(err, os.ErrNotExist) || done != (ledger.Pruned{}) {

@@ -30,39 +30,27 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-const testConfig = `
-[daemon]
-quarantine_clear_ticks = 3
-[oracle]
-min_quorum = 2
-[economics]
-fee_bps_buy = 10
-fee_bps_sell = 10
-trade_qty = 1_000_000_000
-burn_share_bps = 1000
-[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-[ledger]
-snapshot_ticks = 10
+const testConfig = configtest.Simulated + configtest.Eager + `
+quarantine: {clearTicks: 3}
+economics: {feeBpsBuy: 10, feeBpsSell: 10, burnShareBps: 1000}
 `
+
+// withInbox replaces the built-in signal with pushed proposals.
+const withInbox = "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n"
 
 // rig is a loop over scripted prices. Only the test moves its clock. Its folder outlives it.
 type rig struct {
 	// edit, if set, changes the configuration after it was read.
 	edit func(*config.Config)
 
-	t      testing.TB
-	dir    string
-	config string // taud.toml
+	t       testing.TB
+	dir     string
+	config  string // the spec, in configtest's fragments
+	machine config.Machine
 	// durability is AtSeal, unless a test is about what the disk keeps.
 	durability ledger.Durability
 	// sources are asked instead of the script, if they are set.
@@ -108,10 +96,8 @@ func newRig(t testing.TB) *rig {
 // begin opens the ledger and recovers, as taud does.
 func (r *rig) begin() error {
 	r.t.Helper()
-	cfg, err := config.Parse("taud.toml", []byte(r.config))
-	if err != nil {
-		r.t.Fatal(err)
-	}
+	cfg := configtest.New(r.t, r.machine, r.config)
+	cfg.Ledger.SnapshotTicks = 10
 	if r.edit != nil {
 		r.edit(cfg)
 	}

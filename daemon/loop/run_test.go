@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,7 +22,7 @@ func hourly(t *testing.T, leadership lease.Leadership, f func(r *rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
 		r.live, r.leadership = true, leadership
-		r.config = strings.Replace(testConfig, "[oracle]", "[tick]\ninterval_ms = 3_600_000\n[oracle]", 1)
+		r.config += "tick: {interval: 1h}\n"
 		r.withMarket(paper.Config{})
 		r.must(r.begin())
 		r.must(r.ticks(3))

@@ -38,7 +38,7 @@ func (k *keeper) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 // the same bars as the one before it.
 func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	r := newRig(t)
-	r.config += "[strategy]\nhttp = 'http://127.0.0.1:1/'\nevery = 3\nhistory = 10\n"
+	r.config += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, every: 3, history: 10}\n"
 	r.price = func(tick uint64) string { return fmt.Sprint(100 + float64(tick%7)/10) }
 	before := &keeper{}
 	r.strategy = before
@@ -95,7 +95,7 @@ func (r *rig) withInbox() (push func(body string) string) {
 // again.
 func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 	r := newRig(t)
-	r.config += "[strategy.inbox]\ntoken_file = 'token'\n"
+	r.config += withInbox
 	push := r.withInbox()
 	r.must(r.begin())
 	r.must(r.ticks(1))
@@ -130,7 +130,7 @@ func TestAFlatThatWasAcceptedCountsAlsoAfterARestart(t *testing.T) {
 	for _, orderly := range []bool{true, false} {
 		t.Run(fmt.Sprint("orderly ", orderly), func(t *testing.T) {
 			r := newRig(t)
-			r.config += "[strategy.inbox]\ntoken_file = 'token'\n"
+			r.config += withInbox
 			push := r.withInbox()
 			r.must(r.begin())
 			r.must(r.ticks(1))
@@ -211,7 +211,7 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 func TestHostileSendersBreakNoDiscipline(t *testing.T) {
 	tier.Long(t)
 	r := newRig(t)
-	r.config = strings.Replace(testConfig, "enabled = false", "ticks = 2", 1) + "[strategy.inbox]\ntoken_file = 'token'\n"
+	r.config += "risk: {cooldownTicks: 2}\n" + withInbox
 	r.price = wave
 	var found invariants.Found
 	begun := time.Now()

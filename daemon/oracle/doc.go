@@ -10,7 +10,7 @@
 // they have been parsed. A source whose URL points at a service inside the cluster therefore
 // reveals nothing of that service's responses except the number at the price path.
 //
-// The kinds are http, pyth, chainlink, uniswap_v2, replay and simulated. Network sources are
+// The kinds are http, pyth, chainlink, uniswapV2, replay and simulated. Network sources are
 // wrapped by package remote, which adds retries with backoff, a circuit breaker and Retry-After
 // handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a
 // case in New. Its credentials are credential.Files.

@@ -127,7 +127,7 @@ func TestABadSourceStopsTheStart(t *testing.T) {
 		source config.Source
 		want   string
 	}{
-		{"no kind", config.Source{}, "oracle source a: expected exactly one of chainlink, http, pyth, replay, simulated, uniswap_v2, found no supported kind"},
+		{"no kind", config.Source{}, "oracle source a: found no supported kind"},
 		{"a missing file", config.Source{Replay: &config.ReplaySource{File: bad + "x"}}, "oracle source a: open " + bad +
 			"x: no such file or directory"},
 		{"a bad file", config.Source{Replay: &config.ReplaySource{File: bad}}, "oracle source a: " + bad +

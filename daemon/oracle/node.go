@@ -22,7 +22,7 @@ type node struct {
 func newNode(url string, secret credential.Dir, chainID int64) (*node, error) {
 	client, err := evm.Dial(url, secret)
 	if err != nil {
-		return nil, fmt.Errorf("rpc_url: %w", err)
+		return nil, fmt.Errorf("rpcURL: %w", err)
 	}
 	return &node{client, chainID}, nil
 }

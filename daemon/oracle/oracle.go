@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -72,5 +71,5 @@ func newSource(c config.Source, files map[string]*series.Series) (Source, error)
 	case c.Simulated != nil:
 		return newSimulated(c.Name, *c.Simulated)
 	}
-	return nil, fmt.Errorf("expected exactly one of %s, found no supported kind", strings.Join(config.SourceKinds(), ", "))
+	return nil, errors.New("found no supported kind of source")
 }

@@ -10,74 +10,30 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
-	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// recipes are the sources of docs/oracles.md, as taud.toml and as the resource have them.
-func recipes(t *testing.T) (file []config.Source, resource []v1alpha1.OracleSource) {
+// recipes returns the sources of docs/oracles.md.
+func recipes(t *testing.T) []config.Source {
 	t.Helper()
 	page, err := os.ReadFile("../../docs/oracles.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := func(language string) (all string) {
-		for _, after := range strings.Split(string(page), "```"+language+"\n")[1:] {
-			block, _, ended := strings.Cut(after, "```")
-			if !ended {
-				t.Fatalf("a block of %s has no end", language)
-			}
-			all += block
-		}
-		return all
-	}
-	c, err := config.Parse("/etc/taud/taud.toml", []byte("economics.trade_qty = 1\n"+blocks("toml")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := yaml.UnmarshalStrict([]byte(blocks("yaml")), &resource); err != nil {
-		t.Fatal(err)
-	}
-	return c.Oracle.Sources, resource
-}
-
-// TestTheRecipesAreTheSameInBothForms: what a reader copies for a cluster does what it does
-// outside.
-func TestTheRecipesAreTheSameInBothForms(t *testing.T) {
-	file, resource := recipes(t)
-	if len(file) != len(resource) || len(file) < 5 {
-		t.Fatalf("expected the same recipes, at least 5, found %d and %d", len(file), len(resource))
-	}
-	for i, f := range file {
-		r := resource[i]
-		age := config.Source{Name: r.Name, MaxAge: 1500e6} // the default
-		if r.MaxAge != "" {
-			age.MaxAge = r.MaxAge.Value()
-		}
-		if f.Name != r.Name || f.MaxAge != age.MaxAge {
-			t.Errorf("recipe %d: expected %s, %v, found %s, %v", i, f.Name, f.MaxAge, r.Name, age.MaxAge)
-		}
-		switch {
-		case f.HTTP != nil && r.HTTP != nil:
-			want := config.HTTPSource{URL: r.HTTP.URL, Price: r.HTTP.Price, Time: r.HTTP.Time, Volume: r.HTTP.Volume}
-			if !reflect.DeepEqual(*f.HTTP, want) {
-				t.Errorf("%s: expected %+v, found %+v", f.Name, *f.HTTP, want)
-			}
-		case f.Pyth != nil && r.Pyth != nil:
-			want := config.PythSource{
-				URL: r.Pyth.URL, Feed: strings.TrimPrefix(r.Pyth.Feed, "0x"), MaxConfidenceBps: int64(*r.Pyth.MaxConfidenceBps),
-				Stream: r.Pyth.Updates == v1alpha1.PythStream, TokenFile: f.Pyth.TokenFile,
-			}
-			if *f.Pyth != want || (f.Pyth.TokenFile == "") != (r.Pyth.SecretRef == nil) {
-				t.Errorf("%s: expected %+v, found %+v", f.Name, *f.Pyth, want)
-			}
-		default:
-			t.Errorf("%s: the two forms are of different kinds", f.Name)
+	spec := configtest.Simulated + "oracle:\n sources:\n"
+	for _, after := range strings.Split(string(page), "```yaml\n")[1:] {
+		block, _, _ := strings.Cut(after, "```")
+		for line := range strings.Lines(block) {
+			spec += "  " + line
 		}
 	}
+	sources := configtest.New(t, config.Machine{}, spec).Oracle.Sources
+	if len(sources) < 5 {
+		t.Fatalf("expected at least 5 recipes, found %d", len(sources))
+	}
+	return sources
 }
 
 // TestEachExchangesRecipe asks a local server instead of the exchange. The server answers only the
@@ -89,7 +45,7 @@ func TestEachExchangesRecipe(t *testing.T) {
 		header, body string
 		want         string
 	}
-	file, _ := recipes(t)
+	file := recipes(t)
 	exchanges := map[string]struct {
 		price     string
 		published int64 // 0 is the time of receipt

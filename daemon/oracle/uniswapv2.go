@@ -38,14 +38,14 @@ type tokens struct {
 func newUniswapV2(name string, c config.UniswapV2Source) (Source, error) {
 	n, err := newNode(c.RPCURL, c.Secret, c.ChainID)
 	if err != nil {
-		return nil, fmt.Errorf("uniswap_v2.%w", err)
+		return nil, fmt.Errorf("uniswapV2.%w", err)
 	}
 	s := &uniswapV2{name: name, node: n, minReserve: c.MinReserve}
 	if s.pair, err = evm.ParseAddress(c.Pair); err != nil {
-		return nil, fmt.Errorf("uniswap_v2.pair: %w", err)
+		return nil, fmt.Errorf("uniswapV2.pair: %w", err)
 	}
 	if s.base, err = evm.ParseAddress(c.Base); err != nil {
-		return nil, fmt.Errorf("uniswap_v2.base: %w", err)
+		return nil, fmt.Errorf("uniswapV2.base: %w", err)
 	}
 	return remote.New(s), nil
 }

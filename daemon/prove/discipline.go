@@ -58,7 +58,7 @@ var statements = [disciplines]struct {
 	},
 	Release: {
 		"quarantine ends",
-		"without new anomalies, every Auto quarantine ends within clear_ticks + fail_hold_ticks; nothing stalls while no position is held",
+		"without new anomalies, every Auto quarantine ends within clearTicks + failHoldTicks; nothing stalls while no position is held",
 		AutoQuarantine,
 	},
 	Agreement: {

@@ -64,7 +64,7 @@
 // liveness properties and need the whole state graph. No position is trapped if the subgraph in
 // which an exit is possible has no cycle, and the longest path through it is the reported bound.
 // The same goes for a pending exit, whose bound is three ticks. A quarantine ends if its subgraph
-// has no cycle and its last anomaly comes within fail_hold_ticks. The judge checks that clear_ticks
+// has no cycle and its last anomaly comes within failHoldTicks. The judge checks that clearTicks
 // clean ticks then end it.
 //
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.

@@ -35,10 +35,10 @@ func (l Limits) check() error {
 		name      string
 		v, lo, hi uint64
 	}{
-		{"fail_hold_ticks", l.FailHoldTicks, minFailHold, maxFailHold},
-		{"clear_ticks", l.ClearTicks, 1, 1 << 32},
-		{"cooldown_ticks", l.CooldownTicks, 0, maxCooldown},
-		{"max_position_ticks", l.MaxPositionTicks, 1, 1 << 32},
+		{"failHoldTicks", l.FailHoldTicks, minFailHold, maxFailHold},
+		{"clearTicks", l.ClearTicks, 1, 1 << 32},
+		{"cooldownTicks", l.CooldownTicks, 0, maxCooldown},
+		{"maxPositionTicks", l.MaxPositionTicks, 1, 1 << 32},
 	} {
 		if c.v < c.lo || c.v > c.hi {
 			return fmt.Errorf("%s: expected %d to %d, found %d", c.name, c.lo, c.hi, c.v)

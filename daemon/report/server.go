@@ -57,7 +57,7 @@ const shutdownTime = 3 * time.Second
 func Listen(o Options) (*Server, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", o.Listen)
 	if err != nil {
-		return nil, fmt.Errorf("report.listen: expected an address that is free, such as \":8080\", found %q: %w", o.Listen, err)
+		return nil, fmt.Errorf("--listen: expected an address that is free, such as \":8080\", found %q: %w", o.Listen, err)
 	}
 	if o.Log.GetSink() == nil {
 		o.Log = logr.Discard()

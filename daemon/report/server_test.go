@@ -195,7 +195,7 @@ func TestListenNamesWhatIsWrong(t *testing.T) {
 	}
 	defer taken.Close()
 	for _, addr := range []string{taken.Addr().String(), "no-port", "127.0.0.1:notaport"} {
-		if _, err := Listen(Options{Listen: addr}); err == nil || !strings.Contains(err.Error(), "report.listen") ||
+		if _, err := Listen(Options{Listen: addr}); err == nil || !strings.Contains(err.Error(), "--listen") ||
 			!strings.Contains(err.Error(), addr) {
 			t.Errorf("%s: got %v", addr, err)
 		}

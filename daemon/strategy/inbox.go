@@ -158,7 +158,7 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 	switch ok, err := i.authorized(r); {
 	case err != nil:
 		i.log.Error(err, "proposal denied: the inbox's token is unavailable")
-		return http.StatusServiceUnavailable, reply{Error: "strategy.inbox.token_file is not readable: see the daemon's log"}
+		return http.StatusServiceUnavailable, reply{Error: "the token of spec.strategy.inbox.secretRef is not readable: see the daemon's log"}
 	case !ok:
 		return http.StatusUnauthorized, reply{Error: "missing or invalid token: send it in the header " +
 			`"Authorization: Bearer TOKEN" or as the path /TOKEN`}

@@ -20,6 +20,6 @@ spec:
   strategy:
     history: 4
     container: {image: localhost/breakout:dev, env: [{name: BARS, value: "4"}]}
-  risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTripsPerDay: 3}
+  risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTradesPerDay: 3}
   ledger: {volume: {size: 64Mi}}
   lease: {duration: 10s}

@@ -1903,7 +1903,7 @@ spec:
                   env:
                     description: |-
                       env of the daemon's container, such as HTTPS_PROXY. It is rejected for a pod with credentials,
-                      whose proxy can only come from the operator's settings.
+                      whose proxy can only come from the operator's settings. Names that begin with TAUD_ are reserved.
                     items:
                       description: |-
                         EnvVar is an environment variable with a literal value. Secrets are never exposed as environment
@@ -1933,9 +1933,9 @@ spec:
                     x-kubernetes-validations:
                     - message: must not set a variable that the operator or Kubernetes
                         sets, such as LEASE_NAME
-                      rule: '!self.exists(v, v.name in [''LEASE_NAME'', ''POD_UID'',
-                        ''POD_NAME'', ''POD_NAMESPACE'', ''NODE_NAME'', ''TMPDIR'',
-                        ''TAUD_CA_DIR'', ''KUBERNETES_SERVICE_HOST'', ''KUBERNETES_SERVICE_PORT''])'
+                      rule: '!self.exists(v, v.name.startsWith(''TAUD_'') || v.name
+                        in [''LEASE_NAME'', ''POD_UID'', ''POD_NAME'', ''POD_NAMESPACE'',
+                        ''NODE_NAME'', ''TMPDIR'', ''KUBERNETES_SERVICE_HOST'', ''KUBERNETES_SERVICE_PORT''])'
                   image:
                     description: |-
                       image of the daemon, instead of the operator's default. The operator's settings must allow
@@ -2373,9 +2373,9 @@ spec:
                     maximum: 1000000
                     minimum: 1
                     type: integer
-                  maxTripsPerDay:
+                  maxTradesPerDay:
                     description: |-
-                      maxTripsPerDay is the maximum number of trades (positions opened) per UTC day. It blocks buys,
+                      maxTradesPerDay is the maximum number of trades (positions opened) per UTC day. It blocks buys,
                       never sells. If absent, there is no limit.
                     format: int32
                     maximum: 1000000

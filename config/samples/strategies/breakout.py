@@ -1,10 +1,8 @@
 """A breakout as a service: hold a position above the highest price of the last bars, leave below the lowest.
 
-Run it with python3 breakout.py, and name it in taud.toml:
+Run it with python3 breakout.py, and name it in the manifest:
 
-    [strategy]
-    http = "http://127.0.0.1:8000/"
-    history = 50
+    strategy: {http: {url: "http://127.0.0.1:8000/"}, history: 50}
 """
 import json
 import os

@@ -3,11 +3,9 @@
 taud writes one request per line to standard input, and reads one response per line from standard output.
 The first request has the last bars, so the averages are warm at once. Run it with:
 
-    [strategy]
-    exec = ["python3", "ema.py"]
-    history = 100
+    taud run -- python3 ema.py
 
-Two arguments change the lengths of the averages, as in ["python3", "ema.py", "5", "20"].
+Set spec.strategy.history to 100. Two arguments change the lengths of the averages: ema.py 5 20.
 """
 import json
 import sys

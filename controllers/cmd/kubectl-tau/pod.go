@@ -28,9 +28,6 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// configPath is where the daemon's configuration is in the pod.
-const configPath = desired.ConfigDir + "/taud.toml"
-
 // explanation is what `why` prints as JSON.
 type explanation struct {
 	Name string `json:"name"`
@@ -71,7 +68,7 @@ func whyCommand(p *plugin) *cobra.Command {
 // whyAt prints the explanation of a tick from the agent's ledger.
 func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
 	var said strings.Builder
-	err := p.run(c.Context(), name, &said, c.ErrOrStderr(), "why", "--config", configPath, "--tick", strconv.FormatUint(tick, 10))
+	err := p.run(c.Context(), name, &said, c.ErrOrStderr(), "why", "--tick", strconv.FormatUint(tick, 10))
 	if err != nil {
 		return err
 	}
@@ -86,7 +83,7 @@ func haltCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
 		Use: "halt NAME", Short: "Halt the agent immediately, keeping its pod, until released",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
-		RunE: func(c *cobra.Command, args []string) error { return p.taud(c, args[0], "halt", "--config", configPath) },
+		RunE: func(c *cobra.Command, args []string) error { return p.taud(c, args[0], "halt") },
 	}
 }
 

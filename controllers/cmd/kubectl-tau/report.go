@@ -106,7 +106,7 @@ func (p *plugin) report(ctx context.Context, name string, out io.Writer, now tim
 		add(file, text.Bytes(), problem)
 	}
 	var text bytes.Buffer
-	problem = p.run(ctx, name, &text, io.Discard, "check", "--config", configPath)
+	problem = p.run(ctx, name, &text, io.Discard, "check")
 	add("check.txt", text.Bytes(), problem)
 	for file, path := range map[string]string{"status.json": "/statusz", "metrics.txt": "/metrics"} {
 		content, problem := p.ask(ctx, name, path)

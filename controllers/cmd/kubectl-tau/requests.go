@@ -134,7 +134,7 @@ func requestCommands(p *plugin) []*cobra.Command {
 					return err
 				}
 				if halted && r.use == "release" {
-					return p.taud(c, args[0], "release", "--config", configPath, "--incident="+incident) // undoes halt
+					return p.taud(c, args[0], "release", "--incident="+incident) // undoes halt
 				}
 				if incident != "" {
 					r.annotation = release(incident)

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 3108b5fcd700e1063a4302fd5bb73938dcf1bf5e6983c7235bf5abd3eb63c1f6
+    taudaemon.io/template-digest: 321db753799984199743e7c8607dbba3c692758f4e3d5358831a63b24193d289
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -38,6 +36,22 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usd-taud
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/live-ETH-USD
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -113,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-be6e1ade19
+      name: eth-usd-taud-d5061cee52
     name: config
   - name: data
     persistentVolumeClaim:

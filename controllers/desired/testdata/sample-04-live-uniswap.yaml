@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: bc4a73f590bbfac6e7a85d28233bd5b74b9fee0f6477f6d8f64abe6be253b510
+    taudaemon.io/template-digest: 758cb0f2bf860d989d49cdf4b2644910f1204963479b116897f1b091c3b6c5ab
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -38,6 +36,22 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usdc-taud
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/live-ETH-USD
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -113,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-5daa89e86b
+      name: eth-usdc-taud-f9f63c6a4f
     name: config
   - name: data
     persistentVolumeClaim:

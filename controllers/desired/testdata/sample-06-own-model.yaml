@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 0636021750d7b2dadf78aaddf0752e5312f64fb2e2bfa39515f9b6383c97c9f9
+    taudaemon.io/template-digest: e048a15400a53d4078e885672f7333ae8c18c61c79fd8fad7145399299081e93
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -38,6 +36,22 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-model-taud
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/paper-ETH-USD
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -129,7 +143,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-3f4c123fa2
+      name: eth-model-taud-f45b24a5cf
     name: config
   - name: data
     persistentVolumeClaim:

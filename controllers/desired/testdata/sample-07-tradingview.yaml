@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 31a296253bce4519f03f359360afdec94728f4326bf7dc8c0e936e46b53ab069
+    taudaemon.io/template-digest: f13882f506026d3678443aa8e85ff075f103c621a633eead8e3e92d13ca2679c
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -38,6 +36,24 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-alerts-taud
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/paper-ETH-USD
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
+    - name: TAUD_INBOX_LISTEN
+      value: :8081
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -116,7 +132,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-e70d257ddd
+      name: eth-alerts-taud-637ae2e809
     name: config
   - name: data
     persistentVolumeClaim:

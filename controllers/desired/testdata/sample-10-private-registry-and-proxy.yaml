@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 4bb16e291ebe1cd155ebc1723a6afb4603c90c21057ab938db7d9ee7d94bf67a
+    taudaemon.io/template-digest: 67e86a2765329de00cc1b5a6414722fd3c7e17586a17768832b40298b65db00e
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -42,6 +40,22 @@ spec:
       value: http://proxy.corp.example:3128
     - name: TAUD_CA_DIR
       value: /etc/taud-ca
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/paper-ETH-USD
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
     image: registry.corp.example/taudaemon:1.0
     livenessProbe:
       failureThreshold: 6
@@ -119,7 +133,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-8153a7536f
+      name: eth-usd-taud-aae838849e
     name: config
   - name: data
     persistentVolumeClaim:

@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   annotations:
-    taudaemon.io/approved-template: '{"metadata":{"labels":{"app.kubernetes.io/managed-by":"taudaemon-operator","app.kubernetes.io/name":"taudaemon","taudaemon.io/name":"eth-usd"},"annotations":{"taudaemon.io/ledger":"paper","taudaemon.io/template-digest":"1bde66f9033ebe8498afcd6eaa484147c1e9ab2ccd0221f70efe9a168ea8c783"}},"spec":{"volumes":[{"name":"config","configMap":{"name":"eth-usd-taud-adbbdbd72d","defaultMode":292}},{"name":"data","persistentVolumeClaim":{"claimName":"eth-usd-taud"}},{"name":"token","projected":{"sources":[{"serviceAccountToken":{"expirationSeconds":3600,"path":"token"}},{"configMap":{"name":"kube-root-ca.crt","items":[{"key":"ca.crt","path":"ca.crt"}]}},{"downwardAPI":{"items":[{"path":"namespace","fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}]}}],"defaultMode":288}},{"name":"secrets","projected":{"sources":[{"secret":{"name":"feed","items":[{"key":"token","path":"feed/token"}],"optional":false}},{"secret":{"name":"feed","items":[{"key":"allowed-hosts","path":"feed/allowed-hosts"},{"key":"allowed-chain","path":"feed/allowed-chain"},{"key":"allowed-router","path":"feed/allowed-router"},{"key":"allowed-burn-address","path":"feed/allowed-burn-address"},{"key":"allowed-tokens","path":"feed/allowed-tokens"},{"key":"max-order","path":"feed/max-order"}],"optional":true}},{"secret":{"name":"pyth","items":[{"key":"token","path":"pyth/token"}],"optional":false}},{"secret":{"name":"pyth","items":[{"key":"allowed-hosts","path":"pyth/allowed-hosts"},{"key":"allowed-chain","path":"pyth/allowed-chain"},{"key":"allowed-router","path":"pyth/allowed-router"},{"key":"allowed-burn-address","path":"pyth/allowed-burn-address"},{"key":"allowed-tokens","path":"pyth/allowed-tokens"},{"key":"max-order","path":"pyth/max-order"}],"optional":true}}],"defaultMode":288}}],"containers":[{"name":"taud","image":"registry.test/taud:1","command":["/taud"],"args":["run","--config","/etc/taud/taud.toml"],"ports":[{"name":"http","containerPort":8080,"protocol":"TCP"}],"env":[{"name":"POD_UID","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.uid"}}},{"name":"POD_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.name"}}},{"name":"POD_NAMESPACE","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}},{"name":"NODE_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"spec.nodeName"}}},{"name":"LEASE_NAME","value":"eth-usd-taud"}],"resources":{"limits":{"memory":"128Mi"},"requests":{"cpu":"20m","memory":"64Mi"}},"volumeMounts":[{"name":"config","readOnly":true,"mountPath":"/etc/taud"},{"name":"data","mountPath":"/var/lib/taud"},{"name":"token","readOnly":true,"mountPath":"/var/run/secrets/kubernetes.io/serviceaccount"},{"name":"secrets","readOnly":true,"mountPath":"/secrets"}],"livenessProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":10,"failureThreshold":6},"readinessProbe":{"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":2,"failureThreshold":2},"startupProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":1,"failureThreshold":120},"securityContext":{"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"allowPrivilegeEscalation":false}}],"terminationGracePeriodSeconds":60,"nodeSelector":{"disk":"nvme"},"serviceAccountName":"eth-usd-taud","automountServiceAccountToken":false,"securityContext":{"runAsUser":65532,"runAsGroup":65532,"runAsNonRoot":true,"fsGroup":65532,"fsGroupChangePolicy":"OnRootMismatch","seccompProfile":{"type":"RuntimeDefault"}},"tolerations":[{"key":"spot","operator":"Exists","tolerationSeconds":5}],"enableServiceLinks":false,"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"app.kubernetes.io/name":"taudaemon"}}}]}}'
+    taudaemon.io/approved-template: '{"metadata":{"labels":{"app.kubernetes.io/managed-by":"taudaemon-operator","app.kubernetes.io/name":"taudaemon","taudaemon.io/name":"eth-usd"},"annotations":{"taudaemon.io/ledger":"paper","taudaemon.io/template-digest":"137f08a5d5259b6482b3f3ffbd7196868b8efab3cb0931c9ce4cbe3e74fab9d9"}},"spec":{"volumes":[{"name":"config","configMap":{"name":"eth-usd-taud-087a75838d","defaultMode":292}},{"name":"data","persistentVolumeClaim":{"claimName":"eth-usd-taud"}},{"name":"token","projected":{"sources":[{"serviceAccountToken":{"expirationSeconds":3600,"path":"token"}},{"configMap":{"name":"kube-root-ca.crt","items":[{"key":"ca.crt","path":"ca.crt"}]}},{"downwardAPI":{"items":[{"path":"namespace","fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}]}}],"defaultMode":288}},{"name":"secrets","projected":{"sources":[{"secret":{"name":"feed","items":[{"key":"token","path":"feed/token"}],"optional":false}},{"secret":{"name":"feed","items":[{"key":"allowed-hosts","path":"feed/allowed-hosts"},{"key":"allowed-chain","path":"feed/allowed-chain"},{"key":"allowed-router","path":"feed/allowed-router"},{"key":"allowed-burn-address","path":"feed/allowed-burn-address"},{"key":"allowed-tokens","path":"feed/allowed-tokens"},{"key":"max-order","path":"feed/max-order"}],"optional":true}},{"secret":{"name":"pyth","items":[{"key":"token","path":"pyth/token"}],"optional":false}},{"secret":{"name":"pyth","items":[{"key":"allowed-hosts","path":"pyth/allowed-hosts"},{"key":"allowed-chain","path":"pyth/allowed-chain"},{"key":"allowed-router","path":"pyth/allowed-router"},{"key":"allowed-burn-address","path":"pyth/allowed-burn-address"},{"key":"allowed-tokens","path":"pyth/allowed-tokens"},{"key":"max-order","path":"pyth/max-order"}],"optional":true}}],"defaultMode":288}}],"containers":[{"name":"taud","image":"registry.test/taud:1","command":["/taud"],"args":["run"],"ports":[{"name":"http","containerPort":8080,"protocol":"TCP"}],"env":[{"name":"POD_UID","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.uid"}}},{"name":"POD_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.name"}}},{"name":"POD_NAMESPACE","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"metadata.namespace"}}},{"name":"NODE_NAME","valueFrom":{"fieldRef":{"apiVersion":"v1","fieldPath":"spec.nodeName"}}},{"name":"LEASE_NAME","value":"eth-usd-taud"},{"name":"TAUD_CONFIG","value":"/etc/taud/agent.yaml"},{"name":"TAUD_ADMITTED","value":"true"},{"name":"TAUD_SPECS_DIR","value":"/etc/taud"},{"name":"TAUD_KERNEL","value":"/etc/taud/v35_integrated.tau"},{"name":"TAUD_DATA_DIR","value":"/var/lib/taud"},{"name":"TAUD_LEDGER_DIR","value":"/var/lib/taud/ledger/paper"},{"name":"TAUD_SECRETS_DIR","value":"/secrets"},{"name":"TAUD_LISTEN","value":":8080"}],"resources":{"limits":{"memory":"128Mi"},"requests":{"cpu":"20m","memory":"64Mi"}},"volumeMounts":[{"name":"config","readOnly":true,"mountPath":"/etc/taud"},{"name":"data","mountPath":"/var/lib/taud"},{"name":"token","readOnly":true,"mountPath":"/var/run/secrets/kubernetes.io/serviceaccount"},{"name":"secrets","readOnly":true,"mountPath":"/secrets"}],"livenessProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":10,"failureThreshold":6},"readinessProbe":{"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":2,"failureThreshold":2},"startupProbe":{"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"timeoutSeconds":2,"periodSeconds":1,"failureThreshold":120},"securityContext":{"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true,"allowPrivilegeEscalation":false}}],"terminationGracePeriodSeconds":60,"nodeSelector":{"disk":"nvme"},"serviceAccountName":"eth-usd-taud","automountServiceAccountToken":false,"securityContext":{"runAsUser":65532,"runAsGroup":65532,"runAsNonRoot":true,"fsGroup":65532,"fsGroupChangePolicy":"OnRootMismatch","seccompProfile":{"type":"RuntimeDefault"}},"tolerations":[{"key":"spot","operator":"Exists","tolerationSeconds":5}],"enableServiceLinks":false,"topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"app.kubernetes.io/name":"taudaemon"}}}]}}'
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -28,7 +28,7 @@ spec:
     metadata:
       annotations:
         taudaemon.io/ledger: paper
-        taudaemon.io/template-digest: 1bde66f9033ebe8498afcd6eaa484147c1e9ab2ccd0221f70efe9a168ea8c783
+        taudaemon.io/template-digest: 137f08a5d5259b6482b3f3ffbd7196868b8efab3cb0931c9ce4cbe3e74fab9d9
       labels:
         app.kubernetes.io/managed-by: taudaemon-operator
         app.kubernetes.io/name: taudaemon
@@ -38,8 +38,6 @@ spec:
       containers:
       - args:
         - run
-        - --config
-        - /etc/taud/taud.toml
         command:
         - /taud
         env:
@@ -65,6 +63,22 @@ spec:
               fieldPath: spec.nodeName
         - name: LEASE_NAME
           value: eth-usd-taud
+        - name: TAUD_CONFIG
+          value: /etc/taud/agent.yaml
+        - name: TAUD_ADMITTED
+          value: "true"
+        - name: TAUD_SPECS_DIR
+          value: /etc/taud
+        - name: TAUD_KERNEL
+          value: /etc/taud/v35_integrated.tau
+        - name: TAUD_DATA_DIR
+          value: /var/lib/taud
+        - name: TAUD_LEDGER_DIR
+          value: /var/lib/taud/ledger/paper
+        - name: TAUD_SECRETS_DIR
+          value: /secrets
+        - name: TAUD_LISTEN
+          value: :8080
         image: registry.test/taud:1
         livenessProbe:
           failureThreshold: 6
@@ -146,7 +160,7 @@ spec:
       volumes:
       - configMap:
           defaultMode: 292
-          name: eth-usd-taud-adbbdbd72d
+          name: eth-usd-taud-087a75838d
         name: config
       - name: data
         persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 0179e2b7068a75e14d401bda14fd0c47fac3596992fc5d693e0d9c08b15c73a6
+    taudaemon.io/template-digest: 8ea763eef08f323a6686bc9c2319d49098ded51f597b304ec288918d95f3e182
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -11,8 +11,6 @@ spec:
   containers:
   - args:
     - run
-    - --config
-    - /etc/taud/taud.toml
     command:
     - /taud
     env:
@@ -40,6 +38,24 @@ spec:
       value: eth-usd-taud
     - name: TMPDIR
       value: /run/taud
+    - name: TAUD_CONFIG
+      value: /etc/taud/agent.yaml
+    - name: TAUD_ADMITTED
+      value: "true"
+    - name: TAUD_SPECS_DIR
+      value: /etc/taud
+    - name: TAUD_KERNEL
+      value: /etc/taud/v35_integrated.tau
+    - name: TAUD_DATA_DIR
+      value: /var/lib/taud
+    - name: TAUD_LEDGER_DIR
+      value: /var/lib/taud/ledger/paper
+    - name: TAUD_SECRETS_DIR
+      value: /secrets
+    - name: TAUD_LISTEN
+      value: :8080
+    - name: TAUD_TAU_ROOT
+      value: /opt/tau
     image: registry.test/taud:1
     livenessProbe:
       failureThreshold: 6
@@ -120,7 +136,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-b82dc8f7b0
+      name: eth-usd-taud-7faeff5ef4
     name: config
   - name: data
     persistentVolumeClaim:

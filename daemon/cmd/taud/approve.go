@@ -14,21 +14,22 @@ import (
 // approveCommand returns the command that must run before the first trade on a Uniswap V2 venue.
 // The router can spend only tokens for which it has an allowance.
 func approveCommand() *cobra.Command {
-	var file, base, quote string
+	var a agentFlags
+	var base, quote string
 	c := &cobra.Command{
 		Use: "approve", Short: "Approve the Uniswap V2 router to spend the account's tokens",
-		Long: "Set the token allowances of the router in [venue.uniswap_v2], and wait until the transactions are final.\n" +
+		Long: "Set the token allowances of the router in spec.venue.uniswapV2, and wait until the transactions are final.\n" +
 			"Every swap counts against the allowance; 0 revokes it. This uses the account's next nonce, so run it only while no daemon " +
 			"trades on the account.",
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			cfg, err := config.Load(file)
+			cfg, err := a.load()
 			if err != nil {
 				return err
 			}
 			uniswap, ok := cfg.Venue.Live.(*config.UniswapV2Venue)
 			if !ok {
-				return fmt.Errorf("%s: expected [venue.uniswap_v2], found the %s venue, which needs no approval", file, cfg.Venue.Kind)
+				return fmt.Errorf("%s: expected mode Live with spec.venue.uniswapV2, found the %s venue, which needs no approval", a.file, cfg.Venue.Kind)
 			}
 			if err := cfg.CheckFiles(); err != nil {
 				return err
@@ -44,7 +45,7 @@ func approveCommand() *cobra.Command {
 			if baseAmount == nil && quoteAmount == nil {
 				return errors.New("--base, --quote or both are required")
 			}
-			v, err := agent.UniswapV2Venue(uniswap, cfg.Economics)
+			v, err := agent.UniswapV2Venue(uniswap, &cfg.Params)
 			if err != nil {
 				return err
 			}
@@ -52,7 +53,7 @@ func approveCommand() *cobra.Command {
 			return v.Approve(c.Context(), baseAmount, quoteAmount, say)
 		},
 	}
-	configFlag(c, &file)
+	a.addTo(c, inputFlags)
 	c.Flags().StringVar(&base, "base", "", "allowance of the base token, for sells, such as 10")
 	c.Flags().StringVar(&quote, "quote", "", "allowance of the quote token, for buys, such as 25000")
 	return c

@@ -16,29 +16,32 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 type backtestFlags struct {
-	config, data, ledger, report string
-	json, csv, restart           bool
-	releaseAfter                 time.Duration
-	sets                         []string
-	holdout                      string
-	folds                        int
+	agentFlags
+	data, ledger, report string
+	json, csv, restart   bool
+	releaseAfter         time.Duration
+	sets                 []string
+	holdout              string
+	folds                int
 }
 
 func backtestCommand() *cobra.Command {
 	var f backtestFlags
 	c := &cobra.Command{
-		Use: "backtest", Short: "Run recorded trades or candles through the daemon's loop, or search for good settings", Args: cobra.NoArgs,
+		Use: "backtest [-- PROGRAM [ARG...]]", Args: programArgs(0),
+		Short: "Run recorded trades or candles through the daemon's loop, or search for good settings",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return runBacktest(c.Context(), c.OutOrStdout(), c.ErrOrStderr(), &f)
 		},
 	}
-	configFlag(c, &f.config)
+	f.addTo(c, inputFlags)
 	c.Flags().StringVar(&f.data, "data", "", "a CSV of trades (ts_ms,price,quantity,taker_side) or candles "+
 		"(ts_ms,open,high,low,close,volume), or sp500-daily, which comes with taud")
 	c.Flags().StringVar(&f.ledger, "ledger", "", "the folder of the ledger to write: empty, or not there (default: nothing is recorded)")
@@ -48,7 +51,7 @@ func backtestCommand() *cobra.Command {
 	c.Flags().DurationVar(&f.releaseAfter, "release-after", 0,
 		"release a quarantine that waits for a person, such as that of the drawdown limit, after so long (0: it ends the run)")
 	c.Flags().StringArrayVar(&f.sets, "set", nil,
-		"a key of taud.toml and its value; several values (10..100/10 or 10,20,50) search all combinations and need no ledger")
+		"PATH=VALUE overrides a field of the spec, or {PATH} in the program's arguments; several values (10..100/10 or 10,20,50) start a search")
 	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the share of the recording, at its end, that is not searched")
 	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of parts of the held-out share, to choose anew before each of them")
 	c.Flags().BoolVar(&f.csv, "csv", false, "in a search: print all combinations as CSV")
@@ -61,32 +64,51 @@ func backtestCommand() *cobra.Command {
 const backtestAnswer = 30 * time.Second
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
-	combinations, err := combine(f.sets)
+	grid, err := manifest.ParseGrid(f.sets)
 	if err != nil {
 		return err
 	}
-	s, err := agent.Load(f.config, combinations.settings(0)...)
+	file, err := manifest.Read(f.file, f.machine)
 	if err != nil {
 		return err
 	}
-	if s.Config.Strategy.Inbox != nil {
-		return fmt.Errorf("%s: strategy: expected exec, http or the built-in signal, found inbox: a recording has no proposals that were pushed",
-			f.config)
-	}
-	data, err := readRecording(f.data, s.Config.Tick.Interval)
+	c, err := backtestConfig(file, grid.At(0))
 	if err != nil {
 		return err
 	}
-	if s.Config.Engine.Type == "tau" || s.Config.Engine.Type == "both" {
-		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, whatever engine.type says")
+	specs, err := agent.ReadSpecs(c)
+	if err != nil {
+		return err
+	}
+	data, err := readRecording(f.data, c.Tick.Interval)
+	if err != nil {
+		return err
+	}
+	if c.Engine.Type == config.EngineTau || c.Engine.Type == config.EngineBoth {
+		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, regardless of spec.engine.type")
 	}
 	// A tick leaves much garbage and little live data. Collecting half as often saves about 7 % of
 	// the time. Collecting even less often costs as much in fresh memory as it saves.
 	debug.SetGCPercent(200)
-	if combinations.count() > 1 {
-		return search(ctx, out, warn, f, combinations, data)
+	if grid.Len() > 1 {
+		return search(ctx, out, warn, f, file, grid, data)
 	}
-	return single(ctx, out, warn, f, s, data)
+	return single(ctx, out, warn, f, backtest.Options{Config: c, Data: data, Specs: specs})
+}
+
+// backtestConfig returns the configuration with the settings, if a backtest can run its strategy. It
+// needs no credential of a source or venue, so a Live manifest can be tested as it is.
+func backtestConfig(file *manifest.File, settings []manifest.Setting) (*config.Config, error) {
+	c, err := file.Config(settings...)
+	switch {
+	case err != nil:
+		return nil, err
+	case c.Strategy.Inbox != nil:
+		return nil, errors.New("spec.strategy.inbox: a recording has no pushed proposals; pass a strategy's program after --")
+	case c.Strategy.Image != "":
+		return nil, errors.New("spec.strategy.container: a backtest starts no container; pass the strategy's program after --")
+	}
+	return c, nil
 }
 
 // readRecording reads a file, or the recording of that name that is bundled with taud. Each price
@@ -104,13 +126,12 @@ func readRecording(name string, tick time.Duration) (*backtest.Data, error) {
 }
 
 // single runs one configuration.
-func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *agent.Setup, data *backtest.Data) (err error) {
+func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backtest.Options) (err error) {
 	if f.csv {
 		return errors.New("--csv: expected --set with several values beside it, found none")
 	}
-	o := backtest.Options{Config: s.Config, Data: data, Dir: f.ledger, Version: fullVersion(), Specs: s.Texts, RestartStrategy: f.restart,
-		ReleaseAfter: f.releaseAfter}
-	if s := backtestStrategy(s.Config, warn); s != nil {
+	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
+	if s := backtestStrategy(o.Config, warn); s != nil {
 		o.Strategy = s
 		defer func() { err = errors.Join(err, s.Close()) }()
 	}
@@ -122,7 +143,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, s *agent
 		return found(err)
 	}
 	if f.report != "" {
-		if err := writeReport(f.report, s.Config.Name, result, o.Watch); err != nil {
+		if err := writeReport(f.report, o.Config.Name, result, o.Watch); err != nil {
 			return err
 		}
 	}

@@ -13,20 +13,24 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 func checkCommand() *cobra.Command {
-	var file string
+	var a agentFlags
 	c := &cobra.Command{
-		Use: "check", Short: "Say in words what the configuration means, and what is wrong with it; start nothing", Args: cobra.NoArgs,
+		Use: "check [-- PROGRAM [ARG...]]", Short: "Validate and summarize the manifest without starting anything", Args: programArgs(0),
 		RunE: func(c *cobra.Command, _ []string) error {
-			s, err := agent.Load(file)
+			cfg, err := a.load()
+			if err != nil {
+				return err
+			}
+			s, err := agent.NewSetup(cfg)
 			if err == nil {
 				err = engine.Check(s.Config)
 			}
@@ -37,14 +41,14 @@ func checkCommand() *cobra.Command {
 				fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
 			}
 			p := &printer{w: c.OutOrStdout()}
-			p.line("%s is good", file)
+			p.line("%s is good", a.file)
 			for _, line := range meaning(c.Context(), s) {
 				p.line("%-12s %s", line[0], line[1])
 			}
 			return p.err
 		},
 	}
-	configFlag(c, &file)
+	a.addTo(c, inputFlags, daemonFlags)
 	return c
 }
 
@@ -65,28 +69,31 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		strategy = "the program " + strings.Join(asked.Exec, " ")
 	case "http":
 		strategy = "the service at " + asked.HTTP
+		if asked.Image != "" {
+			strategy = "the container " + asked.Image
+		}
 	case "inbox":
 		strategy = "proposals that are pushed to " + asked.Inbox.Listen
 	}
 	burned := "nothing"
-	if share := c.Economics.BurnShareBps; share > 0 {
+	if share := c.Params.BurnShareBps; share > 0 {
 		burned = percent(share) + " of the profit of each round trip; that can't be undone"
 	}
 	lines := [][2]string{
 		{"orders", orders},
-		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Oracle.MinQuorum)},
+		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
 		{"a tick", "every " + c.Tick.Interval.String()},
 		{"strategy", strategy},
 		{"a buy", buyInWords(ctx, s)},
 		{"a round trip", roundTrip(c)},
-		{"held", fmt.Sprintf("at most %s, for at most %d ticks, which take %v", c.Risk.MaxPositionQty, c.Risk.MaxPositionTicks,
-			time.Duration(c.Risk.MaxPositionTicks)*c.Tick.Interval)},
-		{"stops", stops(&c.Risk)},
+		{"held", fmt.Sprintf("at most %s, for at most %d ticks, which take %v", c.Params.Risk.MaxPositionQty, c.Params.Risk.MaxPositionTicks,
+			time.Duration(c.Params.Risk.MaxPositionTicks)*c.Tick.Interval)},
+		{"stops", stops(&c.Params.Risk)},
 		{"burned", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
-	if h := c.Written.TradingHours; h != nil {
-		lines = append(lines, [2]string{"hours", fmt.Sprintf("nothing is bought but from %s to %s, %s", h.From, h.To, h.TimeZone)})
+	if c.Hours != nil {
+		lines = append(lines, [2]string{"hours", "buys only from " + c.Hours.String()})
 	}
 	for _, each := range c.Credentials() {
 		if !each.Inbound {
@@ -98,14 +105,14 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
-func stops(r *config.Risk) string {
+func stops(r *guard.RiskLimits) string {
 	var all []string
 	for _, stop := range []struct {
 		bps  int64
 		from string
 	}{
-		{r.StopLossBps, "below the entry price"}, {r.TrailingStopBps, "below the highest price since the entry"},
-		{r.TakeProfitBps, "above the entry price"},
+		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, "below the highest price since the entry"},
+		{r.Stops.ProfitBps, "above the entry price"},
 		{r.MaxDailyLossBps, "below the equity of the day's beginning, until the next day"},
 		{r.MaxDrawdownBps, "below the highest equity, and then a person must look"},
 	} {
@@ -121,7 +128,7 @@ func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).Strin
 
 // buyInWords describes one buy, and its notional if a price is known here.
 func buyInWords(ctx context.Context, s *agent.Setup) string {
-	text := "is " + s.Config.Economics.TradeQty.String()
+	text := "is " + s.Config.Params.TradeQty.String()
 	if k, ok := s.Config.Venue.Live.(*config.KrakenVenue); ok {
 		text += " on " + k.Pair
 	}
@@ -139,7 +146,7 @@ func buyWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, source st
 			continue
 		}
 		quote := oracle.Gather(ctx, s.Sources[i:i+1], 1, time.Now().UnixMilli())[0]
-		if worth, err := s.Config.Economics.TradeQty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
+		if worth, err := s.Config.Params.TradeQty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
 			return worth, configured.Name
 		}
 	}
@@ -156,30 +163,24 @@ const (
 func warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Clone(c.Warnings)
-	if worth, source := buyWorth(ctx, s); c.Economics.TradeQty < leastQuantity || source != "" && worth < leastWorth {
-		all = append(all, fmt.Sprintf("economics.trade_qty: a buy %s, which is below the minimum of any exchange; write \"0.5\" for half a unit, "+
-			"because an integer counts units of 1/%d", buyInWords(ctx, s), c.Written.Economics.Scale))
+	if worth, source := buyWorth(ctx, s); c.Params.TradeQty < leastQuantity || source != "" && worth < leastWorth {
+		all = append(all, fmt.Sprintf("spec.economics.tradeQuantity: a buy %s, which is below the minimum of any exchange", buyInWords(ctx, s)))
 	}
 	if own := c.Strategy.Exec; len(own) > 0 {
-		program := own[0]
-		if strings.Contains(program, "/") && !filepath.IsAbs(program) {
-			program = filepath.Join(c.Strategy.Dir, program)
-		}
-		if _, err := exec.LookPath(program); err != nil {
-			all = append(all, fmt.Sprintf("strategy.exec: expected a program, found none: %v; install it, or name another one: until then nothing "+
-				"is bought", err))
+		if _, err := exec.LookPath(own[0]); err != nil {
+			all = append(all, fmt.Sprintf("the strategy's program was not found: %v; nothing is bought until you install it", err))
 		}
 	}
-	if rise, err := solver.RoundTrip(loop.Params(c).Costs); err == nil && c.Strategy.Kind() == "" && 100*c.Signal.TargetBps < rise {
-		all = append(all, fmt.Sprintf("signal.target_bps: a target of %d bps lies below what a round trip costs, %s bps: the profit guard does "+
-			"not pass there", c.Signal.TargetBps, report.Hundredths(rise)))
+	if rise, err := solver.RoundTrip(c.Params.Costs); err == nil && c.Strategy.Kind() == "" && 100*c.Params.Signal.TargetBps < rise {
+		all = append(all, fmt.Sprintf("spec.strategy.signal.targetBps: a target of %d bps is below the cost of a round trip, %s bps, "+
+			"so the profit guard does not pass there", c.Params.Signal.TargetBps, report.Hundredths(rise)))
 	}
 	return all
 }
 
 // roundTrip describes the cost of a buy and a sell at the same price.
 func roundTrip(c *config.Config) string {
-	costs := loop.Params(c).Costs
+	costs := c.Params.Costs
 	rise, err := solver.RoundTrip(costs)
 	if err != nil {
 		return "has no known cost: " + err.Error()

@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -41,13 +42,12 @@ func outcomes(t *testing.T, dir string) (all []core.Outcome) {
 	return all
 }
 
-// krakenVenue returns the table of the venue at a URL. Its credentials lie in the configuration's
-// folder.
-const krakenVenue = `[venue.kraken]
-url = %q
-pair = "ETHUSD"
-secret_dir = "."
-`
+// krakenVenue is the spec of a live agent on the exchange at a URL. The CRD accepts only https
+// there, so the tests pass it with --admitted. See secretOf for its credentials.
+const krakenVenue = "mode: Live\nmarket: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
+
+// secretOf returns the folder of the Secret named secret, for the agent in dir.
+func secretOf(dir string) string { return filepath.Join(dir, "secrets", "secret") }
 
 // waitFor waits until a condition holds. It fails the test after two minutes.
 func waitFor(t *testing.T, what string, so func() bool) {
@@ -80,22 +80,15 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
 			server := httptest.NewServer(exchange)
 			t.Cleanup(server.Close)
-			dir := folder(t, func(s string) string {
-				return strings.NewReplacer("interval_ms = 50", "interval_ms = 2000", "trade_qty", "burn_share_bps = 0\ntrade_qty").Replace(s) +
-					tradesAtOnce + fmt.Sprintf(`[daemon]
-mode = "live"
-tick_period_ms = 5000
-[oracle]
-min_quorum = 1
-sources = [{ name = "feed", http = { url = %q, price = "$.p" } }]
-`+krakenVenue, prices(t), server.URL)
-			})
-			put(t, dir, credential.APIKey, apiKey)
-			put(t, dir, credential.PrivateKey, apiSecret)
-			put(t, dir, "allowed-hosts", "127.0.0.1")
-			config, ledgerDir := filepath.Join(dir, "taud.toml"), filepath.Join(dir, "data", "ledger")
+			dir := t.TempDir()
+			put(t, dir, "agent.yaml", configtest.Admitted(fastSpec, tradesAtOnce, "tick: {interval: 2s, deadline: 5s}",
+				fmt.Sprintf("oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}\n"+krakenVenue, prices(t), server.URL)))
+			put(t, secretOf(dir), credential.APIKey, apiKey)
+			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
+			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
+			config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
 
-			daemon := taud(t, "run", "--config", config)
+			daemon := taud(t, "run", "--admitted", "--config", config)
 			var said bytes.Buffer
 			daemon.Stdout, daemon.Stderr = &said, &said
 			if err := daemon.Start(); err != nil {
@@ -136,7 +129,7 @@ sources = [{ name = "feed", http = { url = %q, price = "$.p" } }]
 				t.Fatalf("expected no outcome in a ledger that could not be written, found %d", n)
 			}
 
-			daemon = taud(t, "run", "--config", config)
+			daemon = taud(t, "run", "--admitted", "--config", config)
 			said.Reset()
 			daemon.Stdout, daemon.Stderr = &said, &said
 			if err := daemon.Start(); err != nil {

@@ -1,6 +1,6 @@
 // Command taud is the tick daemon and the tools around its ledger.
 //
-//	taud init      write a taud.toml that is ready to run, and a strategy next to it
+//	taud init      write a manifest that is ready to run, and a strategy next to it
 //	taud run       tick until SIGTERM or a halt command
 //	taud check     explain the configuration without starting anything
 //	taud status    show what the local daemon is doing
@@ -15,8 +15,9 @@
 //	taud spec      check, run and prove specs
 //	taud version
 //
-// Commands that read a configuration take --config FILE, taud.toml by default; see each command's
-// --help for the rest.
+// Commands that need an agent read its TauDaemon manifest from --config FILE, agent.yaml by default.
+// Settings of the machine are flags, each with a TAUD_ variable. A program after -- is the strategy.
+// See docs/running.md, and each command's --help.
 //
 // Exit codes: 0 success, 1 a check failed (tampered, diverged, refuted, a command that changed
 // nothing), 2 inconclusive (usage, unreadable input, bad configuration, no response). In a pod

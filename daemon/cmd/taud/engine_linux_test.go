@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -27,32 +28,31 @@ import (
 type binaryAgent struct {
 	t   *testing.T
 	dir string
+	// flags are those of taud run and taud check.
+	flags []string
 }
 
-// newBinaryAgent configures an agent whose tick deadline equals its interval. daemon has more keys
-// for [daemon], and may go on with other tables.
-func newBinaryAgent(t *testing.T, specs string, intervalMS int, daemon string) *binaryAgent {
+// newBinaryAgent configures an agent whose tick deadline equals its interval. more is merged into
+// its spec.
+func newBinaryAgent(t *testing.T, runs string, intervalMS int, more string) *binaryAgent {
 	t.Helper()
-	a := &binaryAgent{t, t.TempDir()}
+	a := &binaryAgent{t: t, dir: t.TempDir()}
+	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-bin", a.path("tau")}
 	long := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var q struct{ Tick uint64 }
 		_ = json.NewDecoder(r.Body).Decode(&q) // taud rejects the answer if the tick is wrong
 		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, q.Tick)
 	}))
 	t.Cleanup(long.Close)
-	put(t, a.dir, "taud.toml", fmt.Sprintf(`paths.tau_bin = "tau"
-engine = { type = "both", specs = %q, start_deadline_ms = 60000 }
-tick.interval_ms = %d
-economics = { trade_qty = "1", burn_share_bps = 0 }
-strategy.http = %q
-oracle = { min_quorum = 1, sources = [{ name = "feed", http = { url = %q, price = "$.p" } }] }
-report.listen = "127.0.0.1:0"
-cooldown.enabled = false
-log.level = "debug"
-[daemon]
-quarantine_clear_ticks = 2
-tick_period_ms = %[2]d
-%[5]s`, specs, intervalMS, long.URL, prices(t), daemon))
+	put(t, a.dir, "agent.yaml", configtest.Admitted(fmt.Sprintf(`engine: {type: Both, tau: {image: tau, runs: %s, path: /bin/sh}}
+tick: {interval: %dms, deadline: %[2]dms}
+economics: {tradeQuantity: "1"}
+strategy: {http: {url: %q}}
+oracle: {maxAge: 1.5s, sources: [{name: feed, http: {url: %q, price: $.p}}]}
+risk: {cooldownTicks: 0}
+quarantine: {clearTicks: 2}
+logLevel: debug
+`, runs, intervalMS, long.URL, prices(t)), more))
 	a.install()
 	return a
 }
@@ -80,7 +80,7 @@ func (a *binaryAgent) run(what string, done func([]core.Tick) bool, env ...strin
 	a.t.Helper()
 	before := len(recordsOf[core.Tick](a, ledger.KindTick))
 	ticks := func() []core.Tick { return recordsOf[core.Tick](a, ledger.KindTick)[before:] }
-	c := taud(a.t, "run", "--config", a.path("taud.toml"))
+	c := taud(a.t, append([]string{"run"}, a.flags...)...)
 	c.Env = append(c.Env, env...)
 	var log strings.Builder
 	c.Stdout, c.Stderr = &log, &log
@@ -128,7 +128,7 @@ func atLeast(n int) func([]core.Tick) bool {
 func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 	tier.Long(t)
 	for name, agent := range map[string]func(*testing.T) *binaryAgent{
-		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "kernel", 1000, "") },
+		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "Kernel", 1000, "") },
 		"kraken": func(t *testing.T) *binaryAgent {
 			value := fixed.MustParse
 			exchange := krakentest.New(krakentest.Options{
@@ -139,10 +139,10 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
 			server := httptest.NewServer(exchange)
 			t.Cleanup(server.Close)
-			a := newBinaryAgent(t, "kernel", 5000, "mode = \"live\"\n"+fmt.Sprintf(krakenVenue, server.URL))
-			put(t, a.dir, credential.APIKey, apiKey)
-			put(t, a.dir, credential.PrivateKey, apiSecret)
-			put(t, a.dir, credential.AllowedHosts, "127.0.0.1")
+			a := newBinaryAgent(t, "Kernel", 5000, fmt.Sprintf(krakenVenue, server.URL))
+			put(t, secretOf(a.dir), credential.APIKey, apiKey)
+			put(t, secretOf(a.dir), credential.PrivateKey, apiSecret)
+			put(t, secretOf(a.dir), credential.AllowedHosts, "127.0.0.1")
 			return a
 		},
 	} {
@@ -161,7 +161,7 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 
 func TestTenRestartsKeepThePosition(t *testing.T) {
 	tier.Long(t)
-	a := newBinaryAgent(t, "kernel", 1000, "")
+	a := newBinaryAgent(t, "Kernel", 1000, "")
 	a.run("a position", holding)
 	for restart := range 10 {
 		ticks, log := a.run("a tick", atLeast(1), "TAU_DOUBLE_START=1400ms")
@@ -180,12 +180,10 @@ func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
 		double.Crash: "the binary died", double.NeverStart: "not started", double.NoVersion: "not started",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
-			a := newBinaryAgent(t, "kernel", 1000, "")
+			a := newBinaryAgent(t, "Kernel", 1000, "")
 			a.run("a position", holding)
 			if fault != double.Crash {
-				text, err := os.ReadFile(a.path("taud.toml"))
-				a.must(err)
-				put(t, a.dir, "taud.toml", strings.Replace(string(text), "start_deadline_ms = 60000", "start_deadline_ms = 1000", 1))
+				a.flags = append(a.flags, "--tau-start-deadline", "1s")
 			}
 			ticks, log := a.run("three ticks", atLeast(3), "TAU_DOUBLE_FAULT="+string(fault))
 			if ticks[0].Position == 0 || ticks[2].Position != 0 || ticks[2].Act != nil || !strings.Contains(ticks[0].NoVerdict, cause) {
@@ -198,9 +196,9 @@ func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
 
 func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 	tier.Long(t)
-	a := newBinaryAgent(t, "all", 1000, "")
+	a := newBinaryAgent(t, "All", 1000, "")
 	a.must(os.Remove(a.path("tau")))
-	code, _, stderr := exited(t, taud(t, "check", "--config", a.path("taud.toml")))
+	code, _, stderr := exited(t, taud(t, append([]string{"check"}, a.flags...)...))
 	if code != 2 || !strings.Contains(stderr, a.path("tau")) {
 		t.Errorf("check: want exit 2 and the binary's path, got exit %d: %s", code, stderr)
 	}
@@ -229,7 +227,7 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 // The process needs longer to start than a tick may take.
 func TestOneFailedTickDoesNotFailTheNext(t *testing.T) {
 	tier.Long(t)
-	a := newBinaryAgent(t, "kernel", 1000, "")
+	a := newBinaryAgent(t, "Kernel", 1000, "")
 	a.run("a position", holding)
 	ticks, log := a.run("two ticks", atLeast(2), "TAU_DOUBLE_START=3s", "TAU_DOUBLE_FAULT=die@0", "TAU_DOUBLE_ONCE=../once")
 	if ticks[0].NoVerdict == "" || ticks[1].NoVerdict != "" {
@@ -239,11 +237,8 @@ func TestOneFailedTickDoesNotFailTheNext(t *testing.T) {
 
 func TestABinaryMissingFromItsImageIsReportedByTheResourcesFields(t *testing.T) {
 	tier.Long(t)
-	a := newBinaryAgent(t, "all", 1000, "")
-	text, err := os.ReadFile(a.path("taud.toml"))
-	a.must(err)
-	put(t, a.dir, "taud.toml", strings.NewReplacer(`tau_bin = "tau"`, "tau_bin = '/bin/sh'\npaths.tau_root = '.'",
-		"engine = {", "engine = { root_field = 'image',").Replace(string(text)))
+	a := newBinaryAgent(t, "All", 1000, "")
+	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}
 	ticks, _ := a.run("a tick", atLeast(1))
 	want := "spec.engine.tau.path: /bin/sh in spec.engine.tau.image: no such file"
 	if why := explain.Tick(&ticks[0]); strings.Count(why, want) != 1 {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -62,13 +61,10 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 	if err := admin.Create(t.Context(), made); err != nil {
 		t.Fatal(err)
 	}
-	dir := folder(t, func(s string) string {
-		return "[daemon]\ntick_period_ms = 1_000\n" + strings.Replace(s, "[report]", "[report]\nlease_duration_ms = 5_000\ninterval_ms = 1_000",
-			1)
-	})
+	dir := folder(t, "lease: {duration: 5s}")
 	ledgerDir := filepath.Join(dir, "data", "ledger")
 	start := func(pod string) (process *os.Process, end func() (int, string)) {
-		c := taud(t, "run", "--config", filepath.Join(dir, "taud.toml"))
+		c := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
 		c.Env = append(c.Env, lease.EnvPodUID+"="+pod, lease.EnvNamespace+"="+ns, lease.EnvLease+"=eth-usd-taud", testAPI+"="+access,
 			testAPI+"_HOST="+cfg.Host)
 		var out bytes.Buffer

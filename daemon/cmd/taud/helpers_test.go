@@ -1,12 +1,15 @@
 package main
 
 import (
+	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // The credentials of the tests.
@@ -17,25 +20,15 @@ const (
 	pythToken = "pyth~token?with/marks+9f3c"
 )
 
-// put writes a credential's file.
+// put writes a file, such as a credential, and creates its folder.
 func put(t *testing.T, dir, name, text string) {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, name), []byte(text+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-const tradesAtOnce = `[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-[log]
-level = "debug"
-`
+const tradesAtOnce = configtest.Eager + "logLevel: debug\n"
 
 // prices serves a constant price, and returns its URL.
 func prices(t *testing.T) string {

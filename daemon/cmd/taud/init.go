@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,27 +12,42 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 )
 
-//go:embed init.toml
-var firstConfig []byte
+//go:embed init.yaml
+var firstManifest []byte
 
 func initCommand() *cobra.Command {
-	return &cobra.Command{
-		Use: "init [FOLDER]", Short: "Write a taud.toml that runs at once, and a strategy in Python beside it", Args: cobra.MaximumNArgs(1),
+	var from string
+	c := &cobra.Command{
+		Use: "init [FOLDER]", Short: "Write a manifest that is ready to run, and a strategy in Python", Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			dir := "."
-			if len(args) > 0 {
-				dir = args[0]
+			if from != "" {
+				return printConverted(c.OutOrStdout(), from, args)
 			}
+			dir := filepath.Join(append(args, ".")...)
 			if err := writeFirst(dir); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s and %s\nnext: taud run --config %s\n",
-				filepath.Join(dir, "taud.toml"), filepath.Join(dir, "ema.py"), filepath.Join(dir, "taud.toml"))
+			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s and %s\nnext: taud run --config %[1]s -- python3 %[2]s\n",
+				filepath.Join(dir, defaultManifest), filepath.Join(dir, "ema.py"))
 			return err
 		},
 	}
+	c.Flags().StringVar(&from, "from", "", "print this TOML file as a manifest, and write nothing")
+	return c
+}
+
+func printConverted(out io.Writer, file string, args []string) error {
+	if len(args) > 0 {
+		return fmt.Errorf("--from prints the manifest: expected no folder, found %s", args[0])
+	}
+	text, err := manifest.FromTOML(file)
+	if err == nil {
+		_, err = out.Write(text)
+	}
+	return err
 }
 
 // writeFirst writes the files of taud init. It changes nothing if one of them exists.
@@ -39,7 +55,7 @@ func writeFirst(dir string) error {
 	files := []struct {
 		name string
 		text []byte
-	}{{"ema.py", strategies.EMA}, {"taud.toml", firstConfig}}
+	}{{"ema.py", strategies.EMA}, {defaultManifest, firstManifest}}
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))

@@ -16,8 +16,9 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 	if code, _, stderr := command(t, "init", dir); code != 0 {
 		t.Fatal(stderr)
 	}
-	file := filepath.Join(dir, "taud.toml")
-	if code, out, stderr := command(t, "check", "--config", file); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
+	file := filepath.Join(dir, "agent.yaml")
+	ema := filepath.Join(dir, "ema.py")
+	if code, out, stderr := command(t, "check", "--config", file, "--", "python3", ema); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}
 	before, err := os.ReadFile(file)
@@ -42,7 +43,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	ledger := filepath.Join(dir, "backtest")
-	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger); code != 0 ||
+	if code, out, stderr := command(t, "backtest", "--config", file, "--data", data, "--ledger", ledger, "--", "python3", ema); code != 0 ||
 		!strings.Contains(out, "trades") {
 		t.Fatalf("backtest: %d, %s%s", code, out, stderr)
 	}

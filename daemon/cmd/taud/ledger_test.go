@@ -130,7 +130,7 @@ func TestEveryCommandOfTheLedgerPrintsJSONForScripts(t *testing.T) {
 	if err := os.WriteFile(in("candles.csv"), []byte(strings.Join(candles, "\n")+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	config := filepath.Join(folder(t, replace("interval_ms = 50", "interval_ms = 60_000")), "taud.toml")
+	config := filepath.Join(folder(t, "tick: {interval: 1m}"), "agent.yaml")
 	if code, stdout, stderr := command(t, "backtest", "--config", config, "--data", in("candles.csv"), "--ledger", in("traded")); code != 0 {
 		t.Fatalf("backtest: exit %d, %q, %q", code, stdout, stderr)
 	}

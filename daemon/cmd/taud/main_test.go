@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"io"
 	"os"
 	"path/filepath"
@@ -8,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/specs"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
 // command runs taud in this process. It returns the exit code, and what taud wrote to standard
@@ -41,56 +42,41 @@ func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	return code, texts[0], texts[1]
 }
 
-// folder returns a folder with a valid configuration, changed by the edit, and the kernel beside
-// it.
-func folder(t *testing.T, edit func(string) string) string {
+// fastSpec is the spec of the tests' agents.
+const fastSpec = configtest.Simulated + "tick: {interval: 50ms}\n"
+
+// folder returns a folder with the manifest of fastSpec, with more merged into it.
+func folder(t *testing.T, more ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	src, err := specs.FS.ReadFile("kernel/v35_integrated.tau")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := edit("[paths]\nkernel_spec = \"kernel.tau\"\n[economics]\ntrade_qty = 1_000_000_000\n[tick]\ninterval_ms = " +
-		"50\n[report]\nlisten = \"127.0.0.1:0\"\n")
-	for name, b := range map[string][]byte{"kernel.tau": src, "taud.toml": []byte(text)} {
-		if err := os.WriteFile(filepath.Join(dir, name), b, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	put(t, dir, "agent.yaml", configtest.Manifest(append([]string{fastSpec}, more...)...))
 	return dir
 }
 
-func replace(old, with string) func(string) string {
-	return func(s string) string { return strings.Replace(s, old, with, 1) }
-}
-
 func TestBadInputIsOneLineExitTwoNothingStartedNothingWritten(t *testing.T) {
+	const head = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: a}\nspec:\n  economics: {tradeQuantity: '1'}\n"
 	for name, c := range map[string]struct {
-		edit func(string) string
-		want []string // in the one line, file and line number first
+		text  string
+		flags []string
+		want  string
 	}{
-		"an unknown key": {replace("[tick]", "fee_bps = 3\n[tick]"), []string{"taud.toml:5: ", "economics.fee_bps", "expected",
-			"found an unknown key"}},
-		"a wrong type":  {replace("50", `"fast"`), []string{"taud.toml:6: ", "tick.interval_ms", "expected", "found", "fast"}},
-		"out of bounds": {replace("50", "3"), []string{"taud.toml:6: ", "tick.interval_ms", "expected", "50", "found 3"}},
-		"a missing kernel": {replace("kernel.tau", "gone.tau"), []string{"taud.toml:2: ", "paths.kernel_spec", "expected", "gone.tau",
-			"found none"}},
-		"no TOML at all": {func(string) string { return "[paths\n" }, []string{"taud.toml:1", "expected"}},
+		"an unknown field":     {head + "  risk: {feeBps: 3}", nil, "agent.yaml:6: spec.risk.feeBps: unknown field"},
+		"a wrong type":         {head + "  risk: {stopLossBps: fast}", nil, "agent.yaml:6: spec.risk.stopLossBps: must be of type integer"},
+		"out of bounds":        {head + "  tick: {interval: 3ms}", nil, `agent.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "3ms"`},
+		"a missing kernel":     {head, []string{"--kernel", "gone.tau"}, "--kernel: expected a readable file at gone.tau, found none"},
+		"no YAML at all":       {head + "  tick: a: b", nil, "agent.yaml:6: invalid YAML"},
+		"a program without --": {head, []string{"python3", "ema.py"}, "[-- PROGRAM"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := folder(t, c.edit)
+			dir := t.TempDir()
+			put(t, dir, "agent.yaml", c.text)
 			for _, verb := range []string{"run", "check"} {
-				code, stdout, stderr := command(t, verb, "--config", filepath.Join(dir, "taud.toml"))
-				if code != 2 || strings.Count(stderr, "\n") != 1 || stdout != "" {
-					t.Fatalf("%s: expected exit 2 and one line, found exit %d, stdout %q, stderr %q", verb, code, stdout, stderr)
-				}
-				for _, w := range c.want {
-					if !strings.Contains(stderr, w) {
-						t.Errorf("%s: expected %q in %q", verb, w, stderr)
-					}
+				code, stdout, stderr := command(t, append([]string{verb, "--config", filepath.Join(dir, "agent.yaml")}, c.flags...)...)
+				if code != 2 || strings.Count(stderr, "\n") != 1 || stdout != "" || !strings.Contains(stderr, c.want) {
+					t.Errorf("%s: expected exit 2 and one line with %q, found exit %d, stdout %q, stderr %q", verb, c.want, code, stdout, stderr)
 				}
 			}
-			if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
+			if entries, err := os.ReadDir(dir); err != nil || len(entries) != 1 {
 				t.Fatalf("something was written: %v %v", entries, err)
 			}
 		})
@@ -99,20 +85,19 @@ func TestBadInputIsOneLineExitTwoNothingStartedNothingWritten(t *testing.T) {
 
 func TestCheckSaysWhatARoundTripCostsAndWarnsOfATargetBelowIt(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit    func(string) string
-		want    string
-		warning bool
+		spec, want string
+		warning    bool
 	}{
-		"the mission's costs, and the default target of 100 bps": {func(s string) string { return s },
+		"the mission's costs, and the default target of 100 bps": {"",
 			"a round trip costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end\n", false},
-		"with gas": {replace("[tick]", "gas_unit_cost = 500_000_000\n[tick]"),
+		"with gas": {`economics: {gasUnitCost: "0.5"}`,
 			"a round trip costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end; and gas of 0.5 an order\n", false},
-		"a target below it": {replace("[tick]", "[signal]\ntarget_bps = 80\n[tick]"), "a round trip costs 80.33 bps", true},
-		"a target above it": {replace("[tick]", "[signal]\ntarget_bps = 81\n[tick]"), "a round trip costs 80.33 bps", false},
+		"a target below it": {"strategy: {signal: {targetBps: 80}}", "a round trip costs 80.33 bps", true},
+		"a target above it": {"strategy: {signal: {targetBps: 81}}", "a round trip costs 80.33 bps", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, c.edit), "taud.toml"))
-			const warning = "warning: signal.target_bps: a target of 80 bps lies below what a round trip costs, 80.33 bps"
+			code, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml"))
+			const warning = "warning: spec.strategy.signal.targetBps: a target of 80 bps is below the cost of a round trip, 80.33 bps"
 			if code != 0 || !strings.Contains(stdout, c.want) || strings.Contains(stderr, warning) != c.warning {
 				t.Fatalf("exit %d: expected %q and a warning: %t; found %q and %q", code, c.want, c.warning, stdout, stderr)
 			}
@@ -121,24 +106,25 @@ func TestCheckSaysWhatARoundTripCostsAndWarnsOfATargetBelowIt(t *testing.T) {
 }
 
 func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
-	own := "[strategy]\nexec = [\"no-such-program\", \"x\"]\n[risk]\nstop_loss_bps = 250\n[tick]"
 	for name, c := range map[string]struct {
-		edit           func(string) string
-		says, warnings []string
+		spec                 string
+		args, says, warnings []string
 	}{
-		"the defaults": {func(s string) string { return s }, []string{
+		"the defaults": {"", nil, []string{
 			"orders       on paper", "a buy        is 1, worth 99.8", "strategy     the built-in signal", "burned       nothing",
 			"stops        sell at 2 % below the highest equity",
 		}, nil},
-		"an amount in the wrong unit": {replace("1_000_000_000", "1"), []string{"a buy        is 0.000000001, worth 0.00000009"},
-			[]string{"economics.trade_qty: a buy is 0.000000001", "below the minimum of any exchange"}},
-		"a burn": {replace("[tick]", "burn_share_bps = 1050\n[tick]"), []string{"burned       10.5 % of the profit"}, nil},
-		"a strategy whose program is missing": {replace("[tick]", own),
+		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"a buy        is 0.000000001, worth 0.00000009"},
+			[]string{"spec.economics.tradeQuantity: a buy is 0.000000001", "below the minimum of any exchange"}},
+		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burned       10.5 % of the profit"}, nil},
+		"a strategy whose program is missing": {"risk: {stopLossBps: 250}", []string{"--", "no-such-program", "x"},
 			[]string{"strategy     the program no-such-program x", "stops        sell at 2.5 % below the entry price; 10 % below the highest equity"},
-			[]string{"strategy.exec: expected a program, found none", "install it"}},
+			[]string{"the strategy's program was not found", "install it"}},
+		"a container": {"strategy: {container: {image: model}}", nil, []string{"strategy     the container model"},
+			[]string{"only a pod starts the container"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, c.edit), "taud.toml"))
+			code, stdout, stderr := command(t, append([]string{"check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml")}, c.args...)...)
 			for _, want := range c.says {
 				if !strings.Contains(stdout, want) {
 					t.Errorf("expected %q, found\n%s", want, stdout)
@@ -157,7 +143,7 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 }
 
 func TestAConfigurationThatIsNotThereIsNamed(t *testing.T) {
-	gone := filepath.Join(t.TempDir(), "gone.toml")
+	gone := filepath.Join(t.TempDir(), "gone.yaml")
 	code, _, stderr := command(t, "run", "--config", gone)
 	if code != 2 || !strings.Contains(stderr, gone) || strings.Count(stderr, "\n") != 1 {
 		t.Fatalf("exit %d: %q", code, stderr)
@@ -165,12 +151,12 @@ func TestAConfigurationThatIsNotThereIsNamed(t *testing.T) {
 }
 
 func TestAKernelThatTheLanguageRefusesIsShownWithItsPlace(t *testing.T) {
-	dir := folder(t, func(s string) string { return s })
+	dir := folder(t)
 	if err := os.WriteFile(filepath.Join(dir, "kernel.tau"),
 		[]byte("iprice : sbf := in file(\"price.in\").\nox : sbf := out file(\"x.out\").\nalways (ox[t] = iprices[t]).\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "taud.toml"))
+	code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
 	if code != 2 || !strings.Contains(stderr, "kernel.tau:3:") {
 		t.Fatalf("exit %d: %q", code, stderr)
 	}
@@ -179,7 +165,7 @@ func TestAKernelThatTheLanguageRefusesIsShownWithItsPlace(t *testing.T) {
 // TestARunIsVerifiedReplayedAndFoundOut runs the daemon until a signal. Then it runs every command
 // on the daemon's ledger, whole and damaged.
 func TestARunIsVerifiedReplayedAndFoundOut(t *testing.T) {
-	dir := folder(t, func(s string) string { return s })
+	dir := folder(t)
 	ledgerDir := filepath.Join(dir, "data", "ledger")
 	segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
 	for range 2 { // the second run goes on with the ledger of the first
@@ -192,7 +178,7 @@ func TestARunIsVerifiedReplayedAndFoundOut(t *testing.T) {
 				_ = p.Signal(os.Interrupt)
 			}
 		}()
-		if code, out, stderr := command(t, "run", "--config", filepath.Join(dir, "taud.toml")); code != 0 {
+		if code, out, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml")); code != 0 {
 			t.Fatalf("exit %d: %s %s", code, out, stderr)
 		}
 	}
@@ -211,12 +197,13 @@ func TestARunIsVerifiedReplayedAndFoundOut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	b[len(b)/2] ^= 1
+	const tick = `{"tick":`
+	b[len(b)/2+bytes.Index(b[len(b)/2:], []byte(tick))+len(tick)] ^= 1 // a digit of a tick's number
 	if err := os.WriteFile(segment, b, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{{"ledger", "verify", ledgerDir}, {"replay", ledgerDir}, {"run", "--config", filepath.Join(dir,
-		"taud.toml")}} {
+		"agent.yaml")}} {
 		code, _, stderr := command(t, args...)
 		// replay finds the change itself. The broken hash shows only at the record after it.
 		if code != 1 || args[0] != "replay" && !strings.Contains(stderr, filepath.Base(segment)) {

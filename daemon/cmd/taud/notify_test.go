@@ -2,10 +2,8 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -26,21 +24,19 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 		}
 	}))
 	defer service.Close()
-	dir := folder(t, func(s string) string { return s + "[notify]\nsecret_dir = \"secret\"\nurl = \"$(url)\"\n" })
-	for name, text := range map[string]string{"url": service.URL, credential.AllowedHosts: "127.0.0.1"} {
-		if err := errors.Join(os.MkdirAll(dir+"/secret", 0o700), os.WriteFile(dir+"/secret/"+name, []byte(text), 0o600)); err != nil {
-			t.Fatal(err)
-		}
-	}
-	config := filepath.Join(dir, "taud.toml")
+	dir := folder(t)
+	put(t, secretOf(dir), "url", service.URL)
+	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
+	flags := []string{"--notify-url", "$(url)", "--notify-secret", "secret"}
+	config := filepath.Join(dir, "agent.yaml")
 	runAndHalt := func() {
-		end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+		end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), flags...)
 		exited(t, taud(t, "halt", "--config", config))
 		end()
 	}
 	runAndHalt()
 	for range 3 {
-		exited(t, taud(t, "run", "--config", config))
+		exited(t, taud(t, append([]string{"run", "--config", config}, flags...)...))
 	}
 	if n := halts.Load(); n != 2 {
 		t.Fatalf("expected two posts, because the service refused the first; found %d", n)

@@ -36,7 +36,7 @@ func ledgerFiles(t *testing.T, dir string) map[string]string {
 }
 
 func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T) {
-	dir := folder(t, func(s string) string { return s })
+	dir := folder(t)
 	ledgerDir := filepath.Join(dir, "data", "ledger")
 	if err := os.CopyFS(ledgerDir, os.DirFS(olderLedger)); err != nil {
 		t.Fatal(err)
@@ -56,7 +56,7 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 		t.Fatal(err)
 	}
 	want := fmt.Sprintf("written under rules version 0, and this taud needs version %d", core.Rules)
-	for _, args := range [][]string{{"replay", ledgerDir}, {"run", "--config", filepath.Join(dir, "taud.toml")}} {
+	for _, args := range [][]string{{"replay", ledgerDir}, {"run", "--config", filepath.Join(dir, "agent.yaml")}} {
 		// Exit code 1 would report tampering.
 		if code, out, stderr := command(t, args...); code != 2 || !strings.Contains(stderr, want) {
 			t.Fatalf("%s: expected exit 2 and %q, found exit %d, %s%s", args[0], want, code, out, stderr)
@@ -70,18 +70,18 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 // TestAChangedPaperBalanceIsRefused: only a ledger's first boot takes the balance up, so a change
 // would have no effect.
 func TestAChangedPaperBalanceIsRefused(t *testing.T) {
-	dir := folder(t, func(s string) string { return s })
-	config := filepath.Join(dir, "taud.toml")
+	dir := folder(t)
+	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
 	exited(t, taud(t, "halt", "--config", config))
 	end()
 	exited(t, taud(t, "release", "--config", config))
-	changed := folder(t, func(s string) string { return s + "[venue.paper]\nquote_balance = \"500\"\n" })
-	if err := os.Rename(filepath.Join(changed, "taud.toml"), filepath.Join(dir, "taud.toml")); err != nil {
+	changed := folder(t, `venue: {paper: {quoteBalance: "500"}}`)
+	if err := os.Rename(filepath.Join(changed, "agent.yaml"), filepath.Join(dir, "agent.yaml")); err != nil {
 		t.Fatal(err)
 	}
-	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "taud.toml"))
-	for _, want := range []string{"venue.paper.quote_balance", "expected 100000", "found 500", "paths.ledger_dir"} {
+	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
+	for _, want := range []string{"venue.paper.quoteBalance", "expected 100000", "found 500", "--ledger-dir"} {
 		if code != 2 && code != 1 || !strings.Contains(stderr, want) {
 			t.Errorf("expected a refusal that names %q, found exit %d, %s", want, code, stderr)
 		}

@@ -12,12 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
-const requestHelp = "\n\nThe request is queued in the configuration's data folder, where the daemon picks it up. In a pod, run:\n" +
-	"  kubectl exec NAME-taud-0 -- /taud %s --config /etc/taud/taud.toml\n" +
+const requestHelp = "\n\nThe request is queued in the agent's data folder, where the daemon picks it up. In a pod, run:\n" +
+	"  kubectl exec NAME-taud-0 -- /taud %s\n" +
 	"The daemon's response is printed on one line. Exit code 0: done. 1: nothing changed; the response has the reason.\n" +
 	"2: no daemon or no response in time; the request stays queued until the daemon next starts."
 
@@ -66,31 +65,31 @@ func releaseCommand() *cobra.Command {
 
 // requestFlags are the flags of every request.
 type requestFlags struct {
-	config string
-	wait   time.Duration
-	json   bool
+	agentFlags
+	wait time.Duration
+	json bool
 }
 
 func (f *requestFlags) flags(c *cobra.Command) {
-	configFlag(c, &f.config)
+	f.addTo(c)
 	c.Flags().DurationVar(&f.wait, "wait", 30*time.Second, "how long to wait for the daemon's response")
 	c.Flags().BoolVar(&f.json, "json", false, "print the response as JSON")
 }
 
 // give submits the request and prints the daemon's response.
 func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Request) error {
-	cfg, err := config.Load(f.config)
+	m, err := f.locate()
 	if err != nil {
 		return err
 	}
-	given, err := requests.Submit(cfg.Paths.DataDir, r)
+	given, err := requests.Submit(m.DataDir, r)
 	if err != nil {
 		return err
 	}
 	// In a pod, a daemon is always restarted.
-	if os.Getenv(lease.EnvPodUID) == "" && !requests.DaemonRuns(cfg.Paths.DataDir) {
+	if os.Getenv(lease.EnvPodUID) == "" && !requests.DaemonRuns(m.DataDir) {
 		return fmt.Errorf("no daemon is running on %s: the request is queued for the next taud run; delete %s to cancel it",
-			cfg.Paths.DataDir, given.Path())
+			m.DataDir, given.Path())
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
@@ -99,7 +98,7 @@ func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Reque
 	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
 		return fmt.Errorf("no response within %v: no daemon is ticking on %s, or it is halted for another reason; the request is queued "+
 			"for its next start in %s; delete that file to cancel it",
-			f.wait, cfg.Paths.DataDir, given.Path())
+			f.wait, m.DataDir, given.Path())
 	case err != nil:
 		return err
 	case !answer.Done:

@@ -26,6 +26,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(execute(strings.Split(args, "\n")))
 	}
+	os.Setenv("TAUD_LISTEN", "127.0.0.1:0") // the daemons of all tests inherit it
 	os.Exit(envtest.Run(m))
 }
 
@@ -54,9 +55,9 @@ func exited(t *testing.T, c *exec.Cmd) (code int, stdout, stderr string) {
 
 // running starts a daemon, waits until its ledger has so many bytes more, and returns how to wait
 // for its end.
-func running(t *testing.T, config, segment string) (end func() (int, string)) {
+func running(t *testing.T, config, segment string, flags ...string) (end func() (int, string)) {
 	t.Helper()
-	c := taud(t, "run", "--config", config)
+	c := taud(t, append([]string{"run", "--config", config}, flags...)...)
 	var out bytes.Buffer
 	c.Stdout, c.Stderr = &out, &out
 	before := size(segment)
@@ -81,8 +82,8 @@ func running(t *testing.T, config, segment string) (end func() (int, string)) {
 // TestHaltAndReleaseOfARunningDaemon gives orders to a real process, and to none.
 func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	t.Parallel()
-	dir := folder(t, func(s string) string { return s })
-	config, ledgerDir := filepath.Join(dir, "taud.toml"), filepath.Join(dir, "data", "ledger")
+	dir := folder(t)
+	config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
 	segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
 	want := func(what string, c *exec.Cmd, code int, stdout, stderr string) {
 		t.Helper()

@@ -11,9 +11,10 @@ import (
 )
 
 func runCommand() *cobra.Command {
-	o := agent.Options{Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
+	var a agentFlags
+	o := agent.Options{Load: a.load, Version: fullVersion(), Warnings: warnings, Lease: leaseFromEnv}
 	c := &cobra.Command{
-		Use: "run", Short: "Tick until SIGTERM", Args: cobra.NoArgs,
+		Use: "run [-- PROGRAM [ARG...]]", Short: "Run the agent until SIGTERM", Args: programArgs(0),
 		RunE: func(c *cobra.Command, _ []string) error {
 			err := agent.Run(c.Context(), o)
 			if errors.As(err, new(*loop.HaltError)) {
@@ -22,14 +23,8 @@ func runCommand() *cobra.Command {
 			return err
 		},
 	}
-	configFlag(c, &o.File)
-	c.Flags().StringVar(&o.LogLevel, "log-level", "", "debug, info, warn or error; before TAUD_LOG and [log] level")
-	c.Flags().StringVar(&o.Listen, "listen", "", "the address of the page and the metrics, such as 127.0.0.1:8081; before [report] listen")
+	a.addTo(c, inputFlags, daemonFlags)
 	return c
-}
-
-func configFlag(c *cobra.Command, file *string) {
-	c.Flags().StringVar(file, "config", "taud.toml", "the configuration file")
 }
 
 // leaseFromEnv finds the pod's Lease. A test has an API server of its own.

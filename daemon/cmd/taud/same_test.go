@@ -18,14 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-const faultyVenue = `[venue.paper]
-slippage_bps = 3
-seed = 2
-latency_ms = 60
-partial_bps = 4000
-reject_bps = 1000
-ambiguous_bps = 200
-`
+const faultyVenue = "venue: {paper: {slippageBps: 3, seed: 2, latency: 60ms, partialBps: 4000, rejectBps: 1000, ambiguousBps: 200}}"
 
 // walk returns a recording of trades, one every 200 to 600 ms. The price wanders, and gaps make it
 // stale.
@@ -68,7 +61,7 @@ func TestABacktestGivesTheSameBytesInEveryProcess(t *testing.T) {
 	var summary string
 	for i, c := range runs {
 		out := filepath.Join(dir, fmt.Sprint("ledger", i))
-		cmd := c.program("backtest", "--config", filepath.Join(dir, "taud.toml"), "--data", data, "--ledger", out, "--json")
+		cmd := c.program("backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536", "--ledger", out, "--json")
 		cmd.Env = append(cmd.Env, "GOMAXPROCS="+c.processors)
 		code, stdout, stderr := exited(t, cmd)
 		if code != 0 {
@@ -101,18 +94,14 @@ func faultyBacktest(t *testing.T) (dir, data string) {
 	t.Helper()
 	trades := walk(3000)
 	for seed := 4; seed < 24; seed++ {
-		dir = folder(t, func(s string) string {
-			return strings.Replace(s, "interval_ms = 50", "interval_ms = 250", 1) + tradesAtOnce + strings.Replace(faultyVenue, "seed = 2",
-				fmt.Sprint("seed = ", seed), 1) +
-				"[ledger]\nsegment_bytes = 65_536\n"
-		})
+		dir = folder(t, "tick: {interval: 250ms}", tradesAtOnce, faultyVenue, fmt.Sprintf("venue: {paper: {seed: %d}}", seed))
 		data = filepath.Join(dir, "trades.csv")
 		if err := os.WriteFile(data, []byte(trades), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		out := filepath.Join(dir, "ledger")
 		if code, _, stderr := exited(t,
-			taud(t, "backtest", "--config", filepath.Join(dir, "taud.toml"), "--data", data, "--ledger", out)); code != 0 {
+			taud(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--segment-bytes=65536", "--ledger", out)); code != 0 {
 			t.Fatalf("exit %d: %s", code, stderr)
 		}
 		all := strings.Join(lines(t, out), "\n")
@@ -181,13 +170,9 @@ func lines(t *testing.T, dir string) (all []string) {
 func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
-	dir := folder(t, func(s string) string {
-		more := strings.NewReplacer("partial_bps = 4000", "partial_bps = 5000", "reject_bps = 1000", "reject_bps = 2500", "ambiguous_bps = 200",
-			"ambiguous_bps = 2000")
-		return s + tradesAtOnce + more.Replace(faultyVenue) +
-			"[daemon]\nquarantine_clear_ticks = 2\n[oracle]\nsources = [{ name = \"a\", simulated = { seed = 3, step_bps = 5 } }]\nmin_quorum = 1\n"
-	})
-	config, ledgerDir := filepath.Join(dir, "taud.toml"), filepath.Join(dir, "data", "ledger")
+	dir := folder(t, tradesAtOnce, faultyVenue, "venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
+		"quarantine: {clearTicks: 2}", "oracle: {sources: [{name: a, simulated: {seed: 3, stepBps: 5}}]}")
+	config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
 	deadline := time.Now().Add(2 * time.Minute)
 	missing := func() (left []string) {
 		all := strings.Join(lines(t, ledgerDir), "\n")

@@ -30,20 +30,18 @@ type strategist struct {
 	daemon   *exec.Cmd
 }
 
-// trading starts a daemon. settings are those of [strategy].
-func trading(t *testing.T, settings string) *strategist {
+// trading starts a daemon. strategy is the value of spec.strategy.
+func trading(t *testing.T, strategy string) *strategist {
 	t.Helper()
-	dir := t.TempDir()
-	put(t, dir, "token", "a-token-of-enough-characters")
-	put(t, dir, "taud.toml", "[tick]\ninterval_ms = 50\n[economics]\ntrade_qty = \"1\"\nfee_bps_buy = 1\nfee_bps_sell = 1\n"+
-		"[cooldown]\nticks = 1\n[risk]\nmax_drawdown_bps = 10000\n[report]\nlisten = \"127.0.0.1:0\"\n"+settings)
+	dir := folder(t, "economics: {feeBpsBuy: 1, feeBpsSell: 1}", "risk: {cooldownTicks: 1, maxDrawdownBps: 10000}", "strategy: "+strategy)
+	put(t, secretOf(dir), "token", "a-token-of-enough-characters")
 	s := &strategist{t: t, dir: dir, log: filepath.Join(dir, "log")}
 	out, err := os.Create(s.log)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer out.Close()
-	s.daemon = taud(t, "run", "--config", filepath.Join(dir, "taud.toml"))
+	s.daemon = taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"), "--inbox-listen", "127.0.0.1:0")
 	s.daemon.Stdout, s.daemon.Stderr = out, out
 	if err := s.daemon.Start(); err != nil {
 		t.Fatal(err)
@@ -102,9 +100,9 @@ func (s *strategist) end() {
 // the samples as they are.
 func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	t.Parallel()
-	s := trading(t, "[strategy.inbox]\nlisten = \"127.0.0.1:0\"\ntoken_file = \"token\"\n")
+	s := trading(t, "{inbox: {secretRef: {name: secret}}}")
 	address := regexp.MustCompile(`may be pushed.*(127\.0\.0\.1:[0-9]+)`).FindStringSubmatch(s.read(s.log))[1]
-	token := strings.TrimSpace(s.read(filepath.Join(s.dir, "token")))
+	token := strings.TrimSpace(s.read(filepath.Join(secretOf(s.dir), "token")))
 	post := func(kind, url, body string) {
 		t.Helper()
 		response, err := http.Post(url, kind, strings.NewReader(body))
@@ -162,7 +160,7 @@ func TestThoseWhoPushTradeWithTheirSamples(t *testing.T) {
 	script := func(want string) func() {
 		return func() {
 			c := exec.CommandContext(t.Context(), filepath.Join(samples, "push.sh"), want, "because of it")
-			c.Env = append(os.Environ(), "TOKEN_FILE="+filepath.Join(s.dir, "token"), "INBOX=http://"+address)
+			c.Env = append(os.Environ(), "TOKEN_FILE="+filepath.Join(secretOf(s.dir), "token"), "INBOX=http://"+address)
 			if out, err := c.CombinedOutput(); err != nil || !strings.Contains(string(out), `"message":`) {
 				t.Fatalf("push.sh %s: %v: %s", want, err, out)
 			}
@@ -224,7 +222,7 @@ func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 		}
 		return err == nil
 	})
-	s := trading(t, "[strategy]\nhttp = \"http://"+address+"/\"\nhistory = 50\n")
+	s := trading(t, "{http: {url: 'http://"+address+"/'}, history: 50}")
 	s.until("a buy by the service", "buy", func() {})
 	if err := service.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)

@@ -16,9 +16,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/engine"
-	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/prove"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -36,12 +36,12 @@ func specProveCommand() *cobra.Command {
 		kernel, file string
 		asJSON       bool
 		exact        bool
-		limits       = defaultLimits()
 		set          prove.Limits
 	)
 	c := &cobra.Command{
-		Use: "prove SPECS_DIR", Short: "Prove the safety and liveness properties of a set of specs, over every " +
-			"reachable state", Args: cobra.ExactArgs(1),
+		Use: "prove SPECS_DIR [-- PROGRAM [ARG...]]",
+		Short: "Prove the safety and liveness properties of a set of specs, over every " +
+			"reachable state", Args: programArgs(1),
 		Long: "Explore every state that the nine specs can reach together with the daemon's own decision code, for any venue\n" +
 			"response, any strategy proposal, any input, and a crash after any record.\n" +
 			"Each discipline is proven, or refuted with the shortest counterexample. The limits come from --config, or are the " +
@@ -53,12 +53,9 @@ func specProveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if file != "" {
-				cfg, err := config.Load(file)
-				if err != nil {
-					return err
-				}
-				limits = prove.LimitsOf(loop.Params(cfg))
+			limits, err := limitsOf(file, config.Machine{SpecsDir: args[0], Program: args[1:]})
+			if err != nil {
+				return err
 			}
 			for name, value := range map[string][2]*uint64{
 				"fail-hold-ticks": {&limits.FailHoldTicks, &set.FailHoldTicks}, "clear-ticks": {&limits.ClearTicks, &set.ClearTicks},
@@ -94,11 +91,11 @@ func specProveCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel/v35_integrated.tau in SPECS_DIR")
-	f.StringVar(&file, "config", "", "take the limits from this configuration file")
-	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", limits.FailHoldTicks, "overrides tick.fail_hold_ticks")
-	f.Uint64Var(&set.ClearTicks, "clear-ticks", limits.ClearTicks, "overrides daemon.quarantine_clear_ticks")
-	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", limits.CooldownTicks, "overrides cooldown.ticks; 0 for none")
-	f.Uint64Var(&set.MaxPositionTicks, "max-position-ticks", limits.MaxPositionTicks, "overrides risk.max_position_ticks")
+	f.StringVar(&file, "config", "", "take the limits from this manifest; a program after -- is not run, but counts as your own strategy")
+	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", 0, "overrides spec.quarantine.failHoldTicks")
+	f.Uint64Var(&set.ClearTicks, "clear-ticks", 0, "overrides spec.quarantine.clearTicks")
+	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", 0, "overrides spec.risk.cooldownTicks; 0 for none")
+	f.Uint64Var(&set.MaxPositionTicks, "max-position-ticks", 0, "overrides spec.risk.maxPositionTicks")
 	f.BoolVar(&exact, "exact", false, "explore the exact limits instead of scaled-down ones")
 	f.BoolVar(&asJSON, "json", false, "print JSON")
 	return c
@@ -113,14 +110,18 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// defaultLimits returns the limits of a configuration that sets none.
-func defaultLimits() prove.Limits {
-	f := config.DefaultFile()
-	return prove.Limits{
-		FailHoldTicks: uint64(f.Tick.FailHoldTicks), ClearTicks: uint64(f.Daemon.QuarantineClearTicks),
-		CooldownTicks: uint64(f.Cooldown.Ticks), MaxPositionTicks: uint64(f.Risk.MaxPositionTicks),
-		HoldIsProgress: true, // it matters for the long-hold kernel alone, which comes with a user-supplied strategy
+// limitsOf returns the limits of the manifest in file, or the defaults if file is empty.
+func limitsOf(file string, m config.Machine) (prove.Limits, error) {
+	if file == "" {
+		limits := prove.LimitsOf(manifest.Defaults().Params)
+		limits.HoldIsProgress = true // it matters only to the long-hold kernel, which serves a user's strategy
+		return limits, nil
 	}
+	c, err := manifest.Load(file, m)
+	if err != nil {
+		return prove.Limits{}, err
+	}
+	return prove.LimitsOf(c.Params), nil
 }
 
 // specsIn reads the nine specs in a folder. The kernel may be another file.

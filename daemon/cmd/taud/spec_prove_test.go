@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 	"github.com/taudaemon/taudaemon/specs"
@@ -142,9 +143,8 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
-	file := write(t, "taud.toml",
-		"[economics]\ntrade_qty = 10\n[daemon]\nquarantine_clear_ticks = 1\n[tick]\nfail_hold_ticks = 3\n[cooldown]\nenabled = false\n"+
-			"[risk]\nmax_position_ticks = 2\n[quarantine]\nrelease = \"manual\"\n[report]\non_lease_risk = \"hold\"\n")
+	file := write(t, "agent.yaml", configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
+		"risk: {cooldownTicks: 0, maxPositionTicks: 2}", "lease: {onRisk: Hold}"))
 	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file, "--max-position-ticks", "1")
 	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual; on Lease risk hold\n"; code != 0 ||
 		!strings.Contains(stdout, want) {
@@ -155,7 +155,7 @@ func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
 func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 	dir := specsFolder(t)
 	bad := write(t, "bad.tau", "i1 : sbf := in console.\no1 : sbf := out console.\nalways (o1[t] = i1[t]).\n")
-	signal := write(t, "signal.toml", "[economics]\ntrade_qty = \"1\"\n[risk]\nmax_position_ticks = 1020\n")
+	signal := write(t, "signal.yaml", configtest.Manifest(fastSpec, "risk: {maxPositionTicks: 1020}"))
 	for _, c := range []struct {
 		name string
 		args []string
@@ -164,12 +164,12 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 		{"a folder without specs", []string{t.TempDir()}, "01_profit_witness.tau: no such file"},
 		{"a kernel that is not there", []string{dir, "--kernel", bad + ".gone"}, "bad.tau.gone: no such file"},
 		{"a kernel that is none", []string{dir, "--kernel", bad}, "does not have the streams that the daemon needs"},
-		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"}, "fail_hold_ticks: expected 2 to 63, found 1"},
+		{"a limit out of its range", []string{dir, "--fail-hold-ticks", "1"}, "failHoldTicks: expected 2 to 63, found 1"},
 		{"a limit that 05 cannot count to",
 			[]string{dir, "--kernel", filepath.Join(dir, specs.KernelLongHold), "--config", signal},
-			"max_position_ticks: expected at most 1019"},
+			"maxPositionTicks: expected at most 1019"},
 		{"a configuration that is not there", []string{dir, "--config", bad + ".gone"}, "bad.tau.gone"},
-		{"no folder", nil, "accepts 1 arg(s)"},
+		{"no folder", nil, "usage: taud spec prove SPECS_DIR"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			code, _, stderr := command(t, append([]string{"spec", "prove"}, c.args...)...)
@@ -183,8 +183,8 @@ func TestSpecProveSaysWhenItCouldNotTell(t *testing.T) {
 // TestAKernelThatHoldsForLongerThan05CanCountIsRefused: 05 would report a stall, and the position
 // would be sold too early.
 func TestAKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
-	for ticks, want := range map[string]string{"1019": "", "1020": "risk.max_position_ticks: expected at most 1019"} {
-		dir := folder(t, func(s string) string { return s + "[risk]\nmax_position_ticks = " + ticks + "\n" })
+	for ticks, want := range map[string]string{"1019": "", "1020": "risk.maxPositionTicks: expected at most 1019"} {
+		dir := folder(t, "risk: {maxPositionTicks: "+ticks+"}")
 		text, err := specs.FS.ReadFile(specs.KernelLongHold)
 		if err != nil {
 			t.Fatal(err)
@@ -192,7 +192,7 @@ func TestAKernelThatHoldsForLongerThan05CanCountIsRefused(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(dir, "kernel.tau"), text, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "taud.toml"))
+		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"), "--specs-dir", dir)
 		if refused := want != ""; refused != (code == 2) || refused && !strings.Contains(stderr, want) {
 			t.Errorf("%s ticks: expected %q, found exit %d, %s", ticks, want, code, stderr)
 		}

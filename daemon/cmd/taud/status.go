@@ -14,24 +14,25 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 func statusCommand() *cobra.Command {
-	var file string
+	var a agentFlags
 	var asJSON bool
 	c := &cobra.Command{
 		Use: "status", Short: "Show the status of the local daemon", Args: cobra.NoArgs,
 		Long: "Show the status of the local daemon, by querying its listen address. Exit code 1: no daemon is running with this configuration.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			settings, err := config.Load(file)
+			f, err := manifest.Read(a.file, a.machine)
 			if err != nil {
 				return err
 			}
-			body, err := askStatus(c.Context(), settings.Report.Listen)
+			body, err := askStatus(c.Context(), f.Machine.Listen)
 			if err != nil {
-				return wrongError{fmt.Errorf("%w; start one with taud run --config %s, or see the last decision with taud why", err, file)}
+				return wrongError{fmt.Errorf("%w; start one with taud run --config %s, or see the last decision with taud why", err, a.file)}
 			}
 			if asJSON {
 				_, err := c.OutOrStdout().Write(body)
@@ -39,12 +40,12 @@ func statusCommand() *cobra.Command {
 			}
 			var s report.Status
 			if err := json.Unmarshal(body, &s); err != nil {
-				return fmt.Errorf("response from %s: %w", settings.Report.Listen, err)
+				return fmt.Errorf("response from %s: %w", f.Machine.Listen, err)
 			}
-			return printStatus(c.OutOrStdout(), settings, &s)
+			return printStatus(c.OutOrStdout(), f, &s)
 		},
 	}
-	configFlag(c, &file)
+	a.addTo(c)
 	jsonFlag(c, &asJSON)
 	return c
 }
@@ -66,16 +67,20 @@ func askStatus(ctx context.Context, addr string) ([]byte, error) {
 	}
 	answer, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("no daemon at report.listen: %w", err)
+		return nil, fmt.Errorf("no daemon at --listen: %w", err)
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("no daemon at report.listen: the server there responded with %s", answer.Status)
+		return nil, fmt.Errorf("no daemon at --listen: the server there responded with %s", answer.Status)
 	}
 	return io.ReadAll(io.LimitReader(answer.Body, 1<<20))
 }
 
-func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
+func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
+	td, err := f.Unvalidated()
+	if err != nil {
+		return err
+	}
 	p := &printer{w: out}
 	if s.NotReady != "" {
 		p.line("not ready: %s", s.NotReady)
@@ -84,15 +89,15 @@ func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
 	if r == nil {
 		return p.err
 	}
-	key, err := ledger.FolderKey(c.Paths.LedgerDir)
+	key, err := ledger.FolderKey(f.Machine.LedgerDir)
 	if origin, _, _ := strings.Cut(key, "+"); err == nil && origin != "" && r.Ledger != nil && origin != r.Ledger.Origin {
-		return wrongError{fmt.Errorf("the daemon at report.listen, %s, uses a different ledger than this configuration: give each "+
-			"daemon its own address", c.Report.Listen)}
+		return wrongError{fmt.Errorf("the daemon at --listen, %s, uses a different ledger than this configuration: give each "+
+			"daemon its own address", f.Machine.Listen)}
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
 	p.line("position %s; realized PnL %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
 	if q := &r.Quarantine; q.Active {
-		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", c.Quarantine.ClearTicks, q.CleanTicks)
+		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {
 			ends = "review it, then run taud release"
 		}
@@ -101,8 +106,8 @@ func printStatus(out io.Writer, c *config.Config, s *report.Status) error {
 	if s.Why != "" {
 		p.line("%s", s.Why)
 	}
-	if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+c.Digest {
-		p.line("the configuration file has changed since startup: restart taud run to apply it")
+	if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+config.Digest(td) {
+		p.line("the manifest has changed since startup: restart taud run to apply it")
 	}
 	return p.err
 }

@@ -20,14 +20,12 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	dir := folder(t, func(s string) string {
-		return strings.Replace(s, "127.0.0.1:0", free, 1) + "[venue.paper]\nquote_balance = \"5\"\n"
-	})
-	config := filepath.Join(dir, "taud.toml")
-	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+	dir := folder(t, `venue: {paper: {quoteBalance: "5"}}`)
+	config := filepath.Join(dir, "agent.yaml")
+	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
 
 	const why = "insufficient funds: the balance is 5"
-	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
+	for _, args := range [][]string{{"status", "--config", config, "--listen", free}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
 		for begun := time.Now(); !strings.Contains(out, why) && time.Since(begun) < 30*time.Second; { // until the first tick
 			code, out, stderr = exited(t, taud(t, args...))
@@ -42,7 +40,7 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	if _, log := end(); !strings.Contains(log, `"level":"WARN","msg":"the account can't pay for a buy"`) {
 		t.Errorf("expected a warning in the log, found %s", log)
 	}
-	if code, _, stderr := exited(t, taud(t, "status", "--config", config)); code != 1 || !strings.Contains(stderr, "taud run --config") {
+	if code, _, stderr := exited(t, taud(t, "status", "--config", config, "--listen", free)); code != 1 || !strings.Contains(stderr, "taud run --config") {
 		t.Errorf("without a daemon: expected exit 1 and what to do, found exit %d, %s", code, stderr)
 	}
 }

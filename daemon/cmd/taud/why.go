@@ -11,14 +11,14 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
 func whyCommand() *cobra.Command {
-	var file, dir string
+	var a agentFlags
+	var dir string
 	var tick uint64
 	c := &cobra.Command{
 		Use: "why", Short: "Explain a tick: its signal, and its order or the reason for none", Args: cobra.NoArgs,
@@ -26,11 +26,11 @@ func whyCommand() *cobra.Command {
 			"\nIt reads only the ledger, and can run while the daemon is running.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if dir == "" {
-				settings, err := config.Load(file)
+				m, err := a.locate()
 				if err != nil {
 					return err
 				}
-				dir = settings.Paths.LedgerDir
+				dir = m.LedgerDir
 			}
 			found, err := findTick(dir, tick)
 			if err != nil {
@@ -40,8 +40,8 @@ func whyCommand() *cobra.Command {
 			return err
 		},
 	}
-	configFlag(c, &file)
-	c.Flags().StringVar(&dir, "ledger", "", "the ledger's folder, instead of the configuration's")
+	a.addTo(c)
+	c.Flags().StringVar(&dir, "ledger", "", "a ledger's folder, to read it without a manifest")
 	c.Flags().Uint64Var(&tick, "tick", 0, "the tick's number (default: the last one)")
 	return c
 }

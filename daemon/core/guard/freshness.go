@@ -12,14 +12,14 @@ import (
 //   - It failed or returned no price. Quote.Err has the reason.
 //   - Its price is older than the maximum age.
 //   - Its publish time is ahead of the tick by more than the maximum age.
-//   - Its server's clock differs from ours by more than max_skew_ms, if that is set.
+//   - Its server's clock differs from ours by more than oracle.maxSkew, if that is set.
 //
 // A tick's prices are fresh if at least min_quorum of the remaining sources are within
-// tolerance_bps of their median.
+// oracle.toleranceBps of their median.
 //
 // Ages are measured at the start of the tick. A buy is submitted up to one tick deadline later, so
-// its price can be that much older. The maximum age is the source's max_age_ms in taud.toml, which
-// defaults to oracle.max_age_ms. While a position is open, max_age_held_ms applies if it is longer:
+// its price can be that much older. The maximum age is the source's maxAge, which
+// defaults to oracle.maxAge. While a position is open, oracle.maxAgeHeld applies if it is longer:
 // see Params.FreshnessAt in package core.
 //
 // Nothing else makes a price stale. An excessive move of the median and a skewed local clock are
@@ -85,13 +85,13 @@ type FreshnessLimits struct {
 	// MinQuorum is the number of sources that must agree, at least 1.
 	MinQuorum int `json:"min_quorum"`
 	// ToleranceBps is the distance from the median at which a price still agrees, in basis points.
-	ToleranceBps int64 `json:"tolerance_bps"`
+	ToleranceBps int64 `json:"oracle.toleranceBps"`
 	// MaxAgeMS is the maximum age of each source's price in milliseconds, in the order of the
 	// sources.
 	MaxAgeMS []int64 `json:"max_age_ms"`
 	// MaxSkewMS is how far a source's clock may differ from ours, in milliseconds. Zero is no
 	// limit.
-	MaxSkewMS int64 `json:"max_skew_ms,omitzero"`
+	MaxSkewMS int64 `json:"oracle.maxSkew,omitzero"`
 }
 
 // FreshnessResult is the result of Freshness.

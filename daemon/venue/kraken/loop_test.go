@@ -27,35 +27,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-const liveConfig = `
-[daemon]
-mode = "live"
-quarantine_clear_ticks = 3
-tick_period_ms = 3000
-[tick]
-interval_ms = 5000
-[oracle]
-min_quorum = 1
-sources = [{ name = "feed", http = { url = "https://feed.example", price = "$.p" } }]
-[economics]
-fee_bps_buy = 26
-fee_bps_sell = 26
-slippage_bps_limit = 50
-trade_qty = 100_000_000
-burn_share_bps = 0
-[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-[venue.kraken]
-pair = "ETHUSD"
+const liveSpec = configtest.Eager + `
+mode: Live
+market: ETH/USD
+quarantine: {clearTicks: 3}
+tick: {interval: 5s, deadline: 3s}
+oracle: {maxAge: 1.5s, sources: [{name: feed, http: {url: "https://feed.example", price: $.p}}]}
+economics: {tradeQuantity: "0.1", feeBpsBuy: 26, feeBpsSell: 26, slippageBpsLimit: 50}
+venue: {kraken: {secretRef: {name: kraken}}}
 `
 
 // desk is a daemon that trades on the market. It is the loop with the real venue. Only the test
@@ -63,7 +46,7 @@ pair = "ETHUSD"
 type desk struct {
 	*market
 	dir     string
-	toml    string // without the exchange's URL and credentials
+	spec    string // without the exchange's URL and credentials
 	began   time.Time
 	acks    acknowledging
 	wrap    func(venue.Venue) venue.Venue
@@ -85,7 +68,7 @@ type acknowledging struct {
 func (a *acknowledging) Commands() v1alpha1.Commands { return a.commands }
 
 func newDesk(t *testing.T, change func(*krakentest.Options)) *desk {
-	d := &desk{market: newMarket(t, change), dir: t.TempDir(), toml: liveConfig, reasons: map[core.Code]bool{},
+	d := &desk{market: newMarket(t, change), dir: t.TempDir(), spec: liveSpec, reasons: map[core.Code]bool{},
 		wrap: func(v venue.Venue) venue.Venue { return v }}
 	d.began = d.clock.Now()
 	d.begin()
@@ -95,9 +78,9 @@ func newDesk(t *testing.T, change func(*krakentest.Options)) *desk {
 // begin opens the ledger and recovers, as main does.
 func (d *desk) begin() {
 	d.t.Helper()
-	text := d.toml + fmt.Sprintf("url = %q\nsecret_dir = %q\n", d.config.URL, filepath.Dir(string(d.config.KeyFile)))
-	c, err := config.Parse("taud.toml", []byte(text))
-	d.must(err)
+	c := configtest.New(d.t, config.Machine{}, d.spec)
+	account := c.Venue.Live.(*config.KrakenVenue)
+	account.URL, account.KeyFile, account.SecretFile = d.config.URL, d.config.KeyFile, d.config.SecretFile
 	set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelV35)
 	d.must(err)
 	nine, err := engine.Embedded(set)
@@ -114,7 +97,7 @@ func (d *desk) begin() {
 		Clock: loop.Clock{Wall: d.clock.Now, Boot: func() time.Duration { return d.clock.Now().Sub(d.began) }},
 		Log:   funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9}),
 		NewVenue: func(*core.State, bool) (venue.Venue, error) {
-			v, err := New(*c.Venue.Live.(*config.KrakenVenue), d.clock.Now)
+			v, err := New(*account, d.clock.Now)
 			if err != nil {
 				return nil, err
 			}
@@ -318,7 +301,7 @@ func (m *mortal) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 func TestTheShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {
 	d := newDesk(t, nil)
 	d.must(d.ledger.Close())
-	d.toml = strings.Replace(liveConfig, "tick_period_ms = 3000", "tick_period_ms = 2500", 1)
+	d.spec += "tick: {interval: 50ms, deadline: 5s}"
 	d.begin()
 	d.until("a position", 10, d.held)
 	if d.reasons[core.OrderRejected] {

@@ -60,7 +60,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	round := floorTo // for a buy's limit; a sell's is rounded up
 	switch {
 	case o.Side == core.Burn:
-		return nil, fmt.Errorf("the exchange cannot burn: economics.burn_share_bps must be 0")
+		return nil, fmt.Errorf("the exchange cannot burn: economics.burnShareBps must be 0")
 	case o.Side == core.Sell:
 		round = ceilTo
 	case o.Side != core.Buy:
@@ -81,7 +81,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 		return nil, fmt.Errorf("expected a limit of at least %s, found %s", step(v.pair.PairDecimals), o.Limit)
 	}
 	if why := v.pair.tooSmall(qty, limit); o.Side == core.Buy && why != "" {
-		return nil, fmt.Errorf("expected a larger economics.trade_qty, found %s: %s", o.Qty, why)
+		return nil, fmt.Errorf("expected a larger economics.tradeQuantity, found %s: %s", o.Qty, why)
 	}
 	deadline, err := v.deadline(o.Expires)
 	if err != nil {

@@ -33,9 +33,9 @@ type Config struct {
 
 // Configured returns the venue's Config from the daemon's configuration.
 func Configured(c *config.Config, now func() time.Time) Config {
-	e, p := &c.Economics, &c.Venue.Paper
+	e, p := &c.Params.Costs, &c.Venue.Paper
 	return Config{
-		SlippageBps: p.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell, Gas: e.GasUnitCost,
+		SlippageBps: p.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell, Gas: e.Gas,
 		Seed: p.Seed, Latency: p.Latency, PartialBps: p.PartialBps, RejectBps: p.RejectBps, AmbiguousBps: p.AmbiguousBps, Now: now,
 	}
 }

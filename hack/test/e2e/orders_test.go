@@ -25,7 +25,7 @@ func TestAPersonHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 		return kubectl(t, append([]string{"-n", namespace, "exec", name + "-taud-0", "--", "/taud"}, args...)...)
 	}
 
-	said := order("halt", "--config", "/etc/taud/taud.toml", "--reason", why)
+	said := order("halt", "--reason", why)
 	halted, took := eventually(t, name, 30*time.Second, "Halted", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.State == v1alpha1.StateHalted
 	})
@@ -40,7 +40,7 @@ func TestAPersonHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 		t.Fatalf("expected no record after the halt, found %d after %d", now, size)
 	}
 
-	said = order("release", "--config", "/etc/taud/taud.toml")
+	said = order("release")
 	after, took := eventually(t, name, 60*time.Second, "Ready again", func(now v1alpha1.TauDaemon) bool {
 		return isReady(now) && epoch(now) == epoch(td)+1 && now.Status.Ledger.Size > size
 	})

@@ -125,7 +125,7 @@ risk:
   maxDrawdownBps: 200
   maxPositionQuantity: "0.02"
   maxPositionTicks: 12
-  maxTripsPerDay: 10
+  maxTradesPerDay: 10
   stopLossBps: 300
   takeProfitBps: 800
   tradingHours:

@@ -42,7 +42,7 @@ spec:
     maxPositionQuantity: "0.02"
     maxPositionTicks: 12
     maxDrawdownBps: 200
-    maxTripsPerDay: 10
+    maxTradesPerDay: 10
     maxDailyLossBps: 200
     stopLossBps: 300
     trailingStopBps: 500

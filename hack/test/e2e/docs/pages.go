@@ -6,7 +6,7 @@
 //   - sh: commands. They run in the order of the page, in one shell.
 //   - console: commands after "$ ", each with lines that it prints. Numbers may differ, and an
 //     ellipsis stands for any text.
-//   - a file's name after the language, as in "toml push.toml": the file that the text tells the
+//   - a file's name after the language, as in "yaml push.yaml": the file that the text tells the
 //     reader to write.
 //   - anything else is only looked at.
 //

@@ -84,20 +84,16 @@ func TestAFeedThatStandsStillIsAQuarantineAndAnExit(t *testing.T) {
 		a.sends(a.owner, feed, setRound.Pack(big.NewInt(round), big.NewInt(100_00000000), now, now, big.NewInt(round)))
 	}
 	a.config += fmt.Sprintf(`
-[[oracle.sources]]
-name = "feed"
-chainlink = { rpc_url = %[1]q, chain_id = %[2]d, feed = %[3]q }
-[[oracle.sources]]
-name = "pair"
-uniswap_v2 = { rpc_url = %[1]q, chain_id = %[2]d, pair = %[4]q, base = %[5]q }
+oracle:
+  toleranceBps: 500 # the agent's own trades move the pair's price
+  sources:
+  - {name: feed, chainlink: {rpcURL: %[1]q, chainID: %[2]d, feed: %[3]q}}
+  - {name: pair, uniswapV2: {rpcURL: %[1]q, chainID: %[2]d, pair: %[4]q, base: %[5]q}}
 `, a.url, simulatedChainID, feed.Hex(), a.pair.Hex(), a.base.Hex())
-	a.config = strings.Replace(a.config, "min_quorum = 2\n", "min_quorum = 2\ntolerance_bps = 500\n",
-		// The agent's own trades move the pair's price.
-		1)
 	update()
 	a.boot()
 	a.until("a position", 2, a.holding)
-	a.must(a.AdjustTime(61 * time.Second)) // max_age_ms is 60_000, and the feed has no new round
+	a.must(a.AdjustTime(61 * time.Second)) // maxAge is 1m, and the feed has no new round
 	a.blocks(1)
 	a.ticks(1, 2)
 	a.wantQuarantine(core.OracleStale, false)

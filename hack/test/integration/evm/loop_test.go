@@ -25,37 +25,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/specs"
 )
 
 // agentConfig configures the daemon on the chain. A tick takes a minute, so an order has a minute
 // to be mined.
-const agentConfig = `
-[daemon]
-tick_period_ms = 10_000
-quarantine_clear_ticks = 3
-[tick]
-interval_ms = 60_000
-[oracle]
-min_quorum = 2
-max_age_ms = 60_000
-[economics]
-fee_bps_buy = 30
-fee_bps_sell = 30
-slippage_bps_limit = 100
-trade_qty = 2_000_000_000
-burn_share_bps = 5_000
-[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-emergency_slippage_bps = 500
-[report]
-lease_duration_ms = 60_000
+const agentConfig = configtest.Simulated + configtest.Eager + `
+tick: {interval: 1m, deadline: 10s}
+quarantine: {clearTicks: 3}
+oracle: {maxAge: 1m}
+economics: {tradeQuantity: "2", slippageBpsLimit: 100, burnShareBps: 5000}
+risk: {emergencySlippageBps: 500}
+lease: {duration: 1m}
 `
 
 // agent is a daemon's loop on the chain. Its clock is that of the chain, and its folder survives
@@ -87,9 +69,9 @@ func (a *agent) wall() time.Time { return time.Unix(int64(a.head().Time), 0) }
 // boot starts or restarts the daemon, which recovers from the ledger.
 func (a *agent) boot() {
 	a.t.Helper()
-	cfg, err := config.Parse("taud.toml", []byte(a.config))
-	a.must(err)
-	if strings.Contains(a.config, "[[oracle.sources]]") {
+	cfg := configtest.New(a.t, config.Machine{}, a.config)
+	if cfg.Oracle.Sources[0].Simulated == nil {
+		var err error
 		a.feeds, err = oracle.New(cfg.Oracle.Sources)
 		a.must(err)
 	}

@@ -92,7 +92,7 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	p := standing(t, c.url)
 	l := network.Serve(t, "node", p)
 	a := newAgent(c)
-	a.config = strings.Replace(agentConfig, "tick_period_ms = 10_000", "tick_period_ms = 5_000", 1)
+	a.config += "tick: {deadline: 5s}\n"
 	a.change = func(s *uniswapv2.Config) {
 		s.RPCURL = l.URL
 		address, err := url.Parse(l.URL)

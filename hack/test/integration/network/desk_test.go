@@ -33,6 +33,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/integration/network"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -48,44 +49,20 @@ const (
 	patience = time.Minute
 )
 
-const agentConfig = `
-[daemon]
-mode = "live"
-quarantine_clear_ticks = 3
-tick_period_ms = 5_000
-[tick]
-interval_ms = 1_000
-[oracle]
-min_quorum = 2
-max_age_ms = 3_000
-tolerance_bps = 300
-[[oracle.sources]]
-name = "http"
-http = { url = "%s/price", price = "$.price", time = "$.time" }
-[[oracle.sources]]
-name = "poll"
-pyth = { url = "%s", feed = "` + feedID + `" }
-[[oracle.sources]]
-name = "stream"
-pyth = { url = "%s", feed = "` + feedID + `", updates = "stream" }
-[economics]
-fee_bps_buy = 26
-fee_bps_sell = 26
-slippage_bps_limit = 50
-trade_qty = 100_000_000
-burn_share_bps = 0
-[signal]
-band_window = 2
-band_bps = -5000
-trend_window = 0
-[cooldown]
-enabled = false
-[risk]
-max_drawdown_bps = 9000
-[venue.kraken]
-pair = "ETHUSD"
-url = "%s"
-secret_dir = "%s"
+const agentConfig = configtest.Eager + `
+mode: Live
+market: ETH/USD
+quarantine: {clearTicks: 3}
+tick: {interval: 1s, deadline: 5s}
+oracle:
+  maxAge: 3s
+  toleranceBps: 300
+  sources:
+  - {name: http, http: {url: "%s/price", price: $.price, time: $.time}}
+  - {name: poll, pyth: {url: "%s", feed: "` + feedID + `"}}
+  - {name: stream, pyth: {url: "%s", feed: "` + feedID + `", updates: Stream}}
+economics: {tradeQuantity: "0.1", feeBpsBuy: 26, feeBpsSell: 26, slippageBpsLimit: 50}
+venue: {kraken: {url: "%s", secretRef: {name: kraken}}}
 `
 
 func TestMain(m *testing.M) {
@@ -216,7 +193,8 @@ func newDesk(t *testing.T) *desk {
 	d.names = []string{"http", "poll", "stream"}
 	d.sources = map[string]*network.Link{"http": network.Serve(t, "feed", d.market), "poll": network.Serve(t, "hermes", d.market.hermes()),
 		"stream": network.Serve(t, "hermes", d.market.hermes())}
-	folder := t.TempDir()
+	folder := filepath.Join(t.TempDir(), "kraken")
+	d.must(os.Mkdir(folder, 0o700))
 	exchange, err := url.Parse(d.kraken.URL)
 	d.must(err)
 	for name, text := range map[string]string{
@@ -224,9 +202,8 @@ func newDesk(t *testing.T) *desk {
 	} {
 		d.must(os.WriteFile(filepath.Join(folder, name), []byte(text+"\n"), 0o600))
 	}
-	text := fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL, d.sources["stream"].URL, d.kraken.URL, folder)
-	d.config, err = config.Parse("taud.toml", []byte(text))
-	d.must(err)
+	text := fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL, d.sources["stream"].URL, d.kraken.URL)
+	d.config = configtest.New(t, config.Machine{SecretsDir: filepath.Dir(folder)}, text)
 	d.boot()
 	return d
 }

@@ -1,0 +1,65 @@
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  name: eth-usdc
+  namespace: trading
+spec:
+  economics:
+    burnShareBps: 0
+    feeBpsBuy: 30
+    feeBpsSell: 30
+    gasUnitCost: "15"
+    minProfit: "0"
+    slippageBpsLimit: 50
+    tradeQuantity: "1"
+  engine:
+    type: Embedded
+  lease:
+    duration: 2m
+    onRisk: Exit
+  market: ETH/USD
+  mode: Live
+  oracle:
+    exchanges:
+    - Coinbase
+    - Bitstamp
+    maxAge: 1m
+    maxAgeHeld: 1m
+    maxSkew: 0s
+    minQuorum: 2
+    toleranceBps: 50
+  quarantine:
+    clearTicks: 10
+    failHoldTicks: 2
+    release: Auto
+  risk:
+    cooldownTicks: 8
+    emergencySlippageBps: 200
+    maxDrawdownBps: 200
+    maxPositionQuantity: "1"
+    maxPositionTicks: 12
+  strategy:
+    every: 1
+    signal:
+      bandBps: 50
+      bandWindow: 20
+      minVolume: "0"
+      targetBps: 400
+      trendWindow: 1
+      volumeWindow: 1
+  tick:
+    deadline: 30s
+    interval: 15m
+  venue:
+    uniswapV2:
+      account: "0x00000000000000000000000000000000000000aa"
+      base: 0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2
+      chainID: 1
+      confirmations: 12
+      gasMarginBps: 15000
+      maxGasPriceGwei: 100
+      nativePrice: "0"
+      quote: 0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48
+      rpcURL: https://mainnet.infura.io/v3/$(infura)
+      secretRef:
+        name: wallet

@@ -1,0 +1,55 @@
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  name: eth-model
+  namespace: trading
+spec:
+  economics:
+    burnShareBps: 0
+    feeBpsBuy: 30
+    feeBpsSell: 30
+    gasUnitCost: "0"
+    minProfit: "0"
+    slippageBpsLimit: 10
+    tradeQuantity: "0.1"
+  engine:
+    type: Embedded
+  lease:
+    duration: 30s
+    onRisk: Exit
+  market: ETH/USD
+  mode: Paper
+  oracle:
+    exchanges:
+    - Kraken
+    - Coinbase
+    - Bitstamp
+    maxAge: 1m
+    maxAgeHeld: 3m
+    maxSkew: 0s
+    minQuorum: 2
+    toleranceBps: 50
+  quarantine:
+    clearTicks: 10
+    failHoldTicks: 2
+    release: Auto
+  risk:
+    cooldownTicks: 8
+    emergencySlippageBps: 200
+    maxDrawdownBps: 1000
+    maxPositionQuantity: "0.1"
+    maxPositionTicks: 1000000
+    maxTradesPerDay: 6
+    stopLossBps: 300
+  strategy:
+    container:
+      image: registry.example/eth-model:1.4
+    every: 1
+    history: 200
+  tick:
+    deadline: 5s
+    interval: 1m
+  venue:
+    paper:
+      latency: 0s
+      quoteBalance: "100000"

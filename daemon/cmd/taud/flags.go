@@ -1,0 +1,101 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+)
+
+// defaultManifest is the file that taud init writes, and that --config names by default.
+const defaultManifest = "agent.yaml"
+
+// agentFlags name an agent's manifest, and hold the settings of this machine.
+type agentFlags struct {
+	file    string
+	machine config.Machine
+}
+
+// flagGroup declares some of the flags.
+type flagGroup func(*agentFlags, *pflag.FlagSet)
+
+// locationFlags locate an agent that may be running.
+func locationFlags(a *agentFlags, f *pflag.FlagSet) {
+	m := &a.machine
+	f.StringVar(&a.file, "config", defaultManifest, "the TauDaemon manifest")
+	f.StringVar(&m.DataDir, "data-dir", "", "the daemon's folder (default: data, next to the manifest)")
+	f.StringVar(&m.LedgerDir, "ledger-dir", "", "the ledger's folder (default: ledger, in the data folder)")
+	f.StringVar(&m.Listen, "listen", config.DefaultListen, "the address of the dashboard, the status and the metrics")
+	f.BoolVar(&m.Admitted, "admitted", false, "the API server has defaulted and validated the manifest; set by the operator")
+	_ = f.MarkHidden("admitted")
+}
+
+// inputFlags name the files that both a backtest and a run read.
+func inputFlags(a *agentFlags, f *pflag.FlagSet) {
+	m := &a.machine
+	f.StringVar(&m.SecretsDir, "secrets-dir", "", "the folder with a folder for each secretRef (default: secrets, next to the manifest)")
+	f.StringVar(&m.SpecsDir, "specs-dir", "", "a folder with your own kernel.tau, supporting specs, or both (default: the bundled specs)")
+	f.StringVar(&m.Kernel, "kernel", "", "the file of your own kernel, instead of kernel.tau in --specs-dir")
+	f.Int64Var(&m.SegmentBytes, "segment-bytes", config.DefaultSegmentBytes, "the size at which a ledger segment is sealed")
+}
+
+// daemonFlags matter only to a daemon that trades.
+func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
+	m := &a.machine
+	f.StringVar(&m.LogLevel, "log-level", "", "debug, info, warn or error (default: spec.logLevel)")
+	f.StringVar(&m.InboxListen, "inbox-listen", config.DefaultInboxListen, "the address of spec.strategy.inbox")
+	f.StringVar(&m.TauBin, "tau-bin", "", "the Tau binary (default: spec.engine.tau.path)")
+	f.StringVar(&m.TauRoot, "tau-root", "", "an unpacked image that holds the Tau binary with its loader and libraries")
+	f.DurationVar(&m.TauStartDeadline, "tau-start-deadline", config.DefaultTauStartDeadline, "how long the Tau binary may take to start")
+	f.StringVar(&m.LedgerAnchor, "ledger-anchor", "", "a copy of the ledger's checkpoint; spec.ledger.retention deletes only what it covers")
+	f.StringToStringVar(&m.ReplayFiles, "replay-file", nil, "SOURCE=FILE: a CSV or JSONL recording to play instead of a replay source's series")
+	f.Int64Var(&m.ReplayBeginMS, "replay-begin-ms", 0, "the Unix time at which a Recorded replay begins (default: each row at its own time)")
+	f.StringVar(&m.NotifyURL, "notify-url", "", "where to post notifications; $(KEY) is replaced with a key of --notify-secret")
+	f.StringToStringVar(&m.NotifyHeaders, "notify-header", nil, "NAME=VALUE: a header of each notification; may contain $(KEY)")
+	f.StringVar(&m.NotifySecret, "notify-secret", "", "the name of the folder in --secrets-dir with the keys for notifications")
+}
+
+// addTo gives a command the location flags and more. Each flag can also be set by its variable, such
+// as TAUD_DATA_DIR for --data-dir; the command line wins. Arguments after -- become the strategy's
+// program, if the command's Args allow any.
+func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
+	for _, add := range append(more, locationFlags) {
+		add(a, flags)
+	}
+	variable := func(f *pflag.Flag) string { return "TAUD_" + strings.ToUpper(strings.ReplaceAll(f.Name, "-", "_")) }
+	flags.VisitAll(func(f *pflag.Flag) { f.Usage += " [$" + variable(f) + "]" })
+	c.Flags().AddFlagSet(flags)
+	c.PreRunE = func(c *cobra.Command, args []string) (err error) {
+		a.machine.Program = args
+		flags.VisitAll(func(f *pflag.Flag) {
+			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
+				err = fmt.Errorf("%s: expected a value of type %s, as for --%s", variable(f), f.Value.Type(), f.Name)
+			}
+		})
+		return err
+	}
+}
+
+// programArgs accepts n arguments, optionally followed by -- and the strategy's program.
+func programArgs(n int) cobra.PositionalArgs {
+	return func(c *cobra.Command, args []string) error {
+		switch dash := c.ArgsLenAtDash(); {
+		case dash == n && len(args) > n, dash < 0 && len(args) == n:
+			return nil
+		default:
+			return fmt.Errorf("usage: %s %s", c.Parent().CommandPath(), c.Use)
+		}
+	}
+}
+
+// load reads and validates the manifest.
+func (a *agentFlags) load() (*config.Config, error) { return manifest.Load(a.file, a.machine) }
+
+// locate returns the agent's folders and address without validating its manifest.
+func (a *agentFlags) locate() (config.Machine, error) { return manifest.Locate(a.file, a.machine) }

@@ -1,0 +1,32 @@
+# A paper-trading agent on recorded prices. The same file serves every command:
+#
+#   taud check -- python3 ema.py                        validate and summarize it
+#   taud backtest --data sp500-daily -- python3 ema.py  test it on a recording
+#   taud run -- python3 ema.py                          trade until Ctrl-C: http://localhost:8080/
+#   kubectl apply -f agent.yaml                         run it in a cluster
+#
+# A program after -- is the strategy. Without one, and in a cluster, spec.strategy decides.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata:
+  name: sp500
+spec:
+  tick:
+    interval: 250ms          # the time between two ticks
+  economics:
+    tradeQuantity: "1"       # the size of one buy
+    feeBpsBuy: 1             # the venue's fees, in hundredths of a percent
+    feeBpsSell: 1
+    slippageBpsLimit: 300    # a price may move 3 % until the fill, because each tick is a day
+  oracle:
+    sources:                 # with real prices, use at least three sources
+    - name: sp500            # the S&P 500 from 2000 to 2020
+      replay: {series: sp500-daily}
+  strategy:
+    signal: {targetBps: 700} # the built-in example; to deploy ema.py, use container: {image: ...}
+    history: 100             # the bars that your strategy gets when it starts
+  risk:                      # no strategy can override these
+    stopLossBps: 500         # sell 5 % below the entry price
+    trailingStopBps: 800     # sell 8 % below the highest price since then
+    maxTradesPerDay: 1000    # the whole recording passes in 21 minutes
+    cooldownTicks: 5         # no new entry for this long after a sell

@@ -1,0 +1,225 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+func readText(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// configFor returns the configuration that taud run would get from these arguments and the environment.
+func configFor(t *testing.T, args ...string) (c *config.Config) {
+	t.Helper()
+	var a agentFlags
+	run := &cobra.Command{RunE: func(*cobra.Command, []string) (err error) { c, err = a.load(); return err }}
+	a.addTo(run, inputFlags, daemonFlags)
+	run.SetArgs(append([]string{}, args...))
+	if err := run.Execute(); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// TestCheckRejectsWhatTheAPIServerRejects reads the table of the API's tests, in which each spec is
+// followed by the errors of a real API server.
+func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
+	cases := strings.Split("\n"+strings.TrimSpace(readText(t, "../../../api/v1alpha1/testdata/refused.txt")), "\n- ")[1:]
+	if len(cases) < 60 {
+		t.Fatalf("expected at least 60 cases, found %d", len(cases))
+	}
+	dir, specPath := t.TempDir(), regexp.MustCompile(`spec(\.\w+|\[\d+\])+`)
+	for _, c := range cases {
+		lines := strings.Split(c, "\n")
+		spec := lines[0]
+		if !strings.Contains(spec, "economics:") {
+			spec = `{economics: {tradeQuantity: "1"}, ` + spec[1:]
+		}
+		text := configtest.Manifest(spec) // with one field on each line
+		put(t, dir, "agent.yaml", text)
+		code, _, stderr := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+		for _, cause := range lines[1:] {
+			path := specPath.FindString(cause)
+			if want := fmt.Sprintf("agent.yaml:%d: %s: ", lineOf(text, path), path); code != 2 || !strings.Contains(stderr, want) {
+				t.Errorf("%s: expected exit 2 and %q, found exit %d, %s", lines[0], want, code, stderr)
+			}
+		}
+	}
+}
+
+// lineOf returns the line of a field, or of its closest parent, in YAML with one field on each line.
+func lineOf(text, path string) int {
+	lines := strings.Split(text, "\n")
+	at, indent := -1, 0
+	for step := range strings.SplitSeq(strings.ReplaceAll(path, "[", ".["), ".") {
+		pattern, skip := fmt.Sprintf(`^[ -]{%d}%s:`, indent, step), 0
+		if step[0] == '[' { // the dashes of a list are not indented
+			pattern = fmt.Sprintf(`^ {%d}- `, indent-2)
+			skip, _ = strconv.Atoi(strings.Trim(step, "[]"))
+		} else {
+			indent += 2
+		}
+		found := false
+		for i := max(at, 0); i < len(lines) && !found; i++ {
+			if regexp.MustCompile(pattern).MatchString(lines[i]) {
+				if skip--; skip < 0 {
+					at, found = i, true
+				}
+			}
+		}
+		if !found {
+			break
+		}
+	}
+	return at + 1
+}
+
+// TestAPodAndThisMachineDeriveTheSameConfiguration reads each sample as taud run and taud backtest do,
+// and as a pod does with the file and the variables that the operator gives it.
+func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
+	files, _ := filepath.Glob("../../../config/samples/*/*.yaml")
+	compared := 0
+	for _, file := range append(files, "init.yaml") {
+		text := readText(t, file)
+		if !strings.Contains(text, "\nkind: TauDaemon") {
+			continue
+		}
+		compared++
+		t.Run(file, func(t *testing.T) {
+			local := configFor(t, "--config", file, "--specs-dir", "specs", "--secrets-dir", "/secrets")
+			first, _, _ := strings.Cut(text, "\n---\n")
+			rendered, err := desired.Render(configtest.Resource(first), desired.Settings{Image: "taud"}, specs.Bundled())
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, v := range rendered.Template.Apply.Spec.Containers[0].Env {
+				if strings.HasPrefix(*v.Name, "TAUD_") {
+					t.Setenv(*v.Name, *v.Value)
+				}
+			}
+			dir, name := t.TempDir(), filepath.Base(os.Getenv("TAUD_CONFIG"))
+			put(t, dir, name, rendered.ConfigMap.Data[name])
+			pod := configFor(t, "--config", filepath.Join(dir, name))
+			parts := func(c *config.Config) []any {
+				return []any{c.Params, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Kind(), c.Report.LeaseDuration, fmt.Sprint(c.Hours)}
+			}
+			if !reflect.DeepEqual(parts(pod), parts(local)) {
+				t.Errorf("expected\n%+v\nfound in the pod\n%+v", parts(local), parts(pod))
+			}
+			if !strings.HasPrefix(pod.Paths.LedgerDir, desired.LedgerDir+"/") || pod.Report.Listen != ":8080" {
+				t.Errorf("expected the pod's folder and address, found %s and %s", pod.Paths.LedgerDir, pod.Report.Listen)
+			}
+		})
+	}
+	if compared < 12 {
+		t.Errorf("expected at least 12 samples, found %d", compared)
+	}
+}
+
+func TestALiveManifestIsBacktestedWithoutItsCredentials(t *testing.T) {
+	const file = "../../../config/samples/03-live-kraken/agent.yaml"
+	dir := t.TempDir()
+	put(t, dir, "candles.csv", "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1")
+	if code, out, stderr := command(t, "backtest", "--config", file, "--data", filepath.Join(dir, "candles.csv"),
+		"--set", "tick.interval=1m", "--set", "economics.tradeQuantity=0.25"); code != 0 || !strings.Contains(out, "0.25") {
+		t.Errorf("backtest: exit %d, %s%s", code, out, stderr)
+	}
+	if code, _, stderr := command(t, "check", "--config", file, "--secrets-dir", dir); code != 2 ||
+		!strings.Contains(stderr, "spec.venue.kraken.secretRef: expected a readable file at "+dir+"/kraken/api-key") {
+		t.Errorf("check: expected the missing credential, found exit %d, %s", code, stderr)
+	}
+}
+
+func TestAFlagWinsOverItsVariableAndThatOverTheSpec(t *testing.T) {
+	t.Setenv("TAUD_CONFIG", filepath.Join(folder(t, "logLevel: warn"), "agent.yaml"))
+	if level := configFor(t).Log.Level; level != "warn" {
+		t.Errorf("expected the spec's level, found %s", level)
+	}
+	t.Setenv("TAUD_LOG_LEVEL", "error")
+	t.Setenv("TAUD_TAU_START_DEADLINE", "3s")
+	if c := configFor(t); c.Log.Level != "error" || c.Engine.StartDeadline != 3*time.Second {
+		t.Errorf("expected the variables' values, found %s and %v", c.Log.Level, c.Engine.StartDeadline)
+	}
+	if level := configFor(t, "--log-level", "debug").Log.Level; level != "debug" {
+		t.Errorf("expected the flag's level, found %s", level)
+	}
+	t.Setenv("TAUD_TAU_START_DEADLINE", "soon")
+	if code, _, stderr := command(t, "check"); code != 2 || !strings.Contains(stderr, "TAUD_TAU_START_DEADLINE: expected") {
+		t.Errorf("expected an error that names the variable, found exit %d, %s", code, stderr)
+	}
+}
+
+func TestTheDocsListEveryFlagOfRun(t *testing.T) {
+	page := readText(t, "../../../docs/running.md")
+	_, help, _ := command(t, "run", "--help")
+	flags := regexp.MustCompile(`(?m)^ +(--[a-z-]+) .*\[\$TAUD_`).FindAllStringSubmatch(help, -1)
+	for _, flag := range flags {
+		if !strings.Contains(page, "`"+flag[1]) {
+			t.Errorf("docs/running.md does not mention %s", flag[1])
+		}
+	}
+	if len(flags) < 10 {
+		t.Errorf("expected the flags with their variables, found\n%s", help)
+	}
+}
+
+func TestTheRecipesForNotificationsAreAccepted(t *testing.T) {
+	recipes := regexp.MustCompile("(?s)```\n(TAUD_NOTIFY_.*?)```").FindAllStringSubmatch(readText(t, "../../../docs/notifications.md"), -1)
+	if len(recipes) != 3 {
+		t.Fatalf("expected a recipe for each of three services, found %d", len(recipes))
+	}
+	for i, recipe := range recipes {
+		t.Run(strconv.Itoa(i), func(t *testing.T) {
+			for line := range strings.Lines(recipe[1]) {
+				name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+				t.Setenv(name, strings.Trim(value, "'"))
+			}
+			c := configFor(t, "--config", filepath.Join(folder(t), "agent.yaml"))
+			if all := c.Credentials(); len(all) != 1 || all[0].Key != "--notify-secret" {
+				t.Errorf("%s\nexpected one credential, found %+v", recipe[1], all)
+			}
+		})
+	}
+}
+
+// TestTheMissionsFileRunsAndConverts runs it next to the specs that it names.
+func TestTheMissionsFileRunsAndConverts(t *testing.T) {
+	dir := t.TempDir()
+	file := filepath.Join(dir, "taud.toml")
+	put(t, dir, "taud.toml", readText(t, "../../config/testdata/mission.toml"))
+	if err := os.CopyFS(filepath.Join(dir, "specs"), specs.FS); err != nil {
+		t.Fatal(err)
+	}
+	want, err := manifest.FromTOML(file)
+	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
+		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)
+	}
+	end := running(t, file, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+	if code, out, stderr := command(t, "halt", "--config", file); code != 0 {
+		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
+	}
+	if code, log := end(); code != 0 || !strings.Contains(log, `"ticking"`) {
+		t.Errorf("run: exit %d, %s", code, log)
+	}
+}

@@ -1,0 +1,75 @@
+package agentspec
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// ForDaemon returns the part of a resource that the daemon reads at startup, in a canonical form:
+// derived values are filled in, and 60s equals 1m. The operator mounts it, so a pod restarts
+// whenever the result changes. The configuration's digest is computed from it too.
+//
+// It omits what only the operator acts on, what reaches a running daemon through its Lease (onStop,
+// logLevel and ledger.retention), and the venue that the mode does not use. A new field is included
+// unless it is cleared here.
+func ForDaemon(td *v1alpha1.TauDaemon) *v1alpha1.TauDaemon {
+	s, e := td.Spec.DeepCopy(), Effective(&td.Spec)
+	s.Tick.Deadline, s.Lease.Duration = e.Tick.Deadline, e.Lease.Duration
+	s.Oracle.MinQuorum, s.Oracle.MaxAgeHeld = &e.Oracle.MinQuorum, e.Oracle.MaxAgeHeld
+	s.Risk.MaxPositionQuantity = e.Risk.MaxPositionQuantity
+	s.Risk.MaxPositionTicks, s.Risk.MaxDrawdownBps = &e.Risk.MaxPositionTicks, &e.Risk.MaxDrawdownBps
+	s.Strategy = Strategy(s)
+
+	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel = false, "", "", ""
+	s.Ledger, s.Pod, s.Engine.Specs = v1alpha1.LedgerSpec{}, v1alpha1.PodSpec{}, nil
+	if c := s.Strategy.Container; c != nil {
+		*c = v1alpha1.ContainerStrategy{Image: c.Image}
+	}
+	if s.Mode == v1alpha1.ModeLive {
+		s.Venue.Paper = v1alpha1.PaperVenue{}
+	} else {
+		s.Venue = v1alpha1.VenueSpec{Paper: s.Venue.Paper}
+	}
+	each(s, func(_ string, d *v1alpha1.Duration) { *d = text(d.Value().Truncate(time.Millisecond)) })
+	each(s, func(_ string, d *v1alpha1.Decimal) {
+		if v, err := fixed.Parse(string(*d)); err == nil {
+			*d = v1alpha1.Decimal(v.String())
+		}
+	})
+	return &v1alpha1.TauDaemon{
+		TypeMeta:   metav1.TypeMeta{APIVersion: v1alpha1.GroupVersion.String(), Kind: "TauDaemon"},
+		ObjectMeta: metav1.ObjectMeta{Name: td.Name, Namespace: td.Namespace},
+		Spec:       *s,
+	}
+}
+
+// each calls visit for every field of type T that is set in the spec, with the field's path.
+func each[T any](s *v1alpha1.TauDaemonSpec, visit func(path string, field *T)) {
+	var walk func(path string, v reflect.Value)
+	walk = func(path string, v reflect.Value) {
+		switch {
+		case v.Type() == reflect.TypeFor[T]():
+			visit(path, v.Addr().Interface().(*T))
+		case v.Kind() == reflect.Pointer:
+			walk(path, v.Elem())
+		case v.Kind() == reflect.Slice:
+			for i := range v.Len() {
+				walk(fmt.Sprintf("%s[%d]", path, i), v.Index(i))
+			}
+		case v.Kind() == reflect.Struct:
+			for field, value := range v.Fields() {
+				if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" && !value.IsZero() {
+					walk(path+"."+name, value)
+				}
+			}
+		}
+	}
+	walk("spec", reflect.ValueOf(s))
+}

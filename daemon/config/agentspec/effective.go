@@ -1,0 +1,108 @@
+package agentspec
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// Bounds of the derived values.
+const (
+	shortestDeadline = time.Second
+	usualDeadline    = 5 * time.Second
+	// chainDeadline is longer than usual, because an order on a chain takes several requests.
+	chainDeadline = 30 * time.Second
+	shortestLease = 30 * time.Second
+	longestLease  = 10 * time.Minute
+	longestAge    = 24 * time.Hour
+)
+
+// StrategyPort is the port on localhost where the container of spec.strategy.container listens.
+const StrategyPort = 8082
+
+// Effective returns the values of the optional fields whose defaults depend on other fields. It is
+// the only place that derives them, for both the daemon and status.effective.
+func Effective(s *v1alpha1.TauDaemonSpec) (e v1alpha1.EffectiveStatus) {
+	e.Tick.Deadline = cmp.Or(s.Tick.Deadline, text(deadline(s)))
+	e.Lease.Duration = cmp.Or(s.Lease.Duration, text(min(max(4*e.Tick.Deadline.Value(), shortestLease), longestLease)))
+	e.Oracle.MinQuorum = ptr.Deref(s.Oracle.MinQuorum, sourceCount(s)/2+1)
+	e.Risk.MaxPositionQuantity = cmp.Or(s.Risk.MaxPositionQuantity, s.Economics.TradeQuantity)
+	age, ticks, drawdown := s.Oracle.MaxAge, int32(12), int32(200)
+	if OwnStrategy(s) {
+		// A user's strategy manages its own exits.
+		age, ticks, drawdown = text(min(3*age.Value(), longestAge)), 1_000_000, 1000
+	}
+	e.Oracle.MaxAgeHeld = cmp.Or(s.Oracle.MaxAgeHeld, age)
+	e.Risk.MaxPositionTicks = ptr.Deref(s.Risk.MaxPositionTicks, ticks)
+	e.Risk.MaxDrawdownBps = ptr.Deref(s.Risk.MaxDrawdownBps, drawdown)
+	return e
+}
+
+// sourceCount returns the number of price sources. Without any, a simulated one is used.
+func sourceCount(s *v1alpha1.TauDaemonSpec) int32 {
+	return int32(max(len(s.Oracle.Exchanges)+len(s.Oracle.Sources), 1))
+}
+
+// deadline returns the default of tick.deadline. The venue counts in mode Paper too, so that a dry
+// run has the timing of the live agent.
+func deadline(s *v1alpha1.TauDaemonSpec) time.Duration {
+	d := min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline)
+	switch {
+	case s.Venue.Kraken != nil:
+		d = usualDeadline
+	case s.Venue.UniswapV2 != nil:
+		d = chainDeadline
+	}
+	if t := s.Engine.Tau; t != nil {
+		return max(d, ShortestTick(t.Protocol == v1alpha1.ProtocolFile, t.Runs == v1alpha1.RunsKernel))
+	}
+	return d
+}
+
+// ShortestTick returns the shortest interval and deadline at which the Tau binary gives verdicts.
+// Each is about twice the slowest measurement in docs/engines.md. A CEL rule of the TauDaemon
+// resource has the same values.
+func ShortestTick(fileProtocol, kernelOnly bool) time.Duration {
+	switch {
+	case fileProtocol && kernelOnly:
+		return 5 * time.Second
+	case fileProtocol:
+		return 30 * time.Second
+	case kernelOnly:
+		return 200 * time.Millisecond
+	}
+	return time.Second
+}
+
+// OwnStrategy reports whether the strategy is the user's own, and not the built-in signal.
+func OwnStrategy(s *v1alpha1.TauDaemonSpec) bool {
+	return s.Strategy != nil && s.Strategy.Signal == nil
+}
+
+// Strategy returns spec.strategy, or the built-in signal if that is absent. The CRD cannot supply
+// this default: a later server-side apply would add its strategy next to the defaulted signal. A
+// test keeps the values equal to those of "signal: {}".
+func Strategy(s *v1alpha1.TauDaemonSpec) *v1alpha1.StrategySpec {
+	if s.Strategy != nil {
+		return s.Strategy
+	}
+	return &v1alpha1.StrategySpec{Every: 1, Signal: &v1alpha1.SignalStrategy{
+		BandWindow: 20, BandBps: new(int32(50)), TargetBps: new(int32(100)), TrendWindow: new(int32(1)), VolumeWindow: 1, MinVolume: "0",
+	}}
+}
+
+// text formats a duration without trailing zero units: 3m, not 3m0s.
+func text(d time.Duration) v1alpha1.Duration {
+	short := d.String()
+	if strings.HasSuffix(short, "m0s") {
+		short = strings.TrimSuffix(short, "0s")
+	}
+	if strings.HasSuffix(short, "h0m") {
+		short = strings.TrimSuffix(short, "0m")
+	}
+	return v1alpha1.Duration(short)
+}

@@ -1,0 +1,237 @@
+package config_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+const (
+	quantity = "economics: {tradeQuantity: '1'}\n"
+	ethUSD   = "ff61491a931112ddf1bd8147cd1b641375f79f5825126d665480874634fd0ace"
+)
+
+func expect(t *testing.T, what string, found, want any) {
+	t.Helper()
+	if !reflect.DeepEqual(found, want) {
+		t.Errorf("%s: expected\n%+v\nfound\n%+v", what, want, found)
+	}
+}
+
+func write(t *testing.T, path, text string) {
+	t.Helper()
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// rejection returns the error of a spec that the CRD has not validated, as in a pod.
+func rejection(m config.Machine, spec ...string) string {
+	_, err := config.New(configtest.Resource(configtest.Manifest(spec...)), m.WithDefaults("/agent"), agentspec.Origin{})
+	if err == nil {
+		return "no error"
+	}
+	return err.Error()
+}
+
+func TestEveryFieldReachesTheConfiguration(t *testing.T) {
+	m := config.Machine{
+		LedgerAnchor: "/witnessed/checkpoint", SegmentBytes: 1 << 20, Listen: ":8080",
+		ReplayFiles: map[string]string{"recording": "/eth.csv"}, ReplayBeginMS: 1_785_000_000_000,
+	}
+	c := configtest.New(t, m, `
+tick: {interval: 2s, deadline: 900ms}
+quarantine: {clearTicks: 7, failHoldTicks: 5, release: Manual}
+lease: {duration: 21s, onRisk: Hold}
+ledger: {retention: 720h}
+logLevel: debug
+economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimit: 15, gasUnitCost: "0.05", minProfit: "-0.25", burnShareBps: 9}
+strategy: {signal: {bandWindow: 30, bandBps: -10, targetBps: 80, trendWindow: 0, volumeWindow: 4, minVolume: "1"}}
+risk: {maxPositionTicks: 3, maxPositionQuantity: "4.5", maxDrawdownBps: 500, emergencySlippageBps: 300, cooldownTicks: 6,
+  maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16}
+venue: {paper: {quoteBalance: "1000", slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
+oracle:
+  maxAge: 3s
+  maxAgeHeld: 4s
+  minQuorum: 2
+  toleranceBps: 40
+  maxMoveBps: 500
+  maxSkew: 2s
+  sources:
+  - name: kraken
+    maxAge: 5s
+    http: {url: "https://api.example/?id=$(id)", headers: {X-Key: $(token)}, secretRef: {name: feed}, price: $.p, time: $.t, volume: $.v}
+  - {name: pyth, pyth: {url: "https://hermes.example", feed: "0x`+strings.ToUpper(ethUSD)+`", maxConfidenceBps: 20, updates: Stream, secretRef: {name: pyth}}}
+  - {name: chainlink, chainlink: {secretRef: {name: node}, rpcURL: $(rpc-url), chainID: 1, feed: "0x5f", decimals: 8}}
+  - {name: pool, uniswapV2: {rpcURL: "https://node.example", chainID: 1, pair: "0x11", base: "0x22", minReserve: "1000"}}
+  - {name: history, replay: {series: sp500-daily, offset: 250}}
+  - {name: recording, replay: {series: sp500-daily, times: Recorded}}
+  - {name: walk, simulated: {seed: 7, start: "2500", stepBps: 15}}
+`)
+	value := fixed.MustParse
+	expect(t, "params", c.Params, core.Params{
+		FailHoldTicks: 5, ClearTicks: 7, ManualRelease: true, MaxMoveBps: 500, CooldownTicks: 6, EmergencySlippageBps: 300, MostGainBps: 1000,
+		Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
+		HeldMaxAgeMS: []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
+		Costs:        guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},
+		TradeQty:     value("1.5"), MinProfit: value("-0.25"), BurnShareBps: 9,
+		Signal: signal.Params{BandWindow: 30, BandBps: -10, TargetBps: 80, VolumeWindow: 4, MinVolume: value("1")},
+		Risk: guard.RiskLimits{MaxPositionTicks: 3, MaxPositionQty: value("4.5"), MaxDrawdownBps: 500, MaxTradesPerDay: 11, MaxDailyLossBps: 12,
+			Stops: guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16}},
+	})
+	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond})
+	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger"})
+	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{QuoteBalance: value("1000"), SlippageBps: 2, Seed: 11,
+		Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}})
+	expect(t, "ledger", c.Ledger, config.Ledger{SnapshotTicks: 1000, SegmentBytes: 1 << 20, Retention: 720 * time.Hour, Anchor: m.LedgerAnchor})
+	expect(t, "report", c.Report, config.Report{Interval: 7 * time.Second, LeaseDuration: 21 * time.Second, Listen: ":8080"})
+	expect(t, "log", c.Log.Level, "debug")
+	s := c.Oracle.Sources
+	expect(t, "http", s[0].HTTP, &config.HTTPSource{Secret: "/agent/secrets/feed", Headers: map[string]string{"X-Key": "$(token)"},
+		URL: "https://api.example/?id=$(id)", Price: "$.p", Time: "$.t", Volume: "$.v"})
+	expect(t, "pyth", s[1].Pyth, &config.PythSource{URL: "https://hermes.example", Feed: ethUSD, MaxConfidenceBps: 20,
+		TokenFile: "/agent/secrets/pyth/token", Stream: true})
+	expect(t, "chainlink", s[2].Chainlink, &config.ChainlinkSource{Secret: "/agent/secrets/node", RPCURL: "$(rpc-url)", ChainID: 1, Feed: "0x5f",
+		Decimals: new(int64(8))})
+	expect(t, "pool", s[3].UniswapV2, &config.UniswapV2Source{RPCURL: "https://node.example", ChainID: 1, Pair: "0x11", Base: "0x22",
+		MinReserve: value("1000")})
+	expect(t, "history", s[4].Replay, &config.ReplaySource{Series: "sp500-daily", Offset: 250})
+	expect(t, "recording", s[5].Replay, &config.ReplaySource{File: "/eth.csv", Recorded: true, BeginMS: m.ReplayBeginMS})
+	expect(t, "walk", s[6].Simulated, &config.SimulatedSource{Seed: 7, Start: value("2500"), StepBps: 15})
+}
+
+func TestNoStrategyIsTheSignalWithTheDefaultsOfTheCRD(t *testing.T) {
+	absent, empty := configtest.New(t, config.Machine{}, quantity), configtest.New(t, config.Machine{}, quantity, "strategy: {signal: {}}")
+	expect(t, "configuration", absent, empty)
+}
+
+func TestDefaultsFollowTheStrategy(t *testing.T) {
+	program := config.Machine{Program: []string{"python3", "ema.py"}}
+	for _, source := range []string{"signal: {}", "container: {image: a}", "http: {url: 'https://a.example', secretRef: {name: a}}"} {
+		c := configtest.New(t, program, quantity, "strategy: {history: 9, "+source+"}")
+		expect(t, source, c.Strategy, config.Strategy{Exec: program.Program, Every: 1, Timeout: 2500 * time.Millisecond, History: 9})
+		if p := c.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 180_000 ||
+			!p.HoldIsProgress || p.Strategy.Kind != "exec" {
+			t.Errorf("%s: expected a long hold, 10 %% of drawdown and old prices while holding, found %+v", source, p)
+		}
+	}
+	c := configtest.New(t, config.Machine{}, quantity, "risk: {maxDrawdownBps: 300}",
+		"strategy: {silentTicks: 4, http: {url: 'https://a.example', secretRef: {name: a}}}")
+	if c.Params.Strategy != (core.StrategyParams{Kind: "http", SilentTicks: 4}) || c.Params.Risk.MaxDrawdownBps != 300 ||
+		c.Strategy.HTTPToken != "/agent/secrets/a/token" {
+		t.Errorf("expected the values of the spec, found %+v", c)
+	}
+}
+
+func TestAnInboxNeedsItsToken(t *testing.T) {
+	c := configtest.New(t, config.Machine{}, quantity, "strategy: {inbox: {secretRef: {name: in}}}")
+	expect(t, "inbox", c.Strategy.Inbox, &config.Inbox{Listen: "127.0.0.1:8081", Token: "/agent/secrets/in/token"})
+	if err := c.CheckFiles(); err == nil || !strings.Contains(err.Error(), "openssl rand -hex 20 > /agent/secrets/in/token") {
+		t.Errorf("expected instructions for creating a token, found %v", err)
+	}
+}
+
+// TestWhatCELCannotCheckIsRejectedInGo also covers the rules that must hold in a pod.
+func TestWhatCELCannotCheckIsRejectedInGo(t *testing.T) {
+	source := func(kind string) string { return "oracle: {sources: [{name: a, " + kind + "}]}" }
+	http := func(fields string) string { return source("http: {price: $.p, " + fields + "}") }
+	const secret = ", secretRef: {name: s}"
+	for spec, want := range map[string]string{
+		source("pyth: {url: 'http://me:hidden@hermes.example/x'" + secret + "}"): `pyth.url: must be https, got "http://...@hermes.example/x"`,
+		source("chainlink: {rpcURL: 'http://node.example'}"):                     "chainlink.rpcURL: must be https",
+		source("uniswapV2: {rpcURL: 'ws://node.example?key=hidden'}"):            `uniswapV2.rpcURL: must be an http or https URL with a host, got "ws://node.example..."`,
+		http("url: 'https://api.example/$(token)'"):                              "spec.oracle.sources[0].http.secretRef: is needed: $(token)",
+		http("url: 'https://$(token).example/'" + secret):                        "expected $(KEY) as the whole URL or after the host",
+		http("url: 'http://api.example/', headers: {X-Key: $(token)}" + secret):  "the header X-Key contains a key of a Secret",
+		http("url: 'https://a.example', headers: {X: $(private-key)}" + secret):  "http.headers: X: expected a key that may be sent",
+		http(`url: 'https://a.example', headers: {X: "hidden\nY: 1"}`):           `http.headers: "X" must be a header's name with a value`,
+		http("url: 'ftp://me:hidden@example/x?key=hidden'"):                      `got "ftp://...@example/x..."`,
+		http("url: 'http:///price'"):                                             "http.url: must be an http or https URL with a host",
+		http("url: 'https://a.example', secretRef: {name: ../s}"):                "http.secretRef.name: must be the name of a Secret",
+		"strategy: {http: {url: 'http://a.example'" + secret + "}}":              "spec.strategy.http.url: must be https",
+		"strategy: {signal: {}, timeout: 2s}\ntick: {interval: 1s}":              "spec.strategy.timeout: must be at most tick.deadline (1s), got 2s",
+		"lease: {duration: 19s}":                                                 "spec.lease.duration: must be at least four times tick.deadline (5s), got 19s",
+		"oracle: {minQuorum: 2}":                                                 "spec.oracle.minQuorum: must be at most the number of exchanges and sources (1), got 2",
+		"economics: {tradeQuantity: '0'}":                                        "spec.economics.tradeQuantity: must be above 0",
+		"economics: {minProfit: '1e3'}":                                          "spec.economics.minProfit: ",
+		"risk: {tradingHours: {from: '07:00', to: '22:00', timeZone: Local}}":    "timeZone: must be a time zone",
+		"risk: {tradingHours: {from: '07:00', to: '22:00', timeZone: Berlin}}":   "timeZone: must be a time zone",
+		"engine: {specs: {configMapRef: {name: mine}}}":                          "set --specs-dir",
+		// CEL compares these two as floats, and finds them equal.
+		"economics: {tradeQuantity: '999999999.000000002'}\nrisk: {maxPositionQuantity: '999999999.000000001'}": "maxPositionQuantity: must be at least",
+	} {
+		if found := rejection(config.Machine{}, quantity, spec); !strings.Contains(found, want) || strings.Contains(found, "hidden") {
+			t.Errorf("%s: expected %q and no credential, found %s", spec, want, found)
+		}
+	}
+}
+
+func TestBadFlagsAreRejected(t *testing.T) {
+	const retention = "ledger: {retention: 1h}"
+	for _, c := range []struct {
+		m          config.Machine
+		spec, want string
+	}{
+		{config.Machine{Listen: "localhost"}, "", `--listen: must be an address such as 127.0.0.1:8080 or :8080, got "localhost"`},
+		{config.Machine{InboxListen: ":65536"}, "", "--inbox-listen: must be an address"},
+		{config.Machine{InboxListen: config.DefaultListen}, "strategy: {inbox: {secretRef: {name: a}}}", "--inbox-listen: must differ from --listen"},
+		{config.Machine{TauBin: "tau", TauRoot: "/opt/tau"}, "", "--tau-bin: must be an absolute path inside --tau-root"},
+		{config.Machine{TauStartDeadline: time.Hour}, "", "--tau-start-deadline: must be from 1s to 2m"},
+		{config.Machine{SegmentBytes: 1}, "", "--segment-bytes: must be from 65536"},
+		{config.Machine{LedgerAnchor: "/x"}, "", "--ledger-anchor: has no use without spec.ledger.retention"},
+		{config.Machine{LedgerDir: "data/../l", LedgerAnchor: "./l/checkpoint"}, retention, "--ledger-anchor: must be outside the ledger's folder"},
+		{config.Machine{ReplayFiles: map[string]string{"a": "a.csv"}}, "", "--replay-file: must name a replay source"},
+		{config.Machine{NotifyURL: "$(url)"}, "", "--notify-secret: is needed"},
+		{config.Machine{NotifySecret: "s"}, "", "--notify-url: must be an http or https URL"},
+		{config.Machine{NotifyURL: "http://a.example", NotifySecret: "s", NotifyHeaders: map[string]string{"X": "$(token)"}}, "",
+			"--notify-url: must be https"},
+	} {
+		if found := rejection(c.m, quantity, c.spec); !strings.HasPrefix(found, c.want) {
+			t.Errorf("expected %q, found %s", c.want, found)
+		}
+	}
+}
+
+func TestSettingsWithoutEffectGetAWarning(t *testing.T) {
+	c := configtest.New(t, config.Machine{TauBin: "/tau"}, quantity, "ledger: {retention: 1h}", "suspend: true")
+	for _, want := range []string{"all prices are simulated", "--tau-bin and --tau-root are not used", "without --ledger-anchor", "spec.suspend"} {
+		if !strings.Contains(strings.Join(c.Warnings, "\n"), want) {
+			t.Errorf("expected a warning with %q, found %q", want, c.Warnings)
+		}
+	}
+	if c.Ledger.Retention != 0 {
+		t.Errorf("expected no retention without an anchor, found %v", c.Ledger.Retention)
+	}
+}
+
+func TestCheckFilesNamesTheFlag(t *testing.T) {
+	dir := t.TempDir()
+	m := config.Machine{Kernel: dir + "/kernel.tau", SpecsDir: dir + "/specs", ReplayFiles: map[string]string{"a": dir + "/a.csv", "b": dir}}
+	c := configtest.New(t, m, quantity, "oracle: {sources: [{name: a, replay: {}}, {name: b, replay: {}}]}")
+	want := "--kernel: expected a readable file at " + dir + "/kernel.tau, found none\n" +
+		"--replay-file: expected a readable file at " + dir + ", found a folder\n" +
+		"--replay-file: expected a readable file at " + dir + "/a.csv, found none\n" +
+		"--specs-dir: expected a folder at " + dir + "/specs, found none"
+	if err := c.CheckFiles(); err == nil || err.Error() != want {
+		t.Errorf("expected\n%s\nfound\n%v", want, err)
+	}
+	for _, name := range []string{"kernel.tau", "a.csv", "specs/x"} {
+		write(t, filepath.Join(dir, name), "")
+	}
+	c.Oracle.Sources[1].Replay.File = dir + "/a.csv"
+	if err := c.CheckFiles(); err != nil {
+		t.Errorf("all files exist: found %v", err)
+	}
+}

@@ -1,0 +1,136 @@
+package config
+
+import (
+	"cmp"
+	"net"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+)
+
+// Machine holds the settings that belong to the machine that runs an agent, and not to the agent.
+// Each is a flag of taud: see docs/running.md. A zero field means the default.
+type Machine struct {
+	// Admitted reports that an API server has defaulted and validated the resource, as in a pod.
+	Admitted bool
+	// Program is a local strategy with its arguments. It replaces the source in spec.strategy.
+	Program []string
+
+	DataDir, LedgerDir, SecretsDir string
+	// SpecsDir holds the user's specs, and Kernel is the file of the user's kernel.
+	SpecsDir, Kernel    string
+	Listen, InboxListen string
+	LogLevel            string
+
+	// TauBin replaces spec.engine.tau.path. TauRoot is the unpacked image that contains it.
+	TauBin, TauRoot  string
+	TauStartDeadline time.Duration
+	// TauIfPresent uses TauBin if that file exists, and the embedded engine otherwise. It is no flag:
+	// only the mission's TOML behaves this way.
+	TauIfPresent bool
+
+	// LedgerAnchor is a copy of the ledger's checkpoint. Retention deletes only what it covers.
+	LedgerAnchor string
+	SegmentBytes int64
+
+	// ReplayFiles maps the name of a replay source to a recording that replaces its series.
+	ReplayFiles map[string]string
+	// ReplayBeginMS is when the first row of a Recorded replay is due, in Unix milliseconds.
+	ReplayBeginMS int64
+
+	// NotifyURL and NotifyHeaders may refer to the keys of the Secret NotifySecret as $(KEY).
+	NotifyURL, NotifySecret string
+	NotifyHeaders           map[string]string
+}
+
+// Defaults of a Machine that do not depend on the manifest's folder.
+const (
+	DefaultListen           = "127.0.0.1:8080"
+	DefaultInboxListen      = "127.0.0.1:8081"
+	DefaultTauStartDeadline = time.Minute
+	DefaultSegmentBytes     = 4 << 20
+)
+
+// WithDefaults returns m with its defaults filled in. dir is the folder of the manifest.
+func (m Machine) WithDefaults(dir string) Machine {
+	m.DataDir = cmp.Or(m.DataDir, filepath.Join(dir, "data"))
+	m.LedgerDir = cmp.Or(m.LedgerDir, filepath.Join(m.DataDir, "ledger"))
+	m.SecretsDir = cmp.Or(m.SecretsDir, filepath.Join(dir, "secrets"))
+	m.Listen, m.InboxListen = cmp.Or(m.Listen, DefaultListen), cmp.Or(m.InboxListen, DefaultInboxListen)
+	m.TauStartDeadline = cmp.Or(m.TauStartDeadline, DefaultTauStartDeadline)
+	m.SegmentBytes = cmp.Or(m.SegmentBytes, DefaultSegmentBytes)
+	return m
+}
+
+// secret returns the folder of a Secret, or "" without one.
+func (m *Machine) secret(ref *v1alpha1.SecretReference) credential.Dir {
+	if ref == nil {
+		return ""
+	}
+	return credential.Dir(filepath.Join(m.SecretsDir, ref.Name))
+}
+
+// check adds the problems of the flags, and of their combination with the spec.
+func (m *Machine) check(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) {
+	for flag, address := range map[string]string{"--listen": m.Listen, "--inbox-listen": m.InboxListen} {
+		_, port, _ := net.SplitHostPort(address)
+		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+			p.Add(flag, "must be an address such as 127.0.0.1:8080 or :8080, got %q", address)
+		}
+	}
+	if agentspec.Strategy(s).Inbox != nil && m.InboxListen == m.Listen && !strings.HasSuffix(m.Listen, ":0") {
+		p.Add("--inbox-listen", "must differ from --listen, got %q for both", m.Listen)
+	}
+	if m.TauRoot != "" && m.TauBin != "" && !filepath.IsAbs(m.TauBin) {
+		p.Add("--tau-bin", "must be an absolute path inside --tau-root, got %q", m.TauBin)
+	}
+	if d := m.TauStartDeadline; d < time.Second || d > 2*time.Minute {
+		p.Add("--tau-start-deadline", "must be from 1s to 2m, got %v", d)
+	}
+	if s.Engine.Specs != nil && m.SpecsDir == "" && m.Kernel == "" {
+		p.Add("spec.engine.specs", "names a ConfigMap, which only the operator can read: put its files in a folder, and set --specs-dir")
+	}
+	if n := m.SegmentBytes; n < 64<<10 || n > 1<<30 {
+		p.Add("--segment-bytes", "must be from %d to %d, got %d", 64<<10, 1<<30, n)
+	}
+	switch {
+	case m.LedgerAnchor == "":
+	case s.Ledger.Retention == "":
+		p.Add("--ledger-anchor", "has no use without spec.ledger.retention")
+	case inside(m.LedgerDir, m.LedgerAnchor):
+		p.Add("--ledger-anchor", "must be outside the ledger's folder, got %q: whoever rewrites the ledger would rewrite it too", m.LedgerAnchor)
+	}
+	for name := range m.ReplayFiles {
+		if !hasReplay(s, name) {
+			p.Add("--replay-file", "must name a replay source in spec.oracle.sources, got %q", name)
+		}
+	}
+	if m.NotifyURL != "" || m.NotifySecret != "" || len(m.NotifyHeaders) > 0 {
+		p.CheckRequest(agentspec.Request{
+			URL: m.NotifyURL, Headers: m.NotifyHeaders, HasSecret: m.NotifySecret != "",
+			URLPath: "--notify-url", HeadersPath: "--notify-header", SecretPath: "--notify-secret",
+		})
+	}
+}
+
+func hasReplay(s *v1alpha1.TauDaemonSpec, name string) bool {
+	for _, source := range s.Oracle.Sources {
+		if source.Name == name && source.Replay != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// inside reports whether file is in dir or below it, judging by their names.
+func inside(dir, file string) bool {
+	dir, _ = filepath.Abs(dir)
+	file, _ = filepath.Abs(file)
+	rel, err := filepath.Rel(dir, file)
+	return err == nil && filepath.IsLocal(rel)
+}

@@ -1,0 +1,136 @@
+package manifest
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/cel"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/listtype"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/objectmeta"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
+	metavalidation "k8s.io/apimachinery/pkg/api/validation"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+	celconfig "k8s.io/apiserver/pkg/apis/cel"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/config/crd"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// structural returns the schema that applies when a TauDaemon is created. That excludes the status,
+// and the transition rules, which are the most expensive ones to compile.
+var structural = sync.OnceValue(func() *schema.Structural {
+	var definition extv1.CustomResourceDefinition
+	must(yaml.Unmarshal(crd.TauDaemon, &definition))
+	published := definition.Spec.Versions[0].Schema.OpenAPIV3Schema
+	delete(published.Properties, "status")
+	var props apiextensions.JSONSchemaProps
+	must(extv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(published, &props, nil))
+	s, err := schema.NewStructural(&props)
+	must(err)
+	(&schema.Visitor{Structural: func(s *schema.Structural) bool {
+		s.XValidations = slices.DeleteFunc(s.XValidations, func(r extv1.ValidationRule) bool { return strings.Contains(r.Rule, "oldSelf") })
+		return true
+	}}).Visit(s)
+	return s
+})
+
+var (
+	openAPI = sync.OnceValue(func() validation.SchemaValidator {
+		return validation.NewSchemaValidatorFromOpenAPI(structural().ToKubeOpenAPI())
+	})
+	rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural(), true, celconfig.PerCallLimit) })
+)
+
+// must panics on an error in the embedded CRD, which no input can cause.
+func must(err error) {
+	if err != nil {
+		panic(fmt.Errorf("embedded CRD: %w", err))
+	}
+}
+
+// setDefaults does what an API server does when it decodes a new resource with strict field
+// validation.
+func setDefaults(object map[string]any, p *agentspec.Problems) {
+	s := structural()
+	delete(object, "status") // the output of kubectl get has one
+	for _, path := range pruning.PruneWithOptions(object, s, true, schema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}) {
+		p.Add(path, "unknown field")
+	}
+	defaulting.PruneNonNullableNullsWithoutDefaults(object, s)
+	defaulting.Default(object, s)
+}
+
+// validate does what an API server does before it stores a new resource.
+func validate(object map[string]any, p *agentspec.Problems) {
+	if want := v1alpha1.GroupVersion.String(); object["apiVersion"] != want {
+		p.Add("apiVersion", "must be %s", want)
+	}
+	meta, _, unknown, err := objectmeta.GetObjectMetaWithOptions(object, objectmeta.ObjectMetaOptions{ReturnUnknownFieldPaths: true})
+	for _, path := range unknown {
+		p.Add(path, "unknown field")
+	}
+	if err != nil || meta == nil || meta.Name == "" {
+		p.Add("metadata", "must be object metadata with a name")
+		return
+	}
+	errs := metavalidation.ValidateObjectMeta(meta, meta.Namespace != "", metavalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
+	errs = append(errs, validation.ValidateCustomResource(nil, object, openAPI())...)
+	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, structural(), object)...)
+	if !slices.ContainsFunc(errs, blocksRules) {
+		more, _ := rules().Validate(context.Background(), nil, structural(), object, nil, celconfig.RuntimeCELCostBudget)
+		errs = append(errs, more...)
+	}
+	for _, e := range errs {
+		path := e.Field
+		if path == "<nil>" { // the only rule on the whole resource is about its name
+			path = "metadata.name"
+		}
+		p.Add(path, "%s", message(e))
+	}
+}
+
+// blocksRules reports whether CEL rules cannot be evaluated after e, as the API server decides it.
+func blocksRules(e *field.Error) bool {
+	return slices.Contains([]field.ErrorType{
+		field.ErrorTypeNotSupported, field.ErrorTypeRequired, field.ErrorTypeTooLong, field.ErrorTypeTooMany, field.ErrorTypeTypeInvalid,
+	}, e.Type)
+}
+
+// harmless matches the values that an error may quote. Anything longer may be a pasted credential.
+var harmless = regexp.MustCompile(`^[\w ./,:+-]{1,20}$`)
+
+// message returns the API server's message without the path that it repeats.
+func message(e *field.Error) string {
+	text := strings.TrimPrefix(e.Detail, e.Field+" in body ")
+	switch e.Type {
+	case field.ErrorTypeRequired:
+		return "is required"
+	case field.ErrorTypeTypeInvalid:
+		if strings.HasPrefix(text, "must be of type string") {
+			return text + "; put the value in quotes"
+		}
+		return text
+	case field.ErrorTypeDuplicate:
+		return "duplicate entry"
+	}
+	switch v := e.BadValue.(type) {
+	case int64:
+		return fmt.Sprintf("%s, got %d", text, v)
+	case string:
+		if harmless.MatchString(v) && v != "object" && v != "array" {
+			return fmt.Sprintf("%s, got %q", text, v)
+		}
+	}
+	return text
+}

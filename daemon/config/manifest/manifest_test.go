@@ -1,0 +1,310 @@
+package manifest_test
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+const (
+	head = "apiVersion: taudaemon.io/v1alpha1\nkind: TauDaemon\nmetadata: {name: a}\nspec:\n"
+	// shortest has five lines.
+	shortest    = head + "  economics: {tradeQuantity: '1'}\n"
+	missionFile = "../testdata/mission.toml"
+)
+
+func write(t testing.TB, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// load returns the configuration of a file, and its error without the file's folder.
+func load(t testing.TB, name, text string, m config.Machine, settings ...manifest.Setting) (c *config.Config, problems string) {
+	t.Helper()
+	path := write(t, name, text)
+	f, err := manifest.Read(path, m)
+	if err == nil {
+		c, err = f.Config(settings...)
+	}
+	if err != nil {
+		return nil, strings.ReplaceAll(err.Error(), filepath.Dir(path)+"/", "")
+	}
+	return c, ""
+}
+
+// TestDefaultsAreThoseOfTheAPIServer compares with the specs that a real API server stored.
+func TestDefaultsAreThoseOfTheAPIServer(t *testing.T) {
+	files, err := filepath.Glob("../../../api/v1alpha1/testdata/good/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("expected manifests, found none, %v", err)
+	}
+	for _, file := range files {
+		var want v1alpha1.TauDaemonSpec
+		stored, err := os.ReadFile(strings.Replace(file, "/good/", "/accepted/", 1))
+		f, readErr := manifest.Read(file, config.Machine{SpecsDir: "specs"})
+		if err := errors.Join(err, readErr, yaml.UnmarshalStrict(stored, &want)); err != nil {
+			t.Fatal(err)
+		}
+		if td, err := f.Unvalidated(); err != nil || !reflect.DeepEqual(td.Spec, want) {
+			t.Errorf("%s: expected\n%+v\nfound\n%+v, %v", file, want, td, err)
+		}
+		if _, err := f.Config(); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+var badFiles = map[string]string{
+	"":                            "a.yaml: expected one YAML document of kind TauDaemon, found 0",
+	shortest + "---\n" + shortest: "a.yaml: expected one YAML document of kind TauDaemon, found 2",
+	"kind: Secret\n---\n" + shortest + "  risk: {stopLossBps: 0}": "a.yaml:8: spec.risk.stopLossBps: should be greater than or equal to 1, got 0",
+	shortest + "  economics: {}":                                  "a.yaml:6: spec.economics: duplicate key, first set on line 5",
+	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field",
+	shortest + "  tick: a: b":                                     "a.yaml:6: invalid YAML: mapping values are not allowed in this context",
+	head + "  economics: {}":                                      "a.yaml:5: spec.economics.tradeQuantity: is required",
+	head + "  economics: {tradeQuantity: 0.5}":                    `a.yaml:5: spec.economics.tradeQuantity: must be of type string: "number"; put the value in quotes`,
+	shortest + "  market: on":                                     `a.yaml:6: spec.market: must be of type string: "boolean"; put the value in quotes`,
+	strings.Replace(shortest, "v1alpha1", "v1", 1):                "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
+	strings.Replace(shortest, "name: a", "name: a, nme: b", 1):    "a.yaml:3: metadata.nme: unknown field",
+	strings.Replace(shortest, "name: a", "", 1):                   "a.yaml:3: metadata: must be object metadata with a name",
+	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters: " +
+		"the names of child objects are derived from it",
+	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +
+		"two attempts to exit must fit into half of it",
+	shortest + "  tick: {interval: 1ms, foo: 2}\n  quarantine: {clearTicks: 0}": `a.yaml:6: spec.tick.foo: unknown field
+a.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "1ms"
+a.yaml:7: spec.quarantine.clearTicks: should be greater than or equal to 1, got 0`,
+}
+
+func TestABadFileIsRejectedWithItsLineAndField(t *testing.T) {
+	for text, want := range badFiles {
+		if _, found := load(t, "a.yaml", text, config.Machine{}); found != want {
+			t.Errorf("%s\nexpected\n%s\nfound\n%s", text, want, found)
+		}
+	}
+	dir := t.TempDir()
+	if _, err := manifest.Load(dir+"/a.yaml", config.Machine{}); !errors.Is(err, os.ErrNotExist) || !strings.HasPrefix(err.Error(), dir) {
+		t.Errorf("no file: found %v", err)
+	}
+	if _, err := manifest.Load(dir, config.Machine{}); err == nil || !strings.Contains(err.Error(), "found a folder") {
+		t.Errorf("a folder: found %v", err)
+	}
+}
+
+// TestErrorsQuoteNoSecret: --config may name any file, also a key, and a key may be pasted anywhere.
+func TestErrorsQuoteNoSecret(t *testing.T) {
+	for _, secret := range []string{
+		"abcd464646464646464646464646464646464646464646464646464646464646", "kQH5HWabcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJ==",
+		"kQH5HW/8p1uGOVjbgWA7FunAmGO8lsSUXNsu3eow76sz84Q18fWxnyRzBHCd3pd5nE9qa99HAZtuZuj6F1huXg==",
+	} {
+		for _, text := range []string{secret, secret + ": 1", shortest + "  strategy: {inbox: {secretRef: {name: " + secret + "}}}"} {
+			if _, found := load(t, "key", text, config.Machine{}); found == "" || strings.Contains(found, secret[:6]) {
+				t.Errorf("expected an error without the secret, found %q", found)
+			}
+		}
+	}
+}
+
+func TestAnAdmittedManifestIsNeitherDefaultedNorValidatedByTheCRD(t *testing.T) {
+	const text = shortest + "  mode: Paper\n  tick: {interval: 1ms}\n"
+	c, problems := load(t, "a.yaml", text, config.Machine{Admitted: true})
+	if problems != "" || c.Tick.Interval != time.Millisecond || c.Params.Costs.FeeBpsBuy != 0 {
+		t.Errorf("expected the manifest as it is, found %+v, %s", c, problems)
+	}
+	for more, want := range map[string]string{
+		"  newer: 1": `unknown field "spec.newer"`,
+		"  strategy: {http: {url: 'http://a.example', secretRef: {name: a}}}": "a.yaml:8: spec.strategy.http.url: must be https",
+	} {
+		if _, found := load(t, "a.yaml", text+more, config.Machine{Admitted: true}); !strings.Contains(found, want) {
+			t.Errorf("expected %q, found %q", want, found)
+		}
+	}
+}
+
+func TestLocateWorksWithABrokenManifestButNotWithoutOne(t *testing.T) {
+	path := write(t, "a.yaml", "{")
+	if m, err := manifest.Locate(path, config.Machine{}); err != nil || m.DataDir != filepath.Join(filepath.Dir(path), "data") {
+		t.Errorf("expected the data folder next to the manifest, found %q, %v", m.DataDir, err)
+	}
+	if _, err := manifest.Locate(path+".gone", config.Machine{}); err == nil {
+		t.Error("expected an error for a missing manifest")
+	}
+}
+
+func TestASettingOfAnAmountIsAnExactDecimal(t *testing.T) {
+	for _, text := range []string{"0.25", "1", "0.000000001", "999999999.999999999", "1.10"} {
+		grid, err := manifest.ParseGrid([]string{"economics.tradeQuantity=" + text})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if c, problems := load(t, "a.yaml", shortest, config.Machine{}, grid.At(0)...); problems != "" || c.Params.TradeQty != fixed.MustParse(text) {
+			t.Errorf("%s: found %+v, %s", text, c, problems)
+		}
+	}
+}
+
+func TestSettings(t *testing.T) {
+	const text = shortest + "  risk: {stopLossBps: 5}\n  oracle: {sources: [{name: a, simulated: {}}]}\n"
+	m := config.Machine{Program: []string{"ema.py", "--fast={fast}"}}
+	c, problems := load(t, "a.yaml", text, m, []manifest.Setting{
+		{Key: "risk.stopLossBps", Value: "null"}, {Key: "spec.tick.interval", Value: "2s"}, {Key: "oracle.sources[0].maxAge", Value: "7s"},
+		{Key: "quarantine", Value: "{clearTicks: 4}"}, {Key: "strategy.history", Value: "9"}, {Key: "fast", Value: "12"},
+	}...)
+	if problems != "" {
+		t.Fatal(problems)
+	}
+	found := fmt.Sprint(c.Params.Risk.Stops.LossBps, c.Tick.Interval, c.Params.Freshness.MaxAgeMS, c.Params.ClearTicks, c.Strategy.History,
+		c.Strategy.Exec, m.Program)
+	if want := "0 2s [7000] 4 9 [ema.py --fast=12] [ema.py --fast={fast}]"; found != want {
+		t.Errorf("expected %s, found %s", want, found)
+	}
+	for s, want := range map[manifest.Setting]string{
+		{Key: "risk.stopLossBps", Value: "10000"}:       "a.yaml: spec.risk.stopLossBps: should be less than or equal to 9999, got 10000",
+		{Key: "risk.stop_loss_bps", Value: "1"}:         `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; expected one of [cooldownTicks`,
+		{Key: "oracle.sources[1].name", Value: "b"}:     "expected an index into a list of length 1, found [1]",
+		{Key: "economics.tradeQuantity", Value: "1e3"}:  "must be a decimal number",
+		{Key: "economics", Value: "{tradeQuantity: 1}"}: "must be of type string",
+	} {
+		if _, found := load(t, "a.yaml", text, config.Machine{}, s); !strings.Contains(found, want) {
+			t.Errorf("%v: expected %q, found %q", s, want, found)
+		}
+	}
+}
+
+func TestValuesOfAGrid(t *testing.T) {
+	for text, want := range map[string]string{
+		"10": "10", "10,20,50": "10|20|50", "-10..10/10": "-10|0|10", "0.5..1.5/0.5": "0.5|1|1.5", "0.250": "0.250", "true,false": "true|false",
+		"../a.csv": "../a.csv", `"a,b",c`: "a,b|c", "[Mon, Tue],[Wed]": "[Mon, Tue]|[Wed]",
+	} {
+		grid, err := manifest.ParseGrid([]string{"some.key=" + text})
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		var values []string
+		for i := range grid.Len() {
+			values = append(values, grid.At(i)[0].Value)
+		}
+		if found := strings.Join(values, "|"); found != want {
+			t.Errorf("%s: expected %s, found %s", text, want, found)
+		}
+	}
+	for _, text := range []string{
+		"key", "=1", "key=", "key=1..10", "key=1..10/0", "key=10..1/1", "key=1..10000000/1", "key=a..b/c", "key=[", "key=1 key=2",
+		"a=1..1000/1 b=1..1000/1",
+	} {
+		if _, err := manifest.ParseGrid(strings.Fields(text)); err == nil || !strings.HasPrefix(err.Error(), "--set") {
+			t.Errorf("%s: expected an error, found %v", text, err)
+		}
+	}
+}
+
+func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
+	c, err := manifest.Load(missionFile, config.Machine{DataDir: "/flag"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, _ := filepath.Abs(filepath.Dir(missionFile))
+	ten, walk := fixed.MustParse("10"), &config.SimulatedSource{Start: fixed.MustParse("100"), StepBps: 20}
+	for _, pair := range [][2]any{
+		{c.Params, core.Params{
+			FailHoldTicks: 2, ClearTicks: 10, CooldownTicks: 8, TradeQty: ten, EmergencySlippageBps: 200, MostGainBps: 1000, ExitOnLeaseRisk: true,
+			Freshness: guard.FreshnessLimits{MinQuorum: 3, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}},
+			Costs:     guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10},
+			Risk:      guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: ten, MaxDrawdownBps: 200},
+			Signal:    signal.Params{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1},
+		}},
+		{c.Tick, config.Tick{Interval: 250 * time.Millisecond, Deadline: time.Second}},
+		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau", KernelSpec: dir + "/specs/kernel/v35_integrated.tau", SpecsRoot: dir + "/specs",
+			DataDir: "/flag", LedgerDir: dir + "/data/ledger"}},
+		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second, Listen: "127.0.0.1:8080"}},
+		{c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{QuoteBalance: fixed.MustParse("100000")}}},
+		{c.Engine.Type, config.EngineAuto}, {c.Name, "taud"}, {c.Oracle.Sources[2].Name, "simulated-3"}, {c.Oracle.Sources[2].Simulated, walk},
+	} {
+		if !reflect.DeepEqual(pair[0], pair[1]) {
+			t.Errorf("expected %+v, found %+v", pair[1], pair[0])
+		}
+	}
+
+	text, err := manifest.FromTOML(missionFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	converted, problems := load(t, "a.yaml", string(text), config.Machine{})
+	if problems != "" || converted.Digest != c.Digest || !strings.Contains(string(text), `--kernel "../testdata/specs/kernel/v35_integrated.tau"`) {
+		t.Errorf("expected a manifest with the same digest, and the paths as flags, found\n%s%s", text, problems)
+	}
+}
+
+func TestTOMLAmountsAreConvertedFromTheirScale(t *testing.T) {
+	c, problems := load(t, "a.toml", "cooldown.enabled = false\n[economics]\nscale = 100\ntrade_qty = 150\ngas_unit_cost = 5", config.Machine{})
+	if problems != "" || c.Params.TradeQty != fixed.MustParse("1.5") || c.Params.Costs.Gas != fixed.MustParse("0.05") || c.Params.CooldownTicks != 0 {
+		t.Errorf("found %+v, %s", c, problems)
+	}
+}
+
+func TestBadTOMLIsRejected(t *testing.T) {
+	const quantity = "economics.trade_qty = 1\n"
+	for text, want := range map[string]string{
+		quantity + "[risk]\nstop_loss_bps = 1":              "a.toml:3: risk.stop_loss_bps: unknown key: TOML has only the mission's keys; use a manifest",
+		quantity + "[venue.paper]":                          "a.toml:2: venue.paper: unknown key",
+		quantity + quantity:                                 "a.toml:2: ",
+		quantity + "tick.interval_ms = 250.0":               "a.toml:2: ",
+		quantity + "tick.interval_ms = 1":                   "a.toml: spec.tick.interval: must be from 50ms to 24h",
+		quantity + "tick.interval_ms = 9223372036854775807": "a.toml: spec.tick.interval: ",
+		quantity + "economics.scale = 500":                  "a.toml: economics.scale: must be a power of ten",
+		"economics = {scale = 1, trade_qty = 9223372037}":   "a.toml: spec.economics.tradeQuantity: must be a decimal number",
+		"": "a.toml: spec.economics.tradeQuantity: must be above 0",
+	} {
+		if _, found := load(t, "a.toml", text, config.Machine{}); !strings.HasPrefix(found, want) {
+			t.Errorf("%s\nexpected %q, found %q", text, want, found)
+		}
+	}
+}
+
+// FuzzLoad: no file causes a panic, and every error names the file.
+func FuzzLoad(f *testing.F) {
+	f.Add(shortest)
+	for text := range badFiles {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		for _, name := range []string{"a.yaml", "a.toml"} {
+			if _, problems := load(t, name, text, config.Machine{}); problems != "" && !strings.HasPrefix(problems, name) {
+				t.Errorf("expected an error that names the file, found %q", problems)
+			}
+		}
+	})
+}
+
+// BenchmarkCandidate measures what a search spends on the configuration of one candidate.
+func BenchmarkCandidate(b *testing.B) {
+	f, err := manifest.Read(write(b, "a.yaml", shortest), config.Machine{})
+	if err == nil {
+		_, err = f.Config() // compiles the rules
+	}
+	for err == nil && b.Loop() {
+		_, err = f.Config(manifest.Setting{Key: "risk.stopLossBps", Value: "5"})
+	}
+	if err != nil {
+		b.Fatal(err)
+	}
+}

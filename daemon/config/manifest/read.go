@@ -1,0 +1,234 @@
+package manifest
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+	"k8s.io/apimachinery/pkg/runtime"
+	kjson "k8s.io/apimachinery/pkg/util/json"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// maxFileBytes bounds what Read reads: a real file has a few KiB, and a ConfigMap holds at most 1 MiB.
+const maxFileBytes = 1 << 20
+
+const kind = "TauDaemon"
+
+// File is a manifest that was parsed, but not yet admitted.
+type File struct {
+	// Machine is the machine that was passed to Read, with its defaults.
+	Machine config.Machine
+
+	object map[string]any
+	origin agentspec.Origin
+}
+
+// Load reads the file at path, and returns its configuration on machine m.
+func Load(path string, m config.Machine) (*config.Config, error) {
+	f, err := Read(path, m)
+	if err != nil {
+		return nil, err
+	}
+	return f.Config()
+}
+
+// Read parses the file at path. It may hold several YAML documents, of which exactly one must be a
+// TauDaemon. A name that ends in .toml is read as the mission's TOML.
+func Read(path string, m config.Machine) (*File, error) {
+	text, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	dir, err := filepath.Abs(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	f := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
+	if filepath.Ext(path) == ".toml" {
+		err = f.parseTOML(text, dir)
+	} else {
+		err = f.parseYAML(text)
+	}
+	if err != nil {
+		return nil, err
+	}
+	f.Machine = f.Machine.WithDefaults(dir)
+	return f, nil
+}
+
+// Locate returns m with the folders and addresses of the agent whose manifest is at path. It works
+// even if the manifest is invalid, so that a bad edit cannot disable the kill switch.
+func Locate(path string, m config.Machine) (config.Machine, error) {
+	if filepath.Ext(path) == ".toml" { // it names its own folders
+		f, err := Read(path, m)
+		if err != nil {
+			return m, err
+		}
+		return f.Machine, nil
+	}
+	if m.DataDir == "" { // a wrong path must not silently select another data folder
+		if _, err := readFile(path); err != nil {
+			return m, err
+		}
+	}
+	dir, err := filepath.Abs(filepath.Dir(path))
+	return m.WithDefaults(dir), err
+}
+
+func readFile(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: expected a manifest, found none: %w", path, errors.Unwrap(err))
+	case !info.Mode().IsRegular():
+		return nil, fmt.Errorf("%s: expected a manifest, found a folder or a special file", path)
+	case info.Size() > maxFileBytes:
+		return nil, fmt.Errorf("%s: expected at most %d bytes, found %d", path, maxFileBytes, info.Size())
+	}
+	return os.ReadFile(path)
+}
+
+// parseYAML finds the TauDaemon among the documents. Its errors never quote a file that is no
+// manifest, because that file may be a key.
+func (f *File) parseYAML(text []byte) error {
+	var found []*yamlv3.Node
+	for decoder := yamlv3.NewDecoder(bytes.NewReader(text)); ; {
+		var document yamlv3.Node
+		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return f.syntaxError(err)
+		}
+		if len(document.Content) == 1 && isTauDaemon(document.Content[0]) {
+			found = append(found, document.Content[0])
+		}
+	}
+	if len(found) != 1 {
+		return &agentspec.Error{File: f.origin.File, Message: fmt.Sprintf("expected one YAML document of kind %s, found %d", kind, len(found))}
+	}
+	var problems agentspec.Problems
+	f.index("", found[0], &problems)
+	if err := problems.Err(f.origin); err != nil {
+		return err
+	}
+	value, err := decode(found[0])
+	if err != nil {
+		return f.syntaxError(err)
+	}
+	f.object, _ = value.(map[string]any)
+	return nil
+}
+
+func (f *File) syntaxError(err error) error {
+	e := &agentspec.Error{File: f.origin.File, Message: strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " ")}
+	if _, err := fmt.Sscanf(e.Message, "line %d:", &e.Line); err == nil {
+		_, e.Message, _ = strings.Cut(e.Message, ": ")
+	}
+	e.Message = "invalid YAML: " + e.Message
+	return e
+}
+
+func isTauDaemon(n *yamlv3.Node) bool {
+	for i := 0; n.Kind == yamlv3.MappingNode && i < len(n.Content); i += 2 {
+		if n.Content[i].Value == "kind" && n.Content[i+1].Value == kind {
+			return true
+		}
+	}
+	return false
+}
+
+// index records the line of every field below n, and reports duplicate keys.
+func (f *File) index(path string, n *yamlv3.Node, p *agentspec.Problems) {
+	for i, child := range n.Content {
+		switch {
+		case n.Kind == yamlv3.SequenceNode:
+			at := fmt.Sprintf("%s[%d]", path, i)
+			f.origin.Lines[at] = child.Line
+			f.index(at, child, p)
+		case i%2 == 0:
+			at := strings.TrimPrefix(path+"."+child.Value, ".")
+			if first, seen := f.origin.Lines[at]; seen {
+				*p = append(*p, &agentspec.Error{Line: child.Line, Path: at, Message: fmt.Sprintf("duplicate key, first set on line %d", first)})
+				continue
+			}
+			f.origin.Lines[at] = child.Line
+			f.index(at, n.Content[i+1], p)
+		}
+	}
+}
+
+// decode returns a node's value as kubectl would send it. kubectl's parser implements YAML 1.1, in
+// which an unquoted "on" is a boolean, but it reports no lines.
+func decode(n *yamlv3.Node) (value any, err error) {
+	text, err := yamlv3.Marshal(n)
+	if err != nil {
+		return nil, err
+	}
+	if text, err = yaml.YAMLToJSON(text); err != nil {
+		return nil, err
+	}
+	err = kjson.Unmarshal(text, &value)
+	return value, err
+}
+
+// Config admits the manifest with the settings applied, and returns its configuration. The error
+// joins one *agentspec.Error for each problem.
+func (f *File) Config(settings ...Setting) (*config.Config, error) {
+	edited := *f
+	edited.object = runtime.DeepCopyJSON(f.object)
+	var problems agentspec.Problems
+	if len(settings) > 0 {
+		edited.apply(settings, &problems)
+	}
+	td, err := edited.admit(true, problems)
+	if err != nil {
+		return nil, err
+	}
+	return config.New(td, edited.Machine, edited.origin)
+}
+
+// Unvalidated returns the resource with its defaults, but skips the CRD's rules, which are expensive
+// to compile. Use it to describe a daemon that is already running, never to start one.
+func (f *File) Unvalidated() (*v1alpha1.TauDaemon, error) {
+	edited := *f
+	edited.object = runtime.DeepCopyJSON(f.object)
+	return edited.admit(false, nil)
+}
+
+// Defaults returns the configuration of a manifest that sets only what is required.
+func Defaults() *config.Config {
+	f := &File{object: map[string]any{"spec": map[string]any{"economics": map[string]any{"tradeQuantity": "1"}}}}
+	td, err := f.Unvalidated()
+	must(err)
+	c, err := config.New(td, f.Machine.WithDefaults(""), f.origin)
+	must(err)
+	return c
+}
+
+// admit fills in the defaults of f's object, validates it if asked to, and decodes it.
+func (f *File) admit(validated bool, problems agentspec.Problems) (*v1alpha1.TauDaemon, error) {
+	if !f.Machine.Admitted {
+		setDefaults(f.object, &problems)
+		if validated {
+			validate(f.object, &problems)
+		}
+	}
+	if err := problems.Err(f.origin); err != nil {
+		return nil, err
+	}
+	td := &v1alpha1.TauDaemon{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(f.object, td, true); err != nil {
+		return nil, &agentspec.Error{File: f.origin.File, Message: err.Error()}
+	}
+	return td, nil
+}

@@ -1,0 +1,196 @@
+package manifest
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	yamlv3 "go.yaml.in/yaml/v3"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Setting overrides one field of the spec, or one argument of the strategy's program.
+type Setting struct {
+	// Key is a path in the spec, such as risk.stopLossBps or oracle.sources[0].maxAge. If the program's
+	// arguments contain {Key}, the value replaces that instead.
+	Key string
+	// Value is taken literally if the field is a string, so an amount never passes through a float.
+	// Otherwise it is YAML. "null" removes the field.
+	Value string
+}
+
+// apply applies the settings, after which the manifest no longer counts as admitted. It changes f's
+// object in place, and copies whatever else it changes.
+func (f *File) apply(settings []Setting, p *agentspec.Problems) {
+	object, m, o := f.object, &f.Machine, &f.origin
+	o.Lines, m.Program, m.Admitted = maps.Clone(o.Lines), slices.Clone(m.Program), false
+	if spec, ok := object["spec"].(map[string]any); ok && len(m.Program) > 0 && spec["strategy"] == nil {
+		spec["strategy"] = map[string]any{"signal": map[string]any{}} // the program replaces it; now strategy.history can be set
+	}
+	for _, s := range settings {
+		placeholder := "{" + s.Key + "}"
+		if slices.ContainsFunc(m.Program, func(arg string) bool { return strings.Contains(arg, placeholder) }) {
+			for i, arg := range m.Program {
+				m.Program[i] = strings.ReplaceAll(arg, placeholder, s.Value)
+			}
+			continue
+		}
+		path := "spec." + strings.TrimPrefix(s.Key, "spec.")
+		if _, err := set(object, structural(), strings.Split(strings.ReplaceAll(path, "[", ".["), "."), s.Value); err != nil {
+			p.Add("--set "+s.Key, "%v", err)
+		}
+		o.Lines[path] = -1 // the value is on no line of the file
+	}
+}
+
+// set returns parent with the value at path replaced. s is the schema of parent.
+func set(parent any, s *schema.Structural, path []string, value string) (_ any, err error) {
+	if len(path) == 0 {
+		return parseValue(s, value)
+	}
+	step := path[0]
+	if s.Items != nil {
+		list, _ := parent.([]any)
+		i, err := strconv.Atoi(strings.Trim(step, "[]"))
+		if err != nil || i < 0 || i >= len(list) {
+			return parent, fmt.Errorf("expected an index into a list of length %d, found %s", len(list), step)
+		}
+		list[i], err = set(list[i], s.Items, path[1:], value)
+		return list, err
+	}
+	child, known := s.Properties[step]
+	if more := s.AdditionalProperties; more != nil && more.Structural != nil {
+		child, known = *more.Structural, true
+	}
+	if !known {
+		return parent, fmt.Errorf("unknown field %q; expected one of %v", step, slices.Sorted(maps.Keys(s.Properties)))
+	}
+	object, ok := parent.(map[string]any)
+	if !ok {
+		object = map[string]any{}
+	}
+	object[step], err = set(object[step], &child, path[1:], value)
+	return object, err
+}
+
+func parseValue(s *schema.Structural, text string) (any, error) {
+	if s.Type == "string" && text != "null" {
+		return text, nil
+	}
+	var n yamlv3.Node
+	if err := yamlv3.Unmarshal([]byte(text), &n); err != nil {
+		return nil, err
+	}
+	return decode(&n)
+}
+
+// maxCombinations bounds a search: each combination is held in memory.
+const maxCombinations = 100_000
+
+// Grid holds the values of the --set flags. A search runs every combination of them.
+type Grid struct {
+	keys   []string
+	values [][]string
+}
+
+// ParseGrid parses flags of the form KEY=VALUES. VALUES is one value, a list such as 10,20,50, or a
+// range such as 10..100/10.
+func ParseGrid(flags []string) (*Grid, error) {
+	g := &Grid{}
+	for _, flag := range flags {
+		key, text, _ := strings.Cut(flag, "=")
+		if key == "" || text == "" {
+			return nil, fmt.Errorf("--set: expected KEY=VALUES such as risk.stopLossBps=100..500/100, found %q", flag)
+		}
+		values, err := parseValues(text)
+		if err != nil {
+			return nil, fmt.Errorf("--set %s: %w", key, err)
+		}
+		if slices.Contains(g.keys, key) {
+			return nil, fmt.Errorf("--set %s: expected each key once, found it twice", key)
+		}
+		g.keys, g.values = append(g.keys, key), append(g.values, values)
+		if g.Len() > maxCombinations {
+			return nil, fmt.Errorf("--set: expected at most %d combinations, found more", maxCombinations)
+		}
+	}
+	return g, nil
+}
+
+// parseValues splits text at its commas, as the items of a YAML list. Scalars keep their spelling.
+func parseValues(text string) (values []string, err error) {
+	if from, rest, found := strings.Cut(text, ".."); found && from != "" && !strings.ContainsAny(text, `"'[{,`) {
+		return parseRange(from, rest)
+	}
+	var items []yamlv3.Node
+	if !strings.ContainsAny(text[:1], `"'[{`) {
+		return strings.Split(text, ","), nil
+	} else if err := yamlv3.Unmarshal([]byte("["+text+"]"), &items); err != nil || len(items) == 0 {
+		return nil, errors.Join(fmt.Errorf("expected YAML values with commas between them, found %q", text), err)
+	}
+	for i := range items {
+		value := items[i].Value
+		if items[i].Kind != yamlv3.ScalarNode {
+			encoded, err := yamlv3.Marshal(&items[i])
+			if err != nil {
+				return nil, err
+			}
+			value = strings.TrimSpace(string(encoded))
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+func parseRange(from, rest string) (values []string, err error) {
+	to, step, _ := strings.Cut(rest, "/")
+	var n [3]fixed.Value
+	for i, text := range []string{from, to, step} {
+		if n[i], err = fixed.Parse(text); err != nil {
+			return nil, fmt.Errorf("expected FROM..TO/STEP such as 10..100/10, found %q", from+".."+rest)
+		}
+	}
+	span := n[1] - n[0] // negative on overflow too
+	if n[2] <= 0 || n[0] > n[1] || span < 0 || span/n[2] >= maxCombinations {
+		return nil, fmt.Errorf("expected FROM..TO/STEP with 1 to %d values, found %q", maxCombinations, from+".."+rest)
+	}
+	for i := range span/n[2] + 1 {
+		values = append(values, (n[0] + i*n[2]).String())
+	}
+	return values, nil
+}
+
+// Len returns the number of combinations. It is 1 without any key.
+func (g *Grid) Len() int {
+	n := 1
+	for _, v := range g.values {
+		n *= len(v)
+	}
+	return n
+}
+
+// Varied returns the keys that have several values.
+func (g *Grid) Varied() (keys []string) {
+	for k, key := range g.keys {
+		if len(g.values[k]) > 1 {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
+// At returns combination i. The last key varies fastest.
+func (g *Grid) At(i int) []Setting {
+	all := make([]Setting, len(g.keys))
+	for k, v := range slices.Backward(g.values) {
+		all[k] = Setting{Key: g.keys[k], Value: v[i%len(v)]}
+		i /= len(v)
+	}
+	return all
+}

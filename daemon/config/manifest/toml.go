@@ -1,0 +1,188 @@
+package manifest
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"math/big"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/pelletier/go-toml/v2"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// mission is the TOML file of the project's mission, with exactly its keys. It gets no new ones.
+type mission struct {
+	Daemon struct {
+		TickPeriodMS         int64 `toml:"tick_period_ms"`
+		QuarantineClearTicks int64 `toml:"quarantine_clear_ticks"`
+	} `toml:"daemon"`
+	Tick struct {
+		IntervalMS    int64 `toml:"interval_ms"`
+		FailHoldTicks int64 `toml:"fail_hold_ticks"`
+	} `toml:"tick"`
+	Paths struct {
+		TauBin     string `toml:"tau_bin"`
+		KernelSpec string `toml:"kernel_spec"`
+		// The streams of the Tau binary are in a folder that taud manages, so these two are ignored.
+		KernelInputs  string `toml:"kernel_inputs"`
+		KernelOutputs string `toml:"kernel_outputs"`
+		SpecsRoot     string `toml:"specs_root"`
+		DataDir       string `toml:"data_dir"`
+		LedgerDir     string `toml:"ledger_dir"`
+	} `toml:"paths"`
+	Oracle struct {
+		MaxAgeMS     int64 `toml:"max_age_ms"`
+		MinQuorum    int64 `toml:"min_quorum"`
+		ToleranceBps int64 `toml:"tolerance_bps"`
+	} `toml:"oracle"`
+	Economics struct {
+		// Amounts are integers that count units of 1/Scale.
+		Scale            int64 `toml:"scale"`
+		FeeBpsBuy        int64 `toml:"fee_bps_buy"`
+		FeeBpsSell       int64 `toml:"fee_bps_sell"`
+		SlippageBpsLimit int64 `toml:"slippage_bps_limit"`
+		GasUnitCost      int64 `toml:"gas_unit_cost"`
+		TradeQty         int64 `toml:"trade_qty"`
+	} `toml:"economics"`
+	Cooldown struct {
+		Enabled bool  `toml:"enabled"`
+		Ticks   int64 `toml:"ticks"`
+	} `toml:"cooldown"`
+	Risk struct {
+		MaxPositionTicks int64 `toml:"max_position_ticks"`
+		MaxDrawdownBps   int64 `toml:"max_drawdown_bps"`
+	} `toml:"risk"`
+}
+
+// missionDefaults are the values of the keys that a file omits.
+const missionDefaults = `
+daemon = {tick_period_ms = 1000, quarantine_clear_ticks = 10}
+tick = {interval_ms = 1000, fail_hold_ticks = 2}
+oracle = {max_age_ms = 1500, min_quorum = 3, tolerance_bps = 50}
+economics = {scale = 1_000_000_000, fee_bps_buy = 30, fee_bps_sell = 30, slippage_bps_limit = 10}
+cooldown = {enabled = true, ticks = 8}
+risk = {max_position_ticks = 12, max_drawdown_bps = 200}
+`
+
+// parseTOML converts the mission's file. Its paths start at dir, and flags override them.
+func (f *File) parseTOML(text []byte, dir string) error {
+	var t mission
+	must(toml.Unmarshal([]byte(missionDefaults), &t))
+	if err := toml.NewDecoder(bytes.NewReader(text)).DisallowUnknownFields().Decode(&t); err != nil {
+		return f.tomlError(err)
+	}
+	spec, err := t.spec()
+	if err != nil {
+		return &agentspec.Error{File: f.origin.File, Message: err.Error()}
+	}
+	f.object = map[string]any{
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": kind, "metadata": map[string]any{"name": "taud"}, "spec": spec,
+	}
+	m := &f.Machine
+	for flag, path := range map[*string]string{
+		&m.TauBin: t.Paths.TauBin, &m.Kernel: t.Paths.KernelSpec, &m.SpecsDir: t.Paths.SpecsRoot,
+		&m.DataDir: t.Paths.DataDir, &m.LedgerDir: t.Paths.LedgerDir,
+	} {
+		if path != "" && !filepath.IsAbs(path) {
+			path = filepath.Join(dir, path)
+		}
+		*flag = cmp.Or(*flag, path)
+	}
+	m.Admitted, m.TauIfPresent = false, m.TauBin != ""
+	return nil
+}
+
+func (f *File) tomlError(err error) error {
+	var problems agentspec.Problems
+	var unknown *toml.StrictMissingError
+	var syntax *toml.DecodeError
+	switch {
+	case errors.As(err, &unknown):
+		for _, e := range unknown.Errors {
+			line, _ := e.Position()
+			problems = append(problems, &agentspec.Error{Line: line, Path: strings.Join(e.Key(), "."),
+				Message: "unknown key: TOML has only the mission's keys; use a manifest for everything else (taud init --from converts this file)"})
+		}
+	case errors.As(err, &syntax):
+		line, _ := syntax.Position()
+		problems = append(problems, &agentspec.Error{Line: line, Message: syntax.Error()})
+	default:
+		problems.Add("", "%v", err)
+	}
+	return problems.Err(f.origin)
+}
+
+func (t *mission) spec() (map[string]any, error) {
+	e := &t.Economics
+	if e.Scale < 1 || strings.TrimRight(fmt.Sprint(e.Scale), "0") != "1" || e.Scale > fixed.Scale {
+		return nil, fmt.Errorf("economics.scale: must be a power of ten from 1 to %d, got %d", int64(fixed.Scale), e.Scale)
+	}
+	amount := func(n int64) string {
+		return strings.TrimSuffix(strings.TrimRight(big.NewRat(n, e.Scale).FloatString(9), "0"), ".")
+	}
+	duration := func(ms int64) string {
+		if ms < 0 || ms > math.MaxInt32 {
+			return fmt.Sprint(ms, "ms") // the CRD rejects it
+		}
+		return (time.Duration(ms) * time.Millisecond).String()
+	}
+	cooldown := t.Cooldown.Ticks
+	if !t.Cooldown.Enabled {
+		cooldown = 0
+	}
+	type object = map[string]any
+	var sources []any // the file names none, and its quorum is three
+	for i := range 3 {
+		sources = append(sources, object{"name": fmt.Sprint("simulated-", i+1), "simulated": object{}})
+	}
+	return object{
+		"tick":       object{"interval": duration(t.Tick.IntervalMS), "deadline": duration(t.Daemon.TickPeriodMS)},
+		"quarantine": object{"clearTicks": t.Daemon.QuarantineClearTicks, "failHoldTicks": t.Tick.FailHoldTicks},
+		"oracle": object{
+			"maxAge": duration(t.Oracle.MaxAgeMS), "minQuorum": t.Oracle.MinQuorum, "toleranceBps": t.Oracle.ToleranceBps, "sources": sources,
+		},
+		"economics": object{
+			"tradeQuantity": amount(e.TradeQty), "gasUnitCost": amount(e.GasUnitCost),
+			"feeBpsBuy": e.FeeBpsBuy, "feeBpsSell": e.FeeBpsSell, "slippageBpsLimit": e.SlippageBpsLimit,
+		},
+		"risk": object{"cooldownTicks": cooldown, "maxPositionTicks": t.Risk.MaxPositionTicks, "maxDrawdownBps": t.Risk.MaxDrawdownBps},
+	}, nil
+}
+
+// FromTOML returns the mission's file at path as a manifest. Its paths become flags, which a comment
+// lists.
+func FromTOML(path string) ([]byte, error) {
+	text, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{origin: agentspec.Origin{File: path}}
+	if err := f.parseTOML(text, filepath.Dir(path)); err != nil {
+		return nil, err
+	}
+	m := f.Machine
+	f.Machine = m.WithDefaults(filepath.Dir(path))
+	if _, err := f.Config(); err != nil {
+		return nil, err
+	}
+	var out []byte
+	for _, flag := range [][2]string{{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}, {"ledger-dir", m.LedgerDir}} {
+		if flag[1] != "" {
+			out = fmt.Appendf(out, "# Run with --%s %q\n", flag[0], flag[1])
+		}
+	}
+	if m.TauBin != "" {
+		out = fmt.Appendf(out, "# To use the Tau binary, set spec.engine and run with --tau-bin %q\n", m.TauBin)
+	}
+	manifest, err := yaml.Marshal(f.object)
+	return append(out, manifest...), err
+}

@@ -1,0 +1,173 @@
+package config
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+const (
+	// reportsPerLease is how often the daemon reports per lease duration. Changes of health and
+	// quarantine are reported immediately.
+	reportsPerLease = 3
+	snapshotTicks   = 1000
+)
+
+// New returns the configuration of a resource on a machine. td must have the CRD's defaults, and m
+// those of [Machine.WithDefaults]. The error joins one *agentspec.Error for each problem, located by
+// origin.
+func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, error) {
+	s := &td.Spec
+	if len(m.Program) > 0 {
+		s = withoutSource(s)
+	}
+	problems := agentspec.Validate(s)
+	m.check(s, &problems)
+	hours := newHours(s, &problems)
+	if err := problems.Err(origin); err != nil {
+		return nil, err
+	}
+	e := agentspec.Effective(s)
+	c := &Config{
+		Name:     path.Join(td.Namespace, td.Name),
+		Mode:     Mode(strings.ToLower(string(s.Mode))),
+		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline)},
+		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir},
+		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld)},
+		Strategy: newStrategy(agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
+		Hours:    hours,
+		Venue:    newVenue(s, &m),
+		Ledger:   Ledger{SnapshotTicks: snapshotTicks, SegmentBytes: m.SegmentBytes},
+		Report: Report{
+			Interval:      (duration(e.Lease.Duration) / reportsPerLease).Truncate(time.Millisecond),
+			LeaseDuration: duration(e.Lease.Duration), Listen: m.Listen,
+		},
+		Log:    Log{Level: cmp.Or(m.LogLevel, s.LogLevel)},
+		Digest: Digest(td),
+		origin: origin,
+	}
+	c.Params = newParams(s, c.Strategy.Kind())
+	c.setAges()
+	c.setEngine(&s.Engine, &m)
+	if m.LedgerAnchor != "" {
+		c.Ledger.Retention, c.Ledger.Anchor = duration(s.Ledger.Retention), m.LedgerAnchor
+	}
+	if m.NotifyURL != "" {
+		c.Notify = &Notify{URL: m.NotifyURL, Headers: m.NotifyHeaders}
+		if m.NotifySecret != "" {
+			c.Notify.Secret = m.secret(&v1alpha1.SecretReference{Name: m.NotifySecret})
+		}
+	}
+	c.Warnings = warnings(c, s, &m)
+	return c, nil
+}
+
+// Digest returns the Config.Digest of a resource that has the CRD's defaults.
+func Digest(td *v1alpha1.TauDaemon) string {
+	canonical, err := json.Marshal(agentspec.ForDaemon(td))
+	if err != nil {
+		panic(err) // it holds only strings and integers
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(canonical))
+}
+
+// withoutSource returns a copy of s whose strategy has no source, so that a local program can take
+// its place. It then counts as the user's own strategy.
+func withoutSource(s *v1alpha1.TauDaemonSpec) *v1alpha1.TauDaemonSpec {
+	s = s.DeepCopy()
+	t := agentspec.Strategy(s)
+	t.Signal, t.HTTP, t.Container, t.Inbox = nil, nil, nil, nil
+	s.Strategy = t
+	return s
+}
+
+func newStrategy(t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) Strategy {
+	if t.Signal != nil {
+		return Strategy{}
+	}
+	s := Strategy{Exec: m.Program, Every: int64(t.Every), Timeout: cmp.Or(duration(t.Timeout), deadline/2), History: int64(t.History)}
+	switch {
+	case t.HTTP != nil:
+		s.HTTP, s.HTTPToken = t.HTTP.URL, m.secret(t.HTTP.SecretRef).File(credential.Token)
+	case t.Container != nil:
+		s.HTTP, s.Image = fmt.Sprintf("http://127.0.0.1:%d", agentspec.StrategyPort), t.Container.Image
+	case t.Inbox != nil:
+		s.Inbox = &Inbox{Listen: m.InboxListen, Token: m.secret(&t.Inbox.SecretRef).File(credential.Token)}
+	}
+	return s
+}
+
+func (c *Config) setEngine(s *v1alpha1.EngineSpec, m *Machine) {
+	c.Engine = Engine{
+		Type: EngineType(strings.ToLower(string(s.Type))), StartDeadline: m.TauStartDeadline, BinaryField: "--tau-bin", RootField: "--tau-root",
+	}
+	if m.TauIfPresent {
+		c.Engine.Type, c.Paths.TauBin = EngineAuto, m.TauBin
+	}
+	t := s.Tau
+	if t == nil {
+		return
+	}
+	c.Engine.FileProtocol, c.Engine.KernelOnly = t.Protocol == v1alpha1.ProtocolFile, t.Runs == v1alpha1.RunsKernel
+	c.Paths.TauBin, c.Paths.TauRoot = cmp.Or(m.TauBin, t.Path), m.TauRoot
+	if m.TauBin == "" {
+		c.Engine.BinaryField = "spec.engine.tau.path"
+	}
+	switch {
+	case m.Admitted && t.Image != "":
+		c.Engine.RootField = "spec.engine.tau.image"
+	case m.Admitted:
+		c.Engine.RootField = "spec.engine.tau.claimName"
+	}
+}
+
+// warnings returns the settings that do not have the effect that the user may expect.
+func warnings(c *Config, s *v1alpha1.TauDaemonSpec, m *Machine) (all []string) {
+	if !slices.ContainsFunc(c.Oracle.Sources, func(s Source) bool { return s.Simulated == nil }) {
+		all = append(all, "spec.oracle: all prices are simulated; set exchanges or sources for a real market")
+	}
+	if m.Admitted {
+		return all
+	}
+	if c.Strategy.Image != "" {
+		all = append(all, "spec.strategy.container: only a pod starts the container; pass the strategy's program after --, or serve it at "+
+			c.Strategy.HTTP)
+	}
+	if c.Engine.Type == EngineEmbedded && m.TauBin+m.TauRoot != "" {
+		all = append(all, "spec.engine.type is Embedded, so --tau-bin and --tau-root are not used")
+	}
+	if s.Ledger.Retention != "" && m.LedgerAnchor == "" {
+		all = append(all, "spec.ledger.retention: nothing is deleted without --ledger-anchor, a copy of the ledger's checkpoint")
+	}
+	if s.Suspend {
+		all = append(all, "spec.suspend: only the operator suspends an agent, so taud run trades")
+	}
+	return all
+}
+
+// duration returns d in whole milliseconds, the resolution of the ledger.
+func duration(d v1alpha1.Duration) time.Duration { return d.Value().Truncate(time.Millisecond) }
+
+// amount returns the exact value of d, which agentspec.Validate has accepted. It is 0 if d is absent.
+func amount(d v1alpha1.Decimal) fixed.Value {
+	v, _ := fixed.Parse(string(cmp.Or(d, "0")))
+	return v
+}
+
+// optional returns the value of an optional field, or 0 if it is absent.
+func optional(n *int32) int64 {
+	if n == nil {
+		return 0
+	}
+	return int64(*n)
+}

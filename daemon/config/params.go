@@ -1,0 +1,95 @@
+package config
+
+import (
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+)
+
+// mostGainBps is the width of the price band: a fill is booked at most this much better than the
+// decision price. An order lives for at most a minute, in which a market rarely moves by 10 %, so a
+// better price from the venue is not trusted.
+const mostGainBps = 1_000
+
+// newParams maps a spec to core's parameters, except for the ages of prices: see setAges. This is the
+// only copy of a limit between the API type and its guard. strategyKind is Strategy.Kind.
+func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
+	e, economics, risk, strategy := agentspec.Effective(s), &s.Economics, &s.Risk, agentspec.Strategy(s)
+	p := core.Params{
+		FailHoldTicks: uint64(s.Quarantine.FailHoldTicks),
+		ClearTicks:    uint64(s.Quarantine.ClearTicks),
+		ManualRelease: s.Quarantine.Release == v1alpha1.ReleaseManual,
+		Freshness: guard.FreshnessLimits{
+			MinQuorum:    int(e.Oracle.MinQuorum),
+			ToleranceBps: int64(s.Oracle.ToleranceBps),
+			MaxSkewMS:    s.Oracle.MaxSkew.Value().Milliseconds(),
+		},
+		MaxMoveBps: int64(s.Oracle.MaxMoveBps),
+		Costs: guard.Costs{
+			FeeBpsBuy:   optional(economics.FeeBpsBuy),
+			FeeBpsSell:  optional(economics.FeeBpsSell),
+			SlippageBps: optional(economics.SlippageBpsLimit),
+			Gas:         amount(economics.GasUnitCost),
+		},
+		TradeQty:             amount(economics.TradeQuantity),
+		MinProfit:            amount(economics.MinProfit),
+		BurnShareBps:         optional(economics.BurnShareBps),
+		EmergencySlippageBps: optional(risk.EmergencySlippageBps),
+		MostGainBps:          mostGainBps,
+		CooldownTicks:        uint64(optional(risk.CooldownTicks)),
+		Risk: guard.RiskLimits{
+			MaxPositionTicks: uint64(e.Risk.MaxPositionTicks),
+			MaxPositionQty:   amount(e.Risk.MaxPositionQuantity),
+			MaxDrawdownBps:   int64(e.Risk.MaxDrawdownBps),
+			MaxTradesPerDay:  uint64(optional(risk.MaxTradesPerDay)),
+			MaxDailyLossBps:  optional(risk.MaxDailyLossBps),
+			Stops: guard.StopLimits{
+				LossBps:     optional(risk.StopLossBps),
+				TrailingBps: optional(risk.TrailingStopBps),
+				ProfitBps:   optional(risk.TakeProfitBps),
+			},
+		},
+		ExitOnLeaseRisk: s.Lease.OnRisk == v1alpha1.LeaseRiskExit,
+	}
+	builtIn := strategy.Signal
+	if builtIn == nil {
+		p.Strategy = core.StrategyParams{Kind: strategyKind, SilentTicks: uint64(strategy.SilentTicks)}
+		p.HoldIsProgress = true
+		builtIn = agentspec.Strategy(&v1alpha1.TauDaemonSpec{}).Signal // core needs valid windows regardless
+	}
+	p.Signal = signal.Params{
+		BandWindow:   int(builtIn.BandWindow),
+		BandBps:      optional(builtIn.BandBps),
+		TargetBps:    optional(builtIn.TargetBps),
+		TrendWindow:  int(optional(builtIn.TrendWindow)),
+		VolumeWindow: int(builtIn.VolumeWindow),
+		MinVolume:    amount(builtIn.MinVolume),
+	}
+	return p
+}
+
+// setAges sets the maximum age of each source's price in Params.
+func (c *Config) setAges() {
+	var ages, held []int64
+	for _, s := range c.Oracle.Sources {
+		ages = append(ages, s.MaxAge.Milliseconds())
+		held = append(held, max(s.MaxAge, c.Oracle.MaxAgeHeld).Milliseconds())
+	}
+	if slices.Equal(ages, held) {
+		held = nil
+	}
+	c.Params.Freshness.MaxAgeMS, c.Params.HeldMaxAgeMS = ages, held
+}
+
+// ForRecording returns the configuration for a backtest, in which one recording stands for a whole
+// quorum of sources.
+func (c *Config) ForRecording() *Config {
+	b := *c
+	b.Oracle.Sources = slices.Repeat([]Source{{MaxAge: c.Oracle.MaxAge}}, c.Params.Freshness.MinQuorum)
+	b.setAges()
+	return &b
+}
