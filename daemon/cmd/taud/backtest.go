@@ -44,16 +44,16 @@ func backtestCommand() *cobra.Command {
 	f.addTo(c, inputFlags)
 	c.Flags().StringVar(&f.data, "data", "", "a CSV of trades (ts_ms,price,quantity,taker_side) or candles "+
 		"(ts_ms,open,high,low,close,volume), or sp500-daily, which comes with taud")
-	c.Flags().StringVar(&f.ledger, "ledger", "", "the folder of the ledger to write: empty, or not there (default: nothing is recorded)")
-	c.Flags().StringVar(&f.report, "report", "", "an HTML page to write: price, equity, guards and round trips, without need of a network")
+	c.Flags().StringVar(&f.ledger, "ledger", "", "a new or empty folder for the ledger (default: nothing is recorded)")
+	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: price, equity, guards and trades")
 	c.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
-	c.Flags().BoolVar(&f.restart, "restart-strategy", false, "start the strategy's program again if it ends, instead of ending the run")
+	c.Flags().BoolVar(&f.restart, "restart-strategy", false, "restart the strategy's program if it exits, instead of ending the run")
 	c.Flags().DurationVar(&f.releaseAfter, "release-after", 0,
-		"release a quarantine that waits for a person, such as that of the drawdown limit, after so long (0: it ends the run)")
+		"release a manual quarantine, such as after the drawdown limit, after this delay (0: it ends the run)")
 	c.Flags().StringArrayVar(&f.sets, "set", nil,
 		"PATH=VALUE overrides a field of the spec, or {PATH} in the program's arguments; several values (10..100/10 or 10,20,50) start a search")
-	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the share of the recording, at its end, that is not searched")
-	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of parts of the held-out share, to choose anew before each of them")
+	c.Flags().StringVar(&f.holdout, "holdout", "30%", "in a search: the out-of-sample share, at the end of the recording")
+	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of walk-forward folds in the out-of-sample share")
 	c.Flags().BoolVar(&f.csv, "csv", false, "in a search: print all combinations as CSV")
 	_ = c.MarkFlagRequired("data")
 	return c
@@ -128,7 +128,7 @@ func readRecording(name string, tick time.Duration) (*backtest.Data, error) {
 // single runs one configuration.
 func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backtest.Options) (err error) {
 	if f.csv {
-		return errors.New("--csv: expected --set with several values beside it, found none")
+		return errors.New("--csv requires --set with several values")
 	}
 	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
 	if s := backtestStrategy(o.Config, warn); s != nil {

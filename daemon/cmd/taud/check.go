@@ -57,7 +57,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	c := s.Config
 	orders := "on the " + c.Venue.Kind + " venue, with real money"
 	if c.Mode == config.ModePaper {
-		orders = "on paper: no order leaves this program"
+		orders = "paper trading: orders are simulated"
 	}
 	var sources []string
 	for _, source := range c.Oracle.Sources {
@@ -77,7 +77,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	}
 	burned := "nothing"
 	if share := c.Params.BurnShareBps; share > 0 {
-		burned = percent(share) + " of the profit of each round trip; that can't be undone"
+		burned = percent(share) + " of the profit of each trade; that can't be undone"
 	}
 	lines := [][2]string{
 		{"orders", orders},
@@ -113,8 +113,8 @@ func stops(r *guard.RiskLimits) string {
 	}{
 		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, "below the highest price since the entry"},
 		{r.Stops.ProfitBps, "above the entry price"},
-		{r.MaxDailyLossBps, "below the equity of the day's beginning, until the next day"},
-		{r.MaxDrawdownBps, "below the highest equity, and then a person must look"},
+		{r.MaxDailyLossBps, "below the day's opening equity, until the next day"},
+		{r.MaxDrawdownBps, "below the highest equity, until a manual release"},
 	} {
 		if stop.bps > 0 {
 			all = append(all, percent(stop.bps)+" "+stop.from)

@@ -111,7 +111,7 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		args, says, warnings []string
 	}{
 		"the defaults": {"", nil, []string{
-			"orders       on paper", "a buy        is 1, worth 99.8", "strategy     the built-in signal", "burned       nothing",
+			"orders       paper trading", "a buy        is 1, worth 99.8", "strategy     the built-in signal", "burned       nothing",
 			"stops        sell at 2 % below the highest equity",
 		}, nil},
 		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"a buy        is 0.000000001, worth 0.00000009"},
