@@ -85,13 +85,13 @@ type FreshnessLimits struct {
 	// MinQuorum is the number of sources that must agree, at least 1.
 	MinQuorum int `json:"min_quorum"`
 	// ToleranceBps is the distance from the median at which a price still agrees, in basis points.
-	ToleranceBps int64 `json:"oracle.toleranceBps"`
+	ToleranceBps int64 `json:"tolerance_bps"`
 	// MaxAgeMS is the maximum age of each source's price in milliseconds, in the order of the
 	// sources.
 	MaxAgeMS []int64 `json:"max_age_ms"`
 	// MaxSkewMS is how far a source's clock may differ from ours, in milliseconds. Zero is no
 	// limit.
-	MaxSkewMS int64 `json:"oracle.maxSkew,omitzero"`
+	MaxSkewMS int64 `json:"max_skew_ms,omitzero"`
 }
 
 // FreshnessResult is the result of Freshness.
