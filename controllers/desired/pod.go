@@ -162,8 +162,8 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 	return ac
 }
 
-// machineEnv returns taud's flags as variables, so that they also apply to commands that kubectl exec
-// runs in the pod.
+// machineEnv returns taud's flags as variables, so that they also apply to commands that kubectl
+// exec runs in the pod.
 func machineEnv(td *v1alpha1.TauDaemon, kernel string) (env []*applycore.EnvVarApplyConfiguration) {
 	set := func(name, value string) { env = append(env, applycore.EnvVar().WithName(name).WithValue(value)) }
 	set("TAUD_CONFIG", ConfigDir+"/"+configFile)

@@ -40,7 +40,8 @@ func load(dir string) (*Setup, error) {
 	return NewSetup(c)
 }
 
-// krakenVenue is the spec of a live agent on the exchange at a URL. See secretOf for its credentials.
+// krakenVenue is the spec of a live agent on the exchange at a URL. See secretOf for its
+// credentials.
 const krakenVenue = "mode: Live\nmarket: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
 
 // secretOf returns the folder of the Secret named secret, for the agent in dir.

@@ -13,7 +13,7 @@ import (
 )
 
 func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
-	d := &daemon{bootID: "boot", podUID: "pod"}
+	d := &daemon{load: loader(t.TempDir()), bootID: "boot", podUID: "pod"}
 	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 // CheckFiles checks the files that the configuration names: the user's specs, recordings and
-// credentials must exist. Other users must not be able to read a credential, and its owner must allow
-// its use. The error joins one *agentspec.Error for each problem.
+// credentials must exist. Other users must not be able to read a credential, and its owner must
+// allow its use. The error joins one *agentspec.Error for each problem.
 func (c *Config) CheckFiles() error {
 	var p agentspec.Problems
 	if c.Paths.KernelSpec != "" {

@@ -18,8 +18,8 @@ type Hours struct {
 	Zone *time.Location
 	// Days on which the hours begin.
 	Days []time.Weekday
-	// Flatten sells a position that is held when the hours end: spec.onStop is Flatten. In a pod it is
-	// false, and the operator's command on the Lease does the same.
+	// Flatten sells a position that is held when the hours end: spec.onStop is Flatten. In a pod it
+	// is false, and the operator's command on the Lease does the same.
 	Flatten bool
 }
 

@@ -24,8 +24,8 @@ const (
 )
 
 // New returns the configuration of a resource on a machine. td must have the CRD's defaults, and m
-// those of [Machine.WithDefaults]. The error joins one *agentspec.Error for each problem, located by
-// origin.
+// those of [Machine.WithDefaults]. The error joins one *agentspec.Error for each problem, located
+// by origin.
 func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, error) {
 	s := &td.Spec
 	if len(m.Program) > 0 {
@@ -158,7 +158,8 @@ func warnings(c *Config, s *v1alpha1.TauDaemonSpec, m *Machine) (all []string) {
 // duration returns d in whole milliseconds, the resolution of the ledger.
 func duration(d v1alpha1.Duration) time.Duration { return d.Value().Truncate(time.Millisecond) }
 
-// amount returns the exact value of d, which agentspec.Validate has accepted. It is 0 if d is absent.
+// amount returns the exact value of d, which agentspec.Validate has accepted. It is 0 if d is
+// absent.
 func amount(d v1alpha1.Decimal) fixed.Value {
 	v, _ := fixed.Parse(string(cmp.Or(d, "0")))
 	return v

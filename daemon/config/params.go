@@ -15,8 +15,8 @@ import (
 // better price from the venue is not trusted.
 const mostGainBps = 1_000
 
-// newParams maps a spec to core's parameters, except for the ages of prices: see setAges. This is the
-// only copy of a limit between the API type and its guard. strategyKind is Strategy.Kind.
+// newParams maps a spec to core's parameters, except for the ages of prices: see setAges. This is
+// the only copy of a limit between the API type and its guard. strategyKind is Strategy.Kind.
 func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 	e, economics, risk, strategy := agentspec.Effective(s), &s.Economics, &s.Risk, agentspec.Strategy(s)
 	p := core.Params{

@@ -16,8 +16,8 @@ import (
 
 // Oracle lists the price sources.
 type Oracle struct {
-	// MaxAge is that of a source that sets none. While a position is held, MaxAgeHeld applies if it is
-	// longer than a source's own.
+	// MaxAge is that of a source that sets none. While a position is held, MaxAgeHeld applies if it
+	// is longer than a source's own.
 	MaxAge, MaxAgeHeld time.Duration
 	// Sources of the price, 1 to 16, in the configured order, with unique names.
 	Sources []Source

@@ -96,8 +96,8 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	return single(ctx, out, warn, f, backtest.Options{Config: c, Data: data, Specs: specs})
 }
 
-// backtestConfig returns the configuration with the settings, if a backtest can run its strategy. It
-// needs no credential of a source or venue, so a Live manifest can be tested as it is.
+// backtestConfig returns the configuration with the settings, if a backtest can run its strategy.
+// It needs no credential of a source or venue, so a Live manifest can be tested as it is.
 func backtestConfig(file *manifest.File, settings []manifest.Setting) (*config.Config, error) {
 	c, err := file.Config(settings...)
 	switch {

@@ -60,9 +60,9 @@ func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.NotifySecret, "notify-secret", "", "the name of the folder in --secrets-dir with the keys for notifications")
 }
 
-// addTo gives a command the location flags and more. Each flag can also be set by its variable, such
-// as TAUD_DATA_DIR for --data-dir; the command line wins. Arguments after -- become the strategy's
-// program, if the command's Args allow any.
+// addTo gives a command the location flags and more. Each flag can also be set by its variable,
+// such as TAUD_DATA_DIR for --data-dir; the command line wins. Arguments after -- become the
+// strategy's program, if the command's Args allow any.
 func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	for _, add := range append(more, locationFlags) {

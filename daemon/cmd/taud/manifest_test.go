@@ -29,7 +29,8 @@ func readText(t *testing.T, file string) string {
 	return string(text)
 }
 
-// configFor returns the configuration that taud run would get from these arguments and the environment.
+// configFor returns the configuration that taud run would get from these arguments and the
+// environment.
 func configFor(t *testing.T, args ...string) (c *config.Config) {
 	t.Helper()
 	var a agentFlags
@@ -68,7 +69,8 @@ func TestCheckRejectsWhatTheAPIServerRejects(t *testing.T) {
 	}
 }
 
-// lineOf returns the line of a field, or of its closest parent, in YAML with one field on each line.
+// lineOf returns the line of a field, or of its closest parent, in YAML with one field on each
+// line.
 func lineOf(text, path string) int {
 	lines := strings.Split(text, "\n")
 	at, indent := -1, 0
@@ -95,8 +97,8 @@ func lineOf(text, path string) int {
 	return at + 1
 }
 
-// TestAPodAndThisMachineDeriveTheSameConfiguration reads each sample as taud run and taud backtest do,
-// and as a pod does with the file and the variables that the operator gives it.
+// TestAPodAndThisMachineDeriveTheSameConfiguration reads each sample as taud run and taud backtest
+// do, and as a pod does with the file and the variables that the operator gives it.
 func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 	files, _ := filepath.Glob("../../../config/samples/*/*.yaml")
 	compared := 0

@@ -32,7 +32,7 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 		return fmt.Errorf("--folds: expected 1 to 100, found %d", f.folds)
 	}
 	s := backtest.Search{Data: data, HoldoutPercent: holdout, Folds: f.folds, RestartStrategy: f.restart,
-		ReleaseAfter: f.releaseAfter, Progress: searchProgress(warn)}
+		ReleaseAfter: f.releaseAfter}
 	s.Keys = grid.Varied()
 	shipped := slices.Contains(series.Names(), f.data)
 	for i := range grid.Len() {
@@ -64,6 +64,7 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 		}
 		return own, own.Close
 	}
+	s.Progress = searchProgress(warn)
 	result, err := s.Run(ctx)
 	switch {
 	case err != nil:

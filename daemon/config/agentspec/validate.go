@@ -21,9 +21,9 @@ var (
 	headerValue = regexp.MustCompile(`^[!-~]([ -~]*[!-~])?$`)
 )
 
-// Validate returns the problems that CEL cannot detect. It also repeats the CRD's rules that protect
-// credentials or real money, because a pod does not evaluate CEL and the cluster's CRD may have been
-// edited.
+// Validate returns the problems that CEL cannot detect. It also repeats the CRD's rules that
+// protect credentials or real money, because a pod does not evaluate CEL and the cluster's CRD may
+// have been edited.
 func Validate(s *v1alpha1.TauDaemonSpec) (p Problems) {
 	each(s, func(path string, d *v1alpha1.Decimal) {
 		if _, err := fixed.Parse(string(*d)); err != nil {
@@ -151,8 +151,8 @@ type Request struct {
 	URLPath, HeadersPath, SecretPath string
 }
 
-// CheckRequest checks that r is well formed, refers only to keys that may be sent, and does not send
-// them in clear text.
+// CheckRequest checks that r is well formed, refers only to keys that may be sent, and does not
+// send them in clear text.
 func (p *Problems) CheckRequest(r Request) {
 	if !credential.IsKey(r.URL) && !p.checkURL(r.URLPath, r.URL) {
 		return

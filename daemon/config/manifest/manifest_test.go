@@ -81,11 +81,12 @@ var badFiles = map[string]string{
 	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field",
 	shortest + "  tick: a: b":                                     "a.yaml:6: invalid YAML: mapping values are not allowed in this context",
 	head + "  economics: {}":                                      "a.yaml:5: spec.economics.tradeQuantity: is required",
-	head + "  economics: {tradeQuantity: 0.5}":                    `a.yaml:5: spec.economics.tradeQuantity: must be of type string: "number"; put the value in quotes`,
-	shortest + "  market: on":                                     `a.yaml:6: spec.market: must be of type string: "boolean"; put the value in quotes`,
-	strings.Replace(shortest, "v1alpha1", "v1", 1):                "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
-	strings.Replace(shortest, "name: a", "name: a, nme: b", 1):    "a.yaml:3: metadata.nme: unknown field",
-	strings.Replace(shortest, "name: a", "", 1):                   "a.yaml:3: metadata: must be object metadata with a name",
+	head + "  economics: {tradeQuantity: 0.5}": `a.yaml:5: spec.economics.tradeQuantity: must be of type string: "number"; ` +
+		`put the value in quotes`,
+	shortest + "  market: on":                                  `a.yaml:6: spec.market: must be of type string: "boolean"; put the value in quotes`,
+	strings.Replace(shortest, "v1alpha1", "v1", 1):             "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
+	strings.Replace(shortest, "name: a", "name: a, nme: b", 1): "a.yaml:3: metadata.nme: unknown field",
+	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must be object metadata with a name",
 	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters: " +
 		"the names of child objects are derived from it",
 	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +
@@ -110,7 +111,8 @@ func TestABadFileIsRejectedWithItsLineAndField(t *testing.T) {
 	}
 }
 
-// TestErrorsQuoteNoSecret: --config may name any file, also a key, and a key may be pasted anywhere.
+// TestErrorsQuoteNoSecret: --config may name any file, also a key, and a key may be pasted
+// anywhere.
 func TestErrorsQuoteNoSecret(t *testing.T) {
 	for _, secret := range []string{
 		"abcd464646464646464646464646464646464646464646464646464646464646", "kQH5HWabcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJ==",
@@ -295,16 +297,16 @@ func FuzzLoad(f *testing.F) {
 	})
 }
 
-// BenchmarkCandidate measures what a search spends on the configuration of one candidate.
-func BenchmarkCandidate(b *testing.B) {
-	f, err := manifest.Read(write(b, "a.yaml", shortest), config.Machine{})
-	if err == nil {
-		_, err = f.Config() // compiles the rules
+func TestEveryValueOfASearchIsValidated(t *testing.T) {
+	f, err := manifest.Read(write(t, "a.yaml", shortest), config.Machine{})
+	grid, gridErr := manifest.ParseGrid([]string{"risk.stopLossBps=1,2,10000", "risk.cooldownTicks=1,2"})
+	if err := errors.Join(err, gridErr); err != nil {
+		t.Fatal(err)
 	}
-	for err == nil && b.Loop() {
-		_, err = f.Config(manifest.Setting{Key: "risk.stopLossBps", Value: "5"})
-	}
-	if err != nil {
-		b.Fatal(err)
+	for i := range grid.Len() {
+		c, err := f.Config(grid.At(i)...)
+		if (err != nil) != (i >= 4) || err == nil && (c.Params.Risk.Stops.LossBps != int64(1+i/2) || c.Params.CooldownTicks != uint64(1+i%2)) {
+			t.Errorf("%v: expected these values, or an error for 10000; found %+v, %v", grid.At(i), c, err)
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	yamlv3 "go.yaml.in/yaml/v3"
@@ -19,7 +20,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// maxFileBytes bounds what Read reads: a real file has a few KiB, and a ConfigMap holds at most 1 MiB.
+// maxFileBytes bounds what Read reads: a real file has a few KiB, and a ConfigMap holds at most 1
+// MiB.
 const maxFileBytes = 1 << 20
 
 const kind = "TauDaemon"
@@ -31,6 +33,8 @@ type File struct {
 
 	object map[string]any
 	origin agentspec.Origin
+	// accepted holds the settings that have passed the CRD's validation.
+	accepted map[Setting]bool
 }
 
 // Load reads the file at path, and returns its configuration on machine m.
@@ -53,7 +57,7 @@ func Read(path string, m config.Machine) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
+	f := &File{Machine: m, accepted: map[Setting]bool{}, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
 	if filepath.Ext(path) == ".toml" {
 		err = f.parseTOML(text, dir)
 	} else {
@@ -182,7 +186,11 @@ func decode(n *yamlv3.Node) (value any, err error) {
 }
 
 // Config admits the manifest with the settings applied, and returns its configuration. The error
-// joins one *agentspec.Error for each problem.
+// joins one *agentspec.Error for each problem. It is not safe for concurrent use.
+//
+// The CRD's rules take about a millisecond to evaluate. So that a search does not pay that for
+// every combination, they are skipped if each setting has passed them in an earlier call. The
+// checks of package agentspec always run.
 func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	edited := *f
 	edited.object = runtime.DeepCopyJSON(f.object)
@@ -190,15 +198,19 @@ func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	if len(settings) > 0 {
 		edited.apply(settings, &problems)
 	}
-	td, err := edited.admit(true, problems)
+	isNew := len(settings) == 0 || slices.ContainsFunc(settings, func(s Setting) bool { return !f.accepted[s] })
+	td, err := edited.admit(isNew, problems)
 	if err != nil {
 		return nil, err
+	}
+	for _, s := range settings {
+		f.accepted[s] = true
 	}
 	return config.New(td, edited.Machine, edited.origin)
 }
 
-// Unvalidated returns the resource with its defaults, but skips the CRD's rules, which are expensive
-// to compile. Use it to describe a daemon that is already running, never to start one.
+// Unvalidated returns the resource with its defaults, but skips the CRD's rules, which are
+// expensive to compile. Use it to describe a daemon that is already running, never to start one.
 func (f *File) Unvalidated() (*v1alpha1.TauDaemon, error) {
 	edited := *f
 	edited.object = runtime.DeepCopyJSON(f.object)

@@ -17,8 +17,8 @@ import (
 
 // Setting overrides one field of the spec, or one argument of the strategy's program.
 type Setting struct {
-	// Key is a path in the spec, such as risk.stopLossBps or oracle.sources[0].maxAge. If the program's
-	// arguments contain {Key}, the value replaces that instead.
+	// Key is a path in the spec, such as risk.stopLossBps or oracle.sources[0].maxAge. If the
+	// program's arguments contain {Key}, the value replaces that instead.
 	Key string
 	// Value is taken literally if the field is a string, so an amount never passes through a float.
 	// Otherwise it is YAML. "null" removes the field.

@@ -158,8 +158,8 @@ func (t *mission) spec() (map[string]any, error) {
 	}, nil
 }
 
-// FromTOML returns the mission's file at path as a manifest. Its paths become flags, which a comment
-// lists.
+// FromTOML returns the mission's file at path as a manifest. Its paths become flags, which a
+// comment lists.
 func FromTOML(path string) ([]byte, error) {
 	text, err := readFile(path)
 	if err != nil {

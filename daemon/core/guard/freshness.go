@@ -18,9 +18,9 @@ import (
 // oracle.toleranceBps of their median.
 //
 // Ages are measured at the start of the tick. A buy is submitted up to one tick deadline later, so
-// its price can be that much older. The maximum age is the source's maxAge, which
-// defaults to oracle.maxAge. While a position is open, oracle.maxAgeHeld applies if it is longer:
-// see Params.FreshnessAt in package core.
+// its price can be that much older. The maximum age is the source's maxAge, which defaults to
+// oracle.maxAge. While a position is open, oracle.maxAgeHeld applies if it is longer: see
+// Params.FreshnessAt in package core.
 //
 // Nothing else makes a price stale. An excessive move of the median and a skewed local clock are
 // separate anomalies: see Move and Skew.

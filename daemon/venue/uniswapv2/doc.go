@@ -18,9 +18,9 @@
 //
 // A buy fixes the output amount, because an order is for a quantity of base. With a fixed input
 // amount, a favorable price move would fill more than was ordered. The limit is a price without the
-// pool's fee. The fee is economics.feeBpsBuy or feeBpsSell, and must be the
-// pool's (30 for Uniswap V2).
-// Amounts are integers of the tokens' smallest units. Every division is rounded against the trade.
+// pool's fee. The fee is economics.feeBpsBuy or feeBpsSell, and must be the pool's (30 for Uniswap
+// V2). Amounts are integers of the tokens' smallest units. Every division is rounded against the
+// trade.
 //
 // # Order status
 //
