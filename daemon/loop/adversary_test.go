@@ -140,7 +140,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 			}
 			r.loop.Ledger = r.breaks
 			r.now += time.Duration(rapid.SampledFrom([]int{250, 1000, 1000, 1000, 3000}).Draw(rt, "ms")) * time.Millisecond
-			err := r.loop.once(context.Background())
+			err := r.loop.Step(context.Background())
 			if r.breaks.count < r.breaks.at {
 				r.must(err)
 			} else if !ledgerFailed(err) {
@@ -152,7 +152,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 				r.loop.Ledger = r.ledger
 			} else {
 				sent := len(m.sent)
-				if err := r.loop.once(context.Background()); err == nil || len(m.sent) > sent+1 {
+				if err := r.loop.Step(context.Background()); err == nil || len(m.sent) > sent+1 {
 					rt.Fatalf("it went on without a ledger: %v %+v", err, m.sent[sent:])
 				}
 				r.crash()

@@ -116,7 +116,7 @@ func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *rig {
 	ticks := int(24*time.Hour/beat) - 10
 	for range ticks {
 		r.now += beat
-		r.must(r.loop.once(context.Background()))
+		r.must(r.loop.Step(context.Background()))
 	}
 	r.crash()
 	return r

@@ -203,7 +203,7 @@ func (r *rig) ticks(n int) error {
 			time.Sleep(time.Second)
 		}
 		r.now += time.Second
-		if err := r.loop.once(context.Background()); err != nil {
+		if err := r.loop.Step(context.Background()); err != nil {
 			return err
 		}
 	}

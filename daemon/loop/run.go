@@ -40,7 +40,7 @@ func (l *Loop) Run(ctx context.Context) error {
 		if err := l.Leadership.Err(); err != nil {
 			return l.leaseLost(err)
 		}
-		if err := l.once(ctx); err != nil {
+		if err := l.Step(ctx); err != nil {
 			return err
 		}
 		pause := pollPause
@@ -132,7 +132,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 	}
 	l.Log.Info("the resource is deleted: selling the position before the daemon exits", "position", l.state.Position.Qty.String())
 	for l.Leadership.Margin() > 0 {
-		if err := l.once(ctx); err != nil {
+		if err := l.Step(ctx); err != nil {
 			return err
 		}
 		if !l.Executor.Exposed() {
@@ -149,7 +149,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 // end is called once for the reason in the shutdown record.
 func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) error {
 	for ctx.Err() == nil && beat() {
-		if err := l.once(ctx); err != nil {
+		if err := l.Step(ctx); err != nil {
 			return err
 		}
 	}
@@ -159,9 +159,9 @@ func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) e
 	return l.shutdown(ctx, end())
 }
 
-// once runs one tick, and submits the fallback exit if a ledger write fails. Errors are sticky:
+// Step runs one tick, and submits the fallback exit if a ledger write fails. Errors are sticky:
 // later calls return the same error without ticking.
-func (l *Loop) once(ctx context.Context) error {
+func (l *Loop) Step(ctx context.Context) error {
 	if l.ended == nil {
 		l.ended = l.exitIfLedgerFailed(l.tick(ctx)) //nolint:contextcheck // an order has a deadline of its own
 	}

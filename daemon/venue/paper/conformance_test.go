@@ -1,0 +1,83 @@
+package paper_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
+)
+
+func TestConformance(t *testing.T) {
+	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
+		a := agenttest.New(t)
+		r := &remote{Market: a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})}
+		a.UseVenue(r)
+		return &venuetest.Venue{
+			Agent: a, Books: r.books, Heal: func() { r.down, r.loseReply = false, false },
+			Inject: map[venuetest.Fault]func(core.Action){
+				venuetest.LostReply:   func(core.Action) { r.loseReply = true },
+				venuetest.PartialFill: func(core.Action) { r.Config().PartialBps = fixed.BpsScale },
+				venuetest.Rejection:   func(core.Action) { r.Config().RejectBps = fixed.BpsScale },
+				venuetest.Outage:      func(core.Action) { r.down = true },
+			},
+		}
+	}, nil)
+}
+
+// remote is the paper venue behind a connection that can fail.
+type remote struct {
+	*agenttest.Market
+	down, loseReply bool
+}
+
+var noReply = venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
+
+func (r *remote) Account(ctx context.Context) core.Account {
+	if r.down {
+		return core.Account{Err: "no reply"}
+	}
+	return r.Market.Account(ctx)
+}
+
+func (r *remote) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if r.down {
+		return noReply
+	}
+	status := r.Market.Do(ctx, o)
+	r.Config().PartialBps, r.Config().RejectBps = 0, 0
+	if r.loseReply {
+		return noReply
+	}
+	return status
+}
+
+func (r *remote) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if r.down {
+		return noReply
+	}
+	return r.Market.Query(ctx, o)
+}
+
+func (r *remote) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if r.down {
+		return noReply
+	}
+	return r.Market.Cancel(ctx, o)
+}
+
+func (r *remote) books() venuetest.Books {
+	b := venuetest.Books{Base: r.Held(), Quote: r.Market.Account(context.Background()).Quote}
+	for _, sent := range r.Sent {
+		o := venuetest.Order{ID: sent.ID, Side: sent.Side}
+		for _, f := range r.Market.Query(context.Background(), sent).Fills {
+			o.Executed += f.Qty
+		}
+		b.Orders = append(b.Orders, o)
+	}
+	return b
+}

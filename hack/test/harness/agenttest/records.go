@@ -1,0 +1,91 @@
+package agenttest
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/replay"
+)
+
+// Records returns all records of the ledger.
+func (a *Agent) Records() (all []*ledger.Record) {
+	a.T.Helper()
+	for rec, err := range ledger.Scan(a.Dir, 0) {
+		a.Must(err)
+		all = append(all, rec)
+	}
+	return all
+}
+
+// Ticks returns the bodies of the tick records.
+func (a *Agent) Ticks() []core.Tick { return bodies[core.Tick](a, ledger.KindTick) }
+
+// Outcomes returns the bodies of the outcome records.
+func (a *Agent) Outcomes() []core.Outcome { return bodies[core.Outcome](a, ledger.KindOutcome) }
+
+// Commands returns the bodies of the command records.
+func (a *Agent) Commands() []core.Command { return bodies[core.Command](a, ledger.KindCommand) }
+
+func bodies[T any](a *Agent, kind ledger.Kind) (all []T) {
+	a.T.Helper()
+	for _, rec := range a.Records() {
+		if rec.Kind == kind {
+			var body T
+			a.Must(json.Unmarshal(rec.Body(), &body))
+			all = append(all, body)
+		}
+	}
+	return all
+}
+
+// Anomalies returns the codes of the anomalies that were recorded after this tick, in order.
+func (a *Agent) Anomalies(after uint64) (codes []core.Code) {
+	a.T.Helper()
+	for _, tick := range a.Ticks() {
+		for _, anomaly := range tick.Anomalies {
+			if tick.Tick > after {
+				codes = append(codes, anomaly.Code)
+			}
+		}
+	}
+	return codes
+}
+
+// UntilAnomaly ticks until a new anomaly with this code is recorded, at most limit times.
+func (a *Agent) UntilAnomaly(code core.Code, limit int) {
+	a.T.Helper()
+	since := a.State().Tick
+	a.Until(string(code), limit, func() bool { return slices.Contains(a.Anomalies(since), code) })
+}
+
+// CheckQuarantine fails the test unless the agent is quarantined for this reason. The release must
+// be manual exactly if the reason demands it.
+func (a *Agent) CheckQuarantine(code core.Code) {
+	a.T.Helper()
+	if q := a.State().Quarantine; !q.Active || q.Reason != code || q.Manual != code.AlwaysManual() {
+		a.T.Fatalf("want a quarantine for %s (manual %t), got %+v and anomalies %+v", code, code.AlwaysManual(), q, a.LastTick().Anomalies)
+	}
+}
+
+// CheckReplay fails the test unless the ledger replays to the loop's state, and every intent has
+// an order ID of its own.
+func (a *Agent) CheckReplay() {
+	a.T.Helper()
+	var replayer replay.Replayer
+	ids := map[string]bool{}
+	for _, rec := range a.Records() {
+		a.Must(replayer.Apply(rec))
+		if open := replayer.State.Open; open != nil && rec.Kind == ledger.KindTick && open.Seq == rec.Seq {
+			if ids[open.ID] {
+				a.T.Fatalf("two intents have the order ID %s", open.ID)
+			}
+			ids[open.ID] = true
+		}
+	}
+	if !reflect.DeepEqual(&replayer.State, a.State()) {
+		a.T.Fatalf("replay gives\n%+v\nthe loop had\n%+v", replayer.State, *a.State())
+	}
+}
