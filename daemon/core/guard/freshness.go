@@ -12,15 +12,15 @@ import (
 //   - It failed or returned no price. Quote.Err has the reason.
 //   - Its price is older than the maximum age.
 //   - Its publish time is ahead of the tick by more than the maximum age.
-//   - Its server's clock differs from ours by more than max_skew_ms, if that is set.
+//   - Its server's clock differs from ours by more than oracle.maxSkew, if that is set.
 //
 // A tick's prices are fresh if at least min_quorum of the remaining sources are within
-// tolerance_bps of their median.
+// oracle.toleranceBps of their median.
 //
 // Ages are measured at the start of the tick. A buy is submitted up to one tick deadline later, so
-// its price can be that much older. The maximum age is the source's max_age_ms in taud.toml, which
-// defaults to oracle.max_age_ms. While a position is open, max_age_held_ms applies if it is longer:
-// see Params.FreshnessAt in package core.
+// its price can be that much older. The maximum age is the source's maxAge, which defaults to
+// oracle.maxAge. While a position is open, oracle.maxAgeHeld applies if it is longer: see
+// Params.FreshnessAt in package core.
 //
 // Nothing else makes a price stale. An excessive move of the median and a skewed local clock are
 // separate anomalies: see Move and Skew.
