@@ -21,6 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
 // load returns the resource, or nil if it is gone. The garbage collector then deletes its children.
@@ -28,7 +29,9 @@ func (r *Reconciler) load(ctx context.Context, key types.NamespacedName) (*v1alp
 	td := &v1alpha1.TauDaemon{}
 	err := r.Client.Get(ctx, key, td)
 	if apierrors.IsNotFound(err) {
-		r.memories.forget(key)
+		if last := r.memories.forget(key).WithStop; last != nil {
+			r.recordEvents(last, status.Deleted(&last.Status))
+		}
 		r.slots.release(key)
 		return nil, nil
 	}

@@ -33,8 +33,11 @@ func (m *memories) put(key types.NamespacedName, v plan.Memory) {
 	m.of[key] = v
 }
 
-func (m *memories) forget(key types.NamespacedName) {
+// forget removes the resource's memory, and returns it.
+func (m *memories) forget(key types.NamespacedName) plan.Memory {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	last := m.of[key]
 	delete(m.of, key)
+	return last
 }

@@ -17,11 +17,13 @@ import (
 var (
 	stateDesc = prometheus.NewDesc("taudaemon_state", "Always 1; the state label is status.state.",
 		[]string{"namespace", "name", "state"}, nil)
-	// The daemons export their own metrics. These three expose what only the operator knows.
+	// The daemons export their own metrics. These expose what only the operator knows.
 	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head fails verification.",
 		[]string{"namespace", "name"}, nil)
 	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is open and no daemon is known to be ticking.",
 		[]string{"namespace", "name"}, nil)
+	stopMissingDesc = prometheus.NewDesc("taudaemon_exchange_stop_missing",
+		"1 while a position is open and its configured exchange stop was not working at the last report.", []string{"namespace", "name"}, nil)
 	reportDesc = prometheus.NewDesc("taudaemon_report_timestamp_seconds", "Unix time of the daemon's last report.",
 		[]string{"namespace", "name"}, nil)
 )
@@ -42,6 +44,7 @@ func (s statuses) Describe(ch chan<- *prometheus.Desc) {
 	ch <- stateDesc
 	ch <- rejectedDesc
 	ch <- unguardedDesc
+	ch <- stopMissingDesc
 	ch <- reportDesc
 }
 
@@ -64,6 +67,8 @@ func (s statuses) Collect(ch chan<- prometheus.Metric) {
 		gauge(stateDesc, 1, td.Namespace, td.Name, string(td.Status.State))
 		gauge(rejectedDesc, oneIf(td.Status.RejectedHead != nil), td.Namespace, td.Name)
 		gauge(unguardedDesc, oneIf(unguarded(td)), td.Namespace, td.Name)
+		stop := td.Status.ExchangeStop
+		gauge(stopMissingDesc, oneIf(plan.ShowsPosition(td) && stop != nil && !stop.Working()), td.Namespace, td.Name)
 		if d := td.Status.Daemon; d != nil && d.ReportTime != nil {
 			gauge(reportDesc, float64(d.ReportTime.Unix()), td.Namespace, td.Name)
 		}

@@ -24,10 +24,19 @@ func TestMetricsShowEveryAgentsStatus(t *testing.T) {
 		Daemon: &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Unix(1_700_000_000, 0)}}}
 	running := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "b", Name: "eth"}}
 	running.Status.State = v1alpha1.StateRunning
+	for td, state := range map[*v1alpha1.TauDaemon]v1alpha1.ExchangeStopState{
+		halted: v1alpha1.ExchangeStopWorking, running: v1alpha1.ExchangeStopPendingNew,
+	} {
+		td.Status.Position, td.Status.ExchangeStop = &v1alpha1.PositionReport{Quantity: "2"}, &v1alpha1.ExchangeStopReport{State: state}
+	}
 	unseen := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: "c", Name: "eth"}}
 	cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(halted, running, unseen).Build()
 
 	const expected = `
+# HELP taudaemon_exchange_stop_missing 1 while a position is open and its configured exchange stop was not working at the last report.
+# TYPE taudaemon_exchange_stop_missing gauge
+taudaemon_exchange_stop_missing{name="eth",namespace="a"} 0
+taudaemon_exchange_stop_missing{name="eth",namespace="b"} 1
 # HELP taudaemon_ledger_rejected 1 while the reported ledger head fails verification.
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1

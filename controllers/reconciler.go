@@ -105,7 +105,11 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	if statusErr == nil {
 		r.recordEvents(td, status.Transitions(&td.Status, next), done.Events)
 	}
-	r.memories.put(key, plan.Remember(seen, p))
+	memory := plan.Remember(seen, p)
+	if memory.WithStop = nil; next.ExchangeStop.Open() {
+		memory.WithStop = &v1alpha1.TauDaemon{TypeMeta: td.TypeMeta, ObjectMeta: td.ObjectMeta, Status: *next}
+	}
+	r.memories.put(key, memory)
 	return ctrl.Result{RequeueAfter: plan.RequeueAfter(seen, p)}, errors.Join(done.Err, statusErr)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
 
 func TestSuspendScalesToZeroAndKeepsTheRest(t *testing.T) {
@@ -303,5 +304,26 @@ func TestAFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
 	w.settle()
 	if c, _ := w.commands(); !c.Flatten || *w.set().Spec.Replicas != 1 {
 		t.Errorf("expected one more pod, with the order to sell, found %d replicas and %+v", *w.set().Spec.Replicas, c)
+	}
+}
+
+func TestEventNamesTheExchangeStopThatADeletionLeaves(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	holding := w.goodReport(w.running(plantest.OnKraken("left-stop")))
+	holding.Position.Quantity = "2"
+	holding.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking, Trigger: "95", Quantity: "2", OrderID: "3f9c"}
+	w.report(holding)
+	w.settle()
+	w.expectCondition(v1alpha1.ConditionProtected, metav1.ConditionTrue, string(v1alpha1.ExchangeStopWorking))
+	if got := w.resource().Status.ExchangeStop; got == nil || *got != *holding.ExchangeStop {
+		t.Fatalf("expected the reported stop in status, found %v", got)
+	}
+	w.events()
+	w.must(w.c.Delete(w.ctx, w.resource()))
+	w.pass()
+	w.pass()
+	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "ExchangeStopLeft") || !strings.Contains(got[0], "3f9c") {
+		t.Errorf("expected one Event that names the order, found %q", got)
 	}
 }

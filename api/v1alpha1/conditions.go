@@ -22,6 +22,9 @@ const (
 	// ConditionLedgerConsistent: the reported ledger head is signed by the pinned key and proven
 	// consistent with the last witnessed head.
 	ConditionLedgerConsistent = "LedgerConsistent"
+	// ConditionProtected: a stop order for the position is working at the exchange. It is present only
+	// with status.exchangeStop. While an order is open, its reason is that order's state.
+	ConditionProtected = "Protected"
 )
 
 // Condition reasons that clients may wait for.
@@ -60,6 +63,10 @@ const (
 	ReasonUpdateHeld = "UpdateHeld"
 	// ReasonUpToDate: the pod runs the current spec.
 	ReasonUpToDate = "UpToDate"
+	// ReasonFlat: there is no position for an exchange stop to protect.
+	ReasonFlat = "Flat"
+	// ReasonNoExchangeStop: a position is open, and has no stop order at the exchange.
+	ReasonNoExchangeStop = "NoExchangeStop"
 	// ReasonDeleting: the resource is being deleted.
 	ReasonDeleting = "Deleting"
 )

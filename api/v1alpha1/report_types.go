@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	"fmt"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -169,6 +170,11 @@ func (s *ExchangeStopReport) Open() bool { return s != nil && s.State != Exchang
 
 // Working reports whether the exchange has confirmed the order. It is false for nil.
 func (s *ExchangeStopReport) Working() bool { return s != nil && s.State == ExchangeStopWorking }
+
+// String describes an open order in a sentence without a full stop.
+func (s *ExchangeStopReport) String() string {
+	return fmt.Sprintf("stop order %s to sell %s at %s is %s", s.OrderID, s.Quantity, s.Trigger, s.State)
+}
 
 // LedgerReport is a ledger head, signed with the ledger's key. In status it never moves backwards:
 // a rolled-back ledger cannot retract a head that the operator has published.

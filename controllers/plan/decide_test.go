@@ -302,6 +302,16 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			toPaper(s)
 			s.Report.ReduceOnly, s.Report.OpenIntent = true, true
 		}, 1, false, true, false, "holds"},
+		"live to paper with a stop that is not final": {func(s *scene) {
+			toPaper(s)
+			s.Report.ReduceOnly = true
+			s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopPendingCancel, OrderID: "3f9c"}
+		}, 1, false, true, false, "stop order 3f9c"},
+		"live to paper, sold and without a stop": {func(s *scene) {
+			toPaper(s)
+			s.Report.ReduceOnly = true
+			s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
+		}, 0, false, true, false, "the pod is stopping"},
 		"live to paper, not heard": {func(s *scene) {
 			toPaper(s)
 			s.Now = s.Now.Add(time.Hour)

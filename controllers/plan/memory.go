@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
 // Memory is the operator's state for one resource between reconciles. It is not persisted, and the
@@ -29,6 +31,9 @@ type Memory struct {
 	ResizeError, ResizeAttempt string
 	// Specs are the user's specs, as last read.
 	Specs UserSpecs
+	// WithStop is the resource with its last status, if that has an open exchange stop. With Keep
+	// there is no finalizer, so a deleted resource cannot be read again.
+	WithStop *v1alpha1.TauDaemon
 	// ImageVolume is the last dry run of a template with an image volume.
 	ImageVolume ImageVolumeCheck
 }

@@ -95,7 +95,10 @@ func confirmedFlat(r *v1alpha1.Report) bool {
 	return r != nil && (r.Draining || r.ReduceOnly) && holdsNothing(r)
 }
 
-func holdsNothing(r *v1alpha1.Report) bool { return !r.OpenIntent && r.Position.Quantity == "0" }
+// holdsNothing reports whether the agent is flat, and has no order that could still execute.
+func holdsNothing(r *v1alpha1.Report) bool {
+	return !r.OpenIntent && !r.ExchangeStop.Open() && r.Position.Quantity == "0"
+}
 
 // ShowsPosition reports whether status shows an open position, as last reported.
 func ShowsPosition(td *v1alpha1.TauDaemon) bool {

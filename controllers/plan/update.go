@@ -345,6 +345,8 @@ func (o *Observed) holdsLive() string {
 		return "the daemon's last report is missing"
 	case r.Position.Quantity == "":
 		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
+	case r.Position.Quantity == "0" && r.ExchangeStop.Open():
+		return r.ExchangeStop.String()
 	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
 		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
 	case !holdsNothing(r):

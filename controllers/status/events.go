@@ -56,6 +56,9 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	if c, yes := became(v1alpha1.ConditionReady, metav1.ConditionUnknown); yes {
 		add(warning, c.Reason, "Observe", c.Message)
 	}
+	if e, left := stopLeft(before, after); left {
+		notes = append(notes, e)
+	}
 	if is, was := epochOf(after), epochOf(before); is > was {
 		add(normal, "Booted", "Boot", fmt.Sprintf("the daemon booted with epoch %d", is))
 	}

@@ -36,7 +36,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {
 		// These facts belong to the previous ledger. A paper position must not show as a live one.
-		s.Tick, s.Decision, s.Position, s.Quarantine = 0, "", nil, nil
+		s.Tick, s.Decision, s.Position, s.ExchangeStop, s.Quarantine = 0, "", nil, nil, nil
 	}
 	mirror(s, o)
 	if head := o.HeadState.Accepted(); head != nil {
@@ -44,7 +44,11 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		s.Ledger.ShortHead = head.Head[:min(shortHeadDigits, len(head.Head))]
 	}
 	s.RejectedHead = o.HeadState.Rejected.DeepCopy()
-	state, all := conditions(view{o: o, p: p, done: done})
+	v := view{o: o, p: p, done: done}
+	state, all := conditions(v)
+	if s.ExchangeStop != nil {
+		all = append(all, protected(v, s.ExchangeStop))
+	}
 	s.State = state
 	setConditions(s, all, o)
 	return s
@@ -72,6 +76,9 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 	s.Decision = orElse(r.Decision, s.Decision)
 	if r.Position.Quantity != "" {
 		s.Position = r.Position.DeepCopy()
+	}
+	if r.ExchangeStop != nil || r.Phase != v1alpha1.PhaseHalted {
+		s.ExchangeStop = r.ExchangeStop.DeepCopy()
 	}
 	// A halted daemon does not know of a quarantine either, so its report does not end one.
 	if q := r.Quarantine; r.Phase != v1alpha1.PhaseHalted {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"unicode/utf8"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -83,6 +84,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		return true
 	}
 	return sent.Phase != next.Phase ||
+		!reflect.DeepEqual(sent.ExchangeStop, next.ExchangeStop) || // after a crash, status must name the order that rests
 		sent.Reason != next.Reason ||
 		sent.Healthy != next.Healthy ||
 		sent.Quarantine.Active != next.Quarantine.Active ||

@@ -88,6 +88,7 @@ func TestUrgent(t *testing.T) {
 		{"a release that needs a person is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
 		{"an acknowledgement that was taken is", func(r *v1alpha1.Report) { r.Acknowledged = "i1" }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
+		{"an exchange stop is", func(r *v1alpha1.Report) { r.ExchangeStop = &v1alpha1.ExchangeStopReport{OrderID: "3f9c"} }, true},
 		{"resting is", func(r *v1alpha1.Report) { r.ReduceOnly = true }, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -99,6 +99,31 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	}
 }
 
+func TestStatusShowsTheExchangeStopOrThatItIsMissing(t *testing.T) {
+	for _, test := range []struct {
+		state        v1alpha1.ExchangeStopState
+		reason, want string
+	}{
+		{v1alpha1.ExchangeStopWorking, "Working", "  exchange stop  Working: sells 0.02 at 2950, order 3f9c\n"},
+		{v1alpha1.ExchangeStopNone, v1alpha1.ReasonNoExchangeStop, "  Protected      NoExchangeStop: why\n"},
+		{v1alpha1.ExchangeStopNone, v1alpha1.ReasonFlat, ""},
+	} {
+		td := quarantined()
+		td.Status.ExchangeStop = &v1alpha1.ExchangeStopReport{State: test.state, Trigger: "2950", Quantity: "0.02", OrderID: "3f9c"}
+		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionProtected, Reason: test.reason, Message: "why"}}
+		out, err := run(t, nil, []client.Object{td}, "status", "eth")
+		got := ""
+		for line := range strings.Lines(out) {
+			if strings.Contains(line, "exchange stop") || strings.Contains(line, "Protected") {
+				got += line
+			}
+		}
+		if err != nil || got != test.want {
+			t.Errorf("%s: expected %q, found %q, %v", test.reason, test.want, got, err)
+		}
+	}
+}
+
 func TestStatusShowsTroubleThatDoesNotStopTheAgent(t *testing.T) {
 	td := quarantined()
 	td.Status.Conditions = []metav1.Condition{

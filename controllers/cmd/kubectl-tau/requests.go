@@ -47,7 +47,7 @@ var requests = []request{
 		use: "suspend", short: "Stop the agent until resumed, leaving any position unguarded",
 		annotation: stop(v1alpha1.StopKeep),
 		done:       stopped,
-		meaning:    "stopped until kubectl tau resume. Any open position is unguarded",
+		meaning:    "stopped until kubectl tau resume. Any open position is unguarded, except by an exchange stop",
 	},
 	{
 		use: "resume", short: "Restart an agent after flatten or suspend",

@@ -130,6 +130,9 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	default:
 		p.printf("  position       %s since tick %d, cost %s\n", position.Quantity, position.EntryTick, orNone(position.Cost))
 	}
+	if stop := s.ExchangeStop; stop.Open() {
+		p.printf("  exchange stop  %s: sells %s at %s, order %s\n", stop.State, stop.Quantity, stop.Trigger, stop.OrderID)
+	}
 	if position.ExitPending {
 		p.printf("  exit pending   the sell is retried at every tick until the position is flat\n")
 	}
@@ -171,6 +174,8 @@ func wrong(c metav1.Condition) bool {
 		return c.Status == metav1.ConditionTrue
 	case v1alpha1.ConditionQuarantined:
 		return false
+	case v1alpha1.ConditionProtected: // an open order is printed separately, and Ready explains an Unknown
+		return c.Reason == v1alpha1.ReasonNoExchangeStop
 	case v1alpha1.ConditionReady: // it is True with another reason if only the strategy is down
 		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonStrategyDown
 	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow

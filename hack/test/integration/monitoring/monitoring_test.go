@@ -62,19 +62,20 @@ var causes = map[string][]string{
 	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
-	"TauDaemonUnhealthy":         {`taud_health{` + agent + `} 0x60`},
-	"TauDaemonAnomalies":         {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
-	"TauDaemonTickLate":          {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
-	"TauDaemonTickSlow":          {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
-	"TauDaemonOracleStale":       {`taud_oracle_fresh{` + agent + `} 0x60`},
-	"TauDaemonLeaseThin":         {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
-	"TauDaemonDiskLow":           {`taud_disk_low{` + agent + `} 1x60`},
-	"TauDaemonLedgerRejected":    {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
-	"TauDaemonPositionUnguarded": {`taudaemon_position_unguarded{` + operator + `} 1x60`},
-	"TauDaemonPending":           {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
-	"TauDaemonReportStale":       {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
-	"TauDaemonStalled":           {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
-	"TauDaemonOperatorDown":      {`leader_election_master_status{` + leader + `} 0x60`},
+	"TauDaemonUnhealthy":           {`taud_health{` + agent + `} 0x60`},
+	"TauDaemonAnomalies":           {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
+	"TauDaemonTickLate":            {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
+	"TauDaemonTickSlow":            {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
+	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
+	"TauDaemonLeaseThin":           {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
+	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
+	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
+	"TauDaemonPositionUnguarded":   {`taudaemon_position_unguarded{` + operator + `} 1x60`},
+	"TauDaemonExchangeStopMissing": {`taudaemon_exchange_stop_missing{` + operator + `} 1x60`},
+	"TauDaemonPending":             {`taudaemon_state{` + operator + `,state="Pending"} 1x14 stale 1x14 stale`}, // it ran for a moment
+	"TauDaemonReportStale":         {`taudaemon_state{` + operator + `,state="Unknown"} 1x60`},
+	"TauDaemonStalled":             {`taudaemon_state{` + operator + `,state="Stalled"} 1x60`},
+	"TauDaemonOperatorDown":        {`leader_election_master_status{` + leader + `} 0x60`},
 }
 
 // slowly are the series of an agent that ticks every 15 minutes.

@@ -1,0 +1,60 @@
+package status
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// reasonStopLeft is the reason of the Events about a stop order that no daemon looks after.
+const reasonStopLeft = "ExchangeStopLeft"
+
+// protected returns the condition about the exchange stop that was last reported, which is not nil.
+// Without a running daemon it is Unknown, because the order may have been filled or cancelled since.
+func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
+	c := reported(v, v1alpha1.ConditionProtected, func(r *v1alpha1.Report) (bool, string, string) {
+		switch {
+		case stop.Open():
+			return stop.Working(), asReason(string(stop.State), plan.ReasonAsReported), stop.String()
+		case r.Position.Quantity == "0":
+			return false, v1alpha1.ReasonFlat, "there is no position to protect"
+		}
+		return false, v1alpha1.ReasonNoExchangeStop, fmt.Sprintf("the position of %s has no stop order at the exchange", r.Position.Quantity)
+	})
+	if c.Status == metav1.ConditionUnknown && stop.Open() {
+		c.Message += "; at the last report, " + stop.String()
+	}
+	return c
+}
+
+// stopLeft returns the Event for a halt, suspension or deletion that leaves a live stop order at the
+// exchange. A paper stop ends with its process.
+func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
+	cause := func(s *v1alpha1.TauDaemonStatus) string {
+		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionProtected)
+		if c == nil || !s.ExchangeStop.Open() {
+			return ""
+		}
+		return map[string]string{v1alpha1.ReasonHalted: "halted", v1alpha1.ReasonSuspended: "stopped"}[c.Reason]
+	}
+	is := cause(after)
+	if is == "" || is == cause(before) || after.Mode != v1alpha1.ModeLive {
+		return Event{}, false
+	}
+	return Event{corev1.EventTypeWarning, reasonStopLeft, "Stop", fmt.Sprintf("the agent is %s, and %s. The order stays at the exchange. "+
+		"Until a daemon runs again, nothing moves or replaces it. Cancel it before you sell manually", is, after.ExchangeStop)}, true
+}
+
+// Deleted returns the Events for the deletion of a resource whose last status was s.
+func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
+	if s.Mode != v1alpha1.ModeLive || !s.ExchangeStop.Open() {
+		return nil
+	}
+	return []Event{{corev1.EventTypeWarning, reasonStopLeft, "Delete", fmt.Sprintf("the resource is deleted. At its last report, %s. "+
+		"Cancel that order at the exchange, unless you create the agent again with its ledger", s.ExchangeStop)}}
+}
