@@ -164,7 +164,6 @@ func TestALivePositionStaysWhereItIs(t *testing.T) {
 		{kraken, `{"venue": {"kraken": {"url": "https://other.test"}}}`, "spec.venue.kraken"},
 		{kraken, `{"venue": {"kraken": {"secretRef": {"name": "other"}}}}`, "spec.venue.kraken"},
 		{kraken, `{"venue": {"kraken": null}, "mode": "Paper"}`, "spec.venue.kraken"},
-		{kraken, `{"venue": {"kraken": {"deadMan": "30s"}}}`, ""},
 		{kraken, `{"risk": {"maxDrawdownBps": 50}}`, ""},
 		{kraken, `{"mode": "Paper"}`, ""},
 		{uniswap, `{"market": null}`, "spec.market"},

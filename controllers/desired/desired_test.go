@@ -124,7 +124,7 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	td.Generation, td.ResourceVersion, td.UID, td.Status.Tick = 7, "7", "another", 7
 	td.Labels, td.Annotations = map[string]string{"a": "b"}, map[string]string{"a": "b"}
 	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}
-	td.Spec.Venue.Kraken.DeadMan = "20s"
+	td.Spec.Venue.Kraken.URL = "https://kraken.test"
 	td.Spec.Strategy.Container.Env = []v1alpha1.EnvVar{{Name: "MODEL_KEY", Value: "pasted"}}
 	if want, got := mounted(dryRun()), mounted(td); got != want || strings.Contains(got, "secretRef") {
 		t.Errorf("expected the same file, without the venue's Secret:\n%s\nfound\n%s", want, got)

@@ -3,7 +3,6 @@ package config
 import (
 	"cmp"
 	"strings"
-	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -17,7 +16,6 @@ func newKraken(k *v1alpha1.KrakenVenue, market v1alpha1.Market, m *Machine) *Kra
 	dir := m.secret(k.SecretRef)
 	return &KrakenVenue{
 		URL: k.URL, Pair: krakenPair(market), KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
-		DeadMan: duration(k.DeadMan),
 	}
 }
 
@@ -37,9 +35,6 @@ type KrakenVenue struct {
 	Pair string
 	// KeyFile and SecretFile hold the API key and the private key (base64).
 	KeyFile, SecretFile credential.File
-	// DeadMan is the time after which the exchange cancels our live orders unless it is renewed: 0
-	// (off), or 10 s to 10 min.
-	DeadMan time.Duration
 }
 
 // Server implements LiveVenue.

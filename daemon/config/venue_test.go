@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -45,8 +44,8 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	tuned.Confirmations, tuned.GasMarginBps, tuned.MaxGasPriceGwei = 2, 0, 7
 	for spec, want := range map[string]config.LiveVenue{
 		onKraken: &config.KrakenVenue{
-			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key", DeadMan: time.Minute},
-		kraken("url: 'https://kraken.example', deadMan: 0s"): &config.KrakenVenue{
+			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key"},
+		kraken("url: 'https://kraken.example'"): &config.KrakenVenue{
 			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key"},
 		uniswap("router: null"): &pair,
 		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, maxGasPriceGwei: 7"): &tuned,

@@ -2830,22 +2830,6 @@ spec:
                   kraken:
                     description: kraken is the spot market of the exchange Kraken.
                     properties:
-                      deadMan:
-                        default: 60s
-                        description: |-
-                          deadMan is the timeout of the dead man's switch, after which the exchange cancels all orders on
-                          the account. The daemon renews it at ticks with a position or an open order. 0s disables it.
-                          Default: 60s.
-                        maxLength: 20
-                        type: string
-                        x-kubernetes-validations:
-                        - message: 'must be 0s (off), or from 10s to 10m: it must
-                            outlive a late tick'
-                          rule: duration(self) == duration('0s') || duration(self)
-                            >= duration('10s') && duration(self) <= duration('10m')
-                        - message: must be a duration in ms, s, m or h without spaces,
-                            such as 250ms, 1.5s or 5m; a day is 24h
-                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                       secretRef:
                         description: |-
                           secretRef names a Secret with the keys api-key and private-key. Mode Live requires it; mode
@@ -3179,7 +3163,7 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True.
+                  and Stalled are present only while True, and Protected only with exchangeStop.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3342,6 +3326,28 @@ spec:
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
+                type: object
+              exchangeStop:
+                description: |-
+                  exchangeStop last reported: the stop order that spec.risk.exchangeStop keeps at the exchange. It
+                  keeps working while the agent is halted or suspended.
+                properties:
+                  orderID:
+                    description: orderID is the client order ID, by which the exchange
+                      lists the order.
+                    type: string
+                  quantity:
+                    description: quantity that the order sells, in base units.
+                    type: string
+                  state:
+                    description: 'state: None, PendingNew, Working or PendingCancel.'
+                    type: string
+                  trigger:
+                    description: trigger price, in quote units. The exchange may have
+                      rounded it down to its tick size.
+                    type: string
+                required:
+                - state
                 type: object
               ledger:
                 description: |-

@@ -53,7 +53,6 @@ spec:
     interval: 5m
   venue:
     kraken:
-      deadMan: 1m
       secretRef:
         name: kraken
       url: https://api.kraken.com

@@ -101,6 +101,13 @@ func TestCoinsThatOurStopLocksAreOursButCannotBeSold(t *testing.T) {
 	}
 }
 
+func TestStopThatTheExchangeDoesNotCountAsHeldIsCountedOnce(t *testing.T) {
+	m := newMarket(t, nil)
+	m.rest()
+	m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"1","hold_trade":"0"}}}`})
+	m.expectBase("with the stop", "1", "0")
+}
+
 func TestBalanceThatShowsAFillBeforeTheStatusDoesIsNotLowYet(t *testing.T) {
 	m := newMarket(t, nil)
 	o := m.rest()

@@ -159,7 +159,6 @@ tick:
 updatePolicy: Automatic
 venue:
   kraken:
-    deadMan: 60s
     secretRef:
       name: kraken
     url: https://api.kraken.com

@@ -52,7 +52,6 @@ tick:
 updatePolicy: Automatic
 venue:
   kraken:
-    deadMan: 0s
     url: https://api.kraken.com
   paper:
     ambiguousBps: 0

@@ -62,7 +62,6 @@ spec:
     kraken:
       secretRef: {name: kraken}
       url: https://api.kraken.com
-      deadMan: 60s
   tick:
     interval: 1m
     deadline: 5s

@@ -8,4 +8,4 @@ spec:
   oracle: {sources: [{name: a, simulated: {stepBps: 0}}]}
   risk: {cooldownTicks: 0, emergencySlippageBps: 0}
   strategy: {signal: {bandBps: 0, targetBps: 0, trendWindow: 0}}
-  venue: {kraken: {deadMan: 0s}}
+  venue: {kraken: {}}

@@ -117,8 +117,16 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded position'
-        description: 'No stop is enforced. The pod is not running, the daemon is halted, or a flatten did not sell.'
+        description: 'No daemon enforces its stops. The pod is not running, the daemon is halted, or a flatten did not sell.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPositionUnguarded.md
+    - alert: TauDaemonExchangeStopMissing
+      expr: 'max by (namespace, name) (taudaemon_exchange_stop_missing) == 1'
+      for: 3m
+      labels: {severity: critical}
+      annotations:
+        summary: 'The position of {{ $labels.namespace }}/{{ $labels.name }} has no working exchange stop'
+        description: 'If the daemon or its node fails now, nothing limits the loss.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExchangeStopMissing.md
     - alert: TauDaemonPending
       # A daemon that runs for a moment between two crashes must not reset the timer.
       expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Pending"}[2m])) == 1'
