@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 321db753799984199743e7c8607dbba3c692758f4e3d5358831a63b24193d289
+    taudaemon.io/template-digest: b803c14e2addf4809b69607c02a337f6c0ab52ccbc0b4a9cdb01df6ea18d92eb
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-d5061cee52
+      name: eth-usd-taud-0d6fc2b903
     name: config
   - name: data
     persistentVolumeClaim:
