@@ -29,6 +29,7 @@ var mayImport = map[string][]string{
 
 	"daemon":               nil,
 	"daemon/fixed":         nil,
+	"daemon/maxloss":       {"daemon/fixed"},
 	"daemon/credential":    {"daemon/fixed"},
 	"daemon/durable":       nil,
 	"daemon/ledger":        nil,
@@ -42,14 +43,14 @@ var mayImport = map[string][]string{
 	"daemon/core/signal":   {"daemon/fixed"},
 	"daemon/config":        {"api/v1alpha1", "daemon/core/...", "daemon/credential", "daemon/fixed"},
 	"daemon/core/contract": {"daemon/tau"},
-	"daemon/core":          {"daemon/fixed"},
+	"daemon/core":          {"daemon/fixed", "daemon/maxloss"},
 	"daemon/explain":       {"daemon/core/...", "daemon/fixed"},
 	"daemon/oracle/moment": nil,
 	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
 	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
 	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
-	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed"},
+	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss"},
 	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
 	// The prover runs core and the specs against an environment of its own. Nothing that trades
 	// imports it.
@@ -73,7 +74,7 @@ var mayImport = map[string][]string{
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
-		"api/v1alpha1", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
+		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
 	},
 	// engine is the one package that knows where a spec runs.
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
@@ -115,7 +116,7 @@ var mayImport = map[string][]string{
 var (
 	pure = []string{
 		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
-		"daemon/tau/lang", "daemon/core/reason", "daemon/explain",
+		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/maxloss",
 	}
 	pureStandard = []string{
 		"bytes", "cmp", "encoding/json", "errors", "fmt", "math", "math/bits", "path", "slices", "sort", "strconv", "strings", "unicode",

@@ -59,6 +59,10 @@ type Report struct {
 	// exchangeStop is present while the daemon's configuration has spec.risk.exchangeStop, or a stop
 	// order of an earlier configuration is not final yet.
 	ExchangeStop *ExchangeStopReport `json:"exchangeStop,omitempty"`
+	// capital that the daemon runs with, and maxLossPerDay as in status.effective, in quote units.
+	// Both are absent until the daemon's first tick.
+	Capital       string `json:"capital,omitempty"`
+	MaxLossPerDay string `json:"maxLossPerDay,omitempty"`
 	// ledger head that the report is about.
 	Ledger *LedgerReport `json:"ledger,omitempty"`
 	// proof that this head extends an earlier one. It is omitted if the report would exceed
@@ -125,6 +129,16 @@ type PositionReport struct {
 	// realizedPnL since the start of the ledger, net of all costs, in quote units.
 	// +optional
 	RealizedPnL string `json:"realizedPnL,omitempty"`
+	// value of the position at the last good price, in quote units. It is the most that a price gap
+	// can add to status.effective.maxLossPerDay.
+	// +optional
+	Value string `json:"value,omitempty"`
+	// pnl since the start of the ledger, realized and unrealized, net of all costs, in quote units.
+	// +optional
+	PnL string `json:"pnl,omitempty"`
+	// pnlToday is the part of pnl since the last tick before the current UTC day.
+	// +optional
+	PnLToday string `json:"pnlToday,omitempty"`
 	// burned since the ledger's start, in quote units.
 	// +optional
 	Burned string `json:"burned,omitempty"`

@@ -31,12 +31,12 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 			s.Mode = mode
 		}
 	}
-	if o.Wanted != nil && p.Template != nil && p.Template.Digest == o.Wanted.Template.Digest {
-		s.Effective = new(agentspec.Effective(&o.TauDaemon.Spec))
-	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {
 		// These facts belong to the previous ledger. A paper position must not show as a live one.
 		s.Tick, s.Decision, s.Position, s.ExchangeStop, s.Quarantine = 0, "", nil, nil, nil
+	}
+	if o.Wanted != nil && p.Template != nil && p.Template.Digest == o.Wanted.Template.Digest {
+		s.Effective = effective(&o.TauDaemon.Spec, s)
 	}
 	mirror(s, o)
 	if head := o.HeadState.Accepted(); head != nil {
@@ -52,6 +52,18 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	s.State = state
 	setConditions(s, all, o)
 	return s
+}
+
+// effective returns status.effective for a spec that is applied. Once the ledger has ticks, only the
+// daemon knows the day's equity, so the last reported maxLossPerDay stays.
+func effective(spec *v1alpha1.TauDaemonSpec, s *v1alpha1.TauDaemonStatus) *v1alpha1.EffectiveStatus {
+	e := agentspec.Effective(spec)
+	if s.Tick == 0 {
+		e.MaxLossPerDay = agentspec.MaxLossPerDay(spec)
+	} else if s.Effective != nil {
+		e.MaxLossPerDay = s.Effective.MaxLossPerDay
+	}
+	return &e
 }
 
 // mirror copies a current report into status, except for the ledger head.
@@ -74,6 +86,9 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 		s.Tick = r.Tick
 	}
 	s.Decision = orElse(r.Decision, s.Decision)
+	if s.Effective != nil {
+		s.Effective.MaxLossPerDay = orElse(r.MaxLossPerDay, s.Effective.MaxLossPerDay)
+	}
 	if r.Position.Quantity != "" {
 		s.Position = r.Position.DeepCopy()
 	}

@@ -344,11 +344,11 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			d.notifier.Tick(e)
 			d.reporter.Tick(e)
 		},
-		NewVenue: func(s *core.State, first bool) (venue.Venue, error) {
+		NewVenue: func(s *core.State, _ bool) (venue.Venue, error) {
 			if live, err := newLiveVenue(c); live != nil || err != nil {
 				return live, err
 			}
-			return paperVenue(c, s, first)
+			return paperVenue(c, s), nil
 		},
 	}, recovered)
 }

@@ -138,8 +138,12 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	f := newFeed(o.Data, len(c.Oracle.Sources), c.Tick.Interval)
 	book := newBook(c, o.Watch)
+	benchmark, err := hold(ctx, c, o.Data)
+	if err != nil {
+		return nil, err
+	}
 	if o.Watch != nil {
-		o.Watch.Hold = c.Params.TradeQty
+		o.Watch.Hold = benchmark.Qty
 	}
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
@@ -180,10 +184,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err != nil {
 		return nil, err
 	}
-	s.Ended, s.Releases = user.ended, user.releases
-	if s.Hold, err = hold(ctx, c, o.Data); err != nil {
-		return nil, err
-	}
+	s.Ended, s.Releases, s.Hold = user.ended, user.releases, benchmark
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), f.step
 	return s, nil
 }
@@ -206,7 +207,7 @@ func makeEmpty(dir string) error {
 func paperVenue(c *config.Config, f *feed) venue.Venue {
 	p := paper.Configured(c, f.clock().Wall)
 	p.Market = f.market
-	return paper.New(p, 0, c.Venue.Paper.QuoteBalance)
+	return paper.New(p, 0, c.Params.Capital)
 }
 
 // hold returns the buy-and-hold result: one buy at the first price, sold at the last.
@@ -214,7 +215,11 @@ func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
 	e := &c.Params.Costs
 	v := paper.New(paper.Config{SlippageBps: c.Venue.Paper.SlippageBps, FeeBpsBuy: e.FeeBpsBuy, FeeBpsSell: e.FeeBpsSell,
 		Gas: e.Gas}, 0, fixed.Max/2)
-	h := Hold{Qty: c.Params.TradeQty, Entry: d.Rows[0].Price, Exit: d.Rows[len(d.Rows)-1].Price}
+	qty, err := c.Params.FullEntry(c.Params.Capital, c.Params.Capital, d.Rows[0].Price)
+	h := Hold{Qty: qty, Entry: d.Rows[0].Price, Exit: d.Rows[len(d.Rows)-1].Price}
+	if err != nil || qty == 0 {
+		return h, err
+	}
 	for _, a := range []core.Action{
 		{Side: core.Buy, Qty: h.Qty, Reference: h.Entry, Limit: fixed.Max}, {Side: core.Sell, Qty: h.Qty, Reference: h.Exit},
 	} {

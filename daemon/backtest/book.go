@@ -50,7 +50,7 @@ type done struct {
 }
 
 func newBook(c *config.Config, p *picture.Picture) *book {
-	cash := c.Venue.Paper.QuoteBalance
+	cash := c.Params.Capital
 	return &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
 		picture: p}
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -8,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // mostGainBps is the width of the price band: a fill is booked at most this much better than the
@@ -35,6 +37,8 @@ func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 			SlippageBps: optional(economics.SlippageBpsLimit),
 			Gas:         amount(economics.GasUnitCost),
 		},
+		Capital:              amount(e.Economics.Capital),
+		TradeShareBps:        optional(economics.TradeShareBps),
 		TradeQty:             amount(economics.TradeQuantity),
 		MinProfit:            amount(economics.MinProfit),
 		BurnShareBps:         optional(economics.BurnShareBps),
@@ -43,7 +47,7 @@ func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 		CooldownTicks:        uint64(optional(risk.CooldownTicks)),
 		Risk: guard.RiskLimits{
 			MaxPositionTicks: uint64(e.Risk.MaxPositionTicks),
-			MaxPositionQty:   amount(e.Risk.MaxPositionQuantity),
+			MaxPositionQty:   cmp.Or(amount(e.Risk.MaxPositionQuantity), fixed.Max),
 			MaxDrawdownBps:   int64(e.Risk.MaxDrawdownBps),
 			MaxTradesPerDay:  uint64(optional(risk.MaxTradesPerDay)),
 			MaxDailyLossBps:  optional(risk.MaxDailyLossBps),

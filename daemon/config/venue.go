@@ -5,7 +5,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Venue is where orders go.
@@ -39,8 +38,6 @@ func (v Venue) Market() string {
 
 // PaperVenue is the simulated venue inside the daemon.
 type PaperVenue struct {
-	// QuoteBalance at the ledger's first boot, in quote units, at least 0.
-	QuoteBalance fixed.Value
 	// SlippageBps by which each fill is worse than the median, 0 to 5000.
 	SlippageBps int64
 	// Seed of what happens to orders, at least 0.
@@ -56,7 +53,7 @@ type PaperVenue struct {
 func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	p := &s.Venue.Paper
 	v := Venue{Kind: "paper", Paper: PaperVenue{
-		QuoteBalance: amount(p.QuoteBalance), SlippageBps: int64(p.SlippageBps), Seed: p.Seed, Latency: duration(p.Latency),
+		SlippageBps: int64(p.SlippageBps), Seed: p.Seed, Latency: duration(p.Latency),
 		PartialBps: int64(p.PartialBps), RejectBps: int64(p.RejectBps), AmbiguousBps: int64(p.AmbiguousBps),
 	}}
 	switch {

@@ -23,8 +23,12 @@ type Facts struct {
 	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining.
 	Echo     bool   `json:"echo,omitempty"`
 	EchoLeft uint64 `json:"echo_left,omitempty"`
-	// Affordable is true if the account can pay for a buy at its limit price.
-	Affordable bool `json:"affordable"`
+	// BuyQty is the quantity that a buy would have at this tick: see size.go. BelowMinimum is true if
+	// the venue accepts no order that small. Affordable is true if both cash and the account can pay
+	// for it at its limit price.
+	BuyQty       fixed.Value `json:"buy_qty,omitzero"`
+	BelowMinimum bool        `json:"below_minimum,omitempty"`
+	Affordable   bool        `json:"affordable"`
 	// Price is this tick's median, if prices are fresh and did not move too far. Otherwise it is
 	// the last good price; 0 before any.
 	Price fixed.Value `json:"price"`
@@ -118,14 +122,14 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if err != nil {
 		equity = f.peak // unknown equity is a GuardError, not a drawdown
 	} else {
-		f.dayStart = s.DayStart.at(o, equity)
+		f.dayStart = s.DayStart.at(o, equity, s.overdrawn())
 	}
 	if s.Position.Qty > 0 {
 		f.TicksHeld = s.Tick + 1 - s.Position.EntryTick
 	}
 	f.Risk, err = guard.Risk(p.Risk, guard.RiskFacts{
 		Quantity: s.Position.Qty, TicksHeld: f.TicksHeld, Equity: equity, Peak: f.peak, DayStart: f.dayStart.Equity,
-		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trades: s.Trades.at(o).Count,
+		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trades: s.Trades.at(o).Count, Overdrawn: s.overdrawn(),
 	})
 	f.failed("risk", err)
 	if o.Closed != "" {
@@ -134,11 +138,8 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if o.ReduceOnly {
 		f.Risk.NoEntry = reason.ReduceOnly
 	}
+	f.failed("buy_cost", f.sizeBuy(p, s, o, 0))
 	f.Propose(p, s, o)
-
-	cost, err := guard.BuyCost(p.Costs, p.TradeQty, f.Price)
-	f.failed("buy_cost", err)
-	f.Affordable = err == nil && o.Account.Err == "" && o.Account.Quote >= cost
 }
 
 // clock raises ClockSkew if our clock differs from the others. It runs early, so that the root

@@ -18,9 +18,8 @@ import (
 //  4. The pre-trade check passes on the daemon's own facts: see preTradeCheck.
 //  5. The tick's record is durable.
 //  6. The tick met its deadline, and the Lease is still held.
-//  7. The venue accepts the order. It may reject one that is too small, that the account cannot pay
-//     for, or that the venue's Secret does not allow. Uniswap also needs gas, and an allowance for
-//     the later sell.
+//  7. The venue accepts the order. It may reject one that the account cannot pay for, or that the
+//     venue's Secret does not allow. Uniswap also needs gas, and an allowance for the later sell.
 //
 // The kernel does not buy while any of these is true:
 //
@@ -32,7 +31,8 @@ import (
 //	time       the cooldown after a sell is running, or it is outside trading hours
 //	risk       a limit is breached, equity is 0 or less, or MaxTradesPerDay is reached
 //	commands   flatten, or reduce-only, which the operator sets before it replaces the pod
-//	funds      are insufficient, or the balances are unknown
+//	funds      in cash or in the account are insufficient, or the balances are unknown
+//	size       is below the venue's minimum: see size.go
 //	the Lease  is lost or about to expire: see Loop.thinMargin
 //
 // Anomalies reach the kernel through spec 08, and everything else through spec 07: see entryInputs.
@@ -68,8 +68,12 @@ func (c *buyCheck) blocked() reason.Code {
 		return reason.RiskLimit
 	case c.NoEntry != "":
 		return c.NoEntry
+	case !c.Affordable && c.CashIsLower:
+		return reason.InsufficientCapital
 	case !c.Affordable:
 		return reason.InsufficientFunds
+	case c.BelowMinimum:
+		return reason.BelowMinimum
 	case c.BurnArmed:
 		return reason.BurnPending
 	case c.NonceSet:
@@ -99,6 +103,10 @@ type buyCheck struct {
 	SellToo bool
 	// Fresh, Echo, CooldownOK, RiskOK and Affordable are the guards' bits.
 	Fresh, Echo, CooldownOK, RiskOK, Affordable bool
+	// CashIsLower is true if the agent's cash is below the account's balance.
+	CashIsLower bool
+	// BelowMinimum is true if the venue accepts no order as small as the buy.
+	BelowMinimum bool
 	// NoEntry is guard.RiskResult.NoEntry, which covers the daily trade limit and reduce-only mode.
 	NoEntry reason.Code
 	// Closed is true outside trading hours.
@@ -127,7 +135,7 @@ type buyCheck struct {
 func (f *Facts) buyCheck(s *State, o *Observation) buyCheck {
 	return buyCheck{
 		Fresh: f.Fresh.OK, Echo: f.Echo, CooldownOK: f.Cooldown, RiskOK: f.Risk.OK, NoEntry: f.Risk.NoEntry, Affordable: f.Affordable,
-		Quarantined: f.quarantine.Active, Anomalies: len(f.anomalies),
+		Quarantined: f.quarantine.Active, Anomalies: len(f.anomalies), CashIsLower: s.Cash < o.Account.Quote, BelowMinimum: f.BelowMinimum,
 		Position: s.Position.Qty, NonceSet: s.Kernel.Nonce, OpenIntent: s.Open != nil, BurnArmed: s.BurnArmed,
 		Closed: o.Closed != "", Reconciling: o.Reconciling != "", Flatten: o.Flatten, LeaseSafe: o.Lease == LeaseHeld,
 	}
@@ -137,7 +145,7 @@ func (f *Facts) buyCheck(s *State, o *Observation) buyCheck {
 func (t *step) buyCheck() buyCheck {
 	c := t.Facts.buyCheck(t.before, t.o)
 	c.SellToo, c.Anomalies = t.v.Out.Sell || t.Action != nil, len(t.Anomalies)
-	c.Quantity, c.MaxPosition = t.p.TradeQty, t.p.Risk.MaxPositionQty
+	c.Quantity, c.MaxPosition = t.Facts.BuyQty, t.p.Risk.MaxPositionQty
 	return c
 }
 
@@ -161,7 +169,8 @@ func (t *step) buy() {
 		t.raise(Anomaly{Code: PreTradeDenied, Reason: why})
 		return
 	}
-	t.Action = &Action{Side: Buy, Qty: t.p.TradeQty, Limit: limit, Reference: price, Reason: reason.Kernel}
+	t.next.CapitalLowered = false
+	t.Action = &Action{Side: Buy, Qty: t.Facts.BuyQty, Limit: limit, Reference: price, Reason: reason.Kernel}
 }
 
 // recordBlocked notes the first entry check that failed in a tick that stays flat without an order.
@@ -185,6 +194,6 @@ func (f *Facts) entryInputs(s *State, o *Observation) contract.EntryInputs {
 	return contract.EntryInputs{
 		Fresh: f.Fresh.OK, VolumeHigh: f.Market.VolumeHigh, Holding: s.Kernel.Holding, TrendUp: f.Market.TrendUp, BelowBand: f.Market.BelowBand,
 		CooldownOK: f.Cooldown, Quarantined: f.quarantine.Active, OpenIntent: unresolved(s, o),
-		RiskOK: f.riskAllowsEntry() && f.Affordable && !s.BurnArmed && o.Lease == LeaseHeld && !o.Flatten,
+		RiskOK: f.riskAllowsEntry() && f.Affordable && !f.BelowMinimum && !s.BurnArmed && o.Lease == LeaseHeld && !o.Flatten,
 	}
 }

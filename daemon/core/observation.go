@@ -24,6 +24,8 @@ type Account struct {
 	Quote fixed.Value `json:"quote"`
 	// Held is the base balance reserved by open orders. It is not part of Base and cannot be sold.
 	Held fixed.Value `json:"held,omitzero"`
+	// Lot holds the venue's rules for the quantity of a buy.
+	Lot Lot `json:"lot,omitzero"`
 	// ResendToken is the data that the venue needs to rebuild the same order after a crash. Only
 	// Uniswap uses it, for the account's nonce and the gas price. Records and package uniswapv2
 	// call it the ticket. It is part of the tick's action, so it is durable before the order is

@@ -307,16 +307,19 @@ func (s *State) gas(side Side, gas fixed.Value) error {
 	return m.err
 }
 
-// burned books a burn. A burn is not a trading loss, so it is also deducted from peak equity and
-// from today's and tomorrow's baseline for the daily loss limit.
+// burned books a burn. The amount is not a trading loss, so it is also deducted from peak equity and
+// from today's and tomorrow's baseline for the daily loss limit. Its gas is a loss like any other:
+// otherwise many small burns could drain the capital without reaching a limit.
 func (s *State) burned(amount, gas fixed.Value) error {
 	var m math
-	total := m.add(amount, gas)
 	s.Burned = m.add(s.Burned, amount)
-	s.Cash = m.sub(s.Cash, total)
-	s.Peak = m.sub(s.Peak, total)
-	s.DayStart.Equity, s.DayStart.Last = m.sub(s.DayStart.Equity, total), m.sub(s.DayStart.Last, total)
-	return m.err
+	s.Cash = m.sub(s.Cash, amount)
+	s.Peak = m.sub(s.Peak, amount)
+	s.DayStart.Equity, s.DayStart.Last = m.sub(s.DayStart.Equity, amount), m.sub(s.DayStart.Last, amount)
+	if m.err != nil {
+		return m.err
+	}
+	return s.gas(Burn, gas)
 }
 
 // math performs checked arithmetic and keeps the first error.

@@ -27,8 +27,12 @@ type Params struct {
 	MaxMoveBps int64 `json:"max_move_bps,omitzero"`
 	// Costs of trading.
 	Costs guard.Costs `json:"costs"`
-	// TradeQty is the quantity of one buy, in base units, above 0.
-	TradeQty fixed.Value `json:"trade_qty"`
+	// Capital is the money that the agent starts with, in quote units: see capital.go.
+	Capital fixed.Value `json:"capital"`
+	// TradeQty is the quantity of one buy, in base units. TradeShareBps is the share of equity that
+	// one buy spends, up to 10000. Exactly one of them is above 0.
+	TradeQty      fixed.Value `json:"trade_qty"`
+	TradeShareBps int64       `json:"trade_share_bps,omitzero"`
 	// MinProfit must be exceeded for the profit guard to hold, in quote units.
 	MinProfit fixed.Value `json:"min_profit"`
 	// BurnShareBps is the share of a trade's realized profit that is burned, 0 to 10000.

@@ -17,7 +17,7 @@ import (
 
 // Rules is the version of the decision rules and record formats. Increment it with every change
 // that makes an existing ledger replay to different bytes.
-const Rules = 2
+const Rules = 3
 
 // Boot is the body of a boot record. It describes everything that the process runs, so a ledger is
 // all that a replay needs.
@@ -47,7 +47,7 @@ type Boot struct {
 	Engine string               `json:"engine"`
 	Binary string               `json:"binary,omitempty"`
 	Specs  [contract.Count]Spec `json:"specs"`
-	// Baseline is the account's balance at this boot. See ApplyBoot for when it is used.
+	// Baseline is the account's balance at this boot, for auditors. No decision depends on it.
 	Baseline Account `json:"baseline"`
 	// Torn is the size in bytes of the torn tail that this boot truncated. Kept is the file in
 	// which the tail was saved.
@@ -65,18 +65,13 @@ type Spec struct {
 
 // ApplyBoot returns the state after a boot.
 //
-// The account's balance becomes the starting equity if peak equity is 0 or less and there is no
-// position or open order. That covers the first boot, and a restart after a late deposit. No other
-// restart resets the loss limits.
+// No boot resets a loss. For a change of capital, see capital.go.
 //
 // If any spec changed, all specs, the failure echo and the cooldown are reset. The kernel then
 // considers itself flat, so an open position is sold. If the configuration changed, the signal's
 // windows are cleared.
 func ApplyBoot(s State, b *Boot) State {
-	if s.Peak <= 0 && s.Position.Qty == 0 && s.Open == nil && b.Baseline.Err == "" {
-		funds := b.Baseline.Quote
-		s.Cash, s.Peak, s.DayStart.Equity, s.DayStart.Last = funds, funds, funds, funds
-	}
+	s.fund(b.Params.Capital)
 	var specs [contract.Count]string
 	for i := range specs {
 		specs[i] = b.Specs[i].Digest
@@ -87,6 +82,7 @@ func ApplyBoot(s State, b *Boot) State {
 	}
 	if s.Config != b.Config {
 		s.Signal = signal.State{}
+		s.carry(&b.Params)
 	}
 	s.Config, s.Specs = b.Config, specs
 	s.EverFresh = s.Position.Qty > 0

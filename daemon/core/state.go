@@ -48,11 +48,14 @@ type State struct {
 	// TradePnL is the realized PnL of the current or most recent trade, after all costs, in quote
 	// units.
 	TradePnL fixed.Value `json:"trade_pnl"`
-	// RealizedPnL and Burned are totals since the start of the ledger. Cash is the starting balance
-	// (see ApplyBoot) plus all cash flows. All are in quote units.
+	// RealizedPnL and Burned are totals since the start of the ledger. Cash is Capital, as of the
+	// last boot, plus all cash flows. All are in quote units.
 	RealizedPnL fixed.Value `json:"realized_pnl"`
 	Burned      fixed.Value `json:"burned"`
 	Cash        fixed.Value `json:"cash"`
+	Capital     fixed.Value `json:"capital"`
+	// CapitalLowered is true if the capital was reduced after the last buy was decided.
+	CapitalLowered bool `json:"capital_lowered,omitempty"`
 	// Peak is the high-water mark of equity since the start of the ledger, or since the last
 	// release of a risk halt.
 	Peak fixed.Value `json:"peak"`
@@ -128,17 +131,23 @@ type DayStart struct {
 	Equity fixed.Value `json:"equity"`
 	// Last is the equity at the latest tick, which becomes the next day's baseline.
 	Last fixed.Value `json:"last"`
+	// Carried is the most that the day can cost if the last change of settings closed the position.
+	Carried fixed.Value `json:"carried,omitzero"`
 }
 
 // at returns d after a tick with the given equity. If the day changed only because of a clock step,
-// the higher baseline applies.
-func (d DayStart) at(o *Observation, equity fixed.Value) DayStart {
+// the higher baseline applies. overdrawn is true if a reduction of capital has yet to close the
+// position.
+func (d DayStart) at(o *Observation, equity fixed.Value, overdrawn bool) DayStart {
 	switch today := o.MS / dayMS; {
 	case d.Day == today:
 	case dayGoesOn(d.Day, o):
 		d.Day, d.Equity = today, max(d.Equity, d.Last)
 	default:
 		d.Day, d.Equity = today, d.Last
+		if !overdrawn {
+			d.Carried = 0
+		}
 	}
 	d.Last = equity
 	return d

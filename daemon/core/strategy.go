@@ -1,10 +1,13 @@
 package core
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Want is a strategy's target position.
@@ -25,6 +28,8 @@ const (
 type Proposal struct {
 	// Want is empty if there is no proposal.
 	Want Want `json:"want,omitempty"`
+	// Size scales the entry that a Long opens. It is above 0 and at most 1, or 0 for a full entry.
+	Size fixed.Value `json:"size,omitzero"`
 	// ID identifies a pushed proposal and is its idempotency key. It is empty in a response.
 	ID string `json:"id,omitempty"`
 	// Why is the strategy's own reason.
@@ -46,7 +51,7 @@ type StrategyParams struct {
 
 // StrategyState is the state that core keeps for a user strategy.
 type StrategyState struct {
-	// Seen holds the IDs of recently pushed proposals, oldest first.
+	// Seen holds the [ProposalDigest] of each recently pushed proposal, oldest first.
 	Seen []string `json:"seen,omitempty"`
 	// Silent counts consecutive requests without a response.
 	Silent uint64 `json:"silent,omitzero"`
@@ -76,10 +81,13 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 		return
 	}
 	f.strategy = s.Strategy
-	if len(o.Pushed) > 0 {
-		f.Want, f.WantWhy, f.Counted = f.strategy.choose(o.Pushed)
+	deciding := o.Proposal
+	if len(o.Pushed) == 0 {
+		f.Want, f.WantWhy = f.strategy.applyResponse(p, deciding)
+	} else if deciding = f.strategy.choose(o.Pushed); deciding != nil {
+		f.Want, f.WantWhy, f.Counted = deciding.Want, "", deciding.ID
 	} else {
-		f.Want, f.WantWhy = f.strategy.applyResponse(p, o.Proposal)
+		f.Want, f.WantWhy = Keep, reason.DuplicateProposal
 	}
 	// A pushed flat arrives only once, so it stays in effect until the position is flat and no
 	// order could still buy.
@@ -94,6 +102,9 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 		f.Want, f.WantWhy = Keep, reason.StoppedOut
 	}
 	enter := f.Want == Long
+	if enter && deciding.Size > 0 {
+		_ = f.sizeBuy(p, s, o, deciding.Size) // Assess has raised any overflow, for the full entry
+	}
 	f.Market = signal.Bits{Warm: true, BelowBand: enter, VolumeHigh: enter, TrendUp: enter, AboveTarget: f.Want == Flat && s.Position.Qty > 0}
 }
 
@@ -115,29 +126,37 @@ func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why 
 	return Keep, ""
 }
 
-// choose applies the proposals pushed since the last tick, oldest first. It returns the effective
-// target, the reason if that differs from the proposals, and the ID of the winning proposal. Flat
-// takes precedence; otherwise the newest wins. Duplicate IDs are ignored.
-func (s *StrategyState) choose(pushed []Proposal) (want Want, why reason.Code, id string) {
+// choose applies the proposals pushed since the last tick, oldest first, and returns the one that
+// takes effect. Flat takes precedence; otherwise the newest wins. Duplicate IDs are ignored, and the
+// result is nil if there is nothing else.
+func (s *StrategyState) choose(pushed []Proposal) (winner *Proposal) {
 	s.Silent = 0
 	s.Seen = slices.Clone(s.Seen) // do not mutate the previous state
 	for i := range pushed {
 		each := &pushed[i]
-		if slices.Contains(s.Seen, each.ID) {
+		digest := ProposalDigest(each.ID)
+		if slices.Contains(s.Seen, digest) {
 			continue
 		}
-		s.Seen = append(s.Seen, each.ID)
-		if want != Flat || each.Want == Flat {
-			want, id = each.Want, each.ID
+		s.Seen = append(s.Seen, digest)
+		if winner == nil || winner.Want != Flat || each.Want == Flat {
+			winner = each
 		}
 	}
 	s.Seen = s.Seen[max(0, len(s.Seen)-maxSeen):]
-	if id == "" {
-		return Keep, reason.DuplicateProposal, ""
+	if winner == nil {
+		return nil
 	}
 	s.Stopped = false // a new ID is a new signal
-	if want != Keep {
-		s.Exiting = want == Flat
+	if winner.Want != Keep {
+		s.Exiting = winner.Want == Flat
 	}
-	return want, "", id
+	return winner
+}
+
+// ProposalDigest returns the form in which the state keeps a proposal's ID: 32 hex digits. So a
+// sender cannot inflate a snapshot.
+func ProposalDigest(id string) string {
+	sum := sha256.Sum256([]byte(id))
+	return hex.EncodeToString(sum[:16])
 }

@@ -75,6 +75,22 @@ func Ticks(n uint64) string {
 	return fmt.Sprintf("%d ticks", n)
 }
 
+// Amount rounds a decimal for display, such as "9,598.22". Any other text is returned as is.
+func Amount(decimal string) string {
+	if v, err := fixed.Parse(decimal); err == nil {
+		return amount(v)
+	}
+	return decimal
+}
+
+// Gap returns what a price gap can add to a day's maximum loss. exposure is the position's value.
+func Gap(exposure string) string {
+	if exposure == "" || exposure == "0" {
+		return "a price gap can add up to the value of a position"
+	}
+	return "a price gap can add up to the position's value, " + Amount(exposure)
+}
+
 // values holds the arguments of a message: those of an anomaly, or those of a tick.
 type values struct {
 	core.Anomaly
@@ -83,10 +99,14 @@ type values struct {
 	// These are copied from the facts. A pointer would move the facts of every tick to the heap.
 	stale, risk            reason.Code
 	echoLeft, cooldownLeft uint64
+	equity, buyQty         fixed.Value
 }
 
 func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
-	return values{obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft}
+	return values{
+		obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft,
+		equity: f.Equity, buyQty: f.BuyQty,
+	}
 }
 
 func (v *values) reason(c reason.Code) string {
@@ -176,10 +196,24 @@ func (v *values) lookupInTick(name string) string {
 		return Reason(v.risk)
 	case name == "balance":
 		return amount(v.obs.Account.Quote)
+	case name == "equity":
+		return amount(v.equity)
+	case name == "size":
+		return amount(v.buyQty)
+	case name == "minimum":
+		return minimum(&v.obs.Account.Lot, v.buyQty)
 	case name == "proposal" && len(v.obs.Pushed) > 0:
 		return v.obs.Pushed[0].ID
 	}
 	return "{" + name + "}"
+}
+
+// minimum returns the rule of the venue that a buy of qty breaks, as the end of a sentence.
+func minimum(l *core.Lot, qty fixed.Value) string {
+	if least := max(l.MinQty, l.Step, 1); qty < least {
+		return " order size of " + amount(least)
+	}
+	return " order value of " + amount(l.MinNotional)
 }
 
 // amount formats v with thousands separators, rounded to six significant digits but at least to

@@ -36,6 +36,9 @@ func describeTarget(t *core.Tick) string {
 	if got.Want == core.Keep {
 		text = "the strategy requested no change"
 	}
+	if got.Size > 0 {
+		text += " at size " + amount(got.Size)
+	}
 	if got.Why != "" {
 		text += " (" + got.Why + ")"
 	}

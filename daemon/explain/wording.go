@@ -38,6 +38,14 @@ var reasons = map[reason.Code]wording{
 	reason.RiskLimit:       {"risk limit: {risk}", "A risk limit is breached."},
 	reason.ReduceOnly:      {"the agent is in reduce-only mode", "The operator sets this mode before it replaces the pod."},
 	reason.MaxTradesPerDay: {"risk.maxTradesPerDay is reached", "The count restarts on the next UTC day."},
+	reason.InsufficientCapital: {
+		"insufficient capital: the agent's equity is {equity}",
+		"`economics.capital`, with the agent's gains and losses, can't pay for a buy at its limit price, with fees and gas.",
+	},
+	reason.BelowMinimum: {
+		"a buy of {size} is below the venue's minimum{minimum}",
+		"The quantity is rounded down to the venue's step, and must reach its minimum order size and value.",
+	},
 	reason.InsufficientFunds: {
 		"insufficient funds: the balance is {balance}",
 		"The account can't pay for a buy at its limit price, with fees and gas.",
@@ -52,9 +60,10 @@ var reasons = map[reason.Code]wording{
 
 	reason.MaxHoldingTime:  {"held too long", "The position reached `risk.maxPositionTicks`."},
 	reason.MaxPositionSize: {"position too large", "The position exceeds `risk.maxPositionQuantity`."},
+	reason.CapitalExceeded: {"position exceeds the capital", "`economics.capital` was lowered, which left cash below zero."},
 	reason.MaxDailyLoss:    {"daily loss", "Equity fell by `risk.maxDailyLossBps` since the start of the UTC day."},
 	reason.NoEquity: {
-		"equity is 0 or less; fund the account, then restart the daemon",
+		"equity is 0 or less; raise economics.capital",
 		"The loss limits are shares of equity, so they fail closed without it.",
 	},
 	reason.MaxDrawdown:  {"drawdown", "Equity fell by `risk.maxDrawdownBps` from its peak."},

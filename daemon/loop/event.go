@@ -31,11 +31,12 @@ type TickEvent struct {
 	Took time.Duration
 }
 
-// Metrics counts commits and orders. They are not part of a TickEvent, because they also occur
+// Metrics counts commits, orders and fills. They are not part of a TickEvent, because they also occur
 // between ticks and after the last one.
 type Metrics interface {
 	LedgerCommit(took time.Duration)
 	Order(side, result string)
+	Fill(core.Fill)
 }
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.

@@ -83,7 +83,7 @@ func newExplorer(set [SpecCount]core.Spec, l Limits, c Coordinator, whole bool) 
 		x.digests[i] = set[i].Digest
 	}
 	x.meant = x.explored
-	x.boot = core.Boot{Config: bootDigest, Specs: set, Params: x.explored.world.params, Baseline: core.Account{Quote: cash}}
+	x.boot = core.Boot{Config: bootDigest, Specs: set, Params: x.explored.world.params}
 	return x, nil
 }
 

@@ -22,6 +22,8 @@ type Limits struct {
 	HoldOnLeaseRisk bool `json:"hold_on_lease_risk,omitempty"`
 	// HoldIsProgress is the rule for 05 that applies with a user strategy. See core.Params.
 	HoldIsProgress bool `json:"hold_is_progress,omitempty"`
+	// Share means that a buy is sized as a share of equity.
+	Share bool `json:"share,omitempty"`
 }
 
 // The ranges of the limits. Those of daemon/config are no wider.
@@ -51,6 +53,6 @@ func (l Limits) check() error {
 func LimitsOf(p core.Params) Limits {
 	return Limits{
 		FailHoldTicks: p.FailHoldTicks, ClearTicks: p.ClearTicks, CooldownTicks: p.CooldownTicks, MaxPositionTicks: p.Risk.MaxPositionTicks,
-		ManualRelease: p.ManualRelease, HoldOnLeaseRisk: !p.ExitOnLeaseRisk, HoldIsProgress: p.HoldIsProgress,
+		ManualRelease: p.ManualRelease, HoldOnLeaseRisk: !p.ExitOnLeaseRisk, HoldIsProgress: p.HoldIsProgress, Share: p.TradeShareBps > 0,
 	}
 }

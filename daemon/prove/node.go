@@ -86,7 +86,7 @@ func (x *explorer) template(b *book) core.State {
 	s := core.State{
 		Tick: nowTick, EverFresh: b.everFresh,
 		Kernel: contract.KernelOutputs{Holding: b.holding, Sell: b.sold, Nonce: b.nonce, HasBurned: b.burned},
-		Cash:   cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
+		Cash:   cash, Capital: cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
 		Strategy: core.StrategyState{Stopped: b.stopped},
 	}
 	if b.priced {

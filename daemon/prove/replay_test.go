@@ -108,7 +108,7 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 	t.Helper()
 	c = c.withCore()
 	n, w := newEngines(t, set), newWorld(l)
-	boot := core.Boot{Config: bootDigest, Specs: set, Params: w.params, Baseline: core.Account{Quote: cash}}
+	boot := core.Boot{Config: bootDigest, Specs: set, Params: w.params}
 	r := &replayed{}
 	if from != nil {
 		*r = replayed{state: from.state}

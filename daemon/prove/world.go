@@ -18,10 +18,14 @@ const (
 	nowMS = 1 << 40
 	// beyond is how far beyond its limit an order may be filled.
 	beyond = unit
+	// shareBps of the cash pays for 2.97 units. That rounds down to a full trade, and so does the
+	// same buy at the size of a pushed proposal.
+	shareBps   = 3
+	pushedSize = unit * 9 / 10
 )
 
 // seenBefore are the IDs of earlier proposals.
-var seenBefore = []string{"old"}
+var seenBefore = []string{core.ProposalDigest("old")}
 
 // The names of every quarantine, of every order and of every fallback exit.
 const (
@@ -35,6 +39,7 @@ type world struct {
 	params                     core.Params
 	variants                   [2][2]core.Params // see settings
 	obs                        core.Observation
+	lot                        core.Lot
 	quotes                     [2]guard.Quote
 	windows                    [4][]fixed.Value // by windowOf
 	autoAnomaly, manualAnomaly []core.Anomaly
@@ -47,12 +52,16 @@ func newWorld(l Limits) *world {
 			FailHoldTicks: l.FailHoldTicks, ClearTicks: l.ClearTicks, ManualRelease: l.ManualRelease, ExitOnLeaseRisk: !l.HoldOnLeaseRisk,
 			Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000}},
 			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000,
-			CooldownTicks: l.CooldownTicks,
+			CooldownTicks: l.CooldownTicks, Capital: cash,
 			Risk: guard.RiskLimits{MaxPositionTicks: l.MaxPositionTicks, MaxPositionQty: full, MaxDrawdownBps: 5000,
 				Stops: guard.StopLimits{TrailingBps: 5000}},
 			HoldIsProgress: l.HoldIsProgress,
 			Signal:         signal.Params{BandWindow: 2, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1, MinVolume: unit},
 		},
+	}
+	if l.Share {
+		w.params.TradeQty, w.params.TradeShareBps, w.params.Risk.MaxPositionQty = 0, shareBps, fixed.Max
+		w.lot.Step = unit
 	}
 	w.windows[windowOf(false, false)] = []fixed.Value{10 * unit, 150 * unit}
 	w.windows[windowOf(false, true)] = []fixed.Value{50 * unit, 50 * unit}
@@ -97,6 +106,7 @@ var (
 	pushed = [signalKinds][]core.Proposal{
 		pushesLong: {{Want: core.Long, ID: "new"}}, pushesFlat: {{Want: core.Flat, ID: "new"}}, pushesOld: {{Want: core.Long, ID: "old"}},
 	}
+	pushedWithSize = []core.Proposal{{Want: core.Long, ID: "new", Size: pushedSize}}
 )
 
 // windowOf returns the index of the price history for which the price is low or not, and rising or
@@ -117,8 +127,11 @@ func windowOf(below, up bool) int {
 func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *core.Observation) {
 	p, obs := w.settings(o.risk == excess, m.signal != noStrategy), &w.obs
 	*obs = core.Observation{
-		MS: nowMS, Quotes: w.quotes[:], Account: core.Account{Base: s.Position.Qty, Quote: cash},
+		MS: nowMS, Quotes: w.quotes[:], Account: core.Account{Base: s.Position.Qty, Quote: cash, Lot: w.lot},
 		Lease: core.LeaseHeld, Expires: nowMS, Flatten: o.flatten, Proposal: responded[m.signal], Pushed: pushed[m.signal],
+	}
+	if m.signal == pushesLong && p.TradeShareBps > 0 {
+		obs.Pushed = pushedWithSize
 	}
 	if o.lapsed {
 		obs.MS++ // one millisecond later, every earlier order has expired
@@ -182,7 +195,10 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 	if o.released {
 		obs.Release = s.Quarantine.Incident
 	}
-	if o.noFunds {
+	switch {
+	case o.noFunds && p.TradeShareBps > 0: // a share shrinks to fit the account, until it is below the minimum
+		obs.Account.Quote, obs.Account.Lot.MinQty = min(obs.Account.Quote, 3*price/2), full
+	case o.noFunds:
 		obs.Account.Quote = 0
 	}
 	return p, obs

@@ -15,14 +15,17 @@ import (
 // breakEvenView is the break-even analysis at a tick's price. It is informational only, and is
 // computed lazily when /statusz is requested.
 type breakEvenView struct {
-	params   *core.Params
-	position core.Position
-	price    fixed.Value
-	quote    fixed.Value
+	params        *core.Params
+	position      core.Position
+	price         fixed.Value
+	funds, buyQty fixed.Value
 }
 
 func newBreakEvenView(e *loop.TickEvent) *breakEvenView {
-	return &breakEvenView{params: &e.Boot.Params, position: e.State.Position, price: e.Decision.Facts.Price, quote: e.Obs.Account.Quote}
+	return &breakEvenView{
+		params: &e.Boot.Params, position: e.State.Position, price: e.Decision.Facts.Price,
+		funds: min(e.State.Cash, e.Obs.Account.Quote), buyQty: e.Decision.Facts.BuyQty,
+	}
 }
 
 // solution is the JSON form of a breakEvenView, with amounts as decimal strings.
@@ -65,7 +68,7 @@ func (s *breakEvenView) solve() (out solution, err error) {
 	held := s.position.Qty > 0
 	qty, cost, entry := s.position.Qty, s.position.Cost, s.position.Entry
 	if !held {
-		qty, entry = p.TradeQty, s.price
+		qty, entry = s.buyQty, s.price
 		if cost, err = guard.BuyCost(p.Costs, qty, entry); err != nil {
 			return out, fmt.Errorf("the cost of a trade: %w", err)
 		}
@@ -82,7 +85,7 @@ func (s *breakEvenView) solve() (out solution, err error) {
 	if held {
 		return out, nil
 	}
-	size, err := solver.Affordable(p.Costs, entry, s.quote, p.Risk.MaxPositionQty)
+	size, err := solver.Affordable(p.Costs, entry, s.funds, p.Risk.MaxPositionQty)
 	if err == nil && size > 0 {
 		size, err = solver.Size(p.Costs, entry, target, p.MinProfit, size)
 	}

@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // Metrics counts events in the loop. The current state (tick, health, position) is read from the
@@ -28,6 +30,7 @@ type Metrics struct {
 	quarantines *prometheus.CounterVec
 	orders      *prometheus.CounterVec
 	sources     *prometheus.CounterVec
+	turnover    prometheus.Counter
 }
 
 // Tick counts one tick and the time it took, without the wait before it.
@@ -50,6 +53,12 @@ func (m *Metrics) Quarantine(reason string) { m.quarantines.WithLabelValues(reas
 
 // Order counts an order by side, buy or sell, and result, such as filled, rejected or ambiguous.
 func (m *Metrics) Order(side, result string) { m.orders.WithLabelValues(side, result).Inc() }
+
+// Fill adds the value of a buy's or a sell's fill to the turnover.
+func (m *Metrics) Fill(f core.Fill) {
+	const scale = float64(fixed.Scale)
+	m.turnover.Add(max(float64(f.Qty)/scale*float64(f.Price)/scale, 0))
+}
 
 // SourceFailed counts a tick at which a source had no price, by the code at the beginning of
 // reason.
@@ -86,6 +95,8 @@ func newMetrics(s *Server, o *Options) *Metrics {
 			Help: "Quarantines begun, by reason of the first anomaly."}, []string{"reason"}),
 		orders: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "taud_orders_total", Help: "Orders, by side and result."},
 			[]string{"side", "result"}),
+		turnover: prometheus.NewCounter(prometheus.CounterOpts{Name: "taud_turnover_quote_total",
+			Help: "Value of all buys and sells that were filled, in quote units."}),
 		sources: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "taud_oracle_source_failures_total", Help: "Ticks at which a source had no price, by the code of its reason.",
 		}, []string{"source", "code"}),
@@ -108,7 +119,7 @@ func newMetrics(s *Server, o *Options) *Metrics {
 		}
 	}
 	m.registry.MustRegister(interval, m.unhealthy, m.anomalies, m.ticks,
-		m.tickSeconds, m.commit, m.quarantines, m.orders, m.sources, build, (*gauges)(s),
+		m.tickSeconds, m.commit, m.quarantines, m.orders, m.sources, m.turnover, build, (*gauges)(s),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }
@@ -137,6 +148,11 @@ var (
 	positionDesc    = desc("taud_position_base", "Position in base units.")
 	realizedPnLDesc = desc("taud_realized_pnl_quote", "Realized PnL since the ledger's start, net of all costs, in quote units.")
 	equityDesc      = desc("taud_equity_quote", "Cash and position at the median, in quote units.")
+	capitalDesc     = desc("taud_capital_quote", "Configured capital, in quote units.")
+	exposureDesc    = desc("taud_position_quote", "Value of the position at the last good price, in quote units.")
+	pnlTodayDesc    = desc("taud_pnl_today_quote", "Realized and unrealized PnL of the UTC day, net of all costs, in quote units.")
+	dailyLimitDesc  = desc("taud_daily_loss_limit_quote", "Loss at which today's limit is breached, in quote units.")
+	maxLossDesc     = desc("taud_max_loss_per_day_quote", "The most that today can cost without a price gap or downtime, in quote units.")
 	recordsDesc     = desc("taud_ledger_records", "Records in the ledger.")
 	marginDesc      = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
 	epochDesc       = desc("taud_epoch", "Epoch (fencing token) that this process acquired.")
@@ -151,7 +167,7 @@ func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		tickedDesc, haltedDesc, exitPendingDesc, manualDesc, anomalyDesc, diskDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
-		equityDesc, recordsDesc, marginDesc, epochDesc,
+		equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
 	} {
 		ch <- d
 	}
@@ -216,6 +232,11 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	decimal(positionDesc, r.Position.Quantity)
 	decimal(realizedPnLDesc, r.Position.RealizedPnL)
 	decimal(equityDesc, st.Equity)
+	decimal(capitalDesc, r.Capital)
+	decimal(exposureDesc, r.Position.Value)
+	decimal(pnlTodayDesc, r.Position.PnLToday)
+	decimal(dailyLimitDesc, st.DailyLossLimit)
+	decimal(maxLossDesc, r.MaxLossPerDay)
 	if r.Ledger != nil {
 		set(recordsDesc, float64(r.Ledger.Size))
 	}

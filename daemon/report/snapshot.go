@@ -15,6 +15,9 @@ type Snapshot struct {
 	Report v1alpha1.Report
 	// Equity is cash and position at the median price, a decimal in quote units. "" if unknown.
 	Equity string
+	// DailyLossLimit is the loss at which today's limit is breached, in quote units. "" if there is
+	// none.
+	DailyLossLimit string
 	// Sources are the price sources at the last tick.
 	Sources []Source
 	// Anomalies are the codes of the last tick's anomalies. A code may appear more than once.

@@ -92,8 +92,8 @@ func (r *Reporter) noteFunds(e *loop.TickEvent) {
 	}
 	switch {
 	case !f.Affordable && !r.insufficient:
-		logging.Warn(r.log, "the account can't pay for a buy", "quantity", e.Boot.Params.TradeQty.String(), "price", f.Price.String(),
-			"balance", account.Quote.String())
+		logging.Warn(r.log, "the account can't pay for a buy", "quantity", f.BuyQty.String(), "price", f.Price.String(),
+			"balance", account.Quote.String(), "cash", e.State.Cash.String())
 	case f.Affordable && r.insufficient:
 		r.log.Info("the account can pay for a buy again", "balance", account.Quote.String())
 	}
@@ -131,6 +131,9 @@ func (r *Reporter) Publish(status loop.Status) {
 		Report: r.Report(status, v1alpha1.PhaseRunning), Equity: r.last.equity, Sources: r.last.sources, DiskLow: status.DiskLow,
 	}
 	if t := r.last.record; t != nil {
+		if pnl, err := status.State.PnL(&status.Boot.Params); err == nil && pnl.DailyLimit > 0 {
+			s.DailyLossLimit = pnl.DailyLimit.String()
+		}
 		s.Why, s.Solver, s.Detail = explain.Tick(t), r.last.breakEven, t
 		for _, a := range t.Anomalies {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
@@ -159,6 +162,10 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	}
 	if r.last.record == nil { // no tick yet in this process
 		return out
+	}
+	if pnl, err := s.PnL(&status.Boot.Params); err == nil {
+		out.Capital, out.MaxLossPerDay = s.Capital.String(), pnl.MaxLoss.String()
+		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
 	out.Decision = clip(explain.Tick(r.last.record))
 	if len(r.last.record.Anomalies) > 0 {

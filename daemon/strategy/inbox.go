@@ -67,7 +67,7 @@ type Next struct {
 	Held bool
 	// Blocked is why buying is blocked now; empty if it is allowed.
 	Blocked string
-	// Seen are the IDs that were already processed.
+	// Seen holds the core.ProposalDigest of each ID that was already processed.
 	Seen []string
 }
 
@@ -206,7 +206,7 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	answer := reply{Tick: i.next.Tick, ID: p.ID}
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
-	case slices.Contains(i.next.Seen, p.ID) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
+	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
 		answer.Message = "ignored: duplicate id"
 		return http.StatusAccepted, answer
 	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):
@@ -245,7 +245,7 @@ func (n *Next) predict(want core.Want, leaves bool) string {
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
 // ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Fields other than
-// want, id and why are ignored. Errors name the invalid field.
+// want, size, id and why are ignored. Errors name the invalid field.
 func ParsePushed(body []byte) (p core.Proposal, err error) {
 	text := strings.TrimSpace(string(body))
 	fields := map[string]any{}
@@ -269,6 +269,9 @@ func ParsePushed(body []byte) (p core.Proposal, err error) {
 		p.Want = core.Flat
 	default:
 		return core.Proposal{}, fmt.Errorf("want: expected long, flat or keep, found %s; an example proposal is %s", quoted(want), example)
+	}
+	if p.Size, err = parseSize(p.Want, fields["size"]); err != nil {
+		return core.Proposal{}, err
 	}
 	if p.ID, err = textOf(fields, "id"); err != nil {
 		return core.Proposal{}, err

@@ -171,6 +171,7 @@ func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
 	var a struct {
 		Tick *uint64   `json:"tick"`
 		Want core.Want `json:"want"`
+		Size any       `json:"size"`
 		Why  string    `json:"why"`
 	}
 	if len(response) > MaxResponseBytes {
@@ -198,7 +199,25 @@ func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
 	default:
 		return core.Proposal{}, errors.New("want: expected long, flat or keep, found something else")
 	}
-	return core.Proposal{Want: a.Want, Why: shorten(a.Why)}, nil
+	size, err := parseSize(a.Want, a.Size)
+	if err != nil {
+		return core.Proposal{}, err
+	}
+	return core.Proposal{Want: a.Want, Size: size, Why: shorten(a.Why)}, nil
+}
+
+// parseSize returns the size of a proposal, or 0 if it has none. value is a JSON number, or a string
+// as in a form. Digits after the ninth decimal are dropped. Only a long has a size, so a bad one never
+// blocks an exit.
+func parseSize(want core.Want, value any) (fixed.Value, error) {
+	if want != core.Long || value == nil {
+		return 0, nil
+	}
+	size, err := fixed.ParseTruncate(fmt.Sprint(value))
+	if err != nil || size <= 0 || size > fixed.One {
+		return 0, errors.New("size: expected a number above 0 and at most 1, such as 0.5, found something else")
+	}
+	return size, nil
 }
 
 // shorten truncates a text to maxWhy characters, and replaces unprintable ones with spaces.

@@ -139,6 +139,13 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	if position.RealizedPnL != "" {
 		p.printf("  realized PnL   %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
 	}
+	if position.PnLToday != "" {
+		p.printf("  PnL today      %s\n", explain.Amount(position.PnLToday))
+	}
+	if e := s.Effective; e != nil && e.MaxLossPerDay != "" {
+		p.printf("  capital        %s\n", explain.Amount(string(e.Economics.Capital)))
+		p.printf("  max loss       %s a day; %s\n", explain.Amount(e.MaxLossPerDay), explain.Gap(position.Value))
+	}
 	if q := s.Quarantine; q != nil {
 		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
 		p.printf("                 %s\n", end(td))

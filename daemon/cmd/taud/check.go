@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -79,14 +80,20 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	if share := c.Params.BurnShareBps; share > 0 {
 		burned = percent(share) + " of the profit of each trade; that can't be undone"
 	}
+	largest := ""
+	if limit := c.Params.Risk.MaxPositionQty; limit < fixed.Max {
+		largest = "at most " + limit.String() + ", "
+	}
 	lines := [][2]string{
 		{"orders", orders},
 		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
 		{"a tick", "every " + c.Tick.Interval.String()},
 		{"strategy", strategy},
+		{"capital", explain.Amount(c.Params.Capital.String())},
+		{"a day", worstDay(ctx, s)},
 		{"a buy", buyInWords(ctx, s)},
 		{"a round trip", roundTrip(c)},
-		{"held", fmt.Sprintf("at most %s, for at most %d ticks, which take %v", c.Params.Risk.MaxPositionQty, c.Params.Risk.MaxPositionTicks,
+		{"held", fmt.Sprintf("%sfor at most %d ticks, which take %v", largest, c.Params.Risk.MaxPositionTicks,
 			time.Duration(c.Params.Risk.MaxPositionTicks)*c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
 		{"burned", burned},
@@ -102,6 +109,22 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		}
 	}
 	return lines
+}
+
+// worstDay describes the most that the first day can cost, and what a price gap can add.
+func worstDay(ctx context.Context, s *agent.Setup) string {
+	p := &s.Config.Params
+	text := "costs at most " + explain.Amount(p.LossTerms().PerDay(p.Capital).String())
+	if p.Risk.MaxDailyLossBps == 0 {
+		text += ", unless you release the drawdown limit"
+	}
+	exposure := p.Capital
+	if p.TradeShareBps > 0 {
+		exposure, _ = p.Capital.MulBps(p.TradeShareBps, fixed.Ceil) // a fraction cannot overflow
+	} else if worth, source := buyWorth(ctx, s); source != "" {
+		exposure = min(worth, exposure)
+	}
+	return text + "; a price gap or downtime can add the whole position, up to " + explain.Amount(exposure.String())
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
@@ -129,6 +152,9 @@ func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).Strin
 // buyInWords describes one buy, and its notional if a price is known here.
 func buyInWords(ctx context.Context, s *agent.Setup) string {
 	text := "is " + s.Config.Params.TradeQty.String()
+	if share := s.Config.Params.TradeShareBps; share > 0 {
+		text = "spends " + percent(share) + " of equity"
+	}
 	if k, ok := s.Config.Venue.Live.(*config.KrakenVenue); ok {
 		text += " on " + k.Pair
 	}
@@ -146,7 +172,9 @@ func buyWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, source st
 			continue
 		}
 		quote := oracle.Gather(ctx, s.Sources[i:i+1], 1, time.Now().UnixMilli())[0]
-		if worth, err := s.Config.Params.TradeQty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
+		p := &s.Config.Params
+		qty, _ := p.FullEntry(p.Capital, p.Capital, quote.Price) // 0 after an overflow
+		if worth, err := qty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
 			return worth, configured.Name
 		}
 	}
@@ -163,8 +191,15 @@ const (
 func warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
 	all := slices.Clone(c.Warnings)
-	if worth, source := buyWorth(ctx, s); c.Params.TradeQty < leastQuantity || source != "" && worth < leastWorth {
-		all = append(all, fmt.Sprintf("spec.economics.tradeQuantity: a buy %s, which is below the minimum of any exchange", buyInWords(ctx, s)))
+	field, tiny := "tradeQuantity", c.Params.TradeQty < leastQuantity
+	if c.Params.TradeShareBps > 0 {
+		field, tiny = "tradeShareBps", false
+	}
+	switch worth, source := buyWorth(ctx, s); {
+	case tiny || source != "" && worth < leastWorth:
+		all = append(all, fmt.Sprintf("spec.economics.%s: a buy %s, which is below the minimum of any exchange", field, buyInWords(ctx, s)))
+	case worth > c.Params.Capital:
+		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy, which %s", c.Params.Capital, buyInWords(ctx, s)))
 	}
 	if own := c.Strategy.Exec; len(own) > 0 {
 		if _, err := exec.LookPath(own[0]); err != nil {

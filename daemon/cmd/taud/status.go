@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
@@ -96,6 +97,10 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
 	p.line("position %s; realized PnL %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
+	if r.MaxLossPerDay != "" {
+		p.line("capital %s; PnL today %s", explain.Amount(r.Capital), explain.Amount(r.Position.PnLToday))
+		p.line("today can cost at most %s; %s", explain.Amount(r.MaxLossPerDay), explain.Gap(r.Position.Value))
+	}
 	if q := &r.Quarantine; q.Active {
 		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {

@@ -23,7 +23,7 @@ func ForDaemon(td *v1alpha1.TauDaemon) *v1alpha1.TauDaemon {
 	s, e := td.Spec.DeepCopy(), Effective(&td.Spec)
 	s.Tick.Deadline, s.Lease.Duration = e.Tick.Deadline, e.Lease.Duration
 	s.Oracle.MinQuorum, s.Oracle.MaxAgeHeld = &e.Oracle.MinQuorum, e.Oracle.MaxAgeHeld
-	s.Risk.MaxPositionQuantity = e.Risk.MaxPositionQuantity
+	s.Economics.Capital, s.Risk.MaxPositionQuantity = e.Economics.Capital, e.Risk.MaxPositionQuantity
 	s.Risk.MaxPositionTicks, s.Risk.MaxDrawdownBps = &e.Risk.MaxPositionTicks, &e.Risk.MaxDrawdownBps
 	s.Strategy = Strategy(s)
 

@@ -8,6 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/maxloss"
 )
 
 // Bounds of the derived values.
@@ -21,6 +23,9 @@ const (
 	longestAge    = 24 * time.Hour
 )
 
+// paperCapital is the default of economics.capital. Mode Live has none.
+const paperCapital = "100000"
+
 // StrategyPort is the port on localhost where the container of spec.strategy.container listens.
 const StrategyPort = 8082
 
@@ -30,6 +35,7 @@ func Effective(s *v1alpha1.TauDaemonSpec) (e v1alpha1.EffectiveStatus) {
 	e.Tick.Deadline = cmp.Or(s.Tick.Deadline, text(deadline(s)))
 	e.Lease.Duration = cmp.Or(s.Lease.Duration, text(min(max(4*e.Tick.Deadline.Value(), shortestLease), longestLease)))
 	e.Oracle.MinQuorum = ptr.Deref(s.Oracle.MinQuorum, sourceCount(s)/2+1)
+	e.Economics.Capital = cmp.Or(s.Economics.Capital, paperCapital)
 	e.Risk.MaxPositionQuantity = cmp.Or(s.Risk.MaxPositionQuantity, s.Economics.TradeQuantity)
 	age, ticks, drawdown := s.Oracle.MaxAge, int32(12), int32(200)
 	if OwnStrategy(s) {
@@ -40,6 +46,19 @@ func Effective(s *v1alpha1.TauDaemonSpec) (e v1alpha1.EffectiveStatus) {
 	e.Risk.MaxPositionTicks = ptr.Deref(s.Risk.MaxPositionTicks, ticks)
 	e.Risk.MaxDrawdownBps = ptr.Deref(s.Risk.MaxDrawdownBps, drawdown)
 	return e
+}
+
+// MaxLossPerDay returns the most that the agent's first day can cost, in quote units. The daemon
+// reports it for later days, which start with another equity.
+func MaxLossPerDay(s *v1alpha1.TauDaemonSpec) string {
+	e, bps := Effective(s), func(n *int32) int64 { return int64(ptr.Deref(n, 0)) }
+	capital, _ := fixed.Parse(string(e.Economics.Capital))
+	gas, _ := fixed.Parse(string(s.Economics.GasUnitCost))
+	return maxloss.Terms{
+		DailyLossBps: bps(s.Risk.MaxDailyLossBps), DrawdownBps: int64(e.Risk.MaxDrawdownBps),
+		SlippageBps: bps(s.Economics.SlippageBpsLimit), EmergencySlippageBps: bps(s.Risk.EmergencySlippageBps),
+		FeeBpsBuy: bps(s.Economics.FeeBpsBuy), FeeBpsSell: bps(s.Economics.FeeBpsSell), Gas: gas,
+	}.PerDay(capital).String()
 }
 
 // sourceCount returns the number of price sources. Without any, a simulated one is used.

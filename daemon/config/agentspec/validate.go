@@ -51,12 +51,7 @@ func Validate(s *v1alpha1.TauDaemonSpec) (p Problems) {
 // checkLimits checks the rules that involve a derived value or exact arithmetic.
 func (p *Problems) checkLimits(s *v1alpha1.TauDaemonSpec) {
 	e := Effective(s)
-	trade, _ := fixed.Parse(string(s.Economics.TradeQuantity))
-	if trade <= 0 {
-		p.Add("spec.economics.tradeQuantity", "must be above 0")
-	} else if limit, _ := fixed.Parse(string(e.Risk.MaxPositionQuantity)); limit < trade {
-		p.Add("spec.risk.maxPositionQuantity", "must be at least economics.tradeQuantity (%s), got %s", trade, limit)
-	}
+	p.checkSize(&s.Economics, &e)
 	if s.Tick.Interval.Value() <= 0 {
 		p.Add("spec.tick.interval", "must be above 0")
 	}
@@ -70,6 +65,27 @@ func (p *Problems) checkLimits(s *v1alpha1.TauDaemonSpec) {
 	}
 	if timeout := Strategy(s).Timeout; timeout.Value() > deadline {
 		p.Add("spec.strategy.timeout", "must be at most tick.deadline (%s), got %s", e.Tick.Deadline, timeout)
+	}
+}
+
+// checkSize checks the capital and the size of a buy.
+func (p *Problems) checkSize(s *v1alpha1.EconomicsSpec, e *v1alpha1.EffectiveStatus) {
+	if capital, err := fixed.Parse(string(e.Economics.Capital)); err == nil && capital <= 0 {
+		p.Add("spec.economics.capital", "must be above 0, got %s", capital)
+	}
+	trade, _ := fixed.Parse(string(s.TradeQuantity))
+	limit, _ := fixed.Parse(string(e.Risk.MaxPositionQuantity))
+	switch share := s.TradeShareBps; {
+	case (s.TradeQuantity == "") == (share == nil):
+		p.Add("spec.economics", "must set exactly one of tradeQuantity and tradeShareBps")
+	case share != nil:
+		if *share < 1 || *share > fixed.BpsScale {
+			p.Add("spec.economics.tradeShareBps", "must be 1 to 10000, got %d", *share)
+		}
+	case trade <= 0:
+		p.Add("spec.economics.tradeQuantity", "must be above 0")
+	case limit < trade:
+		p.Add("spec.risk.maxPositionQuantity", "must be at least economics.tradeQuantity (%s), got %s", trade, limit)
 	}
 }
 
@@ -103,6 +119,12 @@ func Headers(s *v1alpha1.HTTPSource) map[string]string {
 
 // checkLive checks what real orders need, and that they are based on real prices.
 func (p *Problems) checkLive(s *v1alpha1.TauDaemonSpec) {
+	if s.Economics.Capital == "" {
+		p.Add("spec.economics.capital", "is required with mode Live: the loss limits are shares of it")
+	}
+	if limit := s.Risk.MaxDailyLossBps; limit == nil || *limit < 1 {
+		p.Add("spec.risk.maxDailyLossBps", "is required with mode Live: 1 to 10000, such as 200 for 2 %% of equity a day")
+	}
 	if len(s.Oracle.Exchanges)+len(s.Oracle.Sources) == 0 {
 		p.Add("spec.oracle", "needs exchanges or sources with mode Live")
 	}

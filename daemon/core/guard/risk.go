@@ -9,7 +9,7 @@ import (
 type RiskLimits struct {
 	// MaxPositionTicks is how long a position may be held, in ticks since its fill.
 	MaxPositionTicks uint64 `json:"max_position_ticks"`
-	// MaxPositionQty is the largest position, in base units.
+	// MaxPositionQty is the largest position, in base units; fixed.Max for no limit.
 	MaxPositionQty fixed.Value `json:"max_position_qty"`
 	// MaxDrawdownBps is how far equity may fall from its peak, in basis points.
 	MaxDrawdownBps int64 `json:"max_drawdown_bps"`
@@ -39,6 +39,8 @@ type RiskFacts struct {
 	Price, Entry, High fixed.Value
 	// Trades is the number of positions that were opened today.
 	Trades uint64
+	// Overdrawn is true if a reduction of capital has left cash below zero.
+	Overdrawn bool
 }
 
 // RiskResult is the result of Risk.
@@ -74,6 +76,9 @@ func Risk(l RiskLimits, f RiskFacts) (RiskResult, error) {
 			return RiskResult{Reason: reason.Overflow}, err
 		}
 		r.OK, r.Reason, r.Excess = false, reason.MaxPositionSize, excess
+	}
+	if f.Quantity > 0 && f.Overdrawn {
+		r.OK, r.Reason = false, reason.CapitalExceeded
 	}
 	if l.MaxDailyLossBps > 0 {
 		lost, err := drawdownBps(f.Equity, f.DayStart)

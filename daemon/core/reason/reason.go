@@ -25,7 +25,9 @@ const (
 	RiskLimit           Code = "RiskLimit"
 	ReduceOnly          Code = "ReduceOnly"
 	MaxTradesPerDay     Code = "MaxTradesPerDay"
+	InsufficientCapital Code = "InsufficientCapital"
 	InsufficientFunds   Code = "InsufficientFunds"
+	BelowMinimum        Code = "BelowMinimum"
 	BurnPending         Code = "BurnPending"
 	NonceSet            Code = "NonceSet"
 	BuyAndSell          Code = "BuyAndSell"
@@ -36,6 +38,7 @@ const (
 const (
 	MaxHoldingTime  Code = "MaxHoldingTime"
 	MaxPositionSize Code = "MaxPositionSize"
+	CapitalExceeded Code = "CapitalExceeded"
 	MaxDailyLoss    Code = "MaxDailyLoss"
 	NoEquity        Code = "NoEquity"
 	MaxDrawdown     Code = "MaxDrawdown"

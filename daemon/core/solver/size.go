@@ -143,15 +143,18 @@ func Affordable(c guard.Costs, entry, budget, limit fixed.Value) (fixed.Value, e
 	if entry <= 0 || limit < 0 || c.Gas < 0 {
 		return 0, fmt.Errorf("expected a price above 0, and a limit and gas of at least 0, found %s, %s and %s", entry, limit, c.Gas)
 	}
-	if limit == 0 {
-		return 0, nil
+	worst, err := guard.LimitAbove(entry, c.SlippageBps)
+	if err != nil || budget <= c.Gas {
+		return 0, nil //nolint:nilerr // no budget pays a price that overflows
 	}
-	tooMuch := first(1, limit, func(size fixed.Value) bool {
-		cost, err := guard.BuyCost(c, size, entry)
-		return err != nil || cost > budget
-	})
-	if tooMuch == 0 {
-		return limit, nil
+	// This inverts guard.BuyCost exactly: each amount that it rounds up is rounded down here.
+	notional, err := fixed.MulDiv(budget-c.Gas, fixed.BpsScale, fixed.Value(fixed.BpsScale+c.FeeBpsBuy), fixed.Floor)
+	if err != nil {
+		return 0, err
 	}
-	return tooMuch - 1, nil
+	size, err := notional.Div(worst, fixed.Floor)
+	if err != nil {
+		return limit, nil //nolint:nilerr // the budget pays for more than any quantity
+	}
+	return min(size, limit), nil
 }

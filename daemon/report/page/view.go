@@ -10,6 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -184,6 +185,10 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	if r != nil && r.Position.RealizedPnL != "" {
 		all = append(all, fact{Name: "Realized PnL", Value: r.Position.RealizedPnL, Small: "burned: " + r.Position.Burned})
 	}
+	if r != nil && r.MaxLossPerDay != "" {
+		all = append(all, fact{Name: "PnL today", Value: explain.Amount(r.Position.PnLToday), Small: "capital: " + explain.Amount(r.Capital)},
+			fact{Name: "Max loss per day", Value: explain.Amount(r.MaxLossPerDay), Small: explain.Gap(r.Position.Value)})
+	}
 	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
 }
 
@@ -206,15 +211,19 @@ func guards(t *core.Tick) []check {
 		{"Anomalies", !f.Echo, "none recently"},
 		{"Cooldown", f.Cooldown, "over"},
 		{"Risk limits", f.Risk.OK && f.Risk.NoEntry == "", "within limits"},
-		{"Funds", f.Affordable, "enough for a buy"},
+		{"Funds", f.Affordable && !f.BelowMinimum, "enough for a buy"},
 		{"Lease", t.Obs.Lease == core.LeaseHeld, "held"},
 		{"Position", t.Position == 0, "none yet"},
 		{"Strategy", m.BelowBand && m.TrendUp && m.VolumeHigh, "wants to buy"},
 	}
+	funds := strings.TrimSuffix("insufficient for a buy: "+t.Obs.Account.Err, ": ")
+	if f.Affordable {
+		funds = explain.InTick(reason.BelowMinimum, t)
+	}
 	for i, no := range []string{
 		explain.Reason(f.Fresh.Reason), explain.Meaning(q.Reason), left(f.EchoLeft, "failure echo of an anomaly"),
 		left(f.CooldownLeft, "cooling down after a sell"), explain.InTick(cmp.Or(f.Risk.Reason, f.Risk.NoEntry), t),
-		strings.TrimSuffix("insufficient for a buy: "+t.Obs.Account.Err, ": "), "the Lease's margin is " + string(t.Obs.Lease),
+		funds, "the Lease's margin is " + string(t.Obs.Lease),
 		"already open", cmp.Or(explain.InTick(f.WantWhy, t), "does not want to buy"),
 	} {
 		if !all[i].OK {

@@ -108,6 +108,7 @@ func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 	if err := v.learnPair(ctx); err != nil {
 		return a, err
 	}
+	a.Lot = v.pair.lot()
 	a.Asked = v.client.now().UnixMilli()
 	if a.Server, err = v.serverTime(ctx); err != nil {
 		return a, err

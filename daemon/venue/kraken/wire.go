@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -156,6 +157,13 @@ func decode(body []byte, into any) *failure {
 		return &failure{sent: true, text: fmt.Sprintf("the result does not have the documented format of %T", into)}
 	}
 	return nil
+}
+
+// lot returns the pair's rules for a quantity. A minimum that the exchange does not state is 0.
+func (p *pair) lot() core.Lot {
+	qty, _ := p.OrderMinimum.up()
+	notional, _ := p.CostMinimum.up()
+	return core.Lot{Step: step(p.LotDecimals), MinQty: qty, MinNotional: notional}
 }
 
 // tooSmall returns why a quantity at a price is below the exchange's minimums, or "" if it is not.

@@ -292,7 +292,7 @@ func (v *Venue) trade(a core.Action, qty, gas fixed.Value, factorBps int64, agai
 	if err != nil {
 		return core.Fill{}, err
 	}
-	if base < 0 || quote < 0 {
+	if base < 0 || quote < min(v.quote, 0) { // a reduction of capital can leave the balance negative
 		return core.Fill{}, fmt.Errorf("insufficient balance: %s base, %s quote", v.base, v.quote)
 	}
 	v.base, v.quote = base, quote

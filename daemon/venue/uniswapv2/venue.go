@@ -34,8 +34,6 @@ type Config struct {
 	KeyFile, PasswordFile credential.File
 	// FeeBpsBuy and FeeBpsSell are the pool's fee, 0 to 5000.
 	FeeBpsBuy, FeeBpsSell int64
-	// TradeQty is the quantity of a buy. It must be representable in the base token's decimals.
-	TradeQty fixed.Value
 	// Confirmations is the depth at which a receipt is final, counting its own block, 1 to 256.
 	// Non-archive nodes keep the state of only the last 128 blocks, so use an archive node above
 	// that.
@@ -185,11 +183,6 @@ func (v *Venue) ready(ctx context.Context) error {
 				m.base.Hex())
 		}
 	}
-	if units, err := evm.ToUnits(v.config.TradeQty, m.baseDecimals, fixed.Floor); err != nil {
-		return err
-	} else if exact, err := evm.FromUnits(units, m.baseDecimals, fixed.Floor); err != nil || exact != v.config.TradeQty {
-		return fmt.Errorf("expected a trade quantity that a token of %d decimals can represent, found %s", m.baseDecimals, v.config.TradeQty)
-	}
 	getPair := evm.ContractCall(factoryAddress, getPairMethod, m.base, m.quote)
 	var past *evm.Head
 	_ = v.client.Do(ctx, &getPair.Call, evm.HeadCall(evm.Tag(uint64(max(int64(head.Number)-averageOver, 1))), &past)) // Address has the error
@@ -264,6 +257,9 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 		return a, err
 	}
 	if a.Quote, err = balance("quote", quote, m.quoteDecimals); err != nil {
+		return a, err
+	}
+	if a.Lot.Step, err = evm.FromUnits(big.NewInt(1), m.baseDecimals, fixed.Floor); err != nil { // 0 beyond nine decimals
 		return a, err
 	}
 	t := ticket{

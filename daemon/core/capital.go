@@ -1,0 +1,73 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/maxloss"
+)
+
+// This file holds the complete rule for capital. An agent trades Params.Capital plus its own gains
+// and losses. The account's balance can block a buy, but deposits and withdrawals never move a loss
+// limit.
+//
+// A change of capital moves cash, peak equity and the day's start by the same amount. So it neither
+// resets a loss nor counts as one, though the same loss is a larger share of a smaller capital. If a
+// reduction leaves cash below zero, the position is sold.
+
+// CashWith returns the cash that the state has after a boot with this capital.
+func (s *State) CashWith(capital fixed.Value) fixed.Value { return s.Cash + capital - s.Capital }
+
+// fund applies the capital of a boot.
+func (s *State) fund(capital fixed.Value) {
+	change := capital - s.Capital
+	s.Cash, s.Capital = s.CashWith(capital), capital
+	s.Peak += change
+	s.DayStart.Equity += change
+	s.DayStart.Last += change
+	s.CapitalLowered = s.CapitalLowered || change < 0
+}
+
+// overdrawn reports whether the position cost more than the capital that a reduction has left. Cash
+// can also dip below zero if a fee or gas exceeds its estimate, which is no reason to sell.
+func (s *State) overdrawn() bool { return s.CapitalLowered && s.Cash < 0 }
+
+// carry records what the day can cost if new settings close the position at once. Tighter settings
+// cannot undo what was lost, or bought, under the old ones.
+func (s *State) carry(p *Params) {
+	if pnl, err := s.PnL(p); err == nil && s.Tick > 0 {
+		s.DayStart.Carried = p.LossTerms().Exit(pnl.Exposure) - pnl.Today
+	}
+}
+
+// LossTerms returns the settings that bound a day's loss.
+func (p *Params) LossTerms() maxloss.Terms {
+	return maxloss.Terms{
+		DailyLossBps: p.Risk.MaxDailyLossBps, DrawdownBps: p.Risk.MaxDrawdownBps,
+		SlippageBps: p.Costs.SlippageBps, EmergencySlippageBps: p.EmergencySlippageBps,
+		FeeBpsBuy: p.Costs.FeeBpsBuy, FeeBpsSell: p.Costs.FeeBpsSell, Gas: p.Costs.Gas,
+	}
+}
+
+// PnL is the agent's result at the last good price, in quote units. It includes unrealized gains and
+// losses and all costs. Burns and changes of capital do not count.
+type PnL struct {
+	// Total is since the start of the ledger. Today is since the start of the last tick's UTC day.
+	Total, Today fixed.Value
+	// Exposure is the value of the position, and the most that a price gap can add to a loss.
+	Exposure fixed.Value
+	// DailyLimit is the loss at which today's limit is breached; 0 without a limit.
+	DailyLimit fixed.Value
+	// MaxLoss is the most that today can cost without a gap: see package maxloss.
+	MaxLoss fixed.Value
+}
+
+// PnL returns the result so far. The only error is an overflow.
+func (s *State) PnL(p *Params) (PnL, error) {
+	var m math
+	equity, start := m.keep(s.Equity(s.LastPrice)), s.DayStart.Equity
+	r := PnL{
+		Total: m.sub(m.add(equity, s.Burned), s.Capital), Today: m.sub(equity, start), Exposure: m.sub(equity, s.Cash),
+		DailyLimit: m.keep(max(start, 0).MulBps(p.Risk.MaxDailyLossBps, fixed.Floor)),
+		MaxLoss:    max(p.LossTerms().PerDay(start), s.DayStart.Carried),
+	}
+	return r, m.err
+}

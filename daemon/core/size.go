@@ -1,0 +1,61 @@
+package core
+
+import (
+	"cmp"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the complete rule for the size of a buy:
+//
+//  1. A full entry is Params.TradeQty. With Params.TradeShareBps, it is what that share of equity
+//     pays for, including fee, slippage and gas, up to the account's balance and the position limit.
+//  2. The size in a strategy's proposal scales it.
+//  3. The result is rounded down to the venue's step.
+//  4. Nothing is bought if the result is below the venue's minimum, or if cash or the account cannot
+//     pay for it.
+
+// Lot holds the venue's rules for the quantity of a buy. A zero means no such rule.
+type Lot struct {
+	// Step is the increment of a quantity, and MinQty its minimum, in base units.
+	Step   fixed.Value `json:"step,omitzero"`
+	MinQty fixed.Value `json:"min_qty,omitzero"`
+	// MinNotional is the minimum value of an order, in quote units.
+	MinNotional fixed.Value `json:"min_notional,omitzero"`
+}
+
+// admits reports whether an order meets the minimums.
+func (l *Lot) admits(qty, price fixed.Value) bool {
+	notional, err := qty.Mul(price, fixed.Floor)
+	return qty > 0 && qty >= l.MinQty && (err != nil || notional >= l.MinNotional)
+}
+
+// FullEntry returns the quantity of a buy before it is scaled and rounded. funds is the most that a
+// buy can spend. With a share, the result is 0 if there is no price.
+func (p *Params) FullEntry(equity, funds, price fixed.Value) (fixed.Value, error) {
+	if p.TradeShareBps == 0 || price <= 0 {
+		return p.TradeQty, nil
+	}
+	budget, err := equity.MulBps(p.TradeShareBps, fixed.Floor)
+	if err != nil {
+		return 0, err
+	}
+	return solver.Affordable(p.Costs, price, min(budget, funds), p.Risk.MaxPositionQty)
+}
+
+// sizeBuy sets BuyQty, BelowMinimum and Affordable. size is the proposal's, or 0 for a full entry.
+func (f *Facts) sizeBuy(p *Params, s *State, o *Observation, size fixed.Value) error {
+	var m math
+	funds, lot := min(s.Cash, o.Account.Quote), &o.Account.Lot
+	full := m.keep(p.FullEntry(f.Equity, funds, f.Price))
+	f.BuyQty = m.mul(full, min(cmp.Or(size, fixed.One), fixed.One), fixed.Floor)
+	if lot.Step > 0 {
+		f.BuyQty -= f.BuyQty % lot.Step
+	}
+	cost := m.keep(guard.BuyCost(p.Costs, f.BuyQty, f.Price))
+	f.BelowMinimum = f.Price > 0 && !lot.admits(f.BuyQty, f.Price)
+	f.Affordable = m.err == nil && o.Account.Err == "" && funds >= cost && (full > 0 || f.Price == 0)
+	return m.err
+}
