@@ -31,10 +31,11 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuarantined, LastTransitionTime: metav1.Now()},
 			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionFalse, Reason: "OracleStale", LastTransitionTime: metav1.Now()},
 		},
-		Tick:     42,
-		Position: &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1"},
-		Ledger:   &v1alpha1.LedgerReport{Origin: "taud/eth-usd", Size: 57, Head: "0123456789abcdef", ShortHead: "0123456789ab"},
-		Daemon:   &v1alpha1.DaemonStatus{Epoch: 3, Node: "node-1", ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)}},
+		Tick:      42,
+		Position:  &v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "3.1", PnLToday: "-12.4", Value: "752.1"},
+		Effective: &v1alpha1.EffectiveStatus{Economics: v1alpha1.EffectiveEconomics{Capital: "1000"}, MaxLossPerDay: "50"},
+		Ledger:    &v1alpha1.LedgerReport{Origin: "taud/eth-usd", Size: 57, Head: "0123456789abcdef", ShortHead: "0123456789ab"},
+		Daemon:    &v1alpha1.DaemonStatus{Epoch: 3, Node: "node-1", ReportTime: &metav1.Time{Time: time.Now().AddDate(0, 0, -30)}},
 	}
 	if err := c.Status().Update(context.Background(), td); err != nil {
 		t.Fatal(err)
@@ -64,13 +65,13 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			}
 		})
 	}
-	t.Run("wide adds ready, PnL, epoch, node and reported", func(t *testing.T) {
+	t.Run("wide adds ready, the money, epoch, node and reported", func(t *testing.T) {
 		rows := get(t, "td", "-o", "wide")
-		wide := append(slices.Clone(headings), "READY", "PNL", "EPOCH", "NODE", "REPORTED")
+		wide := append(slices.Clone(headings), "READY", "PNL", "CAPITAL", "TODAY", "MAXLOSS", "EXPOSURE", "EPOCH", "NODE", "REPORTED")
 		if found, expect := rows[0], wide; !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}
-		if found, expect := rows[1][len(headings):], []string{"True", "3.1", "3", "node-1", "30d"}; !slices.Equal(found, expect) {
+		if found, expect := rows[1][len(headings):], []string{"True", "3.1", "1000", "-12.4", "50", "752.1", "3", "node-1", "30d"}; !slices.Equal(found, expect) {
 			t.Errorf("expected %q, found %q", expect, found)
 		}
 	})

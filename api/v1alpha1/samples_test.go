@@ -24,14 +24,14 @@ const samplesDir = "../../config/samples"
 var sampleLines = map[string]int{
 	"01-first-try/agent.yaml":                        7,
 	"02-recorded-prices/agent.yaml":                  9,
-	"03-live-kraken/agent.yaml":                      11,
-	"04-live-uniswap/agent.yaml":                     18,
-	"05-dry-run-then-live/1-dry-run.yaml":            11,
-	"05-dry-run-then-live/2-live.yaml":               11,
+	"03-live-kraken/agent.yaml":                      12,
+	"04-live-uniswap/agent.yaml":                     19,
+	"05-dry-run-then-live/1-dry-run.yaml":            12,
+	"05-dry-run-then-live/2-live.yaml":               12,
 	"06-own-model/agent.yaml":                        14,
-	"07-tradingview/agent.yaml":                      22,
-	"08-production-patch/prod":                       30, // as kustomize writes it
-	"09-five-pairs":                                  60,
+	"07-tradingview/agent.yaml":                      23,
+	"08-production-patch/prod":                       33, // as kustomize writes it
+	"09-five-pairs":                                  65,
 	"10-private-registry-and-proxy/agent.yaml":       12,
 	"11-openshift/agent.yaml":                        7,
 	"12-release-a-quarantine/agent.yaml":             7,

@@ -356,7 +356,7 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 			t.Parallel()
 			secrets := append(secrets[:len(secrets):len(secrets)], c.key)
 			node := chain(t, strings.Join(gossip(secrets), " "), c.silent)
-			dir := folder(t, configtest.Eager, fmt.Sprintf(`mode: Live
+			dir := folder(t, configtest.Eager, configtest.Live, fmt.Sprintf(`
 tick: {interval: 5s, deadline: 3s}
 oracle:
   minQuorum: 1

@@ -46,7 +46,8 @@ oracle: {maxAge: 3s}
 economics: {tradeQuantity: "2", feeBpsBuy: 10, feeBpsSell: 20, slippageBpsLimit: 150, gasUnitCost: "0.01", burnShareBps: 1000}
 strategy: {signal: {bandWindow: 1, bandBps: 0, targetBps: 100, trendWindow: 0}}
 risk: {cooldownTicks: 0, maxDrawdownBps: 9000}
-venue: {paper: {quoteBalance: "1000", slippageBps: 5}}
+economics: {capital: "1000"}
+venue: {paper: {slippageBps: 5}}
 `
 
 // byHand returns the configuration of handSpec, with the changes merged into it.

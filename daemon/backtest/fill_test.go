@@ -100,7 +100,7 @@ func falling(t *testing.T, n int) *backtest.Data {
 
 // TestADrawdownLimitEndsTheRunOrIsReleased loses money until the limit is reached.
 func TestADrawdownLimitEndsTheRunOrIsReleased(t *testing.T) {
-	c := buyer(t, "risk: {maxDrawdownBps: 300}", `venue: {paper: {quoteBalance: "5000"}}`)
+	c := buyer(t, "risk: {maxDrawdownBps: 300}", `economics: {capital: "5000"}`)
 	d := falling(t, 300)
 	for _, after := range []time.Duration{0, 20 * time.Second} {
 		s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: t.TempDir(), Specs: bundled(t), ReleaseAfter: after})
@@ -129,7 +129,7 @@ func TestANoteSaysWhatTheFiguresHide(t *testing.T) {
 	for i, price := range []int{100, 100, 80, 80, 80, 80} { // the buy is decided at 100
 		jump += fmt.Sprintf("%d,%d,1,buy\n", 1_700_000_000_000+1000*i, price)
 	}
-	once := buyer(t, "risk: {maxTradesPerDay: 1}", `venue: {paper: {quoteBalance: "5000"}}`)
+	once := buyer(t, "risk: {maxTradesPerDay: 1}", `economics: {capital: "5000"}`)
 	for expected, s := range map[string]*backtest.Summary{
 		"of the ticks: risk.maxTradesPerDay is reached":                             run(t, once, falling(t, 50), t.TempDir()),
 		"lower than net PnL implies: a fill was far better than its decision price": run(t, buyer(t), read(t, jump), t.TempDir()),

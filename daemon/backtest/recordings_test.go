@@ -29,7 +29,7 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 	}
 	// A weekend makes the price three days old; a tick is a day.
 	c := byHand(t, "tick: {interval: 24h}", "oracle: {maxAge: 24h}",
-		`venue: {paper: {quoteBalance: "100000"}}`)
+		`economics: {capital: "100000"}`)
 	dir := t.TempDir()
 	s := run(t, c, read(t, csv.String()), dir)
 	if s.Data.SpacingMS != day.Milliseconds() {
@@ -50,7 +50,7 @@ func TestRecordedMarkets(t *testing.T) {
 	}{
 		{"ethusdt-trades-2023-02-02.csv", []string{
 			"tick: {interval: 250ms}", `economics: {gasUnitCost: "0"}`,
-			`venue: {paper: {quoteBalance: "100000"}}`,
+			`economics: {capital: "100000"}`,
 		}},
 		{"altbtc-1m-2017-11.csv", []string{
 			"tick: {interval: 1m}", "oracle: {maxAge: 150s}", `economics: {gasUnitCost: "0"}`,

@@ -61,7 +61,8 @@ economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimi
 strategy: {signal: {bandWindow: 30, bandBps: -10, targetBps: 80, trendWindow: 0, volumeWindow: 4, minVolume: "1"}}
 risk: {maxPositionTicks: 3, maxPositionQuantity: "4.5", maxDrawdownBps: 500, emergencySlippageBps: 300, cooldownTicks: 6,
   maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16}
-venue: {paper: {quoteBalance: "1000", slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
+economics: {capital: "1000"}
+venue: {paper: {slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
 oracle:
   maxAge: 3s
   maxAgeHeld: 4s
@@ -86,14 +87,14 @@ oracle:
 		Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
 		HeldMaxAgeMS: []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
 		Costs:        guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},
-		TradeQty:     value("1.5"), MinProfit: value("-0.25"), BurnShareBps: 9,
+		Capital:      value("1000"), TradeQty: value("1.5"), MinProfit: value("-0.25"), BurnShareBps: 9,
 		Signal: signal.Params{BandWindow: 30, BandBps: -10, TargetBps: 80, VolumeWindow: 4, MinVolume: value("1")},
 		Risk: guard.RiskLimits{MaxPositionTicks: 3, MaxPositionQty: value("4.5"), MaxDrawdownBps: 500, MaxTradesPerDay: 11, MaxDailyLossBps: 12,
 			Stops: guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16}},
 	})
 	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond})
 	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger"})
-	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{QuoteBalance: value("1000"), SlippageBps: 2, Seed: 11,
+	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{SlippageBps: 2, Seed: 11,
 		Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}})
 	expect(t, "ledger", c.Ledger, config.Ledger{SnapshotTicks: 1000, SegmentBytes: 1 << 20, Retention: 720 * time.Hour, Anchor: m.LedgerAnchor})
 	expect(t, "report", c.Report, config.Report{Interval: 7 * time.Second, LeaseDuration: 21 * time.Second, Listen: ":8080"})

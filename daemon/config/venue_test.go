@@ -15,7 +15,7 @@ import (
 
 // The specs of a live agent on each venue.
 const (
-	live      = quantity + "mode: Live\noracle: {sources: [{name: a, http: {url: 'https://example/x', price: $.p}}]}\n"
+	live      = quantity + configtest.Live + "oracle: {sources: [{name: a, http: {url: 'https://example/x', price: $.p}}]}\n"
 	onKraken  = live + "market: ETH/USD\nvenue: {kraken: {secretRef: {name: account}}}\n"
 	onUniswap = live + `venue:
   uniswapV2:
@@ -53,7 +53,7 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		c := configtest.New(t, config.Machine{}, spec)
 		expect(t, spec, c.Venue.Live, want)
 		expect(t, "mode", c.Mode, config.ModeLive)
-		expect(t, "the paper venue of a backtest", c.Venue.Paper, config.PaperVenue{QuoteBalance: fixed.MustParse("100000")})
+		expect(t, "the paper venue of a backtest", c.Venue.Paper, config.PaperVenue{})
 		if dry := configtest.New(t, config.Machine{}, spec, "mode: Paper"); dry.Venue.Live != nil || len(dry.Credentials()) > 0 {
 			t.Errorf("mode Paper: expected no live venue and no credential, found %+v", dry.Venue)
 		}

@@ -28,7 +28,7 @@ func testParams() core.Params {
 		FailHoldTicks: 2, ClearTicks: 3,
 		Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000, 1000}},
 		Costs:     guard.Costs{FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 10},
-		TradeQty:  one, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000, CooldownTicks: 2,
+		Capital:   100_000 * one, TradeQty: one, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000, CooldownTicks: 2,
 		Risk:            guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: one, MaxDrawdownBps: 5000},
 		Signal:          signal.Params{BandWindow: 2, BandBps: -100, TargetBps: 100, VolumeWindow: 1},
 		ExitOnLeaseRisk: true,
@@ -74,7 +74,7 @@ func newEditedWorld(t testing.TB, p core.Params, edits []string) *world {
 		t.Fatal(err)
 	}
 	w := &world{t: t, params: p, specs: nine, ms: 1_000_000, quote: fixed.MustParse("100000")}
-	w.state = core.ApplyBoot(core.State{}, &core.Boot{Config: "c", Specs: set, Baseline: core.Account{Quote: w.quote}})
+	w.state = core.ApplyBoot(core.State{}, &core.Boot{Config: "c", Specs: set, Params: p})
 	return w
 }
 
@@ -529,7 +529,7 @@ func TestAnotherKernelIsResetAndAHeldPositionIsSold(t *testing.T) {
 	w.enter()
 	fresh := newWorld(t, testParams())
 	fresh.base, fresh.quote, fresh.ms = w.base, w.quote, w.ms
-	fresh.state = core.ApplyBoot(w.state, &core.Boot{Config: "c", Specs: [contract.Count]core.Spec{{Digest: "another"}}})
+	fresh.state = core.ApplyBoot(w.state, &core.Boot{Config: "c", Params: w.params, Specs: [contract.Count]core.Spec{{Digest: "another"}}})
 	wantAction(t, fresh.tick(fresh.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 

@@ -2,6 +2,7 @@ package core_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -31,7 +32,7 @@ func (w *world) restart(balance core.Account) {
 	if err := json.Unmarshal(body, &snap); err != nil {
 		w.t.Fatal(err)
 	}
-	boot := core.Boot{Config: "c", Baseline: balance}
+	boot := core.Boot{Config: fmt.Sprint(w.params), Params: w.params, Baseline: balance}
 	for i, digest := range w.state.Specs {
 		boot.Specs[i].Digest = digest
 	}
@@ -119,40 +120,5 @@ func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
 	w.ms += day
 	if risk := w.long("89").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
 		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
-	}
-}
-
-func TestAnUnfundedAgentBuysNothingUntilItRestartsWithFunds(t *testing.T) {
-	p := ownStrategy()
-	p.Risk.MaxDailyLossBps = 200
-	w := newWorld(t, p)
-	w.ms = 1_700_000_000_000
-	w.state = core.State{Specs: w.state.Specs}
-	w.restart(core.Account{})
-	w.quote = 1000 * one // the deposit arrives
-	blocked := func(when string) {
-		t.Helper()
-		const want = "nothing was bought: risk limit: equity is 0 or less; fund the account, then restart the daemon"
-		if tick := w.long("100"); tick.Act != nil || !strings.HasSuffix(explain.Tick(&tick), want) {
-			t.Fatalf("%s: expected %q, found %q", when, want, explain.Tick(&tick))
-		}
-	}
-	blocked("after the deposit")
-	w.restart(core.Account{Err: "no response"})
-	blocked("after a restart without a balance")
-
-	w.restart(core.Account{Quote: w.quote})
-	if tick := w.long("100"); tick.Act == nil || tick.Facts.Equity != w.quote {
-		t.Fatalf("expected a buy and an equity of %s, found %s: %s", w.quote, tick.Facts.Equity, explain.Tick(&tick))
-	}
-	w.settle(core.Filled, one)
-	if tick := w.long("80"); tick.Exit != reason.MaxDailyLoss {
-		t.Fatalf("expected the daily limit to count from the deposit, found %s", explain.Tick(&tick))
-	}
-	w.settle(core.Filled, one)
-
-	w.restart(core.Account{Quote: w.quote})
-	if tick := w.long("80"); tick.Facts.Risk.Reason != reason.MaxDailyLoss {
-		t.Fatalf("expected a restart of a funded agent to keep the day's loss, found %s", explain.Tick(&tick))
 	}
 }

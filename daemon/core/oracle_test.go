@@ -92,7 +92,7 @@ func TestABootBeginsWithoutAMove(t *testing.T) {
 	p.MaxMoveBps = 500
 	w := newWorld(t, p)
 	w.tick(w.observe("100"))
-	w.state = core.ApplyBoot(w.state, &core.Boot{Config: w.state.Config, Baseline: core.Account{Quote: w.quote}})
+	w.state = core.ApplyBoot(w.state, &core.Boot{Config: w.state.Config, Params: w.params})
 	if d := w.tick(w.observe("200")); !d.Healthy || d.Facts.Price != fixed.MustParse("200") {
 		t.Fatalf("expected the first median of a boot to be taken, found %v, price %s", d.Anomalies, d.Facts.Price)
 	}

@@ -245,6 +245,7 @@ var (
 			MostGainBps: rapid.Int64().Draw(t, "most gain"), MaxMoveBps: whole.Draw(t, "move"),
 			Costs: guard.Costs{FeeBpsBuy: whole.Draw(t, "buy"), FeeBpsSell: whole.Draw(t, "sell"), SlippageBps: whole.Draw(t, "slip"),
 				Gas: amount.Draw(t, "gas")},
+			Capital: amount.Draw(t, "capital"), TradeShareBps: whole.Draw(t, "trade share"),
 			TradeQty: amount.Draw(t, "trade"), MinProfit: amount.Draw(t, "min"), BurnShareBps: whole.Draw(t, "share"),
 			EmergencySlippageBps: whole.Draw(t, "emergency"), CooldownTicks: counts.Draw(t, "cooldown"),
 			Risk: guard.RiskLimits{MaxPositionTicks: counts.Draw(t, "ticks"), MaxPositionQty: amount.Draw(t, "max"),

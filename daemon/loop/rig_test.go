@@ -36,7 +36,7 @@ import (
 
 const testConfig = configtest.Simulated + configtest.Eager + `
 quarantine: {clearTicks: 3}
-economics: {feeBpsBuy: 10, feeBpsSell: 10, burnShareBps: 1000}
+economics: {capital: "1000", feeBpsBuy: 10, feeBpsSell: 10, burnShareBps: 1000}
 `
 
 // withInbox replaces the built-in signal with pushed proposals.

@@ -38,9 +38,11 @@
 //
 // Amounts. A position has 0, 1 or 2 units, and the price never changes. Decisions depend only on
 // comparisons, so the other numbers are set before every step to make each comparison come out as
-// chosen. This over-approximates a real market.
+// chosen. This over-approximates a real market. A buy is 2 units, whatever its real size. With
+// Limits.Share, core derives them from equity, a proposal's size and the venue's step, and a lack of
+// funds leaves a buy below the venue's minimum. Cash matters only through that size.
 //
-// Names, times and totals that no decision reads, such as order IDs, the tick number and cash. The
+// Names, times and totals that no decision reads, such as order IDs and the tick number. The
 // kernel's has_burned is omitted too, if it influences nothing but itself. So is core's memory of a
 // stop, which can only block a strategy's buy. Each step is checked to preserve both. If one does
 // not, the exploration is repeated with them included, so that the trace is a real one.

@@ -214,3 +214,27 @@ func FuzzParsePushed(f *testing.F) {
 		}
 	})
 }
+
+func TestTheSizeOfAProposal(t *testing.T) {
+	const invalid = "invalid"
+	for size, want := range map[string]string{
+		`0.5`: "0.5", `1`: "1", `"0.25"`: "0.25", `0.3333333333333333`: "0.333333333", `1e-05`: "0.00001", `null`: "0",
+		`0`: invalid, `-0.5`: invalid, `1.01`: invalid, `1e-12`: invalid, `1e300`: invalid, `"half"`: invalid, `true`: invalid, `[1]`: invalid,
+	} {
+		for transport, parse := range map[string]func([]byte) (core.Proposal, error){
+			"inbox": strategy.ParsePushed, "response": func(b []byte) (core.Proposal, error) { return strategy.ParseProposal(b, 1) },
+		} {
+			p, err := parse([]byte(`{"tick": 1, "want": "long", "size": ` + size + `}`))
+			got := p.Size.String()
+			if err != nil && strings.HasPrefix(err.Error(), "size: expected a number above 0 and at most 1") {
+				got = invalid
+			}
+			if got != want {
+				t.Errorf("%s with size %s: expected %s, found %s, %v", transport, size, want, got, err)
+			}
+			if p, err := parse([]byte(`{"tick": 1, "want": "flat", "size": ` + size + `}`)); err != nil || p.Want != core.Flat {
+				t.Errorf("%s with size %s: expected a flat to ignore it, found %+v, %v", transport, size, p, err)
+			}
+		}
+	}
+}

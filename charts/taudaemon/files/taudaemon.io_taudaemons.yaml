@@ -52,6 +52,22 @@ spec:
       name: PnL
       priority: 1
       type: string
+    - jsonPath: .status.effective.economics.capital
+      name: Capital
+      priority: 1
+      type: string
+    - jsonPath: .status.position.pnlToday
+      name: Today
+      priority: 1
+      type: string
+    - jsonPath: .status.effective.maxLossPerDay
+      name: MaxLoss
+      priority: 1
+      type: string
+    - jsonPath: .status.position.value
+      name: Exposure
+      priority: 1
+      type: string
     - jsonPath: .status.daemon.epoch
       name: Epoch
       priority: 1
@@ -92,7 +108,8 @@ spec:
             description: spec declares the agent.
             properties:
               economics:
-                description: 'economics: size and costs of a trade.'
+                description: 'economics: the agent''s capital, and the size and costs
+                  of a trade.'
                 properties:
                   burnShareBps:
                     default: 0
@@ -104,6 +121,21 @@ spec:
                     maximum: 10000
                     minimum: 0
                     type: integer
+                  capital:
+                    description: |-
+                      capital is the money that the agent trades, in quote units, as a string such as "1000". Its
+                      equity is this amount plus its own gains and losses, whatever else the account holds, and the
+                      loss limits are shares of that equity. A change keeps the losses so far. If a reduction leaves
+                      too little for the open position, the position is sold. Required with mode Live. If absent on
+                      paper, it is 100000.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be above 0
+                      rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
+                    - message: must be a decimal number in quotes, such as '0.02',
+                        with at most nine digits before and nine after the point
+                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                   feeBpsBuy:
                     default: 30
                     description: 'feeBpsBuy: the venue''s fee on a buy, in basis points
@@ -154,8 +186,9 @@ spec:
                     type: integer
                   tradeQuantity:
                     description: |-
-                      tradeQuantity is the size of one buy in base units, as a string such as "0.5". A position is a
-                      single buy: the agent never adds to it.
+                      tradeQuantity is the size of one buy in base units, as a string such as "0.5". It is rounded
+                      down to the venue's step. A position is a single buy: the agent never adds to it. Set either
+                      this or tradeShareBps.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -164,9 +197,19 @@ spec:
                     - message: must be a decimal number in quotes, such as '0.02',
                         with at most nine digits before and nine after the point
                       rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
-                required:
-                - tradeQuantity
+                  tradeShareBps:
+                    description: |-
+                      tradeShareBps is the share of the agent's equity that one buy spends, in basis points, including
+                      fee, slippage and gas. So gains compound. The buy is smaller if the account holds less, or if
+                      risk.maxPositionQuantity caps it. Set either this or tradeQuantity.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
                 type: object
+                x-kubernetes-validations:
+                - message: must set exactly one of tradeQuantity and tradeShareBps
+                  rule: has(self.tradeQuantity) != has(self.tradeShareBps)
               engine:
                 default: {}
                 description: engine configures the engine that runs the specs.
@@ -2335,18 +2378,18 @@ spec:
                   maxDailyLossBps:
                     description: |-
                       maxDailyLossBps is how far equity may fall below its value at the start of the UTC day, in basis
-                      points. On a breach the position is sold, and nothing is bought until the next day. If absent,
-                      there is no limit. Set maxDrawdownBps higher than this; otherwise it is breached first, and the
-                      agent needs a manual release. If you lower the limit, losses from earlier in the day count
-                      towards it.
+                      points. On a breach the position is sold, and nothing is bought until the next day. Required
+                      with mode Live. If absent on paper, there is no limit. Set maxDrawdownBps higher than this;
+                      otherwise it is breached first, and the agent needs a manual release. If you lower the limit,
+                      losses from earlier in the day count towards it.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
                   maxDrawdownBps:
                     description: |-
-                      maxDrawdownBps from peak equity, in basis points. Equity is the account's quote balance plus the
-                      value of the position. A breach causes a quarantine that needs a manual release. If absent, it
+                      maxDrawdownBps from peak equity, in basis points. Equity is economics.capital plus the agent's
+                      gains and losses. A breach causes a quarantine that needs a manual release. If absent, it
                       is 200 with the built-in signal, and 1000 with your own strategy.
                     format: int32
                     maximum: 10000
@@ -2355,7 +2398,8 @@ spec:
                   maxPositionQuantity:
                     description: |-
                       maxPositionQuantity in base units. A position above it is sold. That can happen after
-                      tradeQuantity was lowered. If absent, it is tradeQuantity.
+                      tradeQuantity was lowered. If absent, it is tradeQuantity; with tradeShareBps there is then no
+                      limit.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -2901,18 +2945,6 @@ spec:
                         maximum: 10000
                         minimum: 0
                         type: integer
-                      quoteBalance:
-                        default: "100000"
-                        description: 'quoteBalance at the first start of the paper
-                          ledger, in quote units. Default: 100000.'
-                        maxLength: 20
-                        type: string
-                        x-kubernetes-validations:
-                        - message: must not be negative
-                          rule: '!self.startsWith(''-'')'
-                        - message: must be a decimal number in quotes, such as '0.02',
-                            with at most nine digits before and nine after the point
-                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
                       rejectBps:
                         default: 0
                         description: 'rejectBps is the share of orders that are rejected,
@@ -3111,6 +3143,14 @@ spec:
                 on the operator'
               rule: self.mode != 'Live' || !has(self.pod) || !has(self.pod.env) &&
                 !has(self.pod.caBundleRef)
+            - fieldPath: .economics.capital
+              message: 'is required with mode Live: the loss limits are shares of
+                it'
+              rule: self.mode != 'Live' || has(self.economics.capital)
+            - fieldPath: .risk.maxDailyLossBps
+              message: 'is required with mode Live: 1 to 10000, such as 200 for 2
+                % of equity a day'
+              rule: self.mode != 'Live' || has(self.risk.maxDailyLossBps)
             - fieldPath: .market
               message: is required with oracle.exchanges and with venue.kraken, such
                 as ETH/USD
@@ -3123,8 +3163,8 @@ spec:
             - fieldPath: .risk.maxPositionQuantity
               message: must be at least economics.tradeQuantity, or nothing could
                 be bought
-              rule: '!has(self.risk.maxPositionQuantity) || double(self.risk.maxPositionQuantity)
-                >= double(self.economics.tradeQuantity)'
+              rule: '!has(self.risk.maxPositionQuantity) || !has(self.economics.tradeQuantity)
+                || double(self.risk.maxPositionQuantity) >= double(self.economics.tradeQuantity)'
             - fieldPath: .strategy.timeout
               message: must be at most tick.deadline; omit it to default to half of
                 that
@@ -3265,6 +3305,18 @@ spec:
                   effective shows the values in use for optional fields with derived defaults. It has the same
                   paths as the spec, so values can be copied there.
                 properties:
+                  economics:
+                    description: economics of the spec.
+                    properties:
+                      capital:
+                        description: capital in quote units.
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be a decimal number in quotes, such as '0.02',
+                            with at most nine digits before and nine after the point
+                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                    type: object
                   lease:
                     description: lease of the spec.
                     properties:
@@ -3277,6 +3329,12 @@ spec:
                             such as 250ms, 1.5s or 5m; a day is 24h
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
+                  maxLossPerDay:
+                    description: |-
+                      maxLossPerDay is the most that the current UTC day can cost, in quote units: the daily loss limit
+                      plus the costs of one last round trip. It holds while a daemon runs and the price does not gap.
+                      A gap can add up to status.position.value. It is not a field of the spec.
+                    type: string
                   oracle:
                     description: oracle of the spec.
                     properties:
@@ -3301,7 +3359,8 @@ spec:
                         format: int32
                         type: integer
                       maxPositionQuantity:
-                        description: maxPositionQuantity in base units.
+                        description: maxPositionQuantity in base units; absent if
+                          there is no limit.
                         maxLength: 20
                         type: string
                         x-kubernetes-validations:
@@ -3448,12 +3507,25 @@ spec:
                       exitPending: an exit is pending. The sell is retried at every tick until the position is
                       flat.
                     type: boolean
+                  pnl:
+                    description: pnl since the start of the ledger, realized and unrealized,
+                      net of all costs, in quote units.
+                    type: string
+                  pnlToday:
+                    description: pnlToday is the part of pnl since the last tick before
+                      the current UTC day.
+                    type: string
                   quantity:
                     description: quantity in base units.
                     type: string
                   realizedPnL:
                     description: realizedPnL since the start of the ledger, net of
                       all costs, in quote units.
+                    type: string
+                  value:
+                    description: |-
+                      value of the position at the last good price, in quote units. It is the most that a price gap
+                      can add to status.effective.maxLossPerDay.
                     type: string
                 required:
                 - quantity

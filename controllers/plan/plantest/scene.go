@@ -185,6 +185,7 @@ func (s *Scene) Live() {
 func OnMarket(s *v1alpha1.TauDaemonSpec) {
 	s.Mode, s.Market, s.Venue = v1alpha1.ModeLive, "ETH/USD", v1alpha1.VenueSpec{}
 	s.Oracle.Exchanges = []v1alpha1.Exchange{"Coinbase"}
+	s.Economics.Capital, s.Risk.MaxDailyLossBps = "100000", new(int32(200))
 }
 
 // OnKraken returns an edit that makes a spec Live on Kraken, with the credentials in secret.

@@ -14,7 +14,8 @@ spec:
   tick:
     interval: 250ms          # the time between two ticks
   economics:
-    tradeQuantity: "1"       # the size of one buy
+    capital: "100000"        # the money to trade with; the loss limits are shares of it
+    tradeQuantity: "1"       # the size of one buy; or tradeShareBps, a share of equity
     feeBpsBuy: 1             # the venue's fees, in hundredths of a percent
     feeBpsSell: 1
     slippageBpsLimit: 300    # a price may move 3 % until the fill, because each tick is a day

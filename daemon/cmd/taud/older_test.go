@@ -66,24 +66,3 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 		}
 	}
 }
-
-// TestAChangedPaperBalanceIsRefused: only a ledger's first boot takes the balance up, so a change
-// would have no effect.
-func TestAChangedPaperBalanceIsRefused(t *testing.T) {
-	dir := folder(t)
-	config := filepath.Join(dir, "agent.yaml")
-	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
-	exited(t, taud(t, "halt", "--config", config))
-	end()
-	exited(t, taud(t, "release", "--config", config))
-	changed := folder(t, `venue: {paper: {quoteBalance: "500"}}`)
-	if err := os.Rename(filepath.Join(changed, "agent.yaml"), filepath.Join(dir, "agent.yaml")); err != nil {
-		t.Fatal(err)
-	}
-	code, _, stderr := command(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
-	for _, want := range []string{"venue.paper.quoteBalance", "expected 100000", "found 500", "--ledger-dir"} {
-		if code != 2 && code != 1 || !strings.Contains(stderr, want) {
-			t.Errorf("expected a refusal that names %q, found exit %d, %s", want, code, stderr)
-		}
-	}
-}

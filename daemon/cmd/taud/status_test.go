@@ -20,7 +20,7 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	dir := folder(t, `venue: {paper: {quoteBalance: "5"}}`)
+	dir := folder(t, `economics: {capital: "5"}`)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
 

@@ -231,6 +231,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 			FailHoldTicks: 2, ClearTicks: 10, CooldownTicks: 8, TradeQty: ten, EmergencySlippageBps: 200, MostGainBps: 1000, ExitOnLeaseRisk: true,
 			Freshness: guard.FreshnessLimits{MinQuorum: 3, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}},
 			Costs:     guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10},
+			Capital:   fixed.MustParse("100000"),
 			Risk:      guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: ten, MaxDrawdownBps: 200},
 			Signal:    signal.Params{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1},
 		}},
@@ -238,7 +239,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau", KernelSpec: dir + "/specs/kernel/v35_integrated.tau", SpecsRoot: dir + "/specs",
 			DataDir: "/flag", LedgerDir: dir + "/data/ledger"}},
 		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second, Listen: "127.0.0.1:8080"}},
-		{c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{QuoteBalance: fixed.MustParse("100000")}}},
+		{c.Venue, config.Venue{Kind: "paper"}},
 		{c.Engine.Type, config.EngineAuto}, {c.Name, "taud"}, {c.Oracle.Sources[2].Name, "simulated-3"}, {c.Oracle.Sources[2].Simulated, walk},
 	} {
 		if !reflect.DeepEqual(pair[0], pair[1]) {

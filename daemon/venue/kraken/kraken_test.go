@@ -22,7 +22,7 @@ func TestTheAccountIsWhatNoOrderHoldsWithTheExchangesClock(t *testing.T) {
 	m := newMarket(t, nil)
 	at := m.clock.Now().UnixMilli()
 	if got, want := m.venue.Account(m.ctx()), (core.Account{Base: val("1"), Quote: val("1000"), Server: at, Asked: at,
-		Received: at}); got != want {
+		Received: at, Lot: core.Lot{Step: val("0.00000001"), MinQty: val("0.002"), MinNotional: val("5")}}); got != want {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
 	m.server.Hold()
@@ -213,9 +213,9 @@ func TestWhatCannotBeSentIsNotSent(t *testing.T) {
 		"a buy for nothing": {func(o *venue.Order) { o.Limit = val("0.009") }, "expected a limit of at least 0.01, found 0.009"},
 		"a sell beyond all": {func(o *venue.Order) { o.Side, o.Limit = core.Sell, fixed.Max }, "expected a limit of at least"},
 		"less than the least order": {func(o *venue.Order) { o.Qty = val("0.0019") },
-			"expected a larger economics.tradeQuantity, found 0.0019: below the exchange's minimum order size of 0.002"},
+			"expected a larger buy, found 0.0019: below the exchange's minimum order size of 0.002"},
 		"less than the least cost": {func(o *venue.Order) { o.Qty, o.Limit = val("0.0024"), val("2000") },
-			"expected a larger economics.tradeQuantity, found 0.0024: below the exchange's minimum order value of 5"},
+			"expected a larger buy, found 0.0024: below the exchange's minimum order value of 5"},
 		"what expires too soon": {func(o *venue.Order) { o.Expires -= 17_501 },
 			"it expires in 2.499s, but the exchange needs a deadline at least 2.5s"},
 		"what has expired long since": {func(o *venue.Order) { o.Expires = 1 }, "it expires in -"},

@@ -31,8 +31,7 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-const liveSpec = configtest.Eager + `
-mode: Live
+const liveSpec = configtest.Eager + configtest.Live + `
 market: ETH/USD
 quarantine: {clearTicks: 3}
 tick: {interval: 5s, deadline: 3s}
@@ -599,19 +598,18 @@ func TestAWithdrawalBehindTheDaemonsBackIsNoticed(t *testing.T) {
 	d.reconcile()
 }
 
-func TestAnAgentThatStartedBeforeItsDepositTradesAfterARestart(t *testing.T) {
+func TestAnAgentThatStartedBeforeItsDepositTradesOnceItArrives(t *testing.T) {
 	d := newDesk(t, nil)
 	d.must(d.ledger.Close())
 	deposit := d.server.Balance("ZUSD")
 	d.server.Add("ZUSD", -deposit)
 	d.dir = t.TempDir() // a new ledger, on the empty account
 	d.begin()
-	d.server.Add("ZUSD", deposit)
 	d.ticks(10)
 	if orders := d.server.Orders(); len(orders) > 0 {
-		t.Fatalf("expected no order with an equity of 0, found %+v", orders)
+		t.Fatalf("expected no order on an empty account, found %+v", orders)
 	}
-	d.kill()
+	d.server.Add("ZUSD", deposit)
 	d.until("a position", 10, d.held)
 	d.reconcile()
 }

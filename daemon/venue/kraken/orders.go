@@ -114,7 +114,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 		return nil, fmt.Errorf("expected a limit of at least %s, found %s", v.pair.tick, o.Limit)
 	}
 	if why := v.pair.tooSmall(qty, limit); o.Side == core.Buy && why != "" {
-		return nil, fmt.Errorf("expected a larger economics.tradeQuantity, found %s: %s", o.Qty, why)
+		return nil, fmt.Errorf("expected a larger buy, found %s: %s", o.Qty, why)
 	}
 	form := url.Values{
 		"pair": {v.pair.name}, "type": {string(o.Side)}, "ordertype": {"limit"}, "timeinforce": {"IOC"}, "oflags": {"fciq"},

@@ -4,7 +4,8 @@ metadata: {name: uniswap}
 spec:
   mode: Live
   oracle: {sources: [{name: a, http: {url: "https://prices.example/eth", price: $.p}}]}
-  economics: {tradeQuantity: "1"}
+  economics: {capital: "1000", tradeShareBps: 10000}
+  risk: {maxDailyLossBps: 200}
   strategy: {signal: {}}
   venue:
     uniswapV2:

@@ -32,6 +32,27 @@ spec:
         summary: 'The agent {{ $labels.pod }} holds {{ $value }} and cannot sell it'
         description: 'The daemon is halted, the venue is unreachable, or the account holds less than the position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonNoExitPossible.md
+    - alert: TauDaemonMaxLossExceeded
+      expr: '0 - taud_pnl_today_quote > taud_max_loss_per_day_quote'
+      labels: {severity: critical}
+      annotations:
+        summary: 'The agent {{ $labels.pod }} has lost {{ $value | printf "%.2f" }} today, more than its maximum'
+        description: 'The price gapped, no daemon ran, or an exit cost more than configured.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonMaxLossExceeded.md
+    - alert: TauDaemonDailyLossLimit
+      expr: '0 - taud_pnl_today_quote >= taud_daily_loss_limit_quote'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The agent {{ $labels.pod }} has reached its daily loss limit, with a loss of {{ $value | printf "%.2f" }}'
+        description: 'It sells its position, and buys nothing until the next UTC day.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonDailyLossLimit.md
+    - alert: TauDaemonHighTurnover
+      expr: 'increase(taud_turnover_quote_total[1h]) / taud_capital_quote > 20'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The agent {{ $labels.pod }} traded {{ $value | printf "%.0f" }} times its capital in an hour'
+        description: 'Fees and slippage are paid on all of it.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonHighTurnover.md
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine == 1'
       labels: {severity: warning}

@@ -101,6 +101,22 @@ func troubles(o *outside) []trouble {
 			alerts: []string{"TauDaemonPositionUnguarded", "TauDaemonPending"}, begin: evictWithAPosition,
 		},
 		{
+			agent: "gapped", cause: "the price halves while it holds a position",
+			spec: `{strategy: {http: {url: FEED/long}}, economics: {capital: "2500"}, risk: {maxDailyLossBps: 200, maxDrawdownBps: 9000},
+			  oracle: {sources: [{name: feed, http: {url: FEED/gapping, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonDailyLossLimit", "TauDaemonMaxLossExceeded"},
+			begin: func(t *testing.T, a *agent) {
+				untilHolding(t, a)
+				o.gapped.Store(true)
+			},
+		},
+		{
+			agent: "churning", cause: "it trades all of its capital at every other tick",
+			spec: `{economics: {capital: "2001", feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}, risk: {cooldownTicks: 0, maxPositionTicks: 1},
+			  strategy: {http: {url: FEED/long}}, oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonHighTurnover"},
+		},
+		{
 			agent: "cut-off", cause: "it does not reach the API server", spec: `{}`,
 			alerts: []string{"TauDaemonLeaseThin"},
 			begin:  func(_ *testing.T, a *agent) { a.cutOff() },
@@ -108,7 +124,8 @@ func troubles(o *outside) []trouble {
 		{
 			agent: "stuck", cause: "the exchange is away while it holds a position",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: EXCHANGE, secretRef: {name: kraken}}},
-			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000},
+			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}},
+			  economics: {capital: "100000"}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000, maxDailyLossBps: 9000},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonExitPending", "TauDaemonNoExitPossible"},
 			begin: func(t *testing.T, _ *agent) {
@@ -128,7 +145,7 @@ func troubles(o *outside) []trouble {
 type outside struct {
 	feed, exchange *httptest.Server
 	kraken         *krakentest.Server
-	silent         atomic.Bool
+	silent, gapped atomic.Bool
 }
 
 const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
@@ -156,6 +173,9 @@ func newOutside(t *testing.T) *outside {
 	mux.HandleFunc("/price", quote(func() bool { return false }))
 	mux.HandleFunc("/silent", quote(o.silent.Load))
 	mux.HandleFunc("/flapping", quote(func() bool { return time.Now().Unix()%8 < 2 }))
+	mux.HandleFunc("/gapping", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, `{"price":%q}`, map[bool]string{false: "2000", true: "1000"}[o.gapped.Load()])
+	})
 	mux.HandleFunc("/long", func(w http.ResponseWriter, r *http.Request) { // a strategy that always wants a position
 		var question struct{ Tick uint64 }
 		if json.NewDecoder(r.Body).Decode(&question) == nil {
@@ -176,13 +196,18 @@ func delayDisk(t *testing.T, a *agent, by time.Duration) {
 		"-e", "trace=fdatasync", "-e", fmt.Sprintf("inject=fdatasync:delay_enter=%dms", by.Milliseconds())))
 }
 
-// evictWithAPosition ends the agent's pod as soon as its status shows a position.
-func evictWithAPosition(t *testing.T, a *agent) {
+// untilHolding waits until the agent's status shows a position.
+func untilHolding(t *testing.T, a *agent) {
 	until(t, "a position", func() bool {
 		td := &v1alpha1.TauDaemon{}
 		must(t, a.node.api.Get(t.Context(), client.ObjectKey{Namespace: a.pod.Namespace, Name: a.name}, td))
 		return td.Status.Position != nil && td.Status.Position.Quantity != "0"
 	})
+}
+
+// evictWithAPosition ends the agent's pod as soon as its status shows a position.
+func evictWithAPosition(t *testing.T, a *agent) {
+	untilHolding(t, a)
 	must(t, a.taud.Process.Kill())
 	must(t, a.node.api.Delete(t.Context(), a.pod, client.GracePeriodSeconds(0)))
 }

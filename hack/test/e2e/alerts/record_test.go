@@ -21,7 +21,8 @@ import (
 var record = flag.Duration("record", 0, "for how long to record the metrics of a healthy agent and its operator, a value a minute")
 
 // steady is an agent that trades. It buys whenever it may, and sells after twelve ticks.
-const steady = `{oracle: {sources: [{name: sp500, replay: {series: sp500-daily}}]}, risk: {maxDrawdownBps: 9000},
+const steady = `{oracle: {sources: [{name: sp500, replay: {series: sp500-daily}}]},
+  economics: {capital: "1000000"}, risk: {maxDrawdownBps: 9000, maxDailyLossBps: 9000},
   strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}}`
 
 // TestRecordAHealthyHour makes the recording that hack/test/integration/monitoring holds the rules

@@ -32,9 +32,9 @@ spec:
     - {name: a, http: {url: "PRICES/a", price: $.price, time: $.time}}
     - {name: b, http: {url: "PRICES/b", price: $.price, time: $.time}}
     - {name: c, http: {url: "PRICES/c", price: $.price, time: $.time}}
-  economics: {feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
+  economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
   strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}
-  risk: {maxDrawdownBps: 9000, cooldownTicks: 0}
+  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0}
   venue:
     kraken: {url: "EXCHANGE", secretRef: {name: ACCOUNT}}
   ledger: {volume: {size: 64Mi, storageClassName: ""}}

@@ -34,7 +34,7 @@ import (
 // DefaultSpec is a paper agent that ticks every second and buys as soon as it may.
 const DefaultSpec = configtest.Simulated + configtest.Eager + `
 quarantine: {clearTicks: 3}
-economics: {feeBpsBuy: 10, feeBpsSell: 10, burnShareBps: 1000}
+economics: {capital: "1000", feeBpsBuy: 10, feeBpsSell: 10, burnShareBps: 1000}
 `
 
 // Clock is a fake clock, safe for concurrent use. The zero value shows 2023-11-14 22:13:20 UTC.
@@ -82,7 +82,7 @@ type Agent struct {
 	Local *command.Inbox
 
 	// NewVenue creates a process's venue. The default is a paper venue with the ledger's balances,
-	// or 1000 in cash at first, which forgets its orders with the process. See also UseVenue.
+	// which forgets its orders with the process. See also UseVenue.
 	NewVenue func(c *config.Config, s *core.State, first bool) (venue.Venue, error)
 	// Market is the venue that UseMarket created.
 	Market *Market
@@ -125,11 +125,8 @@ func New(t testing.TB, spec ...string) *Agent {
 	return a
 }
 
-func newPaper(c *config.Config, s *core.State, first bool) (venue.Venue, error) {
-	cash, costs := s.Cash, &c.Params.Costs
-	if first {
-		cash = startingCash
-	}
+func newPaper(c *config.Config, s *core.State, _ bool) (venue.Venue, error) {
+	cash, costs := s.CashWith(c.Params.Capital), &c.Params.Costs
 	return paper.New(paper.Config{FeeBpsBuy: costs.FeeBpsBuy, FeeBpsSell: costs.FeeBpsSell}, s.Position.Qty, cash), nil
 }
 

@@ -39,6 +39,14 @@ strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}}
 risk: {cooldownTicks: 0, maxDrawdownBps: 9000}
 `
 
+// Live selects mode Live, with the limits that it requires: a capital of 1000, and a daily loss limit
+// that is never reached.
+const Live = `
+mode: Live
+economics: {capital: "1000"}
+risk: {maxDailyLossBps: 10000}
+`
+
 // New returns the configuration of a spec on machine m, whose default folders are under /agent.
 func New(t testing.TB, m config.Machine, spec ...string) *config.Config {
 	t.Helper()

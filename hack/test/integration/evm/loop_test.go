@@ -35,7 +35,7 @@ const agentConfig = configtest.Simulated + configtest.Eager + `
 tick: {interval: 1m, deadline: 10s}
 quarantine: {clearTicks: 3}
 oracle: {maxAge: 1m}
-economics: {tradeQuantity: "2", slippageBpsLimit: 100, burnShareBps: 5000}
+economics: {capital: "10000", tradeQuantity: "2", slippageBpsLimit: 100, burnShareBps: 5000}
 risk: {emergencySlippageBps: 500}
 lease: {duration: 1m}
 `

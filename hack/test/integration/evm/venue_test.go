@@ -32,7 +32,7 @@ func (c *chain) settings() uniswapv2.Config {
 	return uniswapv2.Config{
 		RPCURL: c.url, ChainID: simulatedChainID, Router: c.router.Hex(), Base: c.base.Hex(), Quote: c.quote.Hex(),
 		Account: addressOf(c.trader).Hex(), BurnAddress: dead, KeyFile: c.keyFile(c.trader),
-		FeeBpsBuy: 30, FeeBpsSell: 30, TradeQty: val("2"), Confirmations: 2, GasMarginBps: 2_000, MaxGasPriceGwei: 100, NativePrice: val("2000"),
+		FeeBpsBuy: 30, FeeBpsSell: 30, Confirmations: 2, GasMarginBps: 2_000, MaxGasPriceGwei: 100, NativePrice: val("2000"),
 		Now: func() time.Time { return time.Unix(int64(c.head().Time), 0) },
 	}
 }
@@ -187,7 +187,7 @@ func TestTheWrappedCoinForATokenThatBurnsItself(t *testing.T) {
 	c.mines(c.owner, &c.weth, times(500, ether), deposit.Pack())
 	c.pool(times(500, ether), times(1_000_000, ether)) // a price of 2000
 	c.sends(c.owner, c.quote, transfer.Pack(addressOf(c.trader), times(10_000, ether)))
-	v := c.trading(func(s *uniswapv2.Config) { s.NativePrice, s.BurnAddress, s.TradeQty = 0, "", val("0.5") })
+	v := c.trading(func(s *uniswapv2.Config) { s.NativePrice, s.BurnAddress = 0, "" })
 
 	var progress []string
 	tenThousand := val("10000")

@@ -59,7 +59,10 @@ var causes = map[string][]string{
 	"TauDaemonExitPending": {`taud_exit_pending{` + agent + `} 1x60`},
 	"TauDaemonNoExitPossible": {`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} 1x60`},
-	"TauDaemonQuarantined": {`taud_quarantine{` + agent + `} 1x60`},
+	"TauDaemonMaxLossExceeded": losing("50.01"),
+	"TauDaemonDailyLossLimit":  losing("20"),
+	"TauDaemonHighTurnover":    trading("400"),
+	"TauDaemonQuarantined":     {`taud_quarantine{` + agent + `} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonUnhealthy":           {`taud_health{` + agent + `} 0x60`},
@@ -78,6 +81,17 @@ var causes = map[string][]string{
 	"TauDaemonOperatorDown":        {`leader_election_master_status{` + leader + `} 0x60`},
 }
 
+// losing returns the series of an agent with a daily limit of 20 and a maximum loss of 50.
+func losing(loss string) []string {
+	return []string{`taud_pnl_today_quote{` + agent + `} -` + loss + `x60`, `taud_daily_loss_limit_quote{` + agent + `} 20x60`,
+		`taud_max_loss_per_day_quote{` + agent + `} 50x60`}
+}
+
+// trading returns the series of an agent with a capital of 1000.
+func trading(perMinute string) []string {
+	return []string{`taud_turnover_quote_total{` + agent + `} 0+` + perMinute + `x60`, `taud_capital_quote{` + agent + `} 1000x60`}
+}
+
 // slowly are the series of an agent that ticks every 15 minutes.
 var slowly = []string{`taud_tick_interval_seconds{` + agent + `} 900x60`, `taud_ticks_total{` + agent + `} 0x1 1x14 2x14 3x14 4x14`}
 
@@ -87,6 +101,9 @@ var cases = []struct {
 	fires       bool
 	series      []string
 }{
+	{"a loss is within the daily limit", "TauDaemonDailyLossLimit", false, losing("19.99")},
+	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("50")},
+	{"the capital is traded 18 times", "TauDaemonHighTurnover", false, trading("300")},
 	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
 	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,

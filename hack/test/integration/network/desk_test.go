@@ -49,8 +49,7 @@ const (
 	patience = time.Minute
 )
 
-const agentConfig = configtest.Eager + `
-mode: Live
+const agentConfig = configtest.Eager + configtest.Live + `
 market: ETH/USD
 quarantine: {clearTicks: 3}
 tick: {interval: 1s, deadline: 5s}

@@ -1,0 +1,238 @@
+package core_test
+
+import (
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// funded returns an agent with a capital of 1000 and a daily limit of 2 %, on an account that holds
+// 100000. It buys 5 at a time.
+func funded(t testing.TB, edits ...func(*core.Params)) *world {
+	t.Helper()
+	p := ownStrategy()
+	p.Capital, p.TradeQty, p.Risk.MaxPositionQty, p.Risk.MaxDailyLossBps, p.CooldownTicks = 1000*one, 5*one, fixed.Max, 200, 0
+	for _, edit := range edits {
+		edit(&p)
+	}
+	w := newWorld(t, p)
+	w.ms = 1_700_000_000_000
+	return w
+}
+
+func share(bps int64) func(*core.Params) {
+	return func(p *core.Params) { p.TradeQty, p.TradeShareBps = 0, bps }
+}
+
+// trade runs a tick that must submit an order, and fills it.
+func (w *world) trade(price string, side core.Side) core.Tick {
+	w.t.Helper()
+	tick := w.long(price)
+	if tick.Act == nil || tick.Act.Side != side {
+		w.t.Fatalf("expected a %s, found %s", side, explain.Tick(&tick))
+	}
+	w.settle(core.Filled, tick.Act.Qty)
+	return tick
+}
+
+func (w *world) setCapital(capital fixed.Value) {
+	w.params.Capital = capital
+	w.restart(core.Account{Quote: w.quote})
+}
+
+func (w *world) pnl() core.PnL {
+	w.t.Helper()
+	pnl, err := w.state.PnL(&w.params)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	return pnl
+}
+
+func TestLimitsAreSharesOfTheCapitalWhateverTheAccountHolds(t *testing.T) {
+	for _, atBoot := range []fixed.Value{0, 1000 * one, 100_000 * one} {
+		w := funded(t)
+		w.restart(core.Account{Quote: atBoot})
+		w.trade("100", core.Buy)
+		if tick := w.long("96.1"); tick.Act != nil {
+			t.Fatalf("%s at boot: expected no order at a loss of 19.5, found %s", atBoot, explain.Tick(&tick))
+		}
+		if tick := w.trade("96", core.Sell); tick.Exit != reason.MaxDailyLoss {
+			t.Fatalf("%s at boot: expected the daily limit at a loss of 20, found %s", atBoot, explain.Tick(&tick))
+		}
+	}
+}
+
+func TestNoChangeOfCapitalResetsALossOrLooksLikeOne(t *testing.T) {
+	w := funded(t)
+	w.trade("100", core.Buy)
+	w.trade("96", core.Sell)
+	for _, c := range []struct {
+		capital  fixed.Value
+		breached bool
+	}{{1000, true}, {500, true}, {1000, true}, {2000, false}, {1000, true}} {
+		w.setCapital(c.capital * one)
+		risk := w.tick(w.observe("96")).Facts.Risk
+		if pnl := w.pnl(); pnl.Today != -20*one || pnl.Total != -20*one || w.state.Peak != c.capital*one || risk.OK == c.breached {
+			t.Fatalf("capital %d: expected a loss of 20 and breached = %t, found %+v, peak %s, %+v", c.capital, c.breached, pnl, w.state.Peak, risk)
+		}
+	}
+}
+
+func TestAReductionOfCapitalSellsThePositionOnlyIfCashFallsBelowZero(t *testing.T) {
+	w := funded(t)
+	w.trade("100", core.Buy)
+	w.setCapital(500 * one)
+	if tick := w.long("100"); tick.Act != nil {
+		t.Fatalf("expected no order with cash of 0, found %s", explain.Tick(&tick))
+	}
+	w.setCapital(10 * one)
+	w.ms += 24 * 60 * 60 * 1000
+	if tick := w.trade("100", core.Sell); tick.Exit != reason.CapitalExceeded {
+		t.Fatalf("expected %s, found %s", reason.CapitalExceeded, explain.Tick(&tick))
+	}
+	if got, want := w.pnl().MaxLoss, fixed.MustParse("10.5"); got != want {
+		t.Errorf("expected a maximum loss of %s, which is 2.1 %% of the old position, found %s", want, got)
+	}
+}
+
+func TestGasAboveItsEstimateDoesNotSellAFullPosition(t *testing.T) {
+	w := funded(t, share(10_000))
+	w.setCapital(900 * one)
+	w.trade("100", core.Buy)
+	w.state.Cash = -one
+	if tick := w.long("100"); tick.Act != nil {
+		t.Fatalf("expected no order, found %s", explain.Tick(&tick))
+	}
+}
+
+func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
+	w := funded(t, func(p *core.Params) { p.Risk.MaxDrawdownBps = 10_000 })
+	w.trade("100", core.Buy)
+	w.trade("96", core.Sell)
+	w.setCapital(20 * one)
+	w.state.Peak = 0 // as after a release
+	w.tick(w.observe("1"))
+	const want = "nothing was bought: risk limit: equity is 0 or less; raise economics.capital"
+	if tick := w.long("1"); !strings.HasSuffix(explain.Tick(&tick), want) {
+		t.Fatalf("expected %q, found %q", want, explain.Tick(&tick))
+	}
+}
+
+func TestTheGasOfABurnIsALossAndTheAmountIsNot(t *testing.T) {
+	w := funded(t)
+	w.tick(w.observe("100"))
+	w.state.Open = &core.Intent{Action: core.Action{Side: core.Burn, Qty: 7 * one}}
+	var err error
+	if w.state, err = core.ApplyOutcome(w.state, &core.Outcome{Side: core.Burn, Result: core.Filled, Gas: 2 * one}); err != nil {
+		t.Fatal(err)
+	}
+	if pnl := w.pnl(); pnl.Today != -2*one || pnl.Total != -2*one || w.state.RealizedPnL != -2*one {
+		t.Fatalf("expected a loss of 2, found %+v, of which %s is realized", pnl, w.state.RealizedPnL)
+	}
+}
+
+func TestMaxLossPerDay(t *testing.T) {
+	for want, edit := range map[string]func(*core.Params){
+		"50":   func(*core.Params) {},
+		"53":   func(p *core.Params) { p.Costs.Gas = one * 3 / 2 },
+		"32":   func(p *core.Params) { p.EmergencySlippageBps = 0 },
+		"530":  func(p *core.Params) { p.Risk.MaxDailyLossBps = 0 }, // the drawdown limit stands in
+		"1000": func(p *core.Params) { p.Risk.MaxDailyLossBps = 10_000 },
+	} {
+		costs := func(p *core.Params) { p.Costs = guard.Costs{FeeBpsBuy: 40, FeeBpsSell: 40, SlippageBps: 20} }
+		if got := funded(t, costs, edit).pnl().MaxLoss; got != fixed.MustParse(want) {
+			t.Errorf("expected %s, found %s", want, got)
+		}
+	}
+}
+
+func TestTheSizeOfABuy(t *testing.T) {
+	fixedQty, cent := func(*core.Params) {}, one/100
+	for name, c := range map[string]struct {
+		edit    func(*core.Params)
+		size    fixed.Value
+		account core.Account
+		want    string
+	}{
+		"a quantity":          {edit: fixedQty, want: "a buy of 5 at"},
+		"scaled and rounded":  {fixedQty, one / 3, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 1.66 at"},
+		"a share":             {share(5000), 0, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 4.99 at"},
+		"a scaled share":      {share(5000), one / 2, core.Account{Lot: core.Lot{Step: cent}}, "a buy of 2.49 at"},
+		"a share, less funds": {share(5000), 0, core.Account{Quote: 201 * one, Lot: core.Lot{Step: one}}, "a buy of 2 at"},
+		"a capped share": {
+			edit: func(p *core.Params) { share(5000)(p); p.Risk.MaxPositionQty = 3 * one }, want: "a buy of 3 at",
+		},
+		"at the minimums": {fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: one, MinNotional: 100 * one}}, "a buy of 1 at"},
+		"below the step": {
+			fixedQty, cent, core.Account{Lot: core.Lot{Step: one}}, "a buy of 0 is below the venue's minimum order size of 1",
+		},
+		"below the minimum size": {
+			fixedQty, one / 5, core.Account{Lot: core.Lot{MinQty: 2 * one}}, "a buy of 1 is below the venue's minimum order size of 2",
+		},
+		"below the minimum value": {
+			share(1), 0, core.Account{Lot: core.Lot{MinNotional: 5 * one}}, "is below the venue's minimum order value of 5",
+		},
+		"more than the account": {fixedQty, 0, core.Account{Quote: 500 * one}, "insufficient funds: the balance is 500"},
+		"half fits the account": {fixedQty, one / 2, core.Account{Quote: 500 * one}, "a buy of 2.5 at"},
+		"more than the capital": {
+			edit: func(p *core.Params) { p.TradeQty = 10 * one }, want: "insufficient capital: the agent's equity is 1,000",
+		},
+	} {
+		for _, pushed := range []bool{false, true} {
+			w := funded(t, c.edit)
+			o := w.observe("100")
+			if o.Account = c.account; o.Account.Quote == 0 {
+				o.Account.Quote = w.quote
+			}
+			if o.Proposal = (&core.Proposal{Want: core.Long, Size: c.size}); pushed {
+				o.Proposal, o.Pushed = nil, []core.Proposal{{Want: core.Long, ID: "a", Size: cent}, {Want: core.Long, ID: "b", Size: c.size}}
+			}
+			d := w.tick(o)
+			if got := explain.Tick(new(core.NewTick(&o, &w.verdicts, &w.state, &d))); !strings.Contains(got, c.want) || !d.Healthy {
+				t.Errorf("%s: expected a healthy tick with %q, found %q, anomalies %+v", name, c.want, got, d.Anomalies)
+			}
+		}
+	}
+}
+
+func TestAShareCompoundsAndNeverAddsToAPosition(t *testing.T) {
+	w := funded(t, share(10_000), func(p *core.Params) { p.Costs, p.Risk.Stops.ProfitBps, p.BurnShareBps = guard.Costs{}, 5000, 0 })
+	w.trade("100", core.Buy)
+	if tick := w.long("120"); tick.Act != nil {
+		t.Fatalf("expected no order while a position is held, found %s", explain.Tick(&tick))
+	}
+	w.trade("200", core.Sell)
+	o := w.observe("100")
+	o.Proposal = wants(core.Flat)
+	w.tick(o)
+	if tick := w.trade("100", core.Buy); tick.Act.Qty != 20*one {
+		t.Fatalf("expected a buy of 20 after equity doubled, found %s", explain.Tick(&tick))
+	}
+}
+
+func TestTheWholeEquityBuysAsMuchAsItPaysFor(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		draw := func(name string, least, most fixed.Value) fixed.Value {
+			return fixed.Value(rapid.Int64Range(int64(least), int64(most)).Draw(t, name))
+		}
+		p := ownStrategy()
+		p.TradeQty, p.TradeShareBps, p.Risk.MaxPositionQty, p.Capital = 0, 10_000, fixed.Max, draw("capital", 100*one, 1_000_000*one)
+		p.Costs = guard.Costs{FeeBpsBuy: int64(draw("fee", 0, 5000)), SlippageBps: int64(draw("slippage", 0, 5000)), Gas: draw("gas", 0, 50*one)}
+		price := draw("price", one/100, 100_000*one)
+		s, o := core.ApplyBoot(core.State{}, &core.Boot{Params: p}), (&world{quote: p.Capital}).observe(price.String())
+		f := core.Assess(&p, &s, &o)
+		cost, _ := guard.BuyCost(p.Costs, f.BuyQty, price)
+		more, _ := guard.BuyCost(p.Costs, f.BuyQty+1, price)
+		if !f.Affordable || cost > p.Capital || more <= p.Capital {
+			t.Fatalf("expected the largest affordable buy, found %s for %s, affordable %t", f.BuyQty, cost, f.Affordable)
+		}
+	})
+}
