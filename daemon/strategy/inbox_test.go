@@ -71,7 +71,7 @@ func push(t *testing.T, i *strategy.Inbox, method, path, authorization, body str
 }
 
 func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
-	i, _ := inbox(t, strategy.Next{Tick: 7, Blocked: "cooldown has 3 ticks left", Seen: []string{"old"}})
+	i, _ := inbox(t, strategy.Next{Tick: 7, Blocked: "cooldown has 3 ticks left", Seen: []string{core.ProposalDigest("old")}})
 	for _, c := range []struct{ name, method, path, authorization, body, want string }{
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
 			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; currently they do not: cooldown has 3 ticks left"}`},

@@ -80,7 +80,7 @@ var badFiles = map[string]string{
 	shortest + "  economics: {}":                                  "a.yaml:6: spec.economics: duplicate key, first set on line 5",
 	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field",
 	shortest + "  tick: a: b":                                     "a.yaml:6: invalid YAML: mapping values are not allowed in this context",
-	head + "  economics: {}":                                      "a.yaml:5: spec.economics.tradeQuantity: is required",
+	head + "  economics: {}":                                      "a.yaml:5: spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
 	head + "  economics: {tradeQuantity: 0.5}": `a.yaml:5: spec.economics.tradeQuantity: must be of type string: "number"; ` +
 		`put the value in quotes`,
 	shortest + "  market: on":                                  `a.yaml:6: spec.market: must be of type string: "boolean"; put the value in quotes`,

@@ -22,7 +22,7 @@ func TestTheAccountIsWhatNoOrderHoldsWithTheExchangesClock(t *testing.T) {
 	m := newMarket(t, nil)
 	at := m.clock.Now().UnixMilli()
 	if got, want := m.venue.Account(m.ctx()), (core.Account{Base: val("1"), Quote: val("1000"), Server: at, Asked: at,
-		Received: at, Lot: core.Lot{Step: val("0.00000001"), MinQty: val("0.002"), MinNotional: val("5")}}); got != want {
+		Received: at, Lot: core.Lot{Step: val("0.00000001"), MinQty: val("0.002")}}); got != want {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
 	m.server.Hold()
