@@ -126,19 +126,6 @@ func TestWithAnEquityOfZeroOrLessNothingIsBought(t *testing.T) {
 	}
 }
 
-func TestTheGasOfABurnIsALossAndTheAmountIsNot(t *testing.T) {
-	w := funded(t)
-	w.tick(w.observe("100"))
-	w.state.Open = &core.Intent{Action: core.Action{Side: core.Burn, Qty: 7 * one}}
-	var err error
-	if w.state, err = core.ApplyOutcome(w.state, &core.Outcome{Side: core.Burn, Result: core.Filled, Gas: 2 * one}); err != nil {
-		t.Fatal(err)
-	}
-	if pnl := w.pnl(); pnl.Today != -2*one || pnl.Total != -2*one || w.state.RealizedPnL != -2*one {
-		t.Fatalf("expected a loss of 2, found %+v, of which %s is realized", pnl, w.state.RealizedPnL)
-	}
-}
-
 func TestMaxLossPerDay(t *testing.T) {
 	for want, edit := range map[string]func(*core.Params){
 		"50":   func(*core.Params) {},

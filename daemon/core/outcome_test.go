@@ -123,17 +123,17 @@ func TestANewPositionBeginsANewTrade(t *testing.T) {
 	}
 }
 
-func TestABurnIsNoLoss(t *testing.T) {
+func TestABurnIsNoLossButItsGasIs(t *testing.T) {
 	before := open(core.Burn, "3", "0")
 	before.DayStart = core.DayStart{Equity: val("1000"), Last: val("1010")}
 	got, err := core.ApplyOutcome(before, outcomeOf(core.Burn, core.Filled, "0.5"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.DayStart != (core.DayStart{Equity: val("996.5"), Last: val("1006.5")}) {
-		t.Errorf("expected the day's loss to count from 996.5, and the next day's from 1006.5, found %+v", got.DayStart)
+	if got.DayStart != (core.DayStart{Equity: val("997"), Last: val("1007")}) {
+		t.Errorf("expected the day's loss to count from 997, and the next day's from 1007, found %+v", got.DayStart)
 	}
-	if got.Cash != val("996.5") || got.Peak != val("996.5") || got.Burned != val("3") || got.RealizedPnL != 0 || got.Open != nil {
+	if got.Cash != val("996.5") || got.Peak != val("997") || got.Burned != val("3") || got.RealizedPnL != val("-0.5") || got.Open != nil {
 		t.Fatalf("%+v", got)
 	}
 }

@@ -198,6 +198,7 @@ var (
 		return core.Account{
 			Base: amount.Draw(t, "base"), Quote: amount.Draw(t, "quote"), ResendToken: text.Draw(t, "ticket"), Err: text.Draw(t, "err"),
 			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"), Received: whole.Draw(t, "received"), Held: amount.Draw(t, "held"),
+			Lot: core.Lot{Step: amount.Draw(t, "step"), MinQty: amount.Draw(t, "min qty"), MinNotional: amount.Draw(t, "min notional")},
 		}
 	})
 	anyQuote = rapid.Custom(func(t *rapid.T) guard.Quote {
@@ -211,7 +212,7 @@ var (
 	anyAction = rapid.Custom(func(t *rapid.T) core.Action {
 		return core.Action{
 			Side: core.Side(text.Draw(t, "side")), Qty: amount.Draw(t, "qty"), Limit: amount.Draw(t, "limit"), Reference: amount.Draw(t, "ref"),
-			Best:   amount.Draw(t, "best"),
+			Best: amount.Draw(t, "best"), Trigger: amount.Draw(t, "trigger"),
 			Forced: flag.Draw(t, "forced"), Expires: whole.Draw(t, "expires"), ResendToken: text.Draw(t, "ticket"), Reason: code.Draw(t, "reason"),
 		}
 	})
@@ -284,8 +285,10 @@ var (
 			Quarantine: anyQuarantine.Draw(t, "quarantine"),
 			Position: core.Position{Qty: amount.Draw(t, "qty"), Cost: amount.Draw(t, "cost"), Entry: amount.Draw(t, "entry"),
 				EntryTick: counts.Draw(t, "entry tick"), High: amount.Draw(t, "high")},
-			Trades:   core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trades")},
-			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last")},
+			Trades: core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trades")},
+			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last"),
+				Carried: amount.Draw(t, "carried")},
+			Capital: amount.Draw(t, "capital"), CapitalLowered: flag.Draw(t, "lowered"),
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
 				Stopped: flag.Draw(t, "stopped"), Exiting: flag.Draw(t, "exiting")},
 			Exit: code.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TradePnL: amount.Draw(t, "trade"),
@@ -323,8 +326,8 @@ var (
 				TrendUp:    flag.Draw(t, "up")},
 			Cooldown: flag.Draw(t, "cooldown"), CooldownLeft: counts.Draw(t, "cooldown left"),
 			Echo: flag.Draw(t, "echo"), EchoLeft: counts.Draw(t, "echo left"),
-			Affordable: flag.Draw(t, "affordable"),
-			Price:      amount.Draw(t, "price"), Equity: amount.Draw(t, "equity"), TicksHeld: counts.Draw(t, "ticks held"),
+			Affordable: flag.Draw(t, "affordable"), BuyQty: amount.Draw(t, "buy qty"), BelowMinimum: flag.Draw(t, "below minimum"),
+			Price: amount.Draw(t, "price"), Equity: amount.Draw(t, "equity"), TicksHeld: counts.Draw(t, "ticks held"),
 			Foreign: amount.Draw(t, "foreign"),
 			Want:    core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
 		}
@@ -345,7 +348,7 @@ var (
 		if flag.Draw(t, "proposed") {
 			tick.Obs.Proposal = &core.Proposal{
 				Want: core.Want(text.Draw(t, "wants")), ID: text.Draw(t, "proposal"), Why: text.Draw(t, "because"), AgeMS: whole.Draw(t, "age"),
-				Missing: text.Draw(t, "missing"),
+				Missing: text.Draw(t, "missing"), Size: amount.Draw(t, "size"),
 			}
 			tick.Obs.Pushed = []core.Proposal{*tick.Obs.Proposal, {ID: text.Draw(t, "another")}}
 		}

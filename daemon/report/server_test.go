@@ -17,6 +17,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
 )
@@ -206,7 +208,8 @@ func TestMetricsGolden(t *testing.T) {
 	s := start(t)
 	s.SetFence(&fence{margin: 20 * time.Second})
 	n := running(5)
-	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25"}
+	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25", Value: "1005", PnLToday: "-12.4"}
+	n.Report.Capital, n.Report.MaxLossPerDay, n.DailyLossLimit = "10000", "500", "200"
 	n.Report.Ledger = &v1alpha1.LedgerReport{Size: 12}
 	n.Equity, n.DiskLow, n.Anomalies = "10000.5", true, []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
@@ -221,6 +224,7 @@ func TestMetricsGolden(t *testing.T) {
 	m.Anomaly("OracleStale")
 	m.LedgerCommit(time.Millisecond)
 	m.Quarantine("OracleStale")
+	m.Fill(core.Fill{Qty: 10 * fixed.One, Price: fixed.MustParse("100.5")})
 	m.Order("buy", "filled")
 	m.Order("buy", "filled")
 

@@ -6,6 +6,7 @@ metadata:
 spec:
   economics:
     burnShareBps: 1000
+    capital: "100000"
     feeBpsBuy: 0
     feeBpsSell: 26
     gasUnitCost: "0"
@@ -77,4 +78,3 @@ spec:
   venue:
     paper:
       latency: 0s
-      quoteBalance: "100000"

@@ -6,6 +6,7 @@ metadata:
 spec:
   economics:
     burnShareBps: 0
+    capital: "200"
     feeBpsBuy: 40
     feeBpsSell: 40
     gasUnitCost: "0"
@@ -36,9 +37,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxDrawdownBps: 200
+    maxDailyLossBps: 200
+    maxDrawdownBps: 1000
     maxPositionQuantity: "0.02"
     maxPositionTicks: 12
+    stopLossBps: 300
   strategy:
     every: 1
     signal:

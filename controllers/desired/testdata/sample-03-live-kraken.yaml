@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: b803c14e2addf4809b69607c02a337f6c0ab52ccbc0b4a9cdb01df6ea18d92eb
+    taudaemon.io/template-digest: 69f7497f138f6ec9fbbb822ce84da4eadc16dbc67d9be159ce56d27ee794ff5e
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-0d6fc2b903
+      name: eth-usd-taud-a3664a178a
     name: config
   - name: data
     persistentVolumeClaim:

@@ -6,6 +6,7 @@ metadata:
 spec:
   economics:
     burnShareBps: 0
+    capital: "10000"
     feeBpsBuy: 30
     feeBpsSell: 30
     gasUnitCost: "15"
@@ -35,9 +36,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
-    maxDrawdownBps: 200
+    maxDailyLossBps: 200
+    maxDrawdownBps: 1000
     maxPositionQuantity: "1"
     maxPositionTicks: 12
+    stopLossBps: 300
   strategy:
     every: 1
     signal:

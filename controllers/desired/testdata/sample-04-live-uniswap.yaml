@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 758cb0f2bf860d989d49cdf4b2644910f1204963479b116897f1b091c3b6c5ab
+    taudaemon.io/template-digest: 092253ec1a885324851305ddad32006a86ba7431ba7724a1338d64ed438f898f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-f9f63c6a4f
+      name: eth-usdc-taud-8093a7b8c7
     name: config
   - name: data
     persistentVolumeClaim:

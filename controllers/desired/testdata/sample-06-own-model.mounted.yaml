@@ -6,12 +6,13 @@ metadata:
 spec:
   economics:
     burnShareBps: 0
+    capital: "1000"
     feeBpsBuy: 30
     feeBpsSell: 30
     gasUnitCost: "0"
     minProfit: "0"
     slippageBpsLimit: 10
-    tradeQuantity: "0.1"
+    tradeShareBps: 5000
   engine:
     type: Embedded
   lease:
@@ -36,8 +37,8 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    maxDailyLossBps: 200
     maxDrawdownBps: 1000
-    maxPositionQuantity: "0.1"
     maxPositionTicks: 1000000
     maxTradesPerDay: 6
     stopLossBps: 300
@@ -52,4 +53,3 @@ spec:
   venue:
     paper:
       latency: 0s
-      quoteBalance: "100000"

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: e048a15400a53d4078e885672f7333ae8c18c61c79fd8fad7145399299081e93
+    taudaemon.io/template-digest: 2a90ee5154f90ad262ca8e99063e81fe57f2f8c55b5636b5824b79c9b1511bbe
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -143,7 +143,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-f45b24a5cf
+      name: eth-model-taud-56a3656fd5
     name: config
   - name: data
     persistentVolumeClaim:

@@ -6,6 +6,7 @@ metadata:
 spec:
   economics:
     burnShareBps: 0
+    capital: "1000"
     feeBpsBuy: 30
     feeBpsSell: 30
     gasUnitCost: "0"
@@ -36,9 +37,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.1"
     maxPositionTicks: 1000000
+    stopLossBps: 300
   strategy:
     every: 1
     inbox:
@@ -50,4 +53,3 @@ spec:
   venue:
     paper:
       latency: 0s
-      quoteBalance: "100000"

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: f13882f506026d3678443aa8e85ff075f103c621a633eead8e3e92d13ca2679c
+    taudaemon.io/template-digest: 733f8a44fab79dd85c3e49754b1a7750e250cf557caf6bb799f0ccd8e946c845
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -132,7 +132,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-637ae2e809
+      name: eth-alerts-taud-c29dd15a96
     name: config
   - name: data
     persistentVolumeClaim:

@@ -6,6 +6,7 @@ metadata:
 spec:
   economics:
     burnShareBps: 0
+    capital: "100000"
     feeBpsBuy: 30
     feeBpsSell: 30
     gasUnitCost: "0"
@@ -54,4 +55,3 @@ spec:
   venue:
     paper:
       latency: 0s
-      quoteBalance: "100000"

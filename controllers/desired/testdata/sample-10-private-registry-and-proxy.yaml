@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 67e86a2765329de00cc1b5a6414722fd3c7e17586a17768832b40298b65db00e
+    taudaemon.io/template-digest: 4fa14f3ebae5f8745e7a64392834e140e203f638025db83a47d306a71bfddafc
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -133,7 +133,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-aae838849e
+      name: eth-usd-taud-a0b9bb94af
     name: config
   - name: data
     persistentVolumeClaim:

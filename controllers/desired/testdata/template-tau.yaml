@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 8ea763eef08f323a6686bc9c2319d49098ded51f597b304ec288918d95f3e182
+    taudaemon.io/template-digest: 58f24a1eac498649697ae35ccb5da51c0d367bd5cf72bce757124406997cfc15
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -136,7 +136,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-7faeff5ef4
+      name: eth-usd-taud-bdf5f59276
     name: config
   - name: data
     persistentVolumeClaim:

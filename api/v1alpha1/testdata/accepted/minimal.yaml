@@ -40,7 +40,6 @@ venue:
     ambiguousBps: 0
     latency: 0s
     partialBps: 0
-    quoteBalance: "100000"
     rejectBps: 0
     seed: 0
     slippageBps: 0

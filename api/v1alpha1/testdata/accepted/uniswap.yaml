@@ -1,11 +1,12 @@
 economics:
   burnShareBps: 0
+  capital: "1000"
   feeBpsBuy: 30
   feeBpsSell: 30
   gasUnitCost: "0"
   minProfit: "0"
   slippageBpsLimit: 10
-  tradeQuantity: "1"
+  tradeShareBps: 10000
 engine:
   type: Embedded
 lease:
@@ -36,6 +37,7 @@ quarantine:
 risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
+  maxDailyLossBps: 200
 strategy:
   every: 1
   history: 0
@@ -55,7 +57,6 @@ venue:
     ambiguousBps: 0
     latency: 0s
     partialBps: 0
-    quoteBalance: "100000"
     rejectBps: 0
     seed: 0
     slippageBps: 0
