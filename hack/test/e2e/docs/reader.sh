@@ -28,7 +28,8 @@ ctrl_c() {
 }
 
 taud() {
-  if [ "$1" = run ]; then beside "command taud why ${*:2}" taud "$@"; else command taud "$@"; fi
+  local flags=" ${*:2}" # taud why takes them too, but not the strategy's program after --
+  if [ "$1" = run ]; then beside "command taud why ${flags%% -- *}" taud "$@"; else command taud "$@"; fi
 }
 
 make() {
