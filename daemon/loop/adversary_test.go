@@ -1,10 +1,8 @@
-package loop
+package loop_test
 
 import (
 	"context"
-	"encoding/json"
 	"os"
-	"reflect"
 	"testing"
 	"time"
 
@@ -14,11 +12,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/lease"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -41,37 +37,22 @@ func (f *fataler) TempDir() string {
 	return dir
 }
 
-// audited replays the ledger and compares the result with the loop's own state. No order ID may be
-// used for two intents, and the position must be the sum of all fills.
-func (r *rig) audited() (bought fixed.Value) {
-	r.t.Helper()
-	var replayer replay.Replayer
+// audited checks the replay, and that the position is the sum of all fills.
+func audited(r *agenttest.Agent) (bought fixed.Value) {
+	r.T.Helper()
+	r.CheckReplay()
 	var sold fixed.Value
-	ids := map[string]bool{}
-	for _, rec := range r.records() {
-		r.must(replayer.Apply(rec))
-		switch rec.Kind {
-		case ledger.KindTick:
-			if open := replayer.State.Open; open != nil && open.Seq == rec.Seq {
-				if ids[open.ID] {
-					r.t.Fatalf("id %s was decided on twice", open.ID)
-				}
-				ids[open.ID] = true
-			}
-		case ledger.KindOutcome:
-			var out core.Outcome
-			r.must(json.Unmarshal(rec.Body(), &out))
-			for _, f := range out.Fills {
-				if out.Side == core.Buy {
-					bought += f.Qty
-				} else {
-					sold += f.Qty
-				}
+	for _, out := range r.Outcomes() {
+		for _, f := range out.Fills {
+			if out.Side == core.Buy {
+				bought += f.Qty
+			} else {
+				sold += f.Qty
 			}
 		}
 	}
-	if !reflect.DeepEqual(replayer.State, r.loop.state) || bought-sold != replayer.State.Position.Qty {
-		r.t.Fatalf("bought %s, sold %s; replay gives\n%+v\nthe loop had\n%+v", bought, sold, replayer.State, r.loop.state)
+	if held := r.State().Position.Qty; bought-sold != held {
+		r.T.Fatalf("bought %s and sold %s, but the position is %s", bought, sold, held)
 	}
 	return bought
 }
@@ -92,94 +73,82 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 	}
 	rapid.Check(t, func(rt *rapid.T) {
 		share := rapid.SampledFrom([]int64{0, 0, 1000, 3000, 6000})
-		r := newRig(&fataler{t, rt})
+		r := agenttest.New(&fataler{t, rt})
 		price := "100"
-		r.price = func(uint64) string { return price }
-		leadership := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-		m := r.withMarket(paper.Config{
+		r.Price = func(uint64) string { return price }
+		m := r.UseMarket(paper.Config{
 			FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: rapid.Int64Range(0, 10).Draw(rt, "slippage"),
 			Gas:        fixed.Value(rapid.Int64Range(0, 1000).Draw(rt, "gas")),
 			Seed:       rapid.Int64Range(0, 1<<40).Draw(rt, "seed"),
 			Latency:    time.Duration(rapid.SampledFrom([]int{0, 0, 300, 1500, 4000}).Draw(rt, "latency ms")) * time.Millisecond,
 			PartialBps: share.Draw(rt, "partial"), RejectBps: share.Draw(rt, "reject"), AmbiguousBps: share.Draw(rt, "ambiguous"),
 		})
-		epoch := int64(1)
-		begin := func() {
-			leadership.Unfenced = lease.NewUnfenced(epoch)
-			epoch++
-			r.leadership = leadership
-			r.must(r.begin())
-		}
-		begin()
+		r.Start()
 		for range rapid.IntRange(20, 80).Draw(rt, "steps") {
 			price = rapid.SampledFrom([]string{"100", "100", "100", "100", "100.5", "103", "100", "98", ""}).Draw(rt, "price")
-			leadership.margin, leadership.commands.Flatten = time.Hour, false
+			r.Lease.TimeLeft, r.Lease.Command.Flatten = time.Hour, false
 			switch rapid.IntRange(0, 19).Draw(rt, "event") {
 			case 0:
-				r.crash()
+				r.Crash()
 				if rapid.Bool().Draw(rt, "torn") {
-					r.tear()
+					r.TearTail()
 				}
-				begin()
+				r.Start()
 			case 1:
-				r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-				r.crash()
-				begin()
+				r.Stop()
+				r.Start()
 			case 2:
-				leadership.margin = time.Duration(rapid.SampledFrom([]int{-1, 5}).Draw(rt, "margin s")) * time.Second
+				r.Lease.TimeLeft = time.Duration(rapid.SampledFrom([]int{-1, 5}).Draw(rt, "margin s")) * time.Second
 			case 3:
-				leadership.commands.Flatten = true
+				r.Lease.Command.Flatten = true
 			case 4, 5, 6, 7, 8, 9:
-				leadership.commands.Acknowledge = r.loop.state.Quarantine.Incident
+				r.Lease.Command.Acknowledge = r.State().Quarantine.Incident
 			case 10:
-				r.now += 20 * time.Second
+				r.Clock.Advance(20 * time.Second)
 			}
-			r.breaks = &breaks{Ledger: r.ledger, at: 1 << 30, kept: rapid.Bool().Draw(rt, "kept")}
+			r.Disk = agenttest.Disk{Kept: rapid.Bool().Draw(rt, "kept")}
 			if rapid.IntRange(0, 14).Draw(rt, "disk") == 0 {
-				r.breaks.at = rapid.IntRange(1, 3).Draw(rt, "fails at commit")
+				r.Disk.FailAt = rapid.IntRange(1, 3).Draw(rt, "fails at commit")
 			}
-			r.loop.Ledger = r.breaks
-			r.now += time.Duration(rapid.SampledFrom([]int{250, 1000, 1000, 1000, 3000}).Draw(rt, "ms")) * time.Millisecond
-			err := r.loop.Step(context.Background())
-			if r.breaks.count < r.breaks.at {
-				r.must(err)
+			r.Clock.Advance(time.Duration(rapid.SampledFrom([]int{250, 1000, 1000, 1000, 3000}).Draw(rt, "ms")) * time.Millisecond)
+			err := r.Loop.Step(context.Background())
+			if r.Disk.FailAt == 0 || r.Disk.Commits < r.Disk.FailAt {
+				r.Must(err)
 			} else if !ledgerFailed(err) {
 				rt.Fatalf("expected the loop to end with its ledger, found %v", err)
 			}
-			r.breaks = nil
-			m.ours()
-			if err == nil {
-				r.loop.Ledger = r.ledger
-			} else {
-				sent := len(m.sent)
-				if err := r.loop.Step(context.Background()); err == nil || len(m.sent) > sent+1 {
-					rt.Fatalf("it went on without a ledger: %v %+v", err, m.sent[sent:])
+			r.Disk = agenttest.Disk{}
+			m.Held()
+			if err != nil {
+				sent := len(m.Sent)
+				if err := r.Loop.Step(context.Background()); err == nil || len(m.Sent) > sent+1 {
+					rt.Fatalf("it went on without a ledger: %v %+v", err, m.Sent[sent:])
 				}
-				r.crash()
+				r.Crash()
 				if rapid.Bool().Draw(rt, "at once") {
-					r.now += time.Duration(rapid.IntRange(0, 6000).Draw(rt, "down ms")) * time.Millisecond
+					r.Clock.Advance(time.Duration(rapid.IntRange(0, 6000).Draw(rt, "down ms")) * time.Millisecond)
 				}
-				begin()
+				r.Start()
 			}
 		}
 		// All is well again. The operator orders to sell the position, and the daemon does.
-		price, leadership.margin = "100", time.Hour
-		leadership.commands = v1alpha1.Commands{Flatten: true}
-		for n := 0; r.loop.state.Open != nil || r.loop.state.Position.Qty != 0 || r.loop.Executor.Reconciling() != ""; n++ {
+		price, r.Lease.TimeLeft = "100", time.Hour
+		r.Lease.Command = v1alpha1.Commands{Flatten: true}
+		for n := 0; r.State().Open != nil || r.State().Position.Qty != 0 || r.Loop.Executor.Reconciling() != ""; n++ {
 			if n == 400 {
-				for _, o := range m.sent {
+				for _, o := range m.Sent {
 					rt.Logf("%s %s %s: %+v", o.ID, o.Side, o.Qty, m.Query(context.Background(), venue.Order{ID: o.ID}))
 				}
-				rt.Fatalf("not settled: open %+v, position %+v, asking for %q, refused %q", r.loop.state.Open, r.loop.state.Position,
-					r.loop.Executor.Reconciling(), r.record().Denied)
+				rt.Fatalf("not settled: open %+v, position %+v, asking for %q, refused %q", r.State().Open, r.State().Position,
+					r.Loop.Executor.Reconciling(), r.LastTick().Denied)
 			}
-			r.must(r.ticks(1))
+			r.Tick(1)
 		}
-		r.settled()
-		total.bought += r.audited()
-		r.crash()
-		total.orders += len(m.sent)
-		for _, o := range m.sent {
+		r.Market.CheckBooks()
+		total.bought += audited(r)
+		r.Crash()
+		total.orders += len(m.Sent)
+		for _, o := range m.Sent {
 			if o.Reason == reason.LedgerFailed {
 				total.exits++
 			}

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"bufio"
@@ -15,31 +15,33 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/witness"
+	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// operator witnesses what a rig's daemon reports, as the real operator does over the Lease.
+// operator witnesses what an agent reports, as the real operator does over the Lease.
 type operator struct {
 	known  *v1alpha1.LedgerReport
 	accept string
 }
 
-// reported returns the next report of the rig's daemon, with a proof from the head that the
+// reported returns the next report of the agent, with a proof from the head that the
 // operator witnessed.
-func (r *rig) reported(from int64) *v1alpha1.Report {
-	r.t.Helper()
-	rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
-	r.must(r.reporter.Attest(r.ledger, &rep, from))
+func reported(r *agenttest.Agent, from int64) *v1alpha1.Report {
+	r.T.Helper()
+	rep := r.Report(v1alpha1.PhaseRunning)
+	r.Must(agent.Attest(r.Ledger, &rep, from))
 	return &rep
 }
 
-func (o *operator) judge(r *rig) witness.Verdict {
-	r.t.Helper()
+func (o *operator) judge(r *agenttest.Agent) witness.Verdict {
+	r.T.Helper()
 	from := int64(0)
 	if o.known != nil {
 		from = o.known.Size
 	}
-	rep := r.reported(from)
+	rep := reported(r, from)
 	v := witness.Judge(witness.Case{Before: o.known, AcceptOrigin: o.accept, Head: rep.Ledger, Proof: rep.Proof})
 	if v.Outcome == witness.Accepted {
 		o.known = rep.Ledger
@@ -47,158 +49,159 @@ func (o *operator) judge(r *rig) witness.Verdict {
 	return v
 }
 
-func (o *operator) accepts(r *rig, what string) {
-	r.t.Helper()
+func (o *operator) accepts(r *agenttest.Agent, what string) {
+	r.T.Helper()
 	if v := o.judge(r); v.Outcome != witness.Accepted {
-		r.t.Fatalf("%s: expected the head to be accepted, found %s: %s", what, v.Reason, v.Message())
+		r.T.Fatalf("%s: expected the head to be accepted, found %s: %s", what, v.Reason, v.Message())
 	}
 }
 
-func (o *operator) refuses(r *rig, what, reason string) {
-	r.t.Helper()
+func (o *operator) refuses(r *agenttest.Agent, what, reason string) {
+	r.T.Helper()
 	before := o.known
 	if v := o.judge(r); v.Outcome != witness.Rejected || v.Reason != reason || o.known != before {
-		r.t.Fatalf("%s: expected a refusal, %s, found %s: %s", what, reason, v.Reason, v.Message())
+		r.T.Fatalf("%s: expected a refusal, %s, found %s: %s", what, reason, v.Reason, v.Message())
 	}
 }
 
-func realRig(t testing.TB) *rig {
-	r := newRig(t)
-	r.durability, r.price = ledger.Always, wave
+func durableAgent(t testing.TB) *agenttest.Agent {
+	r := agenttest.New(t)
+	r.LedgerOptions.Durability, r.Price = ledger.Always, agenttest.Wave
 	return r
 }
 
-// copied returns a copy of the rig's folder without the files that drop names.
-func (r *rig) copied(drop ...string) string {
-	r.t.Helper()
-	to := r.t.TempDir()
-	r.must(os.CopyFS(to, os.DirFS(r.dir)))
+// copied returns a copy of the agent's folder without the files that drop names.
+func copied(r *agenttest.Agent, drop ...string) string {
+	r.T.Helper()
+	to := r.T.TempDir()
+	r.Must(os.CopyFS(to, os.DirFS(r.Dir)))
 	for _, name := range append(drop, "LOCK") {
 		if err := os.Remove(filepath.Join(to, name)); err != nil && !errors.Is(err, os.ErrNotExist) {
-			r.t.Fatal(err)
+			r.T.Fatal(err)
 		}
 	}
 	return to
 }
 
-// on starts a daemon on another folder. Its clock goes on.
-func (r *rig) on(dir string) *rig {
-	r.t.Helper()
-	other := realRig(r.t)
-	other.dir, other.now = dir, r.now
-	other.must(other.begin())
+// startOn starts a daemon on another folder. Its clock goes on.
+func startOn(r *agenttest.Agent, dir string) *agenttest.Agent {
+	r.T.Helper()
+	other := durableAgent(r.T)
+	other.Dir = dir
+	other.Clock.Advance(r.Clock.Elapsed())
+	other.Start()
 	return other
 }
 
 func TestTheOperatorBelievesTheTrueLedgerThroughEveryRestart(t *testing.T) {
-	r, o := realRig(t), &operator{}
+	r, o := durableAgent(t), &operator{}
 	for boot := range 4 {
-		r.must(r.begin())
+		r.Start()
 		o.accepts(r, "a boot")
 		for range 3 {
-			r.must(r.ticks(4))
+			r.Tick(4)
 			o.accepts(r, "ticks")
 		}
 		if boot%2 == 0 {
-			r.must(r.loop.shutdown(t.Context(), "asked to stop"))
+			r.Must(r.Shutdown())
 			o.accepts(r, "a shutdown")
 		}
-		r.crash()
+		r.Crash()
 	}
-	if _, err := ledger.Verify(r.dir, ledger.VerifyOptions{Key: o.known.Key}); err != nil {
+	if _, err := ledger.Verify(r.Dir, ledger.VerifyOptions{Key: o.known.Key}); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := ledger.RotateKey(r.dir); err != nil {
+	if _, _, err := ledger.RotateKey(r.Dir); err != nil {
 		t.Fatal(err)
 	}
 	pinned := o.known.Key
-	r.must(r.begin())
+	r.Start()
 	o.accepts(r, "a key that the old one signed for")
 	if o.known.Key == pinned {
 		t.Fatal("the key is the old one")
 	}
-	r.crash()
+	r.Crash()
 }
 
 func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
-	r, o := realRig(t), &operator{}
-	r.must(r.begin())
-	r.must(r.ticks(5))
+	r, o := durableAgent(t), &operator{}
+	r.Start()
+	r.Tick(5)
 	o.accepts(r, "the ledger")
-	older := r.copied()
+	older := copied(r)
 	backup := filepath.Join(t.TempDir(), "backup")
-	if _, err := ledger.Backup(r.dir, backup, nil); err != nil {
+	if _, err := ledger.Backup(r.Dir, backup, nil); err != nil {
 		t.Fatal(err)
 	}
-	r.must(r.ticks(15))
+	r.Tick(15)
 	o.accepts(r, "the ledger, grown")
 	witnessed := *o.known
 
 	// An older copy of the volume. It is shorter at first, then longer, with another past.
-	old := r.on(older)
+	old := startOn(r, older)
 	o.refuses(old, "an older copy", witness.ReasonRollback)
-	old.price = func(uint64) string { return "101" }
-	old.must(old.ticks(30))
+	old.Price = func(uint64) string { return "101" }
+	old.Tick(30)
 	o.refuses(old, "an older copy that went on", witness.ReasonProofInvalid)
-	old.crash()
+	old.Crash()
 
 	// The same records, signed with another key.
-	forged := r.on(r.copied("ledger.key", "ledger.pub", "checkpoint", "manifest"))
+	forged := startOn(r, copied(r, "ledger.key", "ledger.pub", "checkpoint", "manifest"))
 	o.refuses(forged, "the same records under another key", witness.ReasonKeyChanged)
-	forged.crash()
+	forged.Crash()
 
 	// A new ledger.
-	fresh := realRig(t)
-	fresh.now = time.Hour // or its first record would be the same
-	fresh.must(fresh.begin())
-	fresh.must(fresh.ticks(40))
+	fresh := durableAgent(t)
+	fresh.Clock.Advance(time.Hour) // or its first record would be the same
+	fresh.Start()
+	fresh.Tick(40)
 	o.refuses(fresh, "another ledger", witness.ReasonNewOrigin)
-	fresh.crash()
+	fresh.Crash()
 
 	// Restored from a backup that is older than the witnessed head, then from one that is not.
 	lost := filepath.Join(t.TempDir(), "lost")
-	if _, _, err := ledger.Restore(backup, lost, r.now.Milliseconds(), nil); err != nil {
+	if _, _, err := ledger.Restore(backup, lost, r.Clock.Elapsed().Milliseconds(), nil); err != nil {
 		t.Fatal(err)
 	}
-	restored := r.on(lost)
-	restored.must(restored.ticks(40))
+	restored := startOn(r, lost)
+	restored.Tick(40)
 	o.refuses(restored, "a restored ledger", witness.ReasonNewOrigin)
 	if v := o.judge(restored); !strings.Contains(v.Found, "does not contain the witnessed records") {
 		t.Errorf("expected to be told what would be lost, found %s", v.Found)
 	}
-	restored.crash()
-	r.crash()
+	restored.Crash()
+	r.Crash()
 	whole, kept := filepath.Join(t.TempDir(), "whole"), filepath.Join(t.TempDir(), "kept")
-	if _, err := ledger.Backup(r.dir, whole, nil); err != nil {
+	if _, err := ledger.Backup(r.Dir, whole, nil); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := ledger.Restore(whole, kept, r.now.Milliseconds(), nil); err != nil {
+	if _, _, err := ledger.Restore(whole, kept, r.Clock.Elapsed().Milliseconds(), nil); err != nil {
 		t.Fatal(err)
 	}
-	restored = r.on(kept)
+	restored = startOn(r, kept)
 	o.refuses(restored, "a restored ledger that has all", witness.ReasonNewOrigin)
 	if v := o.judge(restored); !strings.Contains(v.Found, "which contains the witnessed records") {
 		t.Errorf("expected to be told that nothing would be lost, found %s", v.Found)
 	}
-	o.accept = restored.ledger.Origin()
+	o.accept = restored.Ledger.Origin()
 	o.accepts(restored, "the origin that a person accepted")
-	restored.must(restored.ticks(3))
+	restored.Tick(3)
 	o.accepts(restored, "and its next head")
-	restored.crash()
+	restored.Crash()
 
 	// The original does not come back.
-	r.must(r.begin())
+	r.Start()
 	o.refuses(r, "the original", witness.ReasonNewOrigin)
-	r.crash()
+	r.Crash()
 	if *o.known == witnessed {
 		t.Error("the test shows nothing")
 	}
 }
 
 func TestOnlyTheLedgersOwnHeadIsSigned(t *testing.T) {
-	r := realRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(5))
+	r := durableAgent(t)
+	r.Start()
+	r.Tick(5)
 	for name, change := range map[string]func(*v1alpha1.LedgerReport){
 		"another head":   func(l *v1alpha1.LedgerReport) { l.Head = l.Root },
 		"another root":   func(l *v1alpha1.LedgerReport) { l.Root = l.Head },
@@ -207,13 +210,13 @@ func TestOnlyTheLedgersOwnHeadIsSigned(t *testing.T) {
 		"no record":      func(l *v1alpha1.LedgerReport) { l.Size = 0 },
 		"too many":       func(l *v1alpha1.LedgerReport) { l.Size++ },
 	} {
-		rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
+		rep := r.Report(v1alpha1.PhaseRunning)
 		change(rep.Ledger)
-		if err := r.reporter.Attest(r.ledger, &rep, 1); err == nil || rep.Ledger.Signature != "" {
+		if err := agent.Attest(r.Ledger, &rep, 1); err == nil || rep.Ledger.Signature != "" {
 			t.Errorf("%s: expected no signature, found %+v, %v", name, rep.Ledger, err)
 		}
 	}
-	r.crash()
+	r.Crash()
 }
 
 // childFolder names the environment variable that makes a test process run
@@ -225,17 +228,17 @@ func TestADaemonThatIsToBeKilled(t *testing.T) {
 	if dir == "" {
 		t.Skip("runs in a process that another test kills")
 	}
-	r := realRig(t)
-	r.dir = dir
-	r.must(r.begin())
+	r := durableAgent(t)
+	r.Dir = dir
+	r.Start()
 	var from int64
 	fmt.Sscan(os.Getenv(childFolder+"_FROM"), &from)
 	for {
-		r.must(r.ticks(1))
-		rep := r.reported(from)
+		r.Tick(1)
+		rep := reported(r, from)
 		from = rep.Ledger.Size
 		line, err := json.Marshal(rep)
-		r.must(err)
+		r.Must(err)
 		fmt.Printf("report %s\n", line)
 	}
 }
@@ -285,10 +288,10 @@ func TestAKilledDaemonIsBelievedAgain(t *testing.T) {
 		}
 		total += seen
 	}
-	r := realRig(t)
-	r.dir = dir
-	r.must(r.begin())
+	r := durableAgent(t)
+	r.Dir = dir
+	r.Start()
 	o.accepts(r, "the ledger after the last kill")
-	r.crash()
+	r.Crash()
 	t.Logf("killed 4 times between %d reports; %d records", total, o.known.Size)
 }

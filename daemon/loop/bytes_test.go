@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // trade is a price, and when it was made in milliseconds since the market's beginning.
@@ -80,7 +81,7 @@ func BenchmarkBytesATick(b *testing.B) {
 				trades := market.trades(b)
 				for b.Loop() {
 					r := oneDay(b, trades, beat, false)
-					result := r.measured()
+					result := measured(r)
 					b.ReportMetric(result.packed/result.ticks, "B/tick-sealed")
 					b.ReportMetric(result.tree/result.ticks, "B/tick-tree")
 					b.ReportMetric(result.lines/result.ticks, "B/tick-unsealed")
@@ -92,14 +93,14 @@ func BenchmarkBytesATick(b *testing.B) {
 }
 
 // oneDay writes the ledger of a day and closes it. plain leaves its segments unsealed.
-func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *rig {
-	r := newRig(b)
-	r.plain = plain
-	r.config += "strategy: {signal: {bandWindow: 20, bandBps: 5}}\n"
-	r.edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
+func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *agenttest.Agent {
+	r := agenttest.New(b)
+	r.LedgerOptions.Plain = plain
+	r.Spec += "strategy: {signal: {bandWindow: 20, bandBps: 5}}\n"
+	r.Edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
 	lags, next := []int64{40, 310, 720}, make([]int, 3)
-	begun := r.clock().Wall().UnixMilli() - 2000
-	r.sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+	begun := r.Time.Wall().UnixMilli() - 2000
+	r.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		quotes := make([]guard.Quote, len(lags))
 		for i, lag := range lags {
 			for next[i]+1 < len(trades) && trades[next[i]+1].ms+lag <= ms-begun {
@@ -112,28 +113,28 @@ func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *rig {
 		}
 		return quotes
 	}
-	r.must(r.begin())
+	r.Start()
 	ticks := int(24*time.Hour/beat) - 10
 	for range ticks {
-		r.now += beat
-		r.must(r.loop.Step(context.Background()))
+		r.Clock.Advance(beat)
+		r.Must(r.Loop.Step(context.Background()))
 	}
-	r.crash()
+	r.Crash()
 	return r
 }
 
 // sealedSizes are sums over the sealed segments.
 type sealedSizes struct{ ticks, lines, packed, tree float64 }
 
-func (r *rig) measured() (s sealedSizes) {
-	r.t.Helper()
-	v := r.verified()
+func measured(r *agenttest.Agent) (s sealedSizes) {
+	r.T.Helper()
+	v := verified(r)
 	sum := func(pattern string) (bytes float64) {
-		names, err := filepath.Glob(filepath.Join(r.dir, pattern))
-		r.must(err)
+		names, err := filepath.Glob(filepath.Join(r.Dir, pattern))
+		r.Must(err)
 		for _, name := range names {
 			info, err := os.Stat(name)
-			r.must(err)
+			r.Must(err)
 			bytes += float64(info.Size())
 		}
 		return bytes
@@ -142,17 +143,17 @@ func (r *rig) measured() (s sealedSizes) {
 	left := sum("*.log") // the last segment, which is not sealed
 	s.lines = float64(v.Bytes) - left
 	s.ticks = float64(v.ByKind[ledger.KindTick])
-	names, err := filepath.Glob(filepath.Join(r.dir, "*.log"))
-	r.must(err)
+	names, err := filepath.Glob(filepath.Join(r.Dir, "*.log"))
+	r.Must(err)
 	first, err := strconv.ParseUint(strings.TrimSuffix(filepath.Base(names[len(names)-1]), ".log"), 10, 64)
-	r.must(err)
-	for rec, err := range ledger.Scan(r.dir, first) {
-		if r.must(err); rec.Kind == ledger.KindTick {
+	r.Must(err)
+	for rec, err := range ledger.Scan(r.Dir, first) {
+		if r.Must(err); rec.Kind == ledger.KindTick {
 			s.ticks--
 		}
 	}
 	if len(names) != 1 || s.packed == 0 {
-		r.t.Fatalf("%d segments are not sealed", len(names))
+		r.T.Fatalf("%d segments are not sealed", len(names))
 	}
 	return s
 }

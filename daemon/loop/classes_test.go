@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -18,15 +18,16 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // says makes the kernel report a bit of a stream, whatever it computed.
 func (l *lab) says(stream string, bit uint64) {
-	l.t.Helper()
+	l.T.Helper()
 	e := l.engines[contract.Kernel]
 	i := slices.IndexFunc(e.Info().Outputs, func(s tau.Stream) bool { return strings.HasSuffix(s.Path, stream) })
 	if i < 0 {
-		l.t.Fatalf("no stream %s", stream)
+		l.T.Fatalf("no stream %s", stream)
 	}
 	before := e.change
 	e.change = func(out []uint64) {
@@ -40,13 +41,13 @@ func (l *lab) says(stream string, bit uint64) {
 // story returns a run as its records tell it, one event a line, such as "03 buy Kernel", "04
 // OracleStale" or "outcome sell filled".
 func (l *lab) story() (lines []string) {
-	l.t.Helper()
+	l.T.Helper()
 	say := func(parts ...string) { lines = append(lines, strings.Join(parts, " ")) }
-	for _, rec := range l.records() {
+	for _, rec := range l.Records() {
 		switch rec.Kind {
 		case ledger.KindTick:
 			var t core.Tick
-			l.must(json.Unmarshal(rec.Body(), &t))
+			l.Must(json.Unmarshal(rec.Body(), &t))
 			n := fmt.Sprintf("%02d", t.Tick)
 			for _, a := range t.Anomalies {
 				say(n, string(a.Code))
@@ -59,7 +60,7 @@ func (l *lab) story() (lines []string) {
 			}
 		case ledger.KindOutcome:
 			var o core.Outcome
-			l.must(json.Unmarshal(rec.Body(), &o))
+			l.Must(json.Unmarshal(rec.Body(), &o))
 			say("outcome", string(o.Side), string(o.Result))
 		}
 	}
@@ -68,14 +69,10 @@ func (l *lab) story() (lines []string) {
 
 // quarantined returns the reason of the last quarantine; empty if there was none.
 func (l *lab) quarantined() (why core.Code) {
-	l.t.Helper()
-	for _, rec := range l.records() {
-		if rec.Kind == ledger.KindTick {
-			var t core.Tick
-			l.must(json.Unmarshal(rec.Body(), &t))
-			if t.Quarantine.Active {
-				why = t.Quarantine.Reason
-			}
+	l.T.Helper()
+	for _, t := range l.Ticks() {
+		if t.Quarantine.Active {
+			why = t.Quarantine.Reason
 		}
 	}
 	return why
@@ -84,31 +81,31 @@ func (l *lab) quarantined() (why core.Code) {
 // checkReplay replays the records. They must give the same bytes, up to the tick at which the
 // kernel first lied.
 func (l *lab) checkReplay(lied bool) {
-	l.t.Helper()
+	l.T.Helper()
 	if !lied {
-		l.replayed()
+		l.CheckReplay()
 		return
 	}
 	var replayer replay.Replayer
-	for _, rec := range l.records() {
+	for _, rec := range l.Records() {
 		if err := replayer.Apply(rec); err != nil {
 			if diverged := new(replay.DivergedError); !errors.As(err, &diverged) || rec.Kind != ledger.KindTick {
-				l.t.Fatalf("expected the lie to be found, found %v", err)
+				l.T.Fatalf("expected the lie to be found, found %v", err)
 			}
 			return
 		}
 	}
-	l.t.Fatal("the kernel lied, and replay finds nothing")
+	l.T.Fatal("the kernel lied, and replay finds nothing")
 }
 
 // staysOut checks that nothing is bought any more under a kernel whose streams contradict each
 // other, whoever acknowledges what. Other specs begin anew.
 func (l *lab) staysOut() {
-	l.t.Helper()
+	l.T.Helper()
 	for range 12 {
-		l.leadership.commands.Acknowledge = l.loop.state.Quarantine.Incident
+		l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
 		if t := l.step(); bought(t) || !t.Quarantine.Active {
-			l.t.Fatalf("expected it to stay out, found %+v %+v", t.Act, t.Quarantine)
+			l.T.Fatalf("expected it to stay out, found %+v %+v", t.Act, t.Quarantine)
 		}
 	}
 }
@@ -177,7 +174,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 			name: "2 profit guard true at the sell, which is filled at a loss: the burn is cancelled", prices: []string{"100", "100", "100", "102"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 4 {
-					l.do = func(m *market, o venue.Order) venue.OrderStatus {
+					l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 						a := m.Do(context.Background(), o)
 						a.Fills[0].Price = fixed.MustParse("99")
 						return a
@@ -284,12 +281,12 @@ func TestTheFiveFaultClasses(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab(t, c.edit...)
-			l.price = func(tick uint64) string { return c.prices[min(int(tick), len(c.prices))-1] }
+			l.Price = func(tick uint64) string { return c.prices[min(int(tick), len(c.prices))-1] }
 			for tick := 1; tick <= 7; tick++ {
 				if c.inject != nil {
 					c.inject(l, tick)
 				}
-				l.must(l.ticks(1))
+				l.Tick(1)
 			}
 			if got := strings.Join(l.story(), "; "); got != c.story {
 				t.Fatalf("expected the records to say\n%s\nfound\n%s", c.story, got)

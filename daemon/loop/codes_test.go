@@ -1,10 +1,9 @@
-package loop
+package loop_test
 
 import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,23 +14,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/lease"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// lab is a rig in which everything can fail for a tick. Its venue holds nothing of anybody else.
+// lab is an agent in which everything can fail for a tick. Its venue holds nothing of anybody else.
 type lab struct {
-	*rig
-	leadership *thin
-	disk       *fullDisk
+	*agenttest.Agent
 	// do answers an order instead of the market. account changes the balances. renew fails the dead
 	// man's switch. quotes changes what the sources say. All are nil for no fault. silent: the
 	// venue does not answer questions.
-	do      func(*market, venue.Order) venue.OrderStatus
+	do      func(*agenttest.Market, venue.Order) venue.OrderStatus
 	account func(*core.Account)
 	renew   error
 	quotes  func([]guard.Quote)
@@ -43,28 +39,28 @@ type lab struct {
 
 // faulty is the market with the lab's faults.
 type faulty struct {
-	*market
+	*agenttest.Market
 	lab *lab
 }
 
 func (f *faulty) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if f.lab.do != nil {
-		return f.lab.do(f.market, o)
+		return f.lab.do(f.Market, o)
 	}
-	return f.market.Do(ctx, o)
+	return f.Market.Do(ctx, o)
 }
 
 func (f *faulty) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if f.lab.silent {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 	}
-	return f.market.Query(ctx, o)
+	return f.Market.Query(ctx, o)
 }
 
 func (f *faulty) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus { return f.Query(ctx, o) }
 
 func (f *faulty) Account(ctx context.Context) core.Account {
-	a := f.market.Account(ctx)
+	a := f.Market.Account(ctx)
 	if f.lab.account != nil {
 		f.lab.account(&a)
 	}
@@ -91,43 +87,32 @@ func (e *faultyEngine) Step(ctx context.Context, in, out []uint64) error {
 	return err
 }
 
-type fullDisk struct {
-	Ledger
-	full bool
-}
-
-func (d *fullDisk) Space() (ledger.Space, error) { return ledger.Space{Stop: d.full}, nil }
-
 func newLab(t *testing.T, edit ...string) *lab {
-	l := &lab{rig: newRig(t), leadership: &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}}
-	l.config = testConfig + strings.Join(edit, "\n")
-	l.rig.leadership = l.leadership
-	m := l.withMarket(paper.Config{})
-	m.foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.clock().Wall() }}, 0, fixed.MustParse("1000"))
-	l.begin()
+	l := &lab{Agent: agenttest.New(t, edit...)}
+	m := l.UseMarket(paper.Config{})
+	m.Foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.Time.Wall() }}, 0, fixed.MustParse("1000"))
+	l.start()
 	return l
 }
 
-func (l *lab) begin() {
-	l.t.Helper()
-	l.rig.engines = func(_ *config.Config, set [contract.Count]core.Spec) (*engine.Set, error) {
+func (l *lab) start() {
+	l.T.Helper()
+	l.Engines = func(_ *config.Config, set [contract.Count]core.Spec, _ *core.State) (*engine.Set, error) {
 		var engines [contract.Count]tau.Engine
 		for i, spec := range set {
 			embedded, err := tau.NewEmbedded(spec.Name, []byte(spec.Text))
-			l.must(err)
+			l.Must(err)
 			l.engines[i] = &faultyEngine{Engine: embedded}
 			engines[i] = l.engines[i]
 		}
 		return engine.New(engines)
 	}
-	l.must(l.rig.begin())
-	l.loop.Executor.Venue = &faulty{l.market, l}
-	l.disk = &fullDisk{Ledger: l.loop.Ledger}
-	l.loop.Ledger = l.disk
-	wall, gather := l.loop.Clock.Wall, l.loop.Gather
-	l.loop.Clock.Wall = func() time.Time { return wall().Add(l.skew) }
-	l.loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-		l.now += l.slow
+	l.Start()
+	l.Loop.Executor.Venue = &faulty{l.Market, l}
+	wall, gather := l.Loop.Clock.Wall, l.Loop.Gather
+	l.Loop.Clock.Wall = func() time.Time { return wall().Add(l.skew) }
+	l.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+		l.Clock.Advance(l.slow)
 		quotes := gather(ctx, tick, ms)
 		if l.quotes != nil {
 			l.quotes(quotes)
@@ -139,8 +124,8 @@ func (l *lab) begin() {
 // heal ends all faults. A wall clock that was set stays set.
 func (l *lab) heal() {
 	l.do, l.account, l.renew, l.quotes, l.silent, l.slow = nil, nil, nil, nil, false, 0
-	l.leadership.margin, l.disk.full = time.Hour, false
-	l.price = at("100")
+	l.Lease.TimeLeft, l.Disk.Full = time.Hour, false
+	l.Price = agenttest.At("100")
 	for _, e := range l.engines {
 		e.fails, e.change = nil, nil
 	}
@@ -148,15 +133,13 @@ func (l *lab) heal() {
 
 // step runs a tick and returns its record.
 func (l *lab) step() core.Tick {
-	l.t.Helper()
-	l.must(l.ticks(1))
-	return *l.record()
+	l.T.Helper()
+	l.Tick(1)
+	return *l.LastTick()
 }
 
 // flip inverts one output of a monitor.
 func (l *lab) flip(id contract.ID) { l.engines[id].change = func(out []uint64) { out[0] ^= 1 } }
-
-func at(price string) func(uint64) string { return func(uint64) string { return price } }
 
 func bought(t core.Tick) bool { return t.Act != nil && t.Act.Side == core.Buy }
 
@@ -181,19 +164,19 @@ type fault struct {
 
 // faults happen at a tick.
 var faults = []fault{
-	{name: "no price", code: core.OracleStale, inject: func(l *lab) { l.price = at("") }},
+	{name: "no price", code: core.OracleStale, inject: func(l *lab) { l.Price = agenttest.At("") }},
 	{name: "two of three sources away from each other", code: core.OracleStale, inject: func(l *lab) {
 		l.quotes = func(q []guard.Quote) { q[0].Price, q[1].Price = fixed.MustParse("90"), fixed.MustParse("110") }
 	}},
-	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.price = at("104") },
+	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.Price = agenttest.At("104") },
 		edit: []string{"oracle: {maxMoveBps: 300}"}},
 	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
 		l.account = func(a *core.Account) {
-			a.Asked = l.clock().Wall().UnixMilli()
+			a.Asked = l.Time.Wall().UnixMilli()
 			a.Received, a.Server = a.Asked, a.Asked+60_000
 		}
 	}},
-	{name: "an amount beyond what a Value holds", code: core.GuardError, inject: func(l *lab) { l.price = at("9223372036.5") }},
+	{name: "an amount beyond what a Value holds", code: core.GuardError, inject: func(l *lab) { l.Price = agenttest.At("9223372036.5") }},
 	{name: "an engine that is gone", code: core.NoVerdict, inject: func(l *lab) { l.engines[contract.Kernel].fails = errors.New("gone") }},
 	{name: "a monitor that is gone", code: core.NoVerdict,
 		inject: func(l *lab) { l.engines[contract.LivenessMonitor].fails = errors.New("gone") }},
@@ -209,10 +192,10 @@ var faults = []fault{
 	{name: "the dead man's switch", code: core.VenueUnreachable, held: true, inject: func(l *lab) { l.renew = errors.New("no route") }},
 	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
 	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
-	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.leadership.margin = 3 * time.Second }},
-	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.disk.full = true }},
-	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.loop.damage <- errors.New("a bit is another") }},
-	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.price = at("90") },
+	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.Lease.TimeLeft = 3 * time.Second }},
+	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.Disk.Full = true }},
+	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.Loop.Damage() <- errors.New("a bit is another") }},
+	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.Price = agenttest.At("90") },
 		edit: []string{"risk: {maxDrawdownBps: 50}"}},
 }
 
@@ -221,14 +204,14 @@ var orderFaults = []fault{
 	{name: "refused", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
 	{name: "too small for the venue", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
 	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.OrderStatus {
+		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
 			return venue.OrderStatus{Result: core.NotFound}
 		}
 		l.silent = true
 	}},
 	{name: "no reply, and it was executed", code: core.OrderAmbiguous, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.OrderStatus {
+		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 		}
@@ -241,14 +224,14 @@ var orderFaults = []fault{
 	{name: "an answer that there is none of", code: core.OrderAmbiguous,
 		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: "maybe"}); l.silent = true }},
 	{name: "beyond its limit", code: core.SlippageExceeded, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.OrderStatus {
+		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			a := m.Do(context.Background(), o)
 			a.Fills[0].Price = o.Limit + 1
 			return a
 		}
 	}},
 	{name: "twice of what was ordered", code: core.SettlementMismatch, inject: func(l *lab) {
-		l.do = func(m *market, o venue.Order) venue.OrderStatus {
+		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			a := m.Do(context.Background(), o)
 			o.ID += "again"
 			a.Fills = append(a.Fills, m.Do(context.Background(), o).Fills...)
@@ -262,7 +245,7 @@ var orderFaults = []fault{
 
 // answers lets the venue answer without doing anything.
 func (l *lab) answers(a venue.OrderStatus) {
-	l.do = func(*market, venue.Order) venue.OrderStatus { return a }
+	l.do = func(*agenttest.Market, venue.Order) venue.OrderStatus { return a }
 }
 
 func TestEveryCodeHasItsFault(t *testing.T) {
@@ -283,8 +266,8 @@ func TestAnAnomalyAtATickThatHoldsAPosition(t *testing.T) {
 	for _, f := range faults {
 		t.Run(string(f.code)+"/"+f.name, func(t *testing.T) {
 			l := newLab(t, f.edit...)
-			l.must(l.ticks(3))
-			if l.loop.state.Position.Qty == 0 {
+			l.Tick(3)
+			if l.State().Position.Qty == 0 {
 				t.Fatal("no position to begin with")
 			}
 			f.inject(l)
@@ -313,11 +296,11 @@ func TestAnAnomalyAtATickThatWouldBuy(t *testing.T) {
 		}
 		t.Run(string(f.code)+"/"+f.name, func(t *testing.T) {
 			l := newLab(t, f.edit...)
-			l.must(l.ticks(2))
+			l.Tick(2)
 			f.inject(l)
 			n := l.step()
-			if len(l.market.sent) != 0 {
-				t.Fatalf("%+v left", l.market.sent)
+			if len(l.Market.Sent) != 0 {
+				t.Fatalf("%+v left", l.Market.Sent)
 			}
 			l.heal()
 			n1 := l.step()
@@ -337,7 +320,7 @@ func TestAnOrderThatFails(t *testing.T) {
 	for _, f := range orderFaults {
 		t.Run(string(f.code)+"/"+f.name, func(t *testing.T) {
 			l := newLab(t, f.edit...)
-			l.must(l.ticks(2))
+			l.Tick(2)
 			f.inject(l)
 			if buy := l.step(); !bought(buy) {
 				t.Fatalf("no buy: %+v", buy)
@@ -347,15 +330,15 @@ func TestAnOrderThatFails(t *testing.T) {
 			n2 := l.step()
 			l.check(f.code, n, n, n1, n2)
 			if f.code == core.OrderAmbiguous {
-				if l.loop.state.Open == nil || len(l.market.sent) > 1 {
-					t.Fatalf("open %+v, sent %+v", l.loop.state.Open, l.market.sent)
+				if l.State().Open == nil || len(l.Market.Sent) > 1 {
+					t.Fatalf("open %+v, sent %+v", l.State().Open, l.Market.Sent)
 				}
 			}
-			held := l.market.ours() > 0
+			held := l.Market.Held() > 0
 			l.heal()
-			for n := 0; held && l.market.ours() > 0; n++ {
+			for n := 0; held && l.Market.Held() > 0; n++ {
 				if n > 4 {
-					t.Fatalf("what was bought is not sold: %+v", l.record())
+					t.Fatalf("what was bought is not sold: %+v", l.LastTick())
 				}
 				l.step()
 			}
@@ -367,61 +350,61 @@ func TestAnOrderThatFails(t *testing.T) {
 // TestOnlyAWholePositionIsGivenUp: a part that is too small for the venue is sold with the rest.
 func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l := newLab(t)
-	l.must(l.ticks(3))
-	held, realized := l.loop.state.Position, l.loop.state.RealizedPnL
+	l.Tick(3)
+	held, realized := l.State().Position, l.State().RealizedPnL
 	l.answers(venue.OrderStatus{Result: core.Dust, Reason: "too small"})
 	l.account = func(a *core.Account) { a.Base /= 2 }
 	for !sold(l.step()) {
 	}
-	if l.loop.state.Position != held || !has(l.step(), core.OrderRejected) {
-		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.loop.state.Position, l.record().Anomalies)
+	if l.State().Position != held || !has(l.step(), core.OrderRejected) {
+		t.Fatalf("a half was refused: expected %+v and an anomaly, found %+v, %v", held, l.State().Position, l.LastTick().Anomalies)
 	}
 	l.account = nil
 	l.step()
-	if s := l.loop.state; s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRejected) {
+	if s := *l.State(); s.Position.Qty != 0 || s.RealizedPnL != realized-held.Cost || has(l.step(), core.OrderRejected) {
 		t.Fatalf("all of it was left: expected a loss of %s and no anomaly, found %+v", held.Cost, s)
 	}
 	l.heal()
-	l.replayed()
+	l.CheckReplay()
 }
 
 func TestWhatTheShieldRefuses(t *testing.T) {
 	l := newLab(t)
-	l.crash()
+	l.Crash()
 	// A configuration file with such a limit is refused, so the shield is the second line of defence.
-	l.edit = func(c *config.Config) { c.Params.Risk.MaxPositionQty = fixed.MustParse("0.5") }
-	l.begin()
-	l.must(l.ticks(2))
+	l.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionQty = fixed.MustParse("0.5") }
+	l.start()
+	l.Tick(2)
 	n := l.step()
 	n1 := l.step()
 	n2 := l.step()
 	l.check(core.PreTradeDenied, n, n, n1, n2)
-	if len(l.market.sent) != 0 || n.Denied != reason.OrderTooLarge {
-		t.Fatalf("%q %+v", n.Denied, l.market.sent)
+	if len(l.Market.Sent) != 0 || n.Denied != reason.OrderTooLarge {
+		t.Fatalf("%q %+v", n.Denied, l.Market.Sent)
 	}
 	// Only another configuration helps.
-	l.crash()
-	l.edit = nil
-	l.begin()
+	l.Crash()
+	l.Edit = nil
+	l.start()
 	l.recovers(core.PreTradeDenied)
 }
 
 // check checks what must hold at ticks n, n+1 and n+2 of every anomaly. found is the tick that took
 // it up.
 func (l *lab) check(c core.Code, found, n, n1, n2 core.Tick) {
-	l.t.Helper()
-	q := l.loop.state.Quarantine
+	l.T.Helper()
+	q := l.State().Quarantine
 	if !has(found, c) || !found.Quarantine.Active || found.Quarantine.Reason != c || found.Quarantine.Manual != c.AlwaysManual() ||
 		!q.Active || q.Reason != c {
-		l.t.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v", c, c.AlwaysManual(), found.Quarantine, q,
+		l.T.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v", c, c.AlwaysManual(), found.Quarantine, q,
 			found.Anomalies)
 	}
 	if bought(n) || bought(n1) || bought(n2) {
-		l.t.Fatalf("a buy: %+v %+v %+v", n.Act, n1.Act, n2.Act)
+		l.T.Fatalf("a buy: %+v %+v %+v", n.Act, n1.Act, n2.Act)
 	}
 	for i, t := range []core.Tick{n1, n2} {
 		if t.NoVerdict == "" && t.In[4] != '1' || !t.Facts.Echo {
-			l.t.Errorf("f is not set at n+%d: %q %+v", i+1, t.In, t.Facts)
+			l.T.Errorf("f is not set at n+%d: %q %+v", i+1, t.In, t.Facts)
 		}
 	}
 }
@@ -429,26 +412,26 @@ func (l *lab) check(c core.Code, found, n, n1, n2 core.Tick) {
 // recovers checks that the quarantine ends: after clean ticks, or with the acknowledgement of its
 // incident and not before. Then the agent must trade again.
 func (l *lab) recovers(c core.Code) {
-	l.t.Helper()
-	for n := 0; n < 20 && l.loop.state.Quarantine.Active; n++ {
+	l.T.Helper()
+	for n := 0; n < 20 && l.State().Quarantine.Active; n++ {
 		if t := l.step(); t.Quarantine.Active && bought(t) {
-			l.t.Fatalf("a buy in quarantine: %+v", t)
+			l.T.Fatalf("a buy in quarantine: %+v", t)
 		}
 	}
-	if q := l.loop.state.Quarantine; q.Active != c.AlwaysManual() {
-		l.t.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.record().Anomalies)
+	if q := l.State().Quarantine; q.Active != c.AlwaysManual() {
+		l.T.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.LastTick().Anomalies)
 	}
-	l.leadership.commands.Acknowledge = l.loop.state.Quarantine.Incident
+	l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
 	for n := 0; ; n++ {
 		t := l.step()
-		if l.loop.state.Quarantine.Active {
-			l.t.Fatalf("not released: %+v %v", l.loop.state.Quarantine, t.Anomalies)
+		if l.State().Quarantine.Active {
+			l.T.Fatalf("not released: %+v %v", l.State().Quarantine, t.Anomalies)
 		}
 		if bought(t) {
 			return
 		}
 		if n > 10 {
-			l.t.Fatalf("no trade after it: %+v", t)
+			l.T.Fatalf("no trade after it: %+v", t)
 		}
 	}
 }

@@ -1,8 +1,6 @@
-package loop
+package loop_test
 
 import (
-	"context"
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -11,19 +9,19 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// folder returns every file of the ledger's folder with its bytes, without the lock.
-func (r *rig) folder() map[string]string {
-	r.t.Helper()
+// folderOf returns every file of the ledger's folder with its bytes, without the lock.
+func folderOf(r *agenttest.Agent) map[string]string {
+	r.T.Helper()
 	files := map[string]string{}
-	entries, err := os.ReadDir(r.dir)
-	r.must(err)
+	entries, err := os.ReadDir(r.Dir)
+	r.Must(err)
 	for _, e := range entries {
-		b, err := os.ReadFile(filepath.Join(r.dir, e.Name()))
-		r.must(err)
+		b, err := os.ReadFile(filepath.Join(r.Dir, e.Name()))
+		r.Must(err)
 		files[e.Name()] = string(b)
 	}
 	return files
@@ -43,32 +41,30 @@ func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 		r, data := ordering(t)
 		// Real deadlines apply here, so that calls run at the same time. They are long enough for a
 		// slow machine.
-		r.real, r.price, r.segmentBytes = true, wave, 64<<10
-		r.config += "tick: {deadline: 1m}\nlease: {duration: 5m}\n"
-		r.must(os.WriteFile(filepath.Join(r.dir, "ledger.key"), []byte(key), 0o600))
-		r.withMarket(paper.Config{
+		r.Time.Within, r.Price, r.LedgerOptions.SegmentBytes = nil, agenttest.Wave, 64<<10
+		r.Spec += "tick: {deadline: 1m}\nlease: {duration: 5m}\n"
+		r.Must(os.WriteFile(filepath.Join(r.Dir, "ledger.key"), []byte(key), 0o600))
+		r.UseMarket(paper.Config{
 			FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 3, Seed: 11, Latency: 1500 * time.Millisecond, PartialBps: 3000, RejectBps: 1500,
 			AmbiguousBps: 500,
 		})
-		r.must(r.begin())
+		r.Start()
 		for i := range 400 {
-			if q := r.loop.state.Quarantine; q.Manual && q.Clean > 3 {
-				r.order(data, command.Request{Release: true, Incident: q.Incident})
+			if q := r.State().Quarantine; q.Manual && q.Clean > 3 {
+				request(r, data, command.Request{Release: true, Incident: q.Incident})
 			}
 			if i == 200 {
-				r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-				r.crash()
-				r.must(r.begin())
+				r.Stop()
+				r.Start()
 			}
-			r.must(r.ticks(1))
+			r.Tick(1)
 		}
-		r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-		r.crash()
-		r.replayed()
-		folder := r.folder()
+		r.Stop()
+		r.CheckReplay()
+		folder := folderOf(r)
 		if first == nil {
 			first = folder
-			r.showsEveryFault()
+			showsEveryFault(r)
 			continue
 		}
 		for name, content := range first {
@@ -83,24 +79,19 @@ func TestALiveRunWithEveryFaultGivesTheSameFolder(t *testing.T) {
 }
 
 // showsEveryFault fails if the records lack a fault that the venue can have.
-func (r *rig) showsEveryFault() {
-	r.t.Helper()
+func showsEveryFault(r *agenttest.Agent) {
+	r.T.Helper()
 	seen := map[core.Result]int{}
 	twoFills := 0
-	for _, rec := range r.records() {
-		if rec.Kind != ledger.KindOutcome {
-			continue
-		}
-		var out core.Outcome
-		r.must(json.Unmarshal(rec.Body(), &out))
+	for _, out := range r.Outcomes() {
 		if seen[out.Result]++; len(out.Fills) > 0 && out.Result == core.Pending {
 			twoFills++
 		}
 	}
 	for _, want := range []core.Result{core.Filled, core.Partial, core.Rejected, core.Pending, core.Ambiguous} {
 		if seen[want] == 0 {
-			r.t.Errorf("the run has no outcome %s: it shows nothing: %v", want, seen)
+			r.T.Errorf("the run has no outcome %s: it shows nothing: %v", want, seen)
 		}
 	}
-	r.t.Logf("outcomes %v, of which %d tell of a first part", seen, twoFills)
+	r.T.Logf("outcomes %v, of which %d tell of a first part", seen, twoFills)
 }

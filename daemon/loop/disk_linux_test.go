@@ -1,7 +1,6 @@
-package loop
+package loop_test
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -14,7 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -73,40 +74,34 @@ type zeros struct{}
 
 func (zeros) Read(b []byte) (int, error) { clear(b); return len(b), nil }
 
-// filling returns a rig on a small disk that trades at every other tick.
-func filling(t *testing.T) (*rig, *smallDisk) {
-	d, r := newSmallDisk(t, "8m"), newRig(t)
-	r.dir, r.durability, r.segmentBytes = filepath.Join(d.path, "ledger"), ledger.Always, 64<<10
-	r.space = ledger.SpaceOptions{Warn: 1 << 20, Stop: 256 << 10}
-	r.price = func(tick uint64) string { return []string{"100", "101", "103", "99.5", "98", "100.25"}[tick%6] }
-	r.must(r.begin())
-	r.must(r.ticks(20))
+// filling returns an agent on a small disk that trades at every other tick.
+func filling(t *testing.T) (*agenttest.Agent, *smallDisk) {
+	d, r := newSmallDisk(t, "8m"), agenttest.New(t)
+	r.Dir, r.LedgerOptions.Durability, r.LedgerOptions.SegmentBytes = filepath.Join(d.path, "ledger"), ledger.Always, 64<<10
+	r.LedgerOptions.Space = ledger.SpaceOptions{Warn: 1 << 20, Stop: 256 << 10}
+	r.Price = func(tick uint64) string { return []string{"100", "101", "103", "99.5", "98", "100.25"}[tick%6] }
+	r.Start()
+	r.Tick(20)
 	return r, d
 }
 
-// holding ticks until a position is held.
-func (r *rig) holding() {
-	r.t.Helper()
-	for range 50 {
-		if r.loop.state.Position.Qty > 0 && r.loop.state.Open == nil {
-			return
-		}
-		r.must(r.ticks(1))
-	}
-	r.t.Fatal("no position in 50 ticks")
+// untilHolding ticks until a position is held.
+func untilHolding(r *agenttest.Agent) {
+	r.T.Helper()
+	r.Until("a position", 50, func() bool { return r.Holding() && r.State().Open == nil })
 }
 
 // lowTicks returns, from record from on, the ticks that say that the disk is low, those that buy,
 // and those that sell.
-func (r *rig) lowTicks(from uint64) (low, bought, sold int) {
-	r.t.Helper()
-	for rec, err := range ledger.Scan(r.dir, from) {
-		r.must(err)
+func lowTicks(r *agenttest.Agent, from uint64) (low, bought, sold int) {
+	r.T.Helper()
+	for rec, err := range ledger.Scan(r.Dir, from) {
+		r.Must(err)
 		if rec.Kind != ledger.KindTick {
 			continue
 		}
 		var tick core.Tick
-		r.must(json.Unmarshal(rec.Body(), &tick))
+		r.Must(json.Unmarshal(rec.Body(), &tick))
 		for _, a := range tick.Anomalies {
 			if a.Code == core.DiskLow {
 				low++
@@ -125,60 +120,58 @@ func (r *rig) lowTicks(from uint64) (low, bought, sold int) {
 
 func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
 	r, d := filling(t)
-	if low, _, _ := r.lowTicks(0); low > 0 {
+	if low, _, _ := lowTicks(r, 0); low > 0 {
 		t.Fatalf("%d ticks call an empty disk low", low)
 	}
 
-	r.holding()
-	from := r.ledger.Head().Size
+	untilHolding(r)
+	from := r.Ledger.Head().Size
 	d.leave(600 << 10) // below the warning threshold
-	r.must(r.ticks(3))
-	if low, _, _ := r.lowTicks(from); low != 1 {
+	r.Tick(3)
+	if low, _, _ := lowTicks(r, from); low != 1 {
 		t.Errorf("below the warning threshold: expected one anomaly, found %d", low)
 	}
-	if a := r.loop.state.Quarantine; a.Reason != core.DiskLow {
+	if a := r.State().Quarantine; a.Reason != core.DiskLow {
 		t.Errorf("expected a quarantine of it, found %+v", a)
 	}
-	r.must(r.ticks(20))
-	if low, bought, _ := r.lowTicks(from); low != 1 || bought == 0 || r.loop.state.Quarantine.Active {
+	r.Tick(20)
+	if low, bought, _ := lowTicks(r, from); low != 1 || bought == 0 || r.State().Quarantine.Active {
 		t.Errorf("above the stop mark: expected the warning once, and trades after it, found %d and %d", low, bought)
 	}
 
-	r.holding()
-	from = r.ledger.Head().Size
+	untilHolding(r)
+	from = r.Ledger.Head().Size
 	d.leave(100 << 10) // below the stop threshold
-	r.must(r.ticks(20))
-	low, bought, sold := r.lowTicks(from)
-	if low != 20 || bought != 0 || sold == 0 || r.loop.state.Position.Qty != 0 || r.loop.state.Quarantine.Reason != core.DiskLow {
+	r.Tick(20)
+	low, bought, sold := lowTicks(r, from)
+	if low != 20 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 || r.State().Quarantine.Reason != core.DiskLow {
 		t.Errorf("below the stop threshold: expected an anomaly at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
-			sold, r.loop.state.Position.Qty)
+			sold, r.State().Position.Qty)
 	}
 	d.leave(0)
-	r.must(r.ticks(5))
-	r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-	r.crash()
-	recs := r.records()
+	r.Tick(5)
+	r.Stop()
+	recs := r.Records()
 	if last := recs[len(recs)-1]; last.Kind != ledger.KindShutdown {
 		t.Errorf("expected a shutdown record, found %s", last.Kind)
 	}
-	r.goesOn(d)
+	goesOn(r, d)
 }
 
 // TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown: the disk is full from one tick to
 // the next, while a position is held.
 func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown(t *testing.T) {
 	r, d := filling(t)
-	r.holding()
-	from := r.ledger.Head().Size
+	untilHolding(r)
+	from := r.Ledger.Head().Size
 	d.leave(0)
-	r.must(r.ticks(10))
-	if low, bought, sold := r.lowTicks(from); low != 10 || bought != 0 || sold == 0 || r.loop.state.Position.Qty != 0 {
+	r.Tick(10)
+	if low, bought, sold := lowTicks(r, from); low != 10 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 {
 		t.Errorf("expected an anomaly at each of 10 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought, sold,
-			r.loop.state.Position.Qty)
+			r.State().Position.Qty)
 	}
-	r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-	r.crash()
-	r.goesOn(d)
+	r.Stop()
+	goesOn(r, d)
 }
 
 // TestADiskThatHasRoomAgainIsNotLow: the disk was full, so the ledger gave up its reserve.
@@ -186,9 +179,9 @@ func TestADiskThatHasRoomAgainIsNotLow(t *testing.T) {
 	r, d := filling(t)
 	d.leave(0)
 	for n := 0; ; n++ {
-		r.must(r.ticks(1))
-		space, err := r.ledger.Space()
-		r.must(err)
+		r.Tick(1)
+		space, err := r.Ledger.Space()
+		r.Must(err)
 		if space.Reserve == 0 {
 			break
 		}
@@ -197,24 +190,24 @@ func TestADiskThatHasRoomAgainIsNotLow(t *testing.T) {
 		}
 	}
 	d.leave(4 << 20)
-	from := r.ledger.Head().Size
-	r.must(r.ticks(20))
-	if low, _, _ := r.lowTicks(from); low > 0 || r.loop.state.Quarantine.Active {
-		t.Errorf("with room again: expected no anomaly, found %d ticks with a low disk, quarantine %+v", low, r.loop.state.Quarantine)
+	from := r.Ledger.Head().Size
+	r.Tick(20)
+	if low, _, _ := lowTicks(r, from); low > 0 || r.State().Quarantine.Active {
+		t.Errorf("with room again: expected no anomaly, found %d ticks with a low disk, quarantine %+v", low, r.State().Quarantine)
 	}
-	r.crash()
+	r.Crash()
 }
 
 // TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing ticks on a full disk until no record
 // fits any more. The ledger says so, and all committed records are there.
 func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing(t *testing.T) {
 	r, d := filling(t)
-	r.holding()
-	from := r.ledger.Head().Size
+	untilHolding(r)
+	from := r.Ledger.Head().Size
 	d.leave(0)
-	var halt *HaltError
+	var halt *loop.HaltError
 	for {
-		err := r.ticks(1)
+		err := r.TryTick(1)
 		if err == nil {
 			continue
 		}
@@ -223,36 +216,36 @@ func TestADiskThatStaysFullEndsTheTickingInOrderAndLosesNothing(t *testing.T) {
 		}
 		break
 	}
-	head := r.ledger.Head()
-	if head.Size < from+30 || r.loop.state.Position != (core.Position{}) {
-		t.Errorf("expected the exit and some ticks more, found %d records more, holding %s", head.Size-from, r.loop.state.Position.Qty)
+	head := r.Ledger.Head()
+	if head.Size < from+30 || r.State().Position != (core.Position{}) {
+		t.Errorf("expected the exit and some ticks more, found %d records more, holding %s", head.Size-from, r.State().Position.Qty)
 	}
 	t.Logf("%d records fitted after the disk was full", head.Size-from)
-	if err := r.ledger.Close(); err != nil && !errors.Is(err, ledger.ErrPoisoned) {
+	if err := r.Ledger.Close(); err != nil && !errors.Is(err, ledger.ErrPoisoned) {
 		t.Log("close: ", err)
 	}
 	d.leave(4 << 20)
-	if v := r.verified(); v.Head.Size < head.Size {
+	if v := verified(r); v.Head.Size < head.Size {
 		t.Fatalf("%d records were committed, %d are there", head.Size, v.Head.Size)
 	}
-	r.goesOn(d)
+	goesOn(r, d)
 }
 
 // goesOn starts the daemon again, with free space: nothing is lost, and the agent trades again.
-func (r *rig) goesOn(d *smallDisk) {
-	r.t.Helper()
+func goesOn(r *agenttest.Agent, d *smallDisk) {
+	r.T.Helper()
 	d.leave(4 << 20)
-	from := r.verified().Head.Size
-	r.must(r.begin())
-	r.must(r.ticks(40))
-	if low, bought, _ := r.lowTicks(from); low > 0 || bought == 0 || r.loop.state.Quarantine.Active {
-		r.t.Errorf("with room again: %d ticks with a low disk, %d buys, quarantine %+v", low, bought, r.loop.state.Quarantine)
+	from := verified(r).Head.Size
+	r.Start()
+	r.Tick(40)
+	if low, bought, _ := lowTicks(r, from); low > 0 || bought == 0 || r.State().Quarantine.Active {
+		r.T.Errorf("with room again: %d ticks with a low disk, %d buys, quarantine %+v", low, bought, r.State().Quarantine)
 	}
-	if r.loop.state.Position.Qty > fixed.MustParse("1") {
-		r.t.Errorf("holding %s", r.loop.state.Position.Qty)
+	if r.State().Position.Qty > fixed.MustParse("1") {
+		r.T.Errorf("holding %s", r.State().Position.Qty)
 	}
-	if _, err := replay.Ledger(r.dir, nil); err != nil {
-		r.t.Error(err)
+	if _, err := replay.Ledger(r.Dir, nil); err != nil {
+		r.T.Error(err)
 	}
-	r.crash()
+	r.Crash()
 }

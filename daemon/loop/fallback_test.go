@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -12,66 +12,66 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // TestALedgerThatFailsAtAnyCommit breaks the ledger at each commit of a run that trades. The failed
 // record is missing on the disk, or complete, or torn. Whatever is held then is sold by the
 // fallback exit, and the daemon halts. After a restart, at once or later, ledger and venue agree.
 func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
-	count := &breaks{at: 1 << 30}
-	whole := newRig(t)
-	whole.price, whole.breaks = wave, count
-	whole.withMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
-	whole.must(whole.begin())
-	booted := count.count
-	whole.must(whole.ticks(16))
-	whole.crash()
+	whole := agenttest.New(t)
+	whole.Price = agenttest.Wave
+	whole.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+	whole.Start()
+	booted := whole.Disk.Commits
+	whole.Tick(16)
+	whole.Crash()
 
 	exits, flat := 0, 0
-	for at := booted + 1; at <= count.count; at += stride() {
+	for at := booted + 1; at <= whole.Disk.Commits; at += stride() {
 		for _, way := range []string{"lost", "kept", "torn"} {
 			for _, later := range []time.Duration{0, 10 * time.Second} {
 				when := fmt.Sprintf("commit %d %s, restarted %v later", at, way, later)
-				r := newRig(t)
-				r.price, r.breaks = wave, &breaks{at: at, kept: way == "kept"}
-				m := r.withMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
-				r.must(r.begin())
-				before := r.untilItFails(when)
+				r := agenttest.New(t)
+				r.Price, r.Disk = agenttest.Wave, agenttest.Disk{FailAt: at, Kept: way == "kept"}
+				m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+				r.Start()
+				before := untilItFails(r, when)
 				if before > 0 {
 					exits++
 				} else {
 					flat++
 				}
-				r.crash()
+				r.Crash()
 				if way == "torn" {
-					r.tear()
+					r.TearTail()
 				}
-				sent := len(m.sent)
-				r.now += later
-				r.breaks = nil
-				r.must(r.begin())
-				r.must(r.ticks(1))
-				for n := 0; r.loop.Executor.Reconciling() != "" || r.loop.state.Open != nil; n++ {
+				sent := len(m.Sent)
+				r.Clock.Advance(later)
+				r.Disk = agenttest.Disk{}
+				r.Start()
+				r.Tick(1)
+				for n := 0; r.Loop.Executor.Reconciling() != "" || r.State().Open != nil; n++ {
 					if n > 5 {
-						t.Fatalf("%s: still asking for %s, open %+v", when, r.loop.Executor.Reconciling(), r.loop.state.Open)
+						t.Fatalf("%s: still asking for %s, open %+v", when, r.Loop.Executor.Reconciling(), r.State().Open)
 					}
-					if len(m.sent) != sent {
-						t.Fatalf("%s: %+v left before it was known what had left", when, m.sent[sent:])
+					if len(m.Sent) != sent {
+						t.Fatalf("%s: %+v left before it was known what had left", when, m.Sent[sent:])
 					}
-					r.must(r.ticks(1))
+					r.Tick(1)
 				}
-				r.settled()
-				if before > 0 && r.loop.state.Position.Qty != 0 && len(m.sent) == sent {
-					t.Fatalf("%s: the ledger still holds %+v", when, r.loop.state.Position)
+				r.Market.CheckBooks()
+				if before > 0 && r.State().Position.Qty != 0 && len(m.Sent) == sent {
+					t.Fatalf("%s: the ledger still holds %+v", when, r.State().Position)
 				}
-				r.must(r.ticks(15))
-				r.replayed()
-				r.crash()
+				r.Tick(15)
+				r.CheckReplay()
+				r.Crash()
 			}
 		}
 	}
@@ -83,52 +83,51 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 
 // untilItFails ticks until the ledger fails, and checks which orders left then. It returns what was
 // held at that time.
-func (r *rig) untilItFails(when string) (held fixed.Value) {
-	r.t.Helper()
-	m := r.market
+func untilItFails(r *agenttest.Agent, when string) (held fixed.Value) {
+	r.T.Helper()
+	m := r.Market
 	var failedAt int // orders before the tick in which it failed
 	for n := 0; ; n++ {
-		failedAt = len(m.sent)
-		err := r.ticks(1)
+		failedAt = len(m.Sent)
+		err := r.TryTick(1)
 		if err == nil {
 			if n > 60 {
-				r.t.Fatalf("%s: it never failed", when)
+				r.T.Fatalf("%s: it never failed", when)
 			}
 			continue
 		}
-		var halt *HaltError
+		var halt *loop.HaltError
 		if !errors.As(err, &halt) || halt.Reason != "LedgerPoisoned" {
-			r.t.Fatalf("%s: expected a halt, found %v", when, err)
+			r.T.Fatalf("%s: expected a halt, found %v", when, err)
 		}
-		if m.ours() != 0 {
-			r.t.Fatalf("%s: %s is left: %v", when, m.ours(), err)
+		if m.Held() != 0 {
+			r.T.Fatalf("%s: %s is left: %v", when, m.Held(), err)
 		}
-		for _, o := range m.sent[failedAt:] {
+		for _, o := range m.Sent[failedAt:] {
 			if o.Reason == reason.LedgerFailed {
 				held += o.Qty
 			}
 		}
 		if spoken := strings.Contains(err.Error(), "the fallback exit"); spoken != (held > 0) {
-			r.t.Fatalf("%s: %s was sold, and the halt says: %v", when, held, err)
+			r.T.Fatalf("%s: %s was sold, and the halt says: %v", when, held, err)
 		}
-		if again := r.ticks(1); again == nil || len(m.sent) > failedAt+2 {
-			r.t.Fatalf("%s: it went on: %v, %+v", when, again, m.sent[failedAt:])
+		if again := r.TryTick(1); again == nil || len(m.Sent) > failedAt+2 {
+			r.T.Fatalf("%s: it went on: %v, %+v", when, again, m.Sent[failedAt:])
 		}
 		return held
 	}
 }
 
-// holdingRig returns a rig that holds a position, and whose ledger fails at the next commit.
-func holdingRig(t *testing.T) *rig {
-	r := newRig(t)
-	r.breaks = &breaks{at: 1 << 30}
-	r.withMarket(paper.Config{})
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	if r.market.ours() == 0 || r.loop.state.Fallback == nil || r.loop.state.Fallback.Seq == 0 {
-		t.Fatalf("expected a position and an exit that is authorised, found %s and %+v", r.market.ours(), r.loop.state.Fallback)
+// holdingAgent returns an agent that holds a position, and whose ledger fails at the next commit.
+func holdingAgent(t *testing.T) *agenttest.Agent {
+	r := agenttest.New(t)
+	r.UseMarket(paper.Config{})
+	r.Start()
+	r.Tick(3)
+	if r.Market.Held() == 0 || r.State().Fallback == nil || r.State().Fallback.Seq == 0 {
+		t.Fatalf("expected a position and an exit that is authorised, found %s and %+v", r.Market.Held(), r.State().Fallback)
 	}
-	r.breaks.at = r.breaks.count + 1
+	r.Disk = agenttest.Disk{FailAt: 1}
 	return r
 }
 
@@ -136,34 +135,33 @@ func holdingRig(t *testing.T) *rig {
 // part. The ledger fails again when the next process records that. The outcome authorised another
 // exit, and the third process must know of it in time.
 func TestWhatAnExitsOutcomeAuthorisesLeavesOnce(t *testing.T) {
-	r := newRig(t)
-	r.breaks = &breaks{at: 1 << 30}
-	m := r.withMarket(paper.Config{Seed: 1, PartialBps: 10_000, Latency: 300 * time.Millisecond})
-	r.must(r.begin())
-	for m.ours() == 0 || r.loop.state.Open != nil {
-		r.must(r.ticks(1))
+	r := agenttest.New(t)
+	m := r.UseMarket(paper.Config{Seed: 1, PartialBps: 10_000, Latency: 300 * time.Millisecond})
+	r.Start()
+	for m.Held() == 0 || r.State().Open != nil {
+		r.Tick(1)
 	}
 	for process := range 2 {
-		held := m.ours()
-		r.loop.Ledger = &breaks{Ledger: r.ledger, at: 1}
-		if err := r.ticks(1); !ledgerFailed(err) || held == 0 {
+		held := m.Held()
+		r.Disk = agenttest.Disk{FailAt: 1}
+		if err := r.TryTick(1); !ledgerFailed(err) || held == 0 {
 			t.Fatalf("process %d: expected the ledger to fail while %s is held, found %v", process, held, err)
 		}
-		r.crash()
-		r.breaks = nil
-		r.must(r.begin())
+		r.Crash()
+		r.Disk = agenttest.Disk{}
+		r.Start()
 	}
 	for range 40 {
-		r.must(r.ticks(1))
-		if r.loop.state.Open == nil && r.loop.Executor.Reconciling() == "" {
-			r.settled()
+		r.Tick(1)
+		if r.State().Open == nil && r.Loop.Executor.Reconciling() == "" {
+			r.Market.CheckBooks()
 		}
 	}
-	r.crash()
+	r.Crash()
 }
 
 // filledWhenCancelled does not answer a question, and fills an order at its cancellation.
-type filledWhenCancelled struct{ *market }
+type filledWhenCancelled struct{ *agenttest.Market }
 
 func (filledWhenCancelled) Query(context.Context, venue.Order) venue.OrderStatus {
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
@@ -175,50 +173,50 @@ func (filledWhenCancelled) Cancel(_ context.Context, o venue.Order) venue.OrderS
 
 func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 	for name, c := range map[string]struct {
-		prepare func(*rig)
+		prepare func(*agenttest.Agent)
 		says    string
 	}{
-		"the Lease is lost": {func(r *rig) { r.loop.Leadership = &thin{Unfenced: lease.NewUnfenced(1), margin: -1} }, "the Lease is lost"},
-		"the venue holds nothing": {func(r *rig) {
-			r.market.foreign = 0
-			r.market.Venue = paper.New(paper.Config{}, 0, 0)
+		"the Lease is lost": {func(r *agenttest.Agent) { r.Lease.TimeLeft = -1 }, "the Lease is lost"},
+		"the venue holds nothing": {func(r *agenttest.Agent) {
+			r.Market.Foreign = 0
+			r.Market.Venue = paper.New(paper.Config{}, 0, 0)
 		}, "the venue holds nothing to sell"},
-		"an order of an earlier process may be live": {func(r *rig) {
-			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
+		"an order of an earlier process may be live": {func(r *agenttest.Agent) {
+			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
 		}, "startup reconciliation is still waiting"},
-		"an order is open, and the venue does not say": {func(r *rig) {
-			r.loop.Executor.Venue = &silent{Venue: r.market}
-			open := core.Intent{Action: core.Action{Side: core.Sell, Qty: r.loop.state.Position.Qty, Expires: 1 << 60}, Seq: 1, ID: "open"}
-			r.loop.state.Open = &open
+		"an order is open, and the venue does not say": {func(r *agenttest.Agent) {
+			r.Loop.Executor.Venue = &silent{Venue: r.Market}
+			open := core.Intent{Action: core.Action{Side: core.Sell, Qty: r.State().Position.Qty, Expires: 1 << 60}, Seq: 1, ID: "open"}
+			r.State().Open = &open
 		}, "may be live"},
-		"an earlier process may have sold what its open buy got": {func(r *rig) {
-			buy := core.Action{Side: core.Buy, Qty: r.loop.state.Position.Qty, Limit: 1 << 50, Expires: 1 << 60}
+		"an earlier process may have sold what its open buy got": {func(r *agenttest.Agent) {
+			buy := core.Action{Side: core.Buy, Qty: r.State().Position.Qty, Limit: 1 << 50, Expires: 1 << 60}
 			open := core.Intent{Action: buy, Seq: 1, ID: "open"}
-			r.loop.state.Open, r.loop.state.Fallback, r.loop.state.Position = &open, nil, core.Position{}
-			r.loop.Executor.Reconcile(&replay.Replayer{State: r.loop.state}, false)
-			r.loop.Executor.Venue = filledWhenCancelled{r.market}
+			r.State().Open, r.State().Fallback, r.State().Position = &open, nil, core.Position{}
+			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
+			r.Loop.Executor.Venue = filledWhenCancelled{r.Market}
 		}, "startup reconciliation is still waiting"},
-		"none was authorised": {func(r *rig) { r.loop.state.Fallback = nil }, "no exit was authorized"},
+		"none was authorised": {func(r *agenttest.Agent) { r.State().Fallback = nil }, "no exit was authorized"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := holdingRig(t)
+			r := holdingAgent(t)
 			c.prepare(r)
-			sent := len(r.market.sent)
-			err := r.ticks(1)
-			if err == nil || !strings.Contains(err.Error(), c.says) || len(r.market.sent) != sent {
-				t.Fatalf("expected nothing sent and %q, found %+v and %v", c.says, r.market.sent[sent:], err)
+			sent := len(r.Market.Sent)
+			err := r.TryTick(1)
+			if err == nil || !strings.Contains(err.Error(), c.says) || len(r.Market.Sent) != sent {
+				t.Fatalf("expected nothing sent and %q, found %+v and %v", c.says, r.Market.Sent[sent:], err)
 			}
 		})
 	}
 }
 
 func TestTheAuthorisedExitSellsAtMostWhatTheVenueHolds(t *testing.T) {
-	r := holdingRig(t)
-	r.market.foreign, r.market.Venue = 0, paper.New(paper.Config{}, fixed.MustParse("0.25"), 0)
-	if err := r.ticks(1); err == nil {
+	r := holdingAgent(t)
+	r.Market.Foreign, r.Market.Venue = 0, paper.New(paper.Config{}, fixed.MustParse("0.25"), 0)
+	if err := r.TryTick(1); err == nil {
 		t.Fatal("the ledger did not fail")
 	}
-	last := r.market.sent[len(r.market.sent)-1]
+	last := r.Market.Sent[len(r.Market.Sent)-1]
 	if last.Qty != fixed.MustParse("0.25") || last.Side != core.Sell || !last.Forced || last.Expires == 0 {
 		t.Fatalf("%+v", last)
 	}
@@ -241,11 +239,11 @@ func (v slowBalance) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
-	r := holdingRig(t)
-	r.loop.Executor.Venue, r.loop.Clock.Within = slowBalance{r.loop.Executor.Venue}, nil
+	r := holdingAgent(t)
+	r.Loop.Executor.Venue, r.Loop.Clock.Within = slowBalance{r.Loop.Executor.Venue}, nil
 	synctest.Test(t, func(t *testing.T) {
-		err := r.loop.exitIfLedgerFailed(&HaltError{HaltCommitFailed, errors.New("the disk failed")})
-		if held := r.market.ours(); held != 0 {
+		err := r.Loop.ExitIfLedgerFailed(&loop.HaltError{Reason: loop.HaltCommitFailed, Err: errors.New("the disk failed")})
+		if held := r.Market.Held(); held != 0 {
 			t.Errorf("expected the position to be sold, found %s: %v", held, err)
 		}
 	})
@@ -254,10 +252,10 @@ func TestABalanceThatHangsDoesNotCostTheFallbackExit(t *testing.T) {
 // TestAnOrderlyStopKeepsThePosition: a stop in order keeps the position, also if the ledger fails
 // during the shutdown.
 func TestAnOrderlyStopKeepsThePosition(t *testing.T) {
-	r := holdingRig(t)
-	sent := len(r.market.sent)
-	if err := r.loop.shutdown(context.Background(), "asked to stop"); !ledgerFailed(err) || len(r.market.sent) != sent {
-		t.Fatalf("%v %+v", err, r.market.sent[sent:])
+	r := holdingAgent(t)
+	sent := len(r.Market.Sent)
+	if err := r.Shutdown(); !ledgerFailed(err) || len(r.Market.Sent) != sent {
+		t.Fatalf("%v %+v", err, r.Market.Sent[sent:])
 	}
 }
 
@@ -265,31 +263,30 @@ func TestAnOrderlyStopKeepsThePosition(t *testing.T) {
 // restart does not delay the next sell.
 func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 	for _, orderly := range []bool{true, false} {
-		r := newRig(t)
-		r.withMarket(paper.Config{})
-		r.must(r.begin())
-		r.must(r.ticks(3))
+		r := agenttest.New(t)
+		r.UseMarket(paper.Config{})
+		r.Start()
+		r.Tick(3)
 		if orderly {
-			r.must(r.loop.shutdown(context.Background(), "asked to stop"))
+			r.Must(r.Shutdown())
 		}
-		r.crash()
-		r.must(r.begin())
-		if asked := r.loop.Executor.Reconciling() != ""; asked == orderly {
-			t.Fatalf("orderly %t: asking for %q", orderly, r.loop.Executor.Reconciling())
+		r.Restart()
+		if asked := r.Loop.Executor.Reconciling() != ""; asked == orderly {
+			t.Fatalf("orderly %t: asking for %q", orderly, r.Loop.Executor.Reconciling())
 		}
-		r.price = func(uint64) string { return "" } // it must be sold
-		r.must(r.ticks(1))
-		if sold := r.market.ours() == 0; sold != orderly {
+		r.Price = func(uint64) string { return "" } // it must be sold
+		r.Tick(1)
+		if sold := r.Market.Held() == 0; sold != orderly {
 			t.Fatalf("orderly %t: sold at once %t", orderly, sold)
 		}
-		for n := 0; r.market.ours() != 0; n++ {
+		for n := 0; r.Market.Held() != 0; n++ {
 			if n > 3 {
-				t.Fatalf("not sold: %+v", r.record())
+				t.Fatalf("not sold: %+v", r.LastTick())
 			}
-			r.must(r.ticks(1))
+			r.Tick(1)
 		}
-		r.settled()
-		r.crash()
+		r.Market.CheckBooks()
+		r.Crash()
 	}
 }
 
@@ -297,38 +294,31 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 // sells what was bought. The next process gets no word on the buy, and stops in order. The third
 // one must still learn of the exit.
 func TestAnOrderlyStopForgetsNoExit(t *testing.T) {
-	r := newRig(t)
-	r.breaks = &breaks{at: 1 << 30}
-	m := r.withMarket(paper.Config{})
-	r.must(r.begin())
-	r.must(r.ticks(2))
-	r.breaks.at = r.breaks.count + 2 // the tick's record states the buy, and the next record its outcome
-	if err := r.ticks(1); !ledgerFailed(err) || len(m.sent) != 2 || m.ours() != 0 {
-		t.Fatalf("expected a buy, an exit and a halt, found %+v and %v", m.sent, err)
+	r := agenttest.New(t)
+	m := r.UseMarket(paper.Config{})
+	r.Start()
+	r.Tick(2)
+	r.Disk = agenttest.Disk{FailAt: 2} // the tick's record states the buy, and the next record its outcome
+	if err := r.TryTick(1); !ledgerFailed(err) || len(m.Sent) != 2 || m.Held() != 0 {
+		t.Fatalf("expected a buy, an exit and a halt, found %+v and %v", m.Sent, err)
 	}
-	r.crash()
-	r.breaks, r.market = nil, nil
-	r.venue = func(venue.Venue) venue.Venue { return &silent{Venue: m} }
-	r.must(r.begin())
-	r.must(r.ticks(1))
-	r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-	r.crash()
-	r.market = m
-	r.must(r.begin())
-	for n := 0; r.loop.state.Open != nil || r.loop.Executor.Reconciling() != ""; n++ {
-		if n > 5 {
-			t.Fatalf("still asking for %q, open %+v", r.loop.Executor.Reconciling(), r.loop.state.Open)
-		}
-		r.must(r.ticks(1))
-	}
-	r.settled()
-	r.replayed()
-	r.crash()
+	r.Crash()
+	r.Disk = agenttest.Disk{}
+	r.UseVenue(&silent{Venue: m})
+	r.Start()
+	r.Tick(1)
+	r.Stop()
+	r.UseVenue(m)
+	r.Start()
+	r.Until("every order's status", 6, r.Resolved)
+	r.Market.CheckBooks()
+	r.CheckReplay()
+	r.Crash()
 }
 
 // listed returns the orders that the venue has seen.
 type listed struct {
-	*market
+	*agenttest.Market
 	since int64
 	more  []string
 	err   error
@@ -337,7 +327,7 @@ type listed struct {
 func (l *listed) OrdersSince(_ context.Context, ms int64) ([]string, error) {
 	l.since = ms
 	ids := l.more
-	for _, o := range l.sent {
+	for _, o := range l.Sent {
 		ids = append(ids, o.ID)
 	}
 	return ids, l.err
@@ -356,52 +346,50 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 		{"a torn tail, and a venue that does not answer", &listed{err: errors.New("busy")}, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := newRig(t)
-			r.withMarket(paper.Config{})
-			r.must(r.begin())
-			r.must(r.ticks(2))
-			r.must(r.ticks(1)) // a buy, the ledger's last order
-			r.crash()
+			r := agenttest.New(t)
+			r.UseMarket(paper.Config{})
+			r.Start()
+			r.Tick(2)
+			r.Tick(1) // a buy, the ledger's last order
+			r.Crash()
 			if c.torn {
-				r.tear()
+				r.TearTail()
 			}
-			c.venue.market = r.market
-			r.venue = func(venue.Venue) venue.Venue { return c.venue }
-			m := r.market
-			r.market = nil
-			r.must(r.begin())
-			r.now += 10 * time.Second
-			r.must(r.ticks(1))
+			c.venue.Market = r.Market
+			r.UseVenue(c.venue)
+			m := r.Market
+			r.Start()
+			r.Clock.Advance(10 * time.Second)
+			r.Tick(1)
 			if (c.venue.since != 0) != c.torn {
 				t.Fatalf("asked for orders since %d", c.venue.since)
 			}
 			if c.venue.err != nil {
-				sent := len(m.sent)
-				r.must(r.ticks(5))
-				if !strings.Contains(r.record().Obs.Reconciling, "busy") || len(m.sent) != sent {
-					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.record().Obs.Reconciling, m.sent[sent:])
+				sent := len(m.Sent)
+				r.Tick(5)
+				if !strings.Contains(r.LastTick().Obs.Reconciling, "busy") || len(m.Sent) != sent {
+					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.LastTick().Obs.Reconciling, m.Sent[sent:])
 				}
 				// A stop does not resolve the question. An answer does.
-				r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-				r.crash()
+				r.Stop()
 				c.venue.err, c.venue.since = nil, 0
-				r.must(r.begin())
-				r.must(r.ticks(1))
-				if c.venue.since == 0 || strings.Contains(r.loop.Executor.Reconciling(), "orders since") {
-					t.Fatalf("%+v", r.loop.Executor.Reconciling())
+				r.Start()
+				r.Tick(1)
+				if c.venue.since == 0 || strings.Contains(r.Loop.Executor.Reconciling(), "orders since") {
+					t.Fatalf("%+v", r.Loop.Executor.Reconciling())
 				}
 			}
 			found := core.Code("")
-			for _, a := range r.record().Anomalies {
+			for _, a := range r.LastTick().Anomalies {
 				if a.Code == core.OrderAmbiguous {
 					found = a.Code
 				}
 			}
-			if found != c.want || r.loop.state.Quarantine.Manual != (c.want != "") {
-				t.Fatalf("expected %q, found %v", c.want, r.record().Anomalies)
+			if found != c.want || r.State().Quarantine.Manual != (c.want != "") {
+				t.Fatalf("expected %q, found %v", c.want, r.LastTick().Anomalies)
 			}
-			r.replayed()
-			r.crash()
+			r.CheckReplay()
+			r.Crash()
 		})
 	}
 }

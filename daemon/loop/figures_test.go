@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"os"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -23,51 +24,51 @@ import (
 //
 //	go test ./daemon/loop -run '^$' -bench LiveTick
 func BenchmarkLiveTick(b *testing.B) {
-	b.Run("signal", func(b *testing.B) { benchmarkLiveTick(b, newRig(b)) })
+	b.Run("signal", func(b *testing.B) { benchmarkLiveTick(b, agenttest.New(b)) })
 	b.Run("python", func(b *testing.B) {
-		r := newRig(b)
+		r := agenttest.New(b)
 		file, err := filepath.Abs("../../config/samples/strategies/ema.py")
-		r.must(err)
-		r.machine.Program = []string{"python3"}
+		r.Must(err)
+		r.Machine.Program = []string{"python3"}
 		program := strategy.NewExec(strategy.Program{Command: []string{"python3", file}, Timeout: time.Minute, Log: logr.Discard()})
 		defer program.Close()
-		r.strategy = program
+		r.Strategy = program
 		benchmarkLiveTick(b, r)
 	})
 }
 
-func benchmarkLiveTick(b *testing.B, r *rig) {
-	r.price = wave
+func benchmarkLiveTick(b *testing.B, r *agenttest.Agent) {
+	r.Price = agenttest.Wave
 	if dir, err := os.MkdirTemp("/dev/shm", "taud-bench"); err == nil {
 		b.Cleanup(func() { _ = os.RemoveAll(dir) })
-		r.dir = dir
+		r.Dir = dir
 	}
-	r.durability = ledger.Always
-	r.must(r.begin())
-	r.must(r.ticks(500)) // the windows are full, and the first collections over
+	r.LedgerOptions.Durability = ledger.Always
+	r.Start()
+	r.Tick(500) // the windows are full, and the first collections over
 	took := make([]time.Duration, 0, b.N)
 	for b.Loop() {
 		begun := time.Now()
-		r.must(r.ticks(1))
+		r.Tick(1)
 		took = append(took, time.Since(begun))
 	}
 	slices.Sort(took)
 	b.ReportMetric(float64(took[len(took)/2].Microseconds()), "p50-µs")
 	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-µs")
-	r.crash()
+	r.Crash()
 }
 
 // TestTheHeapStaysFlat runs two and a half hours of 250 ms ticks.
 func TestTheHeapStaysFlat(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
-	r := newRig(t)
-	r.price = wave
-	r.must(r.begin())
+	r := agenttest.New(t)
+	r.Price = agenttest.Wave
+	r.Start()
 	const all, parts, most = 36_000, 5, 30 << 20
 	var early uint64
 	for part := range parts {
-		r.must(r.ticks(all / parts))
+		r.Tick(all / parts)
 		runtime.GC()
 		var m runtime.MemStats
 		runtime.ReadMemStats(&m)
@@ -82,5 +83,5 @@ func TestTheHeapStaysFlat(t *testing.T) {
 			t.Fatalf("expected a heap that stays at %d objects, found %d", early, m.HeapObjects)
 		}
 	}
-	r.crash()
+	r.Crash()
 }

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"encoding/json"
@@ -7,12 +7,12 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // TestAPositionAtTheEndOfTradingHoursIsKeptOrSold: the operator's onStop decides, or at_end. The
-// rig's clock begins at 22:13:20 in UTC.
+// agent's clock begins at 22:13:20 in UTC.
 func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 	for name, c := range map[string]struct {
 		atEnd    string
@@ -24,19 +24,19 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 		"the file wants it sold":     {"onStop: Flatten\n", v1alpha1.Commands{}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRig(t)
-			r.config += "risk: {tradingHours: {from: '21:00', to: '22:14'}}\n" + c.atEnd
-			r.leadership = &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: c.commands}
-			r.must(r.begin())
-			r.must(r.ticks(60))
+			r := agenttest.New(t)
+			r.Spec += "risk: {tradingHours: {from: '21:00', to: '22:14'}}\n" + c.atEnd
+			r.Lease.Command = c.commands
+			r.Start()
+			r.Tick(60)
 			const closed = "outside trading hours, which begin at 21:00"
 			open, ended := 0, 0
-			for _, record := range r.records() {
+			for _, record := range r.Records() {
 				if record.Kind != ledger.KindTick {
 					continue
 				}
 				var tick core.Tick
-				r.must(json.Unmarshal(record.Body(), &tick))
+				r.Must(json.Unmarshal(record.Body(), &tick))
 				over := !time.UnixMilli(record.UnixMilli).Before(time.Date(2023, 11, 14, 22, 14, 0, 0, time.UTC))
 				switch {
 				case !over && tick.Obs.Closed == "" && !tick.Obs.Flatten:
@@ -50,8 +50,7 @@ func TestAPositionAtTheEndOfTradingHoursIsKeptOrSold(t *testing.T) {
 			if open != 39 || ended != 21 {
 				t.Errorf("expected 39 ticks within the hours and 21 after them, found %d and %d", open, ended)
 			}
-			r.crash()
-			r.must(r.begin()) // replays the ledger, and compares every record
+			r.Restart() // replays the ledger, and compares every record
 		})
 	}
 }

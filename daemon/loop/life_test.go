@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/tau"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // slowEngine gives no verdict, after its step has moved the clock.
@@ -24,51 +24,40 @@ func (e slowEngine) Step(context.Context, []uint64, []uint64) error {
 	return context.DeadlineExceeded
 }
 
-// slowDisk moves the clock at every commit.
-type slowDisk struct {
-	Ledger
-	commit func()
-}
-
-func (d slowDisk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
-	d.commit()
-	return d.Ledger.Commit(kind, ms, epoch, body)
-}
-
 // holdingLab returns a lab with a position. Its interval and deadline are 1 s.
 func holdingLab(t *testing.T) *lab {
 	l := newLab(t)
-	for l.loop.state.Position.Qty == 0 {
-		l.must(l.ticks(1))
+	for l.State().Position.Qty == 0 {
+		l.Tick(1)
 	}
-	l.loop.Config.Tick.Interval, l.loop.Config.Tick.Deadline = time.Second, time.Second
+	l.Loop.Config.Tick.Interval, l.Loop.Config.Tick.Deadline = time.Second, time.Second
 	return l
 }
 
 // lifeLeft returns how long the last order has to live.
 func (l *lab) lifeLeft() time.Duration {
-	return time.UnixMilli(l.market.sent[len(l.market.sent)-1].Expires).Sub(l.clock().Wall())
+	return time.UnixMilli(l.Market.Sent[len(l.Market.Sent)-1].Expires).Sub(l.Time.Wall())
 }
 
 func TestSlowSpecsDoNotShortenAnExitsLifeAndTheLeaseBoundsIt(t *testing.T) {
 	for margin, want := range map[time.Duration]time.Duration{time.Hour: time.Second, 1300 * time.Millisecond: 300 * time.Millisecond} {
 		l := holdingLab(t)
-		l.leadership.margin = margin
+		l.Lease.TimeLeft = margin
 		kernel := l.engines[contract.Kernel]
-		kernel.Engine = slowEngine{kernel.Engine, func() { l.now += time.Second; l.leadership.margin -= time.Second }}
-		l.must(l.ticks(1))
-		if got := l.lifeLeft(); got != want || l.loop.state.Position.Qty != 0 {
-			t.Errorf("margin %v: want a sell with %v to live, got %v and %+v", margin, want, got, l.loop.state.Position)
+		kernel.Engine = slowEngine{kernel.Engine, func() { l.Clock.Advance(time.Second); l.Lease.TimeLeft -= time.Second }}
+		l.Tick(1)
+		if got := l.lifeLeft(); got != want || l.State().Position.Qty != 0 {
+			t.Errorf("margin %v: want a sell with %v to live, got %v and %+v", margin, want, got, l.State().Position)
 		}
 	}
 }
 
 func TestADiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
 	l := holdingLab(t)
-	l.loop.Ledger = slowDisk{l.loop.Ledger, func() { l.now += 3 * time.Second }}
-	l.price = func(uint64) string { return "" }
-	l.must(l.ticks(2))
-	if held := l.loop.state.Position.Qty; held != 0 {
+	l.Disk.BeforeCommit = func() { l.Clock.Advance(3 * time.Second) }
+	l.Price = func(uint64) string { return "" }
+	l.Tick(2)
+	if held := l.State().Position.Qty; held != 0 {
 		t.Errorf("want a sell within two ticks, got a position of %s", held)
 	}
 }
@@ -76,12 +65,12 @@ func TestADiskThatIsSlowerThanAnOrdersLifeTrapsNoPosition(t *testing.T) {
 // Kraken accepts this deadline, and rejects an order that has less than 2.5 s to live.
 func TestTheFallbackExitLivesLongEnoughForKraken(t *testing.T) {
 	l := holdingLab(t)
-	l.loop.Config.Tick = config.Tick{Interval: 5 * time.Second, Deadline: 2500 * time.Millisecond}
-	l.loop.Ledger = &breaks{Ledger: l.loop.Ledger}
-	if err := l.ticks(1); !ledgerFailed(err) {
+	l.Loop.Config.Tick = config.Tick{Interval: 5 * time.Second, Deadline: 2500 * time.Millisecond}
+	l.Disk = agenttest.Disk{FailAt: 1}
+	if err := l.TryTick(1); !ledgerFailed(err) {
 		t.Fatalf("want a failed ledger, got %v", err)
 	}
-	if side, got := l.market.sent[len(l.market.sent)-1].Side, l.lifeLeft(); side != core.Sell || got != 5*time.Second {
+	if side, got := l.Market.Sent[len(l.Market.Sent)-1].Side, l.lifeLeft(); side != core.Sell || got != 5*time.Second {
 		t.Errorf("want a sell with 5s to live, got a %s with %v", side, got)
 	}
 }
@@ -97,17 +86,17 @@ func TestAHangingSourceLeavesTheBinaryItsMeasuredTime(t *testing.T) {
 		{config.Engine{Type: config.EngineTau, FileProtocol: true}, 30 * time.Second, 16 * time.Second},
 	} {
 		l := holdingLab(t)
-		l.loop.Config.Engine, l.loop.Config.Tick.Deadline = c.engine, c.deadline
+		l.Loop.Config.Engine, l.Loop.Config.Tick.Deadline = c.engine, c.deadline
 		type timeout struct{}
-		l.loop.Clock.Within = func(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+		l.Loop.Clock.Within = func(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
 			return context.WithValue(ctx, timeout{}, d), func() {}
 		}
-		gather, left := l.loop.Gather, time.Duration(0)
-		l.loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+		gather, left := l.Loop.Gather, time.Duration(0)
+		l.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 			left = c.deadline - ctx.Value(timeout{}).(time.Duration)
 			return gather(ctx, tick, ms)
 		}
-		l.must(l.ticks(1))
+		l.Tick(1)
 		if left < c.need {
 			t.Errorf("%+v: want %v for the specs after the sources' deadline, got %v", c.engine, c.need, left)
 		}

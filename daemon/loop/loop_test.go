@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -15,25 +15,25 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/execution"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 func TestTheSameDataGivesTheSameBytes(t *testing.T) {
 	var first string
 	for i := range 3 {
-		r := newRig(t)
-		r.price = wave
-		r.must(r.begin())
-		r.must(r.ticks(200))
-		r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-		r.crash()
+		r := agenttest.New(t)
+		r.Price = agenttest.Wave
+		r.Start()
+		r.Tick(200)
+		r.Stop()
 		if i == 0 {
-			first = r.bytes()
-		} else if r.bytes() != first {
+			first = logText(r)
+		} else if logText(r) != first {
 			t.Fatalf("run %d gave other bytes", i)
 		}
 	}
@@ -44,87 +44,53 @@ func TestTheSameDataGivesTheSameBytes(t *testing.T) {
 }
 
 func TestACrashAfterAnyRecordIsRecovered(t *testing.T) {
-	r := newRig(t)
-	r.price = wave
-	r.must(r.begin())
-	r.must(r.ticks(60))
-	r.must(r.loop.shutdown(context.Background(), "asked to stop"))
-	r.crash()
-	lines := strings.SplitAfter(r.bytes(), "\n")
+	r := agenttest.New(t)
+	r.Price = agenttest.Wave
+	r.Start()
+	r.Tick(60)
+	r.Stop()
+	lines := strings.SplitAfter(logText(r), "\n")
 	lines = lines[:len(lines)-1]
 	for n := 1; n <= len(lines); n += stride() {
-		again := newRig(t)
-		again.price, again.now = wave, r.now
-		again.must(os.WriteFile(filepath.Join(again.dir, strings.Repeat("0", 20)+".log"), []byte(strings.Join(lines[:n], "")), 0o600))
-		if err := again.begin(); err != nil {
+		again := agenttest.New(t)
+		again.Price = agenttest.Wave
+		again.Clock.Advance(r.Clock.Elapsed())
+		again.Must(os.WriteFile(filepath.Join(again.Dir, strings.Repeat("0", 20)+".log"), []byte(strings.Join(lines[:n], "")), 0o600))
+		if err := again.TryStart(); err != nil {
 			t.Fatalf("cut after record %d: %v", n-1, err)
 		}
-		again.must(again.ticks(5))
-		again.crash()
-		ids := map[string]bool{}
-		var replayer replay.Replayer
-		for _, rec := range again.records() {
-			again.must(replayer.Apply(rec))
-			if replayer.State.Open != nil && rec.Kind == ledger.KindTick && replayer.State.Open.Seq == rec.Seq {
-				if ids[replayer.State.Open.ID] {
-					t.Fatalf("cut after record %d: order id %s twice", n-1, replayer.State.Open.ID)
-				}
-				ids[replayer.State.Open.ID] = true
-			}
-		}
-		if !reflect.DeepEqual(replayer.State, again.loop.state) {
-			t.Fatalf("cut after record %d: replay gives\n%+v, the loop had\n%+v", n-1, replayer.State, again.loop.state)
-		}
+		again.Tick(5)
+		again.Crash()
+		again.CheckReplay()
 	}
 }
 
 // TestAnOrderThatNeverReachedTheVenueIsNotSentAgain: the process dies between the intent's record
 // and the order.
 func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
-	r := newRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(2))
-	r.venue = func(v venue.Venue) venue.Venue { return v }
-	r.loop.Executor.Venue = dies{r.loop.Executor.Venue}
-	func() {
-		defer func() { recover() }() // the crash itself
-		r.now += time.Second
-		_ = r.loop.tick(context.Background())
-		t.Fatal("no order was sent")
-	}()
-	r.crash()
-	r.must(r.begin())
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(2)
+	r.CrashAtOrder(core.Buy, agenttest.BeforeSend)
+	r.Start()
 	// The order may still arrive. "Not found" counts only after the venue would drop it.
-	for n := 0; r.loop.state.Open != nil; n++ {
-		if late := r.clock().Wall().UnixMilli() > r.loop.state.Open.Expires+execution.MaxVenueSkew.Milliseconds(); late || n > 9 {
-			t.Fatalf("expected the intent settled when it had expired, found %+v", r.loop.state)
+	for n := 0; r.State().Open != nil; n++ {
+		if late := r.Time.Wall().UnixMilli() > r.State().Open.Expires+execution.MaxVenueSkew.Milliseconds(); late || n > 9 {
+			t.Fatalf("expected the intent settled when it had expired, found %+v", r.State())
 		}
-		r.must(r.ticks(1))
+		r.Tick(1)
 	}
-	if r.loop.state.Position.Qty != 0 {
-		t.Fatalf("%+v", r.loop.state.Position)
+	if r.State().Position.Qty != 0 {
+		t.Fatalf("%+v", r.State().Position)
 	}
-	var results []core.Result
-	for _, rec := range r.records() {
-		if rec.Kind == ledger.KindOutcome {
-			var out core.Outcome
-			r.must(json.Unmarshal(rec.Body(), &out))
-			results = append(results, out.Result)
-		}
+	if out := r.Outcomes(); len(out) != 1 || out[0].Result != core.NotFound {
+		t.Fatalf("expected one outcome not-found, found %v", out)
 	}
-	if !reflect.DeepEqual(results, []core.Result{core.NotFound}) {
-		t.Fatalf("expected one outcome not-found, found %v", results)
-	}
-	r.must(r.ticks(1))
-	if q := r.loop.state.Quarantine; !q.Active || q.Reason != core.OrderRejected {
+	r.Tick(1)
+	if q := r.State().Quarantine; !q.Active || q.Reason != core.OrderRejected {
 		t.Fatalf("%+v", q)
 	}
 }
-
-// dies ends the process when an order leaves.
-type dies struct{ venue.Venue }
-
-func (dies) Do(context.Context, venue.Order) venue.OrderStatus { panic("killed") }
 
 // silent does not say what became of an order until a test allows it.
 type silent struct {
@@ -149,88 +115,61 @@ func (s *silent) Query(context.Context, venue.Order) venue.OrderStatus {
 func (s *silent) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus { return s.Query(ctx, o) }
 
 func TestAnAmbiguousOrderIsAskedForAndNeverSentAgain(t *testing.T) {
-	r := newRig(t)
-	var s *silent
-	r.venue = func(v venue.Venue) venue.Venue { s = &silent{Venue: v}; return s }
-	r.must(r.begin())
-	r.must(r.ticks(12))
-	if s.orders != 1 || r.loop.state.Open == nil || r.loop.state.Quarantine.Reason != core.OrderAmbiguous {
-		t.Fatalf("%d orders, open %+v, quarantine %+v", s.orders, r.loop.state.Open, r.loop.state.Quarantine)
+	r := agenttest.New(t)
+	s := &silent{Venue: r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})}
+	r.UseVenue(s)
+	r.Start()
+	r.Tick(12)
+	if s.orders != 1 || r.State().Open == nil || r.State().Quarantine.Reason != core.OrderAmbiguous {
+		t.Fatalf("%d orders, open %+v, quarantine %+v", s.orders, r.State().Open, r.State().Quarantine)
 	}
-	outcomes := 0
-	for _, rec := range r.records() {
-		if rec.Kind == ledger.KindOutcome {
-			outcomes++
-		}
-	}
-	if outcomes != 1 {
+	if outcomes := len(r.Outcomes()); outcomes != 1 {
 		t.Fatalf("expected one outcome record while nothing new is known, found %d", outcomes)
 	}
 	s.tells = true // it had been filled: now it is held, and sold, and that is told at once
-	r.must(r.ticks(2))
-	if s.orders != 2 || r.loop.state.Open != nil && r.loop.state.Open.Side != core.Sell {
-		t.Fatalf("%d orders, open %+v", s.orders, r.loop.state.Open)
+	r.Tick(2)
+	if s.orders != 2 || r.State().Open != nil && r.State().Open.Side != core.Sell {
+		t.Fatalf("%d orders, open %+v", s.orders, r.State().Open)
 	}
-	r.must(r.ticks(1))
-	if r.loop.state.Position.Qty != 0 {
-		t.Fatalf("still held: %+v", r.loop.state.Position)
+	r.Tick(1)
+	if r.State().Position.Qty != 0 {
+		t.Fatalf("still held: %+v", r.State().Position)
 	}
 }
-
-// thin is a tenure whose margin and commands the test sets.
-type thin struct {
-	*lease.Unfenced
-	margin   time.Duration
-	commands v1alpha1.Commands
-}
-
-func (f *thin) Margin() time.Duration       { return f.margin }
-func (f *thin) Commands() v1alpha1.Commands { return f.commands }
 
 func TestNothingLeavesPastTheDeadline(t *testing.T) {
-	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.leadership = f
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	if r.loop.state.Position.Qty == 0 {
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(3)
+	if r.State().Position.Qty == 0 {
 		t.Fatal("no position to begin with")
 	}
-	f.margin = -1
-	r.must(r.ticks(10))
-	if r.loop.state.Position.Qty == 0 || r.loop.state.Exit == "" {
-		t.Fatalf("expected the position kept and its exit owed, found %+v %q", r.loop.state.Position, r.loop.state.Exit)
+	r.Lease.TimeLeft = -1
+	r.Tick(10)
+	if r.State().Position.Qty == 0 || r.State().Exit == "" {
+		t.Fatalf("expected the position kept and its exit owed, found %+v %q", r.State().Position, r.State().Exit)
 	}
-	f.margin = time.Hour
-	r.must(r.ticks(1))
-	if r.loop.state.Position.Qty != 0 {
+	r.Lease.TimeLeft = time.Hour
+	r.Tick(1)
+	if r.State().Position.Qty != 0 {
 		t.Fatal("the owed exit was not carried out when the Lease was back")
 	}
 }
 
 func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
-	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.leadership = f
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	f.commands = v1alpha1.Commands{Acknowledge: "q9", Flatten: true}
-	r.must(r.ticks(5))
-	var commands []core.Command
-	for _, rec := range r.records() {
-		if rec.Kind == ledger.KindCommand {
-			var c core.Command
-			r.must(json.Unmarshal(rec.Body(), &c))
-			commands = append(commands, c)
-		}
-	}
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(3)
+	r.Lease.Command = v1alpha1.Commands{Acknowledge: "q9", Flatten: true}
+	r.Tick(5)
+	commands := r.Commands()
 	if want := []core.Command{{Incident: "q9", Flatten: true}}; !reflect.DeepEqual(commands, want) {
 		t.Fatalf("expected %+v, found %+v", want, commands)
 	}
-	if r.loop.state.Position.Qty != 0 || r.loop.state.Released != "q9" {
-		t.Fatalf("%+v", r.loop.state)
+	if r.State().Position.Qty != 0 || r.State().Released != "q9" {
+		t.Fatalf("%+v", r.State())
 	}
-	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
+	if rep := r.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
 		t.Fatalf("%+v", rep)
 	}
 }
@@ -240,30 +179,29 @@ func TestAReportSaysWhyASourceDoesNotCountWhileTheOthersSuffice(t *testing.T) {
 	l.quotes = func(q []guard.Quote) { q[2].Price, q[2].Err = 0, "connect: connection refused" }
 	l.step()
 	const want = "s0, s1; not s2 (connect: connection refused)"
-	if rep := l.reporter.Report(l.loop.Status(), v1alpha1.PhaseRunning); !rep.OracleFresh || rep.FreshSources != want {
+	if rep := l.Report(v1alpha1.PhaseRunning); !rep.OracleFresh || rep.FreshSources != want {
 		t.Errorf("expected fresh prices and %q, found %t and %q", want, rep.OracleFresh, rep.FreshSources)
 	}
 }
 
 // TestADaemonThatRestsSaysSoAndBuysNothing: the operator replaces a pod only after that report.
 func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
-	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour, commands: v1alpha1.Commands{ReduceOnly: true}}
-	r.leadership = f
-	r.must(r.begin())
-	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.ReduceOnly || rep.Decision != "" {
+	r := agenttest.New(t)
+	r.Lease.Command.ReduceOnly = true
+	r.Start()
+	if rep := r.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly || rep.Decision != "" {
 		t.Errorf("before the first tick: expected a daemon that rests and has decided nothing, found %+v", rep)
 	}
-	r.must(r.ticks(10))
-	rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning)
+	r.Tick(10)
+	rep := r.Report(v1alpha1.PhaseRunning)
 	if rep.Position.Quantity != "0" || rep.OpenIntent || !strings.Contains(rep.Decision, "reduce-only mode") ||
 		rep.FreshSources != "s0, s1, s2" || rep.Anomaly != nil {
 		t.Errorf("expected no position, and a decision that says why, found %+v", rep)
 	}
-	f.commands.ReduceOnly = false
+	r.Lease.Command.ReduceOnly = false
 	for range 10 {
-		r.must(r.ticks(1))
-		if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseRunning); !rep.ReduceOnly && rep.Position.Quantity != "0" {
+		r.Tick(1)
+		if rep := r.Report(v1alpha1.PhaseRunning); !rep.ReduceOnly && rep.Position.Quantity != "0" {
 			return
 		}
 	}
@@ -292,93 +230,97 @@ func (v deaf) Query(context.Context, venue.Order) venue.OrderStatus {
 }
 
 func TestAHaltThatIsOrderedIsTheLastRecord(t *testing.T) {
-	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.leadership = f
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	if r.loop.state.Position.Qty == 0 {
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(3)
+	if r.State().Position.Qty == 0 {
 		t.Fatal("no position to begin with")
 	}
-	before := len(r.records())
-	f.commands = v1alpha1.Commands{Halt: "LedgerRollback: expected at least 9 records, found 8"}
-	if !r.loop.commandsWait() {
+	before := len(r.Records())
+	r.Lease.Command = v1alpha1.Commands{Halt: "LedgerRollback: expected at least 9 records, found 8"}
+	if !r.Loop.CommandsWait() {
 		t.Error("the halt waits for the beat")
 	}
-	r.loop.Executor.Venue = deaf{r.loop.Executor.Venue, t}
-	r.loop.Gather = func(context.Context, uint64, int64) []guard.Quote { t.Error("the sources were asked"); return nil }
-	var halt *HaltError
-	if err := r.ticks(1); !errors.As(err, &halt) || halt.Reason != HaltOrdered ||
+	r.Loop.Executor.Venue = deaf{r.Loop.Executor.Venue, t}
+	r.Loop.Gather = func(context.Context, uint64, int64) []guard.Quote { t.Error("the sources were asked"); return nil }
+	var halt *loop.HaltError
+	if err := r.TryTick(1); !errors.As(err, &halt) || halt.Reason != loop.HaltOrdered ||
 		!strings.Contains(err.Error(), "expected at least 9 records") {
 		t.Fatalf("expected the halt that was ordered, found %v", err)
 	}
-	recs := r.records()
+	recs := r.Records()
 	var c core.Command
-	r.must(json.Unmarshal(recs[len(recs)-1].Body(), &c))
-	if len(recs) != before+1 || recs[before].Kind != ledger.KindCommand || c.Halt != f.commands.Halt {
+	r.Must(json.Unmarshal(recs[len(recs)-1].Body(), &c))
+	if len(recs) != before+1 || recs[before].Kind != ledger.KindCommand || c.Halt != r.Lease.Command.Halt {
 		t.Fatalf("expected one record more, of the command, found %d more, the last %+v", len(recs)-before, c)
 	}
-	if rep := r.reporter.Report(r.loop.Status(), v1alpha1.PhaseHalted); rep.Position.Quantity == "0" || rep.Ledger.Size != int64(len(recs)) {
+	if rep := r.Report(v1alpha1.PhaseHalted); rep.Position.Quantity == "0" || rep.Ledger.Size != int64(len(recs)) {
 		t.Errorf("expected position and head as they are, found %+v %+v", rep.Position, rep.Ledger)
 	}
-	r.crash()
-	f.commands = v1alpha1.Commands{}
-	r.must(r.begin()) // and it is replayed
-	r.must(r.ticks(1))
+	r.Crash()
+	r.Lease.Command = v1alpha1.Commands{}
+	r.Start() // and it is replayed
+	r.Tick(1)
 }
 
 func TestAnOrderedHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
-	r := newRig(t)
-	f := &thin{Unfenced: lease.NewUnfenced(1), margin: time.Hour}
-	r.leadership, r.breaks = f, &breaks{at: 1 << 30}
-	m := r.withMarket(paper.Config{})
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	held, sent := m.ours(), len(m.sent)
+	r := agenttest.New(t)
+	m := r.UseMarket(paper.Config{})
+	r.Start()
+	r.Tick(3)
+	held, sent := m.Held(), len(m.Sent)
 	if held == 0 {
 		t.Fatal("expected a position to begin with, found none")
 	}
-	r.breaks.at = r.breaks.count + 1
-	f.commands = v1alpha1.Commands{Halt: "LedgerRollback"}
-	var halt *HaltError
-	if err := r.ticks(1); !errors.As(err, &halt) || halt.Reason != HaltOrdered || !strings.Contains(err.Error(), "was not recorded") {
+	r.Disk = agenttest.Disk{FailAt: 1}
+	r.Lease.Command = v1alpha1.Commands{Halt: "LedgerRollback"}
+	var halt *loop.HaltError
+	if err := r.TryTick(1); !errors.As(err, &halt) || halt.Reason != loop.HaltOrdered || !strings.Contains(err.Error(), "was not recorded") {
 		t.Errorf("expected the halt that was ordered, and that it has no record; found %v", err)
 	}
-	if m.ours() != held || len(m.sent) != sent {
-		t.Errorf("expected the position of %s to be kept, found %s after %d more orders", held, m.ours(), len(m.sent)-sent)
+	if m.Held() != held || len(m.Sent) != sent {
+		t.Errorf("expected the position of %s to be kept, found %s after %d more orders", held, m.Held(), len(m.Sent)-sent)
 	}
 }
 
 func TestAClockStepAndAnOverrunAreAnomaliesOfTheNextTick(t *testing.T) {
-	r := newRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(2))
-	r.loop.Clock.Wall = func() time.Time { return time.UnixMilli(1_700_000_000_000).Add(r.now + time.Minute) }
-	r.must(r.ticks(1))
-	if a := r.record().Anomalies; len(a) != 1 || a[0].Code != core.ClockStep {
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(2)
+	r.Loop.Clock.Wall = func() time.Time { return r.Clock.Now().Add(time.Minute) }
+	r.Tick(1)
+	if a := r.LastTick().Anomalies; len(a) != 1 || a[0].Code != core.ClockStep {
 		t.Fatalf("%+v", a)
 	}
-	gather := r.loop.Gather
-	r.loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-		r.now += 5 * time.Second
+	gather := r.Loop.Gather
+	r.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+		r.Clock.Advance(5 * time.Second)
 		return gather(ctx, tick, ms)
 	}
-	r.must(r.ticks(1))
-	r.loop.Gather = gather
-	r.must(r.ticks(1))
-	if a := r.record().Anomalies; len(a) != 1 || a[0].Code != core.TickOverrun {
+	r.Tick(1)
+	r.Loop.Gather = gather
+	r.Tick(1)
+	if a := r.LastTick().Anomalies; len(a) != 1 || a[0].Code != core.TickOverrun {
 		t.Fatalf("%+v", a)
 	}
 }
 
+// noOrders fails the test when an order is submitted.
+type noOrders struct {
+	venue.Venue
+	t *testing.T
+}
+
+func (v noOrders) Do(ctx context.Context, o venue.Order) venue.OrderStatus { return deaf(v).Do(ctx, o) }
+
 func TestALedgerThatFailsEndsTheTickingBeforeAnythingLeaves(t *testing.T) {
-	r := newRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(2))
-	r.must(r.ledger.Close())
-	r.loop.Executor.Venue = dies{r.loop.Executor.Venue} // an order would panic
-	err := r.ticks(1)
-	var halt *HaltError
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(2)
+	r.Must(r.Ledger.Close())
+	r.Loop.Executor.Venue = noOrders{r.Loop.Executor.Venue, t}
+	err := r.TryTick(1)
+	var halt *loop.HaltError
 	if !errors.As(err, &halt) {
 		t.Fatalf("expected a HaltError, found %v", err)
 	}
@@ -387,19 +329,19 @@ func TestALedgerThatFailsEndsTheTickingBeforeAnythingLeaves(t *testing.T) {
 func TestALedgerThatDoesNotReplayToItselfIsNotContinued(t *testing.T) {
 	// The chain is whole, but another logic wrote it. Here a test commits a tick record that says
 	// something else.
-	r := newRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(3))
-	rec := r.records()[2]
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(3)
+	rec := r.Records()[2]
 	forged := strings.Replace(string(rec.Body()), `"healthy":true`, `"healthy":false`, 1)
 	forged = strings.Replace(forged, `"tick":2`, `"tick":4`, 1)
-	if _, err := r.ledger.Commit(ledger.KindTick, rec.UnixMilli+5000, 1, []byte(forged)); err != nil {
+	if _, err := r.Ledger.Commit(ledger.KindTick, rec.UnixMilli+5000, 1, []byte(forged)); err != nil {
 		t.Fatal(err)
 	}
-	r.crash()
-	err := r.begin()
+	r.Crash()
+	err := r.TryStart()
 	var diverged *replay.DivergedError
-	if !errors.As(err, &diverged) || diverged.Seq != uint64(len(r.records())-1) {
+	if !errors.As(err, &diverged) || diverged.Seq != uint64(len(r.Records())-1) {
 		t.Fatalf("expected a replay.DivergedError at the forged record, found %v", err)
 	}
 }
@@ -415,14 +357,12 @@ func TestAFullDiskTakesOnNoNewRisk(t *testing.T) {
 		"below the stop threshold":    {ledger.SpaceOptions{Warn: 1 << 60, Stop: 1 << 60}, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRig(t)
-			r.space = c.marks
-			r.must(r.begin())
-			r.must(r.ticks(20))
+			r := agenttest.New(t)
+			r.LedgerOptions.Space = c.marks
+			r.Start()
+			r.Tick(20)
 			low, bought := 0, false
-			for _, body := range r.ticked() {
-				var tick core.Tick
-				r.must(json.Unmarshal([]byte(body), &tick))
+			for _, tick := range r.Ticks() {
 				for _, a := range tick.Anomalies {
 					if a.Code == core.DiskLow {
 						low++
@@ -438,12 +378,12 @@ func TestAFullDiskTakesOnNoNewRisk(t *testing.T) {
 }
 
 func TestDamageThatTheScrubberFindsIsManual(t *testing.T) {
-	r := newRig(t)
-	r.must(r.begin())
-	r.must(r.ticks(2))
-	r.loop.damage <- errors.New("segment 3: a bit is another")
-	r.must(r.ticks(20))
-	if q := r.loop.state.Quarantine; q.Reason != core.LedgerDamaged || !q.Manual {
+	r := agenttest.New(t)
+	r.Start()
+	r.Tick(2)
+	r.Loop.Damage() <- errors.New("segment 3: a bit is another")
+	r.Tick(20)
+	if q := r.State().Quarantine; q.Reason != core.LedgerDamaged || !q.Manual {
 		t.Fatalf("%+v", q)
 	}
 }

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -16,12 +16,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// feed is the server of one source. It serves a price with its publish time, by the rig's clock.
+// feed is the server of one source. It serves a price with its publish time, by the agent's clock.
 type feed struct {
 	mu    sync.Mutex
 	nowMS int64
@@ -57,10 +57,10 @@ func (f *feed) set(s feedState, nowMS int64) {
 	f.feedState, f.nowMS = s, nowMS
 }
 
-// oracleRig is a rig over three real http sources, each with a server of its own. Before every tick
+// oracleAgent is an agent over three real http sources, each with a server of its own. Before every tick
 // the test tells the servers the time and, by state, what to answer.
-func oracleRig(t *testing.T, limits string) (r *rig, state *[3]feedState) {
-	r, state = newRig(t), &[3]feedState{}
+func oracleAgent(t *testing.T, limits string) (r *agenttest.Agent, state *[3]feedState) {
+	r, state = agenttest.New(t), &[3]feedState{}
 	var feeds [3]*feed
 	var sources strings.Builder
 	for i := range feeds {
@@ -70,45 +70,57 @@ func oracleRig(t *testing.T, limits string) (r *rig, state *[3]feedState) {
 		t.Cleanup(server.Close)
 		fmt.Fprintf(&sources, "{name: s%d, http: {url: '%s', price: $.price, time: $.time}},", i, server.URL)
 	}
-	r.config += "oracle: {" + limits + ", sources: [" + sources.String() + "]}\n"
-	c := configtest.New(t, r.machine, r.config)
+	r.Spec += "oracle: {" + limits + ", sources: [" + sources.String() + "]}\n"
+	c := configtest.New(t, r.Machine, r.Spec)
 	made, err := oracle.New(c.Oracle.Sources)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { r.must(oracle.Close(made)) })
-	r.sources = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
+	t.Cleanup(func() { r.Must(oracle.Close(made)) })
+	r.Sources = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 		for i, f := range feeds {
 			f.set(state[i], ms)
 		}
 		return oracle.Gather(ctx, made, tick, ms)
 	}
-	r.must(r.begin())
+	r.Start()
+	go r.Server.Serve(t.Context())
 	return r, state
 }
 
 // lastTick returns the record of the last tick.
-func (r *rig) lastTick() (tick core.Tick) {
-	r.t.Helper()
-	for _, rec := range r.records() {
-		if rec.Kind == ledger.KindTick {
-			tick = core.Tick{}
-			r.must(json.Unmarshal(rec.Body(), &tick))
-		}
-	}
-	return tick
+func lastTick(r *agenttest.Agent) core.Tick {
+	r.T.Helper()
+	all := r.Ticks()
+	return all[len(all)-1]
+}
+
+type sourceView struct {
+	Name, Why string
+	OK        bool
+}
+
+// sourceStatus returns the sources as /statusz shows them.
+func sourceStatus(r *agenttest.Agent) []sourceView {
+	r.T.Helper()
+	response, err := http.Get("http://" + r.Server.Addr().String() + "/statusz")
+	r.Must(err)
+	defer response.Body.Close()
+	var status struct{ Sources []sourceView }
+	r.Must(json.NewDecoder(response.Body).Decode(&status))
+	return status.Sources
 }
 
 // enter ticks until one unit is held.
-func (r *rig) enter() {
-	r.t.Helper()
+func enter(r *agenttest.Agent) {
+	r.T.Helper()
 	for range 20 {
-		r.must(r.ticks(1))
-		if r.loop.state.Position.Qty == fixed.One {
+		r.Tick(1)
+		if r.State().Position.Qty == fixed.One {
 			return
 		}
 	}
-	r.t.Fatalf("nothing was bought in twenty ticks: %+v", r.lastTick())
+	r.T.Fatalf("nothing was bought in twenty ticks: %+v", lastTick(r))
 }
 
 // TestEachFaultOfTheOracle breaks real sources behind a running loop. While a position is held, the
@@ -172,16 +184,16 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for _, held := range []bool{true, false} {
-				r, state := oracleRig(t, c.oracle)
+				r, state := oracleAgent(t, c.oracle)
 				if held {
-					r.enter()
+					enter(r)
 				} else {
-					r.must(r.ticks(3 - c.after)) // it would buy at the third tick, when its windows are full
+					r.Tick(3 - c.after) // it would buy at the third tick, when its windows are full
 				}
 				well := *state
-				c.fault(state, r.clock().Wall().UnixMilli())
-				r.must(r.ticks(c.after))
-				tick := r.lastTick()
+				c.fault(state, r.Time.Wall().UnixMilli())
+				r.Tick(c.after)
+				tick := lastTick(r)
 				if len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != c.code || !strings.HasPrefix(explain.Anomaly(&tick.Anomalies[0]), c.detail) {
 					t.Fatalf("held %t: expected %s: %s, found %v", held, c.code, c.detail, tick.Anomalies)
 				}
@@ -191,13 +203,13 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				if ordered := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced; ordered != held || held && tick.Exit != c.exit {
 					t.Fatalf("held %t: expected a forced exit (%s) if anything is held, found %+v, exit %q", held, c.exit, tick.Act, tick.Exit)
 				}
-				for i, s := range r.sourceStatus() {
+				for i, s := range sourceStatus(r) {
 					if s.OK != (c.why[i] == "") || !strings.HasPrefix(s.Why, c.why[i]) {
 						t.Errorf("held %t: source %s: expected %q, found %+v", held, s.Name, c.why[i], s)
 					}
 				}
-				r.must(r.ticks(1)) // the fault goes on
-				if tick := r.lastTick(); tick.Act != nil || !tick.Quarantine.Active || tick.Position != 0 {
+				r.Tick(1) // the fault goes on
+				if tick := lastTick(r); tick.Act != nil || !tick.Quarantine.Active || tick.Position != 0 {
 					t.Fatalf("held %t: expected to be flat and quarantined, found %+v", held, tick)
 				}
 				if c.recover == nil {
@@ -205,11 +217,11 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				} else {
 					c.recover(state)
 				}
-				r.enter()
-				if tick := r.lastTick(); tick.Quarantine.Active || !tick.Healthy {
+				enter(r)
+				if tick := lastTick(r); tick.Quarantine.Active || !tick.Healthy {
 					t.Fatalf("held %t: expected to be well again, found %+v", held, tick)
 				}
-				r.crash()
+				r.Crash()
 			}
 		})
 	}
@@ -232,15 +244,15 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 		"it asks to be asked less often": {func(f *feedState, _ int64) { f.status = 429 }, "ratelimit: "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, state := oracleRig(t, "minQuorum: 2, maxSkew: 2s, maxMoveBps: 500")
-			defer r.crash()
-			c.fault(&state[1], r.clock().Wall().UnixMilli())
-			r.enter()
-			tick := r.lastTick()
+			r, state := oracleAgent(t, "minQuorum: 2, maxSkew: 2s, maxMoveBps: 500")
+			defer r.Crash()
+			c.fault(&state[1], r.Time.Wall().UnixMilli())
+			enter(r)
+			tick := lastTick(r)
 			if !tick.Healthy || tick.Quarantine.Active || tick.Facts.Fresh.Quorum != 2 || tick.Facts.Price != fixed.MustParse("100") {
 				t.Fatalf("expected a quorum of the other two, found %+v, facts %+v", tick, tick.Facts)
 			}
-			if s := r.sourceStatus()[1]; s.OK != (c.why == "") || !strings.HasPrefix(s.Why, c.why) {
+			if s := sourceStatus(r)[1]; s.OK != (c.why == "") || !strings.HasPrefix(s.Why, c.why) {
 				t.Fatalf("expected %q, found %+v", c.why, s)
 			}
 		})
@@ -250,8 +262,8 @@ func TestAFaultThatTheRestOutvotesIsNoAnomaly(t *testing.T) {
 // TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt asks the running daemon, without and
 // with a position.
 func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
-	r, state := oracleRig(t, "minQuorum: 2")
-	defer r.crash()
+	r, state := oracleAgent(t, "minQuorum: 2")
+	defer r.Crash()
 	state[0].oldMS, state[0].aheadMS, state[2].status = 700, 9000, 404
 	type solution struct {
 		RoundTripBps, BreakEven, Target, Size, Why string
@@ -267,13 +279,13 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 		Solver solution
 	}) {
 		t.Helper()
-		answer, err := http.Get("http://" + r.reporter.Addr + "/statusz")
-		r.must(err)
+		answer, err := http.Get("http://" + r.Server.Addr().String() + "/statusz")
+		r.Must(err)
 		defer answer.Body.Close()
-		r.must(json.NewDecoder(answer.Body).Decode(&s))
+		r.Must(json.NewDecoder(answer.Body).Decode(&s))
 		return s
 	}
-	r.must(r.ticks(1))
+	r.Tick(1)
 	s := status()
 	// Fees are 10 bps each way, and the default slippage limit is 10 bps: 1.001^2 / 0.999^2. A unit
 	// bought at 100 costs 100.2001, and the target is 101.
@@ -281,7 +293,7 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 	if s.Solver != want {
 		t.Errorf("flat: expected %+v, found %+v", want, s.Solver)
 	}
-	now := r.clock().Wall().UnixMilli()
+	now := r.Time.Wall().UnixMilli()
 	if a := s.Sources[0]; !a.OK || a.Price != "100" || a.PublishedMs != now-700 || *a.AgeMs != 700 || a.ReceivedMs < now ||
 		*a.ClockAheadMs < 1 || *a.ClockAheadMs > 9000 {
 		t.Errorf("source s0: found %+v", a)
@@ -289,7 +301,7 @@ func TestStatuszShowsWhatTheSourcesSaidAndWhatTheCostsMakeOfIt(t *testing.T) {
 	if c := s.Sources[2]; c.OK || c.Why != "status: expected 200, found 404" || c.Price != "" || c.AgeMs != nil {
 		t.Errorf("source s2: found %+v", c)
 	}
-	r.enter()
+	enter(r)
 	// The paper venue sold it at 100, and it cost 100.1.
 	if got, want := status().Solver, (solution{RoundTripBps: "40.09", BreakEven: "100.300500703", Target: "101",
 		TargetPasses: true}); got != want {

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"os"
@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // doubles returns the processes of the double that carry a mark, by the names of their folders.
@@ -33,26 +34,26 @@ func doubles(t *testing.T, mark string) map[string]int {
 
 // The monitor 05 is asked last, so the other eight specs would have to be set back.
 func TestNoSpecIsAskedWhileOneIsNotReady(t *testing.T) {
-	r, mark := newRig(t), t.TempDir()
-	r.withDouble(config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_OWNER", mark)
-	r.must(r.begin())
-	for r.loop.state.Position.Qty == 0 {
-		r.must(r.ticks(1))
+	r, mark := agenttest.New(t), t.TempDir()
+	withDouble(r, config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_OWNER", mark)
+	r.Start()
+	for r.State().Position.Qty == 0 {
+		r.Tick(1)
 	}
 	t.Setenv("TAU_DOUBLE_FAULT", "never-start")
 	before := doubles(t, mark)
 	for name, pid := range before {
 		if strings.HasPrefix(name, "tau-05") {
-			r.must(syscall.Kill(pid, syscall.SIGKILL))
-			for !r.loop.Specs.Restarting() { // until the session has noticed
+			r.Must(syscall.Kill(pid, syscall.SIGKILL))
+			for !r.Loop.Specs.Restarting() { // until the session has noticed
 				time.Sleep(time.Millisecond)
 			}
 			delete(before, name)
 		}
 	}
-	r.loop.Config.Tick.Deadline = time.Second
-	r.must(r.ticks(1))
-	if tick := r.record(); !strings.Contains(tick.NoVerdict, "still starting") || r.loop.state.Position.Qty != 0 {
+	r.Loop.Config.Tick.Deadline = time.Second
+	r.Tick(1)
+	if tick := r.LastTick(); !strings.Contains(tick.NoVerdict, "still starting") || r.State().Position.Qty != 0 {
 		t.Errorf("want a sell without a verdict, got %s", explain.Tick(tick))
 	}
 	after := doubles(t, mark)

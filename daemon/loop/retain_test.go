@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"errors"
@@ -15,9 +15,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// commanded is a tenure whose commands may change at any time.
+// commanded is a Leadership whose commands may change at any time.
 type commanded struct {
 	*lease.Unfenced
 	commands atomic.Pointer[v1alpha1.Commands]
@@ -29,47 +30,47 @@ func (c *commanded) order(r v1alpha1.RetentionCommand) {
 	c.commands.Store(&v1alpha1.Commands{Retention: r})
 }
 
-// anchored returns the command that the operator gives when it has witnessed the rig's ledger as it
+// anchored returns the command that the operator gives when it has witnessed the agent's ledger as it
 // is now.
-func (r *rig) anchored(keep time.Duration) v1alpha1.RetentionCommand {
-	head := r.ledger.Head()
-	return v1alpha1.RetentionCommand{KeepMillis: keep.Milliseconds(), Origin: r.ledger.Origin(), Size: int64(head.Size),
+func anchored(r *agenttest.Agent, keep time.Duration) v1alpha1.RetentionCommand {
+	head := r.Ledger.Head()
+	return v1alpha1.RetentionCommand{KeepMillis: keep.Milliseconds(), Origin: r.Ledger.Origin(), Size: int64(head.Size),
 		Root: head.Root.String()}
 }
 
-// aged returns a rig whose ledger has many sealed segments. They are three hours old, and nothing
+// aged returns an agent whose ledger has many sealed segments. They are three hours old, and nothing
 // happened for a day since.
-func aged(t *testing.T) (*rig, *commanded) {
-	r, c := newRig(t), &commanded{Unfenced: lease.NewUnfenced(1)}
+func aged(t *testing.T) (*agenttest.Agent, *commanded) {
+	r, c := agenttest.New(t), &commanded{Unfenced: lease.NewUnfenced(1)}
 	c.order(v1alpha1.RetentionCommand{})
-	r.leadership, r.price, r.segmentBytes, r.durability = c, wave, 20_000, ledger.Always
+	r.Leadership, r.Price, r.LedgerOptions.SegmentBytes, r.LedgerOptions.Durability = c, agenttest.Wave, 20_000, ledger.Always
 	if dir, err := os.MkdirTemp("/dev/shm", "taud"); err == nil {
 		t.Cleanup(func() { _ = os.RemoveAll(dir) })
-		r.dir = dir
+		r.Dir = dir
 	}
-	r.must(r.begin())
-	r.must(r.ticks(300))
-	r.crash() // all that is full is sealed
-	r.now += 3 * time.Hour
-	r.must(r.begin())
+	r.Start()
+	r.Tick(300)
+	r.Crash() // all that is full is sealed
+	r.Clock.Advance(3 * time.Hour)
+	r.Start()
 	return r, c
 }
 
-func (r *rig) verified() ledger.VerifyResult {
-	r.t.Helper()
-	v, err := ledger.Verify(r.dir, ledger.VerifyOptions{})
-	r.must(err)
+func verified(r *agenttest.Agent) ledger.VerifyResult {
+	r.T.Helper()
+	v, err := ledger.Verify(r.Dir, ledger.VerifyOptions{})
+	r.Must(err)
 	return v
 }
 
 // prunedAtLast ticks until the pruner has run beside the ticks.
-func (r *rig) prunedAtLast() {
-	r.t.Helper()
-	for begun := time.Now(); r.verified().Pruned == 0; {
+func prunedAtLast(r *agenttest.Agent) {
+	r.T.Helper()
+	for begun := time.Now(); verified(r).Pruned == 0; {
 		if time.Since(begun) > time.Minute {
-			r.t.Fatal("nothing was pruned in a minute")
+			r.T.Fatal("nothing was pruned in a minute")
 		}
-		r.must(r.ticks(10)) // a snapshot
+		r.Tick(10) // a snapshot
 	}
 }
 
@@ -77,21 +78,21 @@ func TestOldSegmentsArePrunedBesideTheTicksAndTheLedgerGoesOn(t *testing.T) {
 	r, c := aged(t)
 	o := &operator{}
 	o.accepts(r, "before")
-	c.order(r.anchored(time.Hour))
-	stop := r.loop.startMaintenance(t.Context())
-	r.prunedAtLast()
+	c.order(anchored(r, time.Hour))
+	stop := r.Loop.StartMaintenance(t.Context())
+	prunedAtLast(r)
 	stop()
-	before := r.verified()
+	before := verified(r)
 	o.accepts(r, "a proof that leads over what is pruned")
 
 	// The remaining records are proven, scrubbed, replayed and continued.
 	kept := 0
-	for seq := range r.ledger.Head().Size {
-		p, err := ledger.Prove(r.dir, seq)
+	for seq := range r.Ledger.Head().Size {
+		p, err := ledger.Prove(r.Dir, seq)
 		if errors.As(err, new(*ledger.PrunedError)) || seq >= before.Checkpoint.Size {
 			continue
 		}
-		r.must(err)
+		r.Must(err)
 		if _, _, err := p.Verify(o.known.Key); err != nil {
 			t.Fatalf("proof of record %d: %v", seq, err)
 		}
@@ -100,30 +101,29 @@ func TestOldSegmentsArePrunedBesideTheTicksAndTheLedgerGoesOn(t *testing.T) {
 	if kept < 20 {
 		t.Errorf("only %d records have a proof", kept)
 	}
-	r.must(r.ledger.Scrub(t.Context(), 1<<40))
+	r.Must(r.Ledger.Scrub(t.Context(), 1<<40))
 	for range 2 {
-		r.crash()
-		r.must(r.begin())
-		r.must(r.ticks(25))
+		r.Restart()
+		r.Tick(25)
 		o.accepts(r, "after another boot")
 	}
-	found, err := replay.Ledger(r.dir, nil)
-	r.must(err)
-	head := r.ledger.Head().Size
-	if found.Pruned != r.verified().Pruned || found.Records+found.Pruned+found.Passed != head || len(found.Trusted) == 0 || found.Ticks == 0 {
+	found, err := replay.Ledger(r.Dir, nil)
+	r.Must(err)
+	head := r.Ledger.Head().Size
+	if found.Pruned != verified(r).Pruned || found.Records+found.Pruned+found.Passed != head || len(found.Trusted) == 0 || found.Ticks == 0 {
 		t.Errorf("replay of %d records: %+v", head, found)
 	}
-	if a := r.record().Anomalies; len(a) > 0 {
+	if a := r.LastTick().Anomalies; len(a) > 0 {
 		t.Errorf("expected no anomaly of it, found %+v", a)
 	}
 	// Records that were kept for an earlier start may go now. Nothing old is left after that.
-	c.order(r.anchored(time.Hour))
-	_, err = r.loop.prune(t.Context(), r.clock().Wall().UnixMilli())
-	r.must(err)
-	if done, err := r.loop.prune(t.Context(), r.clock().Wall().UnixMilli()); err != nil || done != (ledger.Pruned{}) {
+	c.order(anchored(r, time.Hour))
+	_, err = r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli())
+	r.Must(err)
+	if done, err := r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli()); err != nil || done != (ledger.Pruned{}) {
 		t.Errorf("expected nothing more to prune, found %+v, %v", done, err)
 	}
-	r.crash()
+	r.Crash()
 }
 
 // Another rules version may have other record formats, so the version must be checked before a
@@ -151,30 +151,30 @@ func TestASnapshotOfOtherRulesIsNotRecovered(t *testing.T) {
 }
 
 func TestReplayGoesThroughAWholeLedgerAndStopsAtALie(t *testing.T) {
-	r := newRig(t)
-	r.price = wave
-	r.must(r.begin())
-	r.must(r.ticks(50))
-	r.crash()
-	size := uint64(len(r.records()))
-	if found, err := replay.Ledger(r.dir, nil); err != nil || found.Records != size || found.Ticks != 50 || found.Pruned+found.Passed != 0 ||
+	r := agenttest.New(t)
+	r.Price = agenttest.Wave
+	r.Start()
+	r.Tick(50)
+	r.Crash()
+	size := uint64(len(r.Records()))
+	if found, err := replay.Ledger(r.Dir, nil); err != nil || found.Records != size || found.Ticks != 50 || found.Pruned+found.Passed != 0 ||
 		found.Trusted != nil {
 		t.Fatalf("%d records: %+v, %v", size, found, err)
 	}
-	r.must(r.begin())
-	rec := r.records()[2]
-	_, err := r.ledger.Commit(ledger.KindTick, rec.UnixMilli+500_000, 2,
+	r.Start()
+	rec := r.Records()[2]
+	_, err := r.Ledger.Commit(ledger.KindTick, rec.UnixMilli+500_000, 2,
 		[]byte(strings.Replace(string(rec.Body()), `"tick":2`, `"tick":51`, 1)))
-	r.must(err)
-	r.crash()
-	if _, err := replay.Ledger(r.dir, nil); !errors.As(err, new(*replay.DivergedError)) {
+	r.Must(err)
+	r.Crash()
+	if _, err := replay.Ledger(r.Dir, nil); !errors.As(err, new(*replay.DivergedError)) {
 		t.Fatalf("expected a replay.DivergedError, found %v", err)
 	}
 }
 
 func TestNothingIsPrunedOnAnOrderThatCannotBeRight(t *testing.T) {
 	r, c := aged(t)
-	good := r.anchored(time.Hour)
+	good := anchored(r, time.Hour)
 	for name, x := range map[string]struct {
 		change func(*v1alpha1.RetentionCommand)
 		want   string
@@ -192,67 +192,66 @@ func TestNothingIsPrunedOnAnOrderThatCannotBeRight(t *testing.T) {
 			bad := good
 			x.change(&bad)
 			c.order(bad)
-			done, err := r.loop.prune(t.Context(), r.clock().Wall().UnixMilli())
+			done, err := r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli())
 			if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) || done != (ledger.Pruned{}) {
 				t.Errorf("expected %q and nothing pruned, found %v, %+v", x.want, err, done)
 			}
 		})
 	}
-	if v := r.verified(); v.Pruned != 0 {
+	if v := verified(r); v.Pruned != 0 {
 		t.Fatalf("%d records are gone", v.Pruned)
 	}
 	c.order(good)
-	if done, err := r.loop.prune(t.Context(), r.clock().Wall().UnixMilli()); err != nil || done.Segments == 0 {
+	if done, err := r.Loop.Prune(t.Context(), r.Time.Wall().UnixMilli()); err != nil || done.Segments == 0 {
 		t.Errorf("the good one: %+v, %v", done, err)
 	}
-	r.crash()
+	r.Crash()
 }
 
 func TestOutsideAPodTheAnchorIsAFileThatIsKeptElsewhere(t *testing.T) {
 	r, _ := aged(t)
-	r.crash()
+	r.Crash()
 	anchor := filepath.Join(t.TempDir(), "checkpoint")
-	r.config, r.machine.LedgerAnchor = testConfig+"ledger: {retention: 1h}\n", anchor
-	r.must(r.begin())
-	now := func() int64 { return r.clock().Wall().UnixMilli() }
-	if done, err := r.loop.prune(t.Context(), now()); !errors.Is(err, os.ErrNotExist) || done != (ledger.Pruned{}) {
+	r.Spec, r.Machine.LedgerAnchor = agenttest.DefaultSpec+"ledger: {retention: 1h}\n", anchor
+	r.Start()
+	now := func() int64 { return r.Time.Wall().UnixMilli() }
+	if done, err := r.Loop.Prune(t.Context(), now()); !errors.Is(err, os.ErrNotExist) || done != (ledger.Pruned{}) {
 		t.Fatalf("without the file: %+v, %v", done, err)
 	}
-	checkpoint, err := r.ledger.Checkpoint()
-	r.must(err)
-	r.must(os.WriteFile(anchor, []byte(strings.Replace(string(checkpoint), "\n", "0\n", 2)), 0o600))
+	checkpoint, err := r.Ledger.Checkpoint()
+	r.Must(err)
+	r.Must(os.WriteFile(anchor, []byte(strings.Replace(string(checkpoint), "\n", "0\n", 2)), 0o600))
 	var bad *ledger.SignatureError
-	if done, err := r.loop.prune(t.Context(), now()); !errors.As(err, &bad) || done != (ledger.Pruned{}) {
+	if done, err := r.Loop.Prune(t.Context(), now()); !errors.As(err, &bad) || done != (ledger.Pruned{}) {
 		t.Fatalf("with one that nobody signed: %+v, %v", done, err)
 	}
-	r.must(os.WriteFile(anchor, checkpoint, 0o600))
-	stop := r.loop.startMaintenance(t.Context())
-	r.prunedAtLast()
+	r.Must(os.WriteFile(anchor, checkpoint, 0o600))
+	stop := r.Loop.StartMaintenance(t.Context())
+	prunedAtLast(r)
 	stop()
-	r.crash()
-	r.must(r.begin())
-	r.crash()
+	r.Restart()
+	r.Crash()
 }
 
 func TestADamagedSegmentIsNotPrunedButAnIncident(t *testing.T) {
 	r, c := aged(t)
-	names, err := filepath.Glob(filepath.Join(r.dir, "*.zst"))
-	r.must(err)
+	names, err := filepath.Glob(filepath.Join(r.Dir, "*.zst"))
+	r.Must(err)
 	slices.Sort(names)
 	content, err := os.ReadFile(names[1])
-	r.must(err)
+	r.Must(err)
 	content[len(content)/2] ^= 1
-	r.must(errors.Join(os.Remove(names[1]), os.WriteFile(names[1], content, 0o600)))
-	c.order(r.anchored(time.Hour))
-	r.must(r.ticks(10))
+	r.Must(errors.Join(os.Remove(names[1]), os.WriteFile(names[1], content, 0o600)))
+	c.order(anchored(r, time.Hour))
+	r.Tick(10)
 	// Only the pruner runs here: the scrubber would find the damage too.
-	r.loop.retain(t.Context())
-	r.must(r.ticks(2))
-	if q := r.loop.state.Quarantine; q.Reason != core.LedgerDamaged || !q.Manual {
+	r.Loop.Retain(t.Context())
+	r.Tick(2)
+	if q := r.State().Quarantine; q.Reason != core.LedgerDamaged || !q.Manual {
 		t.Fatalf("%+v", q)
 	}
 	if now, err := os.ReadFile(names[1]); err != nil || string(now) != string(content) {
 		t.Fatalf("the evidence: %v", err)
 	}
-	r.crash()
+	r.Crash()
 }

@@ -1,8 +1,7 @@
-package loop
+package loop_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"testing"
 	"testing/synctest"
@@ -12,78 +11,65 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // hourly runs f in virtual time, with a loop that ticks once an hour and holds a position.
-func hourly(t *testing.T, leadership lease.Leadership, f func(r *rig)) {
+func hourly(t *testing.T, leadership lease.Leadership, f func(r *agenttest.Agent)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t)
-		r.live, r.leadership = true, leadership
-		r.config += "tick: {interval: 1h}\n"
-		r.withMarket(paper.Config{})
-		r.must(r.begin())
-		r.must(r.ticks(3))
-		if r.market.ours() == 0 {
+		r := agenttest.New(t)
+		r.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(time.UnixMilli(0)) }}
+		r.Wait, r.Leadership = func() { time.Sleep(time.Second) }, leadership
+		r.Spec += "tick: {interval: 1h}\n"
+		r.UseMarket(paper.Config{})
+		r.Start()
+		r.Tick(3)
+		if r.Market.Held() == 0 {
 			t.Fatal("expected a position to begin with")
 		}
 		f(r)
-		r.crash()
+		r.Crash()
 	})
 }
 
-// run runs the loop until the returned function is called, which returns its error.
-func (r *rig) run() (stop func() error) {
+// runInBackground runs the loop until the returned function is called, which returns its error.
+func runInBackground(r *agenttest.Agent) (stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
-	go func() { ended <- r.loop.Run(ctx) }()
+	go func() { ended <- r.Loop.Run(ctx) }()
 	return func() error { cancel(); return <-ended }
-}
-
-// anomalies returns the codes of all anomalies from record from on.
-func (r *rig) anomalies(from uint64) (codes []core.Code) {
-	r.t.Helper()
-	for _, rec := range r.records()[from:] {
-		if rec.Kind != ledger.KindTick {
-			continue
-		}
-		var tick core.Tick
-		r.must(json.Unmarshal(rec.Body(), &tick))
-		for _, a := range tick.Anomalies {
-			codes = append(codes, a.Code)
-		}
-	}
-	return codes
 }
 
 // TestAnExitThatIsDueAfterACrashDoesNotWaitForTheNextTick: the daemon crashed while it held a
 // position, and prices are gone. The exit must wait for the venue's answer, but not for an hour.
 func TestAnExitThatIsDueAfterACrashDoesNotWaitForTheNextTick(t *testing.T) {
-	hourly(t, nil, func(r *rig) {
-		r.crash()
-		from := r.ledger.Head().Size
-		r.price = func(uint64) string { return "" }
-		r.must(r.begin())
-		stop := r.run()
+	hourly(t, nil, func(r *agenttest.Agent) {
+		r.Crash()
+		from := r.State().Tick
+		r.Price = func(uint64) string { return "" }
+		r.Start()
+		stop := runInBackground(r)
 		time.Sleep(15 * time.Second)
 		synctest.Wait()
-		left := r.market.ours()
-		r.must(stop())
+		left := r.Market.Held()
+		r.Must(stop())
 		if left != 0 {
-			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.record().Denied)
+			t.Errorf("expected the position sold within 15s, found %s held: %s", left, r.LastTick().Denied)
 		}
-		for _, code := range r.anomalies(from) {
+		for _, code := range r.Anomalies(from) {
 			if code != core.OracleStale {
 				t.Errorf("expected no anomaly but OracleStale, found %s", code)
 			}
 		}
-		r.replayed()
+		r.CheckReplay()
 	})
 }
 
-// ending is a tenure of a daemon that is told to end. Its Lease can't be renewed any more.
+// ending is a Leadership of a daemon that is told to end. Its Lease can't be renewed any more.
 type ending struct {
 	*lease.Unfenced
 	flatten bool
@@ -148,18 +134,18 @@ func TestADaemonThatIsToldToEndSellsOnlyIfItsResourceIsDeleted(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := &ending{Unfenced: lease.NewUnfenced(1), flatten: c.flatten, deleted: c.deleted}
-			hourly(t, e, func(r *rig) {
-				stop := r.run()
+			hourly(t, e, func(r *agenttest.Agent) {
+				stop := runInBackground(r)
 				time.Sleep(time.Second)
 				synctest.Wait()
 				begun := time.Now()
 				e.until = begun.Add(30 * time.Second)
-				r.loop.Executor.Venue = &away{r.loop.Executor.Venue, begun.Add(c.away)}
-				r.must(stop())
-				if sold := r.market.ours() == 0; sold != c.sold || time.Since(begun) > c.most {
+				r.Loop.Executor.Venue = &away{r.Loop.Executor.Venue, begun.Add(c.away)}
+				r.Must(stop())
+				if sold := r.Market.Held() == 0; sold != c.sold || time.Since(begun) > c.most {
 					t.Errorf("expected sold %t within %v, found %t after %v", c.sold, c.most, sold, time.Since(begun))
 				}
-				r.replayed()
+				r.CheckReplay()
 			})
 		})
 	}
@@ -169,20 +155,20 @@ func TestADaemonThatIsToldToEndSellsOnlyIfItsResourceIsDeleted(t *testing.T) {
 // record.
 func TestALostLeaseEndsTheTickingWithAShutdownRecord(t *testing.T) {
 	e := &ending{Unfenced: lease.NewUnfenced(1)}
-	hourly(t, e, func(r *rig) {
-		sent := len(r.market.sent)
+	hourly(t, e, func(r *agenttest.Agent) {
+		sent := len(r.Market.Sent)
 		e.until = time.Now()
-		if err := r.loop.Run(context.Background()); !errors.Is(err, lease.ErrLost) {
+		if err := r.Loop.Run(context.Background()); !errors.Is(err, lease.ErrLost) {
 			t.Fatalf("expected the loss, found %v", err)
 		}
-		recs := r.records()
-		if last := recs[len(recs)-1]; last.Kind != ledger.KindShutdown || len(r.market.sent) != sent {
-			t.Errorf("expected a shutdown record and no order, found %s and %+v", last.Kind, r.market.sent[sent:])
+		recs := r.Records()
+		if last := recs[len(recs)-1]; last.Kind != ledger.KindShutdown || len(r.Market.Sent) != sent {
+			t.Errorf("expected a shutdown record and no order, found %s and %+v", last.Kind, r.Market.Sent[sent:])
 		}
-		r.crash()
-		r.leadership = nil
-		r.must(r.begin())
-		if open := r.loop.Executor.Reconciling(); open != "" {
+		r.Crash()
+		r.Leadership = nil
+		r.Start()
+		if open := r.Loop.Executor.Reconciling(); open != "" {
 			t.Errorf("expected nothing to ask, found %s", open)
 		}
 	})
@@ -202,20 +188,20 @@ func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e := &ending{Unfenced: lease.NewUnfenced(1)}
-			hourly(t, e, func(r *rig) {
-				r.loop.boot.Params.ExitOnLeaseRisk = c.exit
+			hourly(t, e, func(r *agenttest.Agent) {
+				r.Loop.Status().Boot.Params.ExitOnLeaseRisk = c.exit
 				e.until = time.Now().Add(30 * time.Second)
-				r.loop.Executor.Venue = &away{r.loop.Executor.Venue, time.Now().Add(c.away)}
-				stop := r.run()
+				r.Loop.Executor.Venue = &away{r.Loop.Executor.Venue, time.Now().Add(c.away)}
+				stop := runInBackground(r)
 				time.Sleep(29 * time.Second)
-				r.must(stop())
-				if left := e.until.Sub(time.UnixMilli(r.record().Obs.MS)); c.sold && left > r.loop.thinMargin() {
+				r.Must(stop())
+				if left := e.until.Sub(time.UnixMilli(r.LastTick().Obs.MS)); c.sold && left > r.Loop.ThinMargin() {
 					t.Errorf("expected no sale before the margin is thin, found one with %v left", left)
 				}
-				if sold := r.market.ours() == 0; sold != c.sold {
+				if sold := r.Market.Held() == 0; sold != c.sold {
 					t.Errorf("a second before the Lease ends: expected sold %t, found %t", c.sold, sold)
 				}
-				r.replayed()
+				r.CheckReplay()
 			})
 		})
 	}
@@ -230,14 +216,14 @@ type progressing struct {
 func (p *progressing) Progress() { p.calls++ }
 
 func TestOnlyACompletedTickIsProgress(t *testing.T) {
-	r, leadership := newRig(t), &progressing{Unfenced: lease.NewUnfenced(1)}
-	r.leadership = leadership
-	r.must(r.begin())
-	defer r.crash()
-	r.loop.OnTick = nil // renewal must not depend on a subscriber
-	r.must(r.ticks(3))
-	r.loop.Ledger = &breaks{Ledger: r.ledger}
-	if err := r.ticks(1); !ledgerFailed(err) || leadership.calls != 3 {
+	r, leadership := agenttest.New(t), &progressing{Unfenced: lease.NewUnfenced(1)}
+	r.Leadership = leadership
+	r.Start()
+	defer r.Crash()
+	r.Loop.OnTick = nil // renewal must not depend on a subscriber
+	r.Tick(3)
+	r.Disk = agenttest.Disk{FailAt: 1}
+	if err := r.TryTick(1); !ledgerFailed(err) || leadership.calls != 3 {
 		t.Errorf("want progress for 3 ticks and none for a failed one, got %d calls and %v", leadership.calls, err)
 	}
 }

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -37,22 +38,22 @@ func (k *keeper) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 // TestTheFirstQuestionHasTheBarsFromBeforeTheRestart asks every third tick. A new process must know
 // the same bars as the one before it.
 func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
-	r := newRig(t)
-	r.config += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, every: 3, history: 10}\n"
-	r.price = func(tick uint64) string { return fmt.Sprint(100 + float64(tick%7)/10) }
+	r := agenttest.New(t)
+	r.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}, every: 3, history: 10}\n"
+	r.Price = func(tick uint64) string { return fmt.Sprint(100 + float64(tick%7)/10) }
 	before := &keeper{}
-	r.strategy = before
-	r.must(r.begin())
-	r.must(r.ticks(44))
-	r.crash()
+	r.Strategy = before
+	r.Start()
+	r.Tick(44)
+	r.Crash()
 	if n := len(before.asked); n != 14 || len(before.asked[0].History) != 0 {
 		t.Fatalf("expected 14 questions, and no history at the first, found %d, %+v", n, before.asked[0].History)
 	}
 	after := &keeper{}
-	r.strategy = after
-	r.must(r.begin())
-	r.must(r.ticks(4))
-	r.crash()
+	r.Strategy = after
+	r.Start()
+	r.Tick(4)
+	r.Crash()
 	if len(after.asked) != 2 || after.asked[0].Tick != 45 || after.asked[1].History != nil {
 		t.Fatalf("expected questions at the ticks 45 and 48, the second without history, found %+v", after.asked)
 	}
@@ -69,24 +70,27 @@ func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	}
 }
 
+// withInbox replaces the built-in signal with pushed proposals.
+const withInbox = "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n"
+
 const pushToken = "a-token-of-enough-characters"
 
-// withInbox gives the rig's next run an inbox, and returns how to push to it.
-func (r *rig) withInbox() (push func(body string) string) {
-	r.t.Helper()
-	file := filepath.Join(r.t.TempDir(), "token")
-	r.must(os.WriteFile(file, []byte(pushToken), 0o600))
-	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), filepath.Dir(r.dir), time.Second, logr.Discard())
-	r.must(err)
-	r.t.Cleanup(func() { _ = inbox.Close() })
-	r.pushes = inbox
+// openInbox gives the agent's next run an inbox, and returns how to push to it.
+func openInbox(r *agenttest.Agent) (push func(body string) string) {
+	r.T.Helper()
+	file := filepath.Join(r.T.TempDir(), "token")
+	r.Must(os.WriteFile(file, []byte(pushToken), 0o600))
+	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), filepath.Dir(r.Dir), time.Second, logr.Discard())
+	r.Must(err)
+	r.T.Cleanup(func() { _ = inbox.Close() })
+	r.Inbox = inbox
 	return func(body string) string {
-		r.t.Helper()
+		r.T.Helper()
 		response, err := http.Post("http://"+inbox.Addr().String()+"/"+pushToken, "text/plain", strings.NewReader(body))
-		r.must(err)
+		r.Must(err)
 		defer response.Body.Close()
 		text, err := io.ReadAll(response.Body)
-		r.must(err)
+		r.Must(err)
 		return string(text)
 	}
 }
@@ -94,34 +98,34 @@ func (r *rig) withInbox() (push func(body string) string) {
 // TestAProposalCountsOnceAlsoAfterACrash: the sender got no answer before the crash, and tries
 // again.
 func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
-	r := newRig(t)
-	r.config += withInbox
-	push := r.withInbox()
-	r.must(r.begin())
-	r.must(r.ticks(1))
+	r := agenttest.New(t)
+	r.Spec += withInbox
+	push := openInbox(r)
+	r.Start()
+	r.Tick(1)
 	push(`{"want":"long","id":"once"}`)
-	r.must(r.ticks(1))
+	r.Tick(1)
 	push(`{"want":"flat","id":"enough"}`)
-	r.must(r.ticks(10)) // recovery begins at the snapshot of tick 10
-	if r.loop.state.Position.Qty != 0 || r.loop.state.RealizedPnL == 0 {
-		t.Fatalf("expected a position that was bought and sold, found %+v", r.loop.state.Position)
+	r.Tick(10) // recovery begins at the snapshot of tick 10
+	if r.State().Position.Qty != 0 || r.State().RealizedPnL == 0 {
+		t.Fatalf("expected a position that was bought and sold, found %+v", r.State().Position)
 	}
-	r.crash()
-	push = r.withInbox()
-	r.must(r.begin())
-	r.must(r.ticks(1))
+	r.Crash()
+	push = openInbox(r)
+	r.Start()
+	r.Tick(1)
 	if told := push(`{"want":"long","id":"once"}`); !strings.Contains(told, "duplicate id") {
 		t.Errorf("expected the sender to be told that the id came before, found %s", told)
 	}
-	r.must(r.ticks(3))
-	if held := r.loop.state.Position.Qty; held != 0 {
+	r.Tick(3)
+	if held := r.State().Position.Qty; held != 0 {
 		t.Errorf("the same proposal bought %s again", held)
 	}
-	if push(`{"want":"long","id":"another"}`); r.ticks(1) != nil || r.loop.state.Position.Qty == 0 {
+	if push(`{"want":"long","id":"another"}`); r.TryTick(1) != nil || r.State().Position.Qty == 0 {
 		t.Error("a new proposal bought nothing")
 	}
-	r.replayed()
-	r.crash()
+	r.CheckReplay()
+	r.Crash()
 }
 
 // TestAFlatThatWasAcceptedCountsAlsoAfterARestart: its sender was told 202, and never says it
@@ -129,38 +133,38 @@ func TestAProposalCountsOnceAlsoAfterACrash(t *testing.T) {
 func TestAFlatThatWasAcceptedCountsAlsoAfterARestart(t *testing.T) {
 	for _, orderly := range []bool{true, false} {
 		t.Run(fmt.Sprint("orderly ", orderly), func(t *testing.T) {
-			r := newRig(t)
-			r.config += withInbox
-			push := r.withInbox()
-			r.must(r.begin())
-			r.must(r.ticks(1))
+			r := agenttest.New(t)
+			r.Spec += withInbox
+			push := openInbox(r)
+			r.Start()
+			r.Tick(1)
 			restart := func() {
 				t.Helper()
 				if orderly {
-					r.must(r.loop.shutdown(t.Context(), "asked to stop"))
+					r.Must(r.Shutdown())
 				}
-				r.crash()
-				push = r.withInbox()
-				r.must(r.begin())
-				r.must(r.ticks(10))
+				r.Crash()
+				push = openInbox(r)
+				r.Start()
+				r.Tick(10)
 			}
 			push("want=long")
-			r.must(r.ticks(1))
-			if restart(); r.loop.state.Position.Qty == 0 {
+			r.Tick(1)
+			if restart(); r.State().Position.Qty == 0 {
 				t.Fatal("expected a position that a restart keeps, found none")
 			}
 			push("want=flat")
-			if restart(); r.loop.state.Position.Qty != 0 {
-				t.Fatalf("expected the flat to sell the position, found %s", r.loop.state.Position.Qty)
+			if restart(); r.State().Position.Qty != 0 {
+				t.Fatalf("expected the flat to sell the position, found %s", r.State().Position.Qty)
 			}
 			push("want=long")
-			r.must(r.ticks(1))
-			if restart(); r.loop.state.Position.Qty == 0 {
+			r.Tick(1)
+			if restart(); r.State().Position.Qty == 0 {
 				t.Error("the old flat sold a later position")
 			}
-			invariants.Check(t, r.dir)
-			r.replayed()
-			r.crash()
+			invariants.Check(t, r.Dir)
+			r.CheckReplay()
+			r.Crash()
 		})
 	}
 }
@@ -210,34 +214,34 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 // three runs of the daemon. Then it reads the ledger, and replays it without them.
 func TestHostileSendersBreakNoDiscipline(t *testing.T) {
 	tier.Long(t)
-	r := newRig(t)
-	r.config += "risk: {cooldownTicks: 2}\n" + withInbox
-	r.price = wave
+	r := agenttest.New(t)
+	r.Spec += "risk: {cooldownTicks: 2}\n" + withInbox
+	r.Price = agenttest.Wave
 	var found invariants.Found
 	begun := time.Now()
 	for run := 0; run < 3 || found.Buys < 30 || found.Pushed < 300; run++ {
 		if time.Since(begun) > 5*time.Minute {
 			t.Fatalf("expected 30 buys and 300 proposals within five minutes, found %+v", found)
 		}
-		r.withInbox()
-		r.must(r.begin())
-		r.must(r.ticks(1))
+		openInbox(r)
+		r.Start()
+		r.Tick(1)
 		ctx, stop := context.WithCancel(t.Context())
 		var senders sync.WaitGroup
 		for n := range 3 {
 			s := &sender{random: rand.New(rand.NewPCG(uint64(run), uint64(n)))}
-			senders.Go(func() { s.flood(ctx, fmt.Sprintf("%d-%d-", run, n), r.pushes.Addr().String()) })
+			senders.Go(func() { s.flood(ctx, fmt.Sprintf("%d-%d-", run, n), r.Inbox.Addr().String()) })
 		}
 		for ticking := time.Now(); time.Since(ticking) < time.Second; {
-			r.must(r.ticks(1))
+			r.Tick(1)
 			time.Sleep(time.Millisecond) // the senders need the processor too
 		}
 		stop()
 		senders.Wait()
-		r.must(r.pushes.Close())
-		r.crash()
-		found = invariants.Check(t, r.dir)
+		r.Must(r.Inbox.Close())
+		r.Crash()
+		found = invariants.Check(t, r.Dir)
 	}
-	r.replayed()
+	r.CheckReplay()
 	t.Logf("%+v: no discipline broke", found)
 }

@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"crypto/sha256"
@@ -20,7 +20,7 @@ func BenchmarkVerifyAgainstSHA256(b *testing.B) {
 		plain bool
 	}{{"unsealed", true}, {"sealed", false}} {
 		b.Run(shape.name, func(b *testing.B) {
-			dir := oneDay(b, walked(), 250*time.Millisecond, shape.plain).dir
+			dir := oneDay(b, walked(), 250*time.Millisecond, shape.plain).Dir
 			block := make([]byte, 1<<20)
 			var one, two, hashing best
 			var bytes int64

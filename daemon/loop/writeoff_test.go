@@ -1,4 +1,4 @@
-package loop
+package loop_test
 
 import (
 	"context"
@@ -9,18 +9,19 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // soldByHand returns a lab whose agent bought 1 at 100. Then a person sold some of it at the
 // exchange, and the price rose.
 func soldByHand(t *testing.T, qty string) *lab {
 	l := newLab(t)
-	l.must(l.ticks(3))
+	l.Tick(3)
 	sale := venue.Order{ID: "by hand", Action: core.Action{Side: core.Sell, Qty: fixed.MustParse(qty), Reference: fixed.MustParse("100")}}
-	if a := l.market.Venue.Do(context.Background(), sale); a.Result != core.Filled {
+	if a := l.Market.Venue.Do(context.Background(), sale); a.Result != core.Filled {
 		t.Fatalf("expected the sale by hand to be filled, found %+v", a)
 	}
-	l.price = at("102")
+	l.Price = agenttest.At("102")
 	return l
 }
 
@@ -28,19 +29,19 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 	for _, qty := range []string{"1", "0.25"} {
 		t.Run(qty, func(t *testing.T) {
 			l := soldByHand(t, qty)
-			l.must(l.ticks(70))
-			s := l.loop.state
+			l.Tick(70)
+			s := *l.State()
 			if s.Quarantine.Reason != core.PositionGone || s.Position.Qty != fixed.MustParse(qty) {
 				t.Fatalf("expected %s to wait for a person, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
 			}
 			l.recovers(core.PositionGone)
-			if now := l.loop.state; now.RealizedPnL > s.RealizedPnL || now.Burned != 0 {
+			if now := *l.State(); now.RealizedPnL > s.RealizedPnL || now.Burned != 0 {
 				t.Errorf("expected no profit from a guess and no burn, found %s more realised and %s burned", now.RealizedPnL-s.RealizedPnL, now.Burned)
 			}
-			if held := l.loop.state.Position.Qty; held != l.market.ours() {
-				t.Errorf("after the next buy: expected the account's %s in the ledger, found %s", l.market.ours(), held)
+			if held := l.State().Position.Qty; held != l.Market.Held() {
+				t.Errorf("after the next buy: expected the account's %s in the ledger, found %s", l.Market.Held(), held)
 			}
-			l.replayed()
+			l.CheckReplay()
 		})
 	}
 }
@@ -57,13 +58,13 @@ func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) 
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t)
-			l.must(l.ticks(3))
+			l.Tick(3)
 			l.account = func(a *core.Account) { a.Base = 0 }
-			l.must(l.ticks(c.ticks))
-			l.leadership.commands.Acknowledge, l.account = l.loop.state.Quarantine.Incident, c.account
-			l.must(l.ticks(3))
-			if held := l.loop.state.Position.Qty; held != l.market.ours() {
-				t.Errorf("expected the account's %s in the ledger, found %s", l.market.ours(), held)
+			l.Tick(c.ticks)
+			l.Lease.Command.Acknowledge, l.account = l.State().Quarantine.Incident, c.account
+			l.Tick(3)
+			if held := l.State().Position.Qty; held != l.Market.Held() {
+				t.Errorf("expected the account's %s in the ledger, found %s", l.Market.Held(), held)
 			}
 		})
 	}
@@ -73,16 +74,16 @@ func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) 
 func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	l, data := soldByHand(t, "1"), t.TempDir()
 	inbox, err := command.Open(data)
-	l.must(err)
-	l.loop.Local = inbox
-	l.must(l.ticks(70))
-	incident := l.loop.state.Quarantine.Incident
-	given := l.order(data, command.Request{Release: true})
+	l.Must(err)
+	l.Loop.Local = inbox
+	l.Tick(70)
+	incident := l.State().Quarantine.Incident
+	given := request(l.Agent, data, command.Request{Release: true})
 	l.step()
-	if a := l.answered(given); a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.loop.state.Position.Qty == 0 {
-		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.loop.state.Position.Qty, a)
+	if a := answered(l.Agent, given); a.Done || !strings.Contains(a.Text, "--incident "+incident) || l.State().Position.Qty == 0 {
+		t.Fatalf("expected the position to stay, and an answer that names the way; found %s and %+v", l.State().Position.Qty, a)
 	}
-	l.order(data, command.Request{Release: true, Incident: incident})
+	request(l.Agent, data, command.Request{Release: true, Incident: incident})
 	if tick := l.step(); tick.Position != 0 {
 		t.Errorf("with the name: expected no position, found %s", tick.Position)
 	}

@@ -1,0 +1,40 @@
+package loop_test
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// logText returns the content of the ledger's unsealed segments.
+func logText(r *agenttest.Agent) string {
+	r.T.Helper()
+	names, err := filepath.Glob(filepath.Join(r.Dir, "*.log"))
+	r.Must(err)
+	var all strings.Builder
+	for _, n := range names {
+		b, err := os.ReadFile(n)
+		r.Must(err)
+		all.Write(b)
+	}
+	return all.String()
+}
+
+// stride returns the step of a test that tries every record. With -short it tries every third one.
+func stride() int {
+	if testing.Short() {
+		return 3
+	}
+	return 1
+}
+
+// ledgerFailed reports whether err is a failed ledger write.
+func ledgerFailed(err error) bool {
+	halt, ok := errors.AsType[*loop.HaltError](err)
+	return ok && (halt.Reason == loop.HaltCommitFailed || halt.Reason == loop.HaltLedgerPoisoned)
+}
