@@ -187,7 +187,7 @@ func TestTheDocsListEveryFlagOfRun(t *testing.T) {
 }
 
 func TestTheRecipesForNotificationsAreAccepted(t *testing.T) {
-	recipes := regexp.MustCompile("(?s)```\n(TAUD_NOTIFY_.*?)```").FindAllStringSubmatch(readText(t, "../../../docs/notifications.md"), -1)
+	recipes := regexp.MustCompile("(?s)```text\n(TAUD_NOTIFY_.*?)```").FindAllStringSubmatch(readText(t, "../../../docs/notifications.md"), -1)
 	if len(recipes) != 3 {
 		t.Fatalf("expected a recipe for each of three services, found %d", len(recipes))
 	}
