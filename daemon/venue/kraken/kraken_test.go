@@ -38,7 +38,7 @@ func TestBalancesAreNotReadMoreOftenThanTheExchangeTakes(t *testing.T) {
 	m := newMarket(t, nil)
 	for range 5 {
 		m.venue.Account(m.ctx())
-		m.clock.add(time.Second) // the 5th is 4 s after the 1st
+		m.clock.Advance(time.Second) // the 5th is 4 s after the 1st
 	}
 	if got := m.calls(); got != "BalanceEx BalanceEx" {
 		t.Errorf("expected 2 reads in 5 s, found %q", got)
@@ -48,7 +48,7 @@ func TestBalancesAreNotReadMoreOftenThanTheExchangeTakes(t *testing.T) {
 	if got := m.calls(); got != "BalanceEx BalanceEx AddOrder QueryOrders BalanceEx" {
 		t.Errorf("expected a read after an order, found %q", got)
 	}
-	m.clock.add(-time.Hour) // a clock that was set back must not keep an old balance for an hour
+	m.clock.Advance(-time.Hour) // a clock that was set back must not keep an old balance for an hour
 	m.venue.Account(m.ctx())
 	if got := m.calls(); !strings.HasSuffix(got, "BalanceEx BalanceEx") {
 		t.Errorf("expected a read, found %q", got)
@@ -334,7 +334,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 				if test.result == core.Rejected {
 					return
 				}
-				m.clock.add(limitedPause)
+				m.clock.Advance(limitedPause)
 				// The same order again is a question, never a second order.
 				for range 2 {
 					again := m.do(o)
@@ -342,11 +342,11 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 						t.Fatalf("asked again: expected %s, found %+v", want, again)
 					}
 				}
-				m.clock.add(20*time.Second - time.Millisecond) // 20 s of the order, and 10 of the lists; the exchange tells whole seconds
+				m.clock.Advance(20*time.Second - time.Millisecond) // 20 s of the order, and 10 of the lists; the exchange tells whole seconds
 				if got := m.venue.Query(m.ctx(), o); !executed && got.Result != core.Pending {
 					t.Fatalf("before it would be dropped: found %+v", got)
 				}
-				m.clock.add(time.Second)
+				m.clock.Advance(time.Second)
 				if got := m.venue.Query(m.ctx(), o); !executed && got.Result != core.NotFound || executed && got.Result != core.Filled {
 					t.Fatalf("when it is dropped: found %+v", got)
 				}
@@ -438,7 +438,7 @@ func TestAnOrderThatTheListsDoNotShowYetIsNotLost(t *testing.T) {
 		if got := m.venue.Query(m.ctx(), o); got.Result != core.Pending {
 			t.Fatalf("found %+v", got)
 		}
-		m.clock.add(time.Second)
+		m.clock.Advance(time.Second)
 	}
 	m.server.Hide(0)
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.Filled || len(got.Fills) != 1 {
@@ -456,7 +456,7 @@ func TestAQuestionThatIsNotAnsweredIsNoAnswer(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			m := newMarket(t, nil)
 			o := m.order(core.Buy, "0.1", "2005")
-			m.clock.add(time.Hour)
+			m.clock.Advance(time.Hour)
 			m.server.Fail(fault)
 			if got := m.venue.Query(m.ctx(), o); got.Result != core.Ambiguous || got.Reason == "" {
 				t.Errorf("found %+v", got)
@@ -490,7 +490,7 @@ func TestAnExitOfUnknownTimeIsNotThereWhenTheListsHadTime(t *testing.T) {
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.Pending {
 		t.Errorf("just started: found %+v", got)
 	}
-	m.clock.add(listsLag)
+	m.clock.Advance(listsLag)
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.NotFound {
 		t.Errorf("found %+v", got)
 	}
@@ -528,7 +528,7 @@ func TestTheDeadMansSwitchIsRenewedFourTimesAsOftenAsItMustBe(t *testing.T) {
 		if err := m.venue.Renew(m.ctx()); err != nil {
 			t.Fatal(err)
 		}
-		m.clock.add(time.Second)
+		m.clock.Advance(time.Second)
 	}
 	if got := m.server.Renewals(); got != 5 { // at 0, 15, 30, 45 and 60 s
 		t.Errorf("expected 5 renewals in 60 s, found %d", got)
@@ -536,7 +536,7 @@ func TestTheDeadMansSwitchIsRenewedFourTimesAsOftenAsItMustBe(t *testing.T) {
 	m.server.Hold()
 	o := m.order(core.Sell, "0.1", "1990")
 	m.do(o)
-	m.clock.add(61 * time.Second) // nobody renews
+	m.clock.Advance(61 * time.Second) // nobody renews
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.Cancelled || got.Reason != "canceled: Dead man's switch" {
 		t.Errorf("found %+v", got)
 	}
@@ -548,7 +548,7 @@ func TestTheDeadMansSwitchIsRenewedFourTimesAsOftenAsItMustBe(t *testing.T) {
 		t.Errorf("after a failure: expected another try at once, found %v", err)
 	}
 	m.server.Fail(krakentest.Fault{Method: "CancelAllOrdersAfter", Body: `{"error":[],"result":{"currentTime":"x","triggerTime":"0"}}`})
-	m.clock.add(time.Minute)
+	m.clock.Advance(time.Minute)
 	if err := m.venue.Renew(m.ctx()); err == nil || !strings.Contains(err.Error(), "no trigger time") {
 		t.Errorf("not set: found %v", err)
 	}
@@ -602,7 +602,7 @@ func TestEachErrorOfARead(t *testing.T) {
 				"rate limited: no requests until "); paused != test.limited || (len(m.server.Log()) == before) != test.limited {
 				t.Errorf("at once: expected to wait %t, found %+v", test.limited, again)
 			}
-			m.clock.add(limitedPause)
+			m.clock.Advance(limitedPause)
 			if got := m.venue.Account(m.ctx()); got.Err != "" || got.Base != val("1") {
 				t.Errorf("after the pause: found %+v", got)
 			}
@@ -613,15 +613,15 @@ func TestEachErrorOfARead(t *testing.T) {
 func TestAfterALimitNothingIsReadForAWhileAndOrdersDoNotWait(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 2, 0.33 })
 	m.venue.Account(m.ctx())
-	m.clock.add(4 * time.Second)
+	m.clock.Advance(4 * time.Second)
 	m.venue.Account(m.ctx())
 	m.server.Fail(krakentest.Fault{Method: "BalanceEx", Errors: []string{"EAPI:Rate limit exceeded"}})
-	m.clock.add(4 * time.Second)
+	m.clock.Advance(4 * time.Second)
 	if got := m.venue.Account(m.ctx()); got.Err != "balances: EAPI:Rate limit exceeded" {
 		t.Fatalf("found %+v", got)
 	}
 	before := m.calls()
-	m.clock.add(9 * time.Second)
+	m.clock.Advance(9 * time.Second)
 	if got := m.venue.Account(m.ctx()); !strings.HasPrefix(got.Err, "rate limited: no requests until ") {
 		t.Fatalf("found %+v", got)
 	}
@@ -641,7 +641,7 @@ func TestAfterALimitNothingIsReadForAWhileAndOrdersDoNotWait(t *testing.T) {
 	if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Filled {
 		t.Errorf("an exit must not wait: found %+v", got)
 	}
-	m.clock.add(2 * time.Second)
+	m.clock.Advance(2 * time.Second)
 	if got := m.venue.Account(m.ctx()); got.Err != "" {
 		t.Errorf("after the pause: found %+v", got)
 	}
@@ -653,7 +653,7 @@ func TestOrdersSinceATimeAreNamedOpenOrClosedOverAllPages(t *testing.T) {
 	var want []string
 	var since int64
 	for i := range 130 {
-		m.clock.add(time.Second)
+		m.clock.Advance(time.Second)
 		o := m.order(core.Buy, "0.01", "2005")
 		o.ID = strings.Repeat("0", 28) + string([]byte{"0123456789"[i/100], "0123456789"[i/10%10], "0123456789"[i%10], 'a'})
 		if i == 129 {
@@ -732,7 +732,7 @@ func TestARedirectIsNotFollowed(t *testing.T) {
 func TestANonceThatIsBehindTheExchangesIsAReplayUntilTheClockIsPastIt(t *testing.T) {
 	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
-	m.clock.add(-time.Minute) // and the process restarts
+	m.clock.Advance(-time.Minute) // and the process restarts
 	m.restart()
 	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Rejected || !got.Replay {
 		t.Errorf("found %+v", got)
@@ -740,7 +740,7 @@ func TestANonceThatIsBehindTheExchangesIsAReplayUntilTheClockIsPastIt(t *testing
 	if got := m.venue.Account(m.ctx()); got.Err != "balances: EAPI:Invalid nonce" {
 		t.Errorf("found %+v", got)
 	}
-	m.clock.add(time.Minute + time.Second)
+	m.clock.Advance(time.Minute + time.Second)
 	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Filled {
 		t.Errorf("past it: found %+v", got)
 	}
@@ -780,7 +780,7 @@ func TestTheWordOnAnExitComesSoonWhateverTheLimitOfCalls(t *testing.T) {
 					_ = m.venue.Renew(m.ctx()) // an error while the exchange must not be asked
 					m.venue.Account(m.ctx())
 				}
-				m.clock.add(time.Duration([]int{1000, 1500, 2250, 250}[step%4]) * time.Millisecond)
+				m.clock.Advance(time.Duration([]int{1000, 1500, 2250, 250}[step%4]) * time.Millisecond)
 			}
 			if log := strings.Join(m.server.Log(), "\n"); test.used == 0 && strings.Contains(log, "Rate limit exceeded") {
 				t.Errorf("expected the limit of calls to be kept, found:\n%s", log)

@@ -6,7 +6,6 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
 // The credentials of every test. No text that leaves the venue may hold one of them.
@@ -23,28 +23,10 @@ const testKey = "KEYkeyKEYkeyKEYkeyKEYkey"
 
 var testSecret = base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecret"))
 
-// clock is the time of venue, exchange and loop alike; only the test moves it.
-type clock struct {
-	mu  sync.Mutex
-	now time.Time
-}
-
-func (c *clock) Now() time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.now
-}
-
-func (c *clock) add(d time.Duration) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.now = c.now.Add(d)
-}
-
 // market is an exchange with its venue.
 type market struct {
 	t      *testing.T
-	clock  *clock
+	clock  *agenttest.Clock // of venue, exchange and loop alike
 	server *krakentest.Server
 	http   *httptest.Server
 	config config.KrakenVenue
@@ -55,7 +37,7 @@ type market struct {
 // newMarket has 1 ETH and 1000 USD, and a book with asks from 2001 and bids from 1999, 1 ETH each.
 func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 	t.Helper()
-	m := &market{t: t, clock: &clock{now: time.UnixMilli(1_700_000_000_000)}}
+	m := &market{t: t, clock: &agenttest.Clock{}}
 	o := krakentest.Options{
 		Key: testKey, Secret: testSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
 		Balances: map[string]fixed.Value{"XETH": val("1"), "ZUSD": val("1000"), "XXBT": val("3")}, Now: m.clock.Now,
@@ -85,7 +67,7 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 // restart forgets all that the process knew. It takes a second.
 func (m *market) restart() {
 	m.t.Helper()
-	m.clock.add(time.Second)
+	m.clock.Advance(time.Second)
 	v, err := New(m.config, m.clock.Now)
 	if err != nil {
 		m.t.Fatal(err)

@@ -81,3 +81,34 @@ func (r *remote) books() venuetest.Books {
 	}
 	return b
 }
+
+// failures counts the errors of a check that is meant to fail.
+type failures struct {
+	testing.TB
+	count int
+}
+
+func (f *failures) Errorf(string, ...any) { f.count++ }
+
+func TestConformanceRejectsBooksThatDiffer(t *testing.T) {
+	a := agenttest.New(t)
+	r := &remote{Market: a.UseMarket(paper.Config{})}
+	a.Start()
+	a.Tick(6) // a buy and its sell
+	r.books().Check(a)
+	for name, change := range map[string]func(*venuetest.Books){
+		"a duplicate trade": func(b *venuetest.Books) { b.Orders = append(b.Orders, b.Orders...) },
+		"a missing trade":   func(b *venuetest.Books) { b.Orders = nil },
+		"an unknown order":  func(b *venuetest.Books) { b.Orders = append(b.Orders, venuetest.Order{ID: "other", Side: core.Buy}) },
+		"oversold":          func(b *venuetest.Books) { b.Orders[1].Executed++ },
+		"another position":  func(b *venuetest.Books) { b.Base++ },
+		"other cash":        func(b *venuetest.Books) { b.Quote++ },
+	} {
+		books, failed := r.books(), &failures{TB: t}
+		change(&books)
+		a.T = failed
+		if books.Check(a); failed.count == 0 {
+			t.Errorf("%s: want an error, got none", name)
+		}
+	}
+}

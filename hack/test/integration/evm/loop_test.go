@@ -2,31 +2,27 @@ package evm
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"reflect"
+	"math/big"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/ethereum/go-ethereum"
 	"github.com/ethereum/go-ethereum/common"
-	"github.com/go-logr/logr"
+	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
-	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/evm"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/lease"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/oracle"
-	"github.com/taudaemon/taudaemon/daemon/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
-	"github.com/taudaemon/taudaemon/specs"
+	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
 // agentConfig configures the daemon on the chain. A tick takes a minute, so an order has a minute
@@ -40,228 +36,165 @@ risk: {emergencySlippageBps: 500}
 lease: {duration: 1m}
 `
 
-// agent is a daemon's loop on the chain. Its clock is that of the chain, and its folder survives
-// a restart.
-type agent struct {
+// trader is an agent on the chain, whose clock is that of the newest block. Only the test makes
+// blocks.
+type trader struct {
+	*agenttest.Agent
 	*chain
-	dir   string
-	price string // the price of all sources; "" means none
-	// feeds, if configured, are queried instead.
-	feeds  []oracle.Source
+	// change, if set, changes the venue's settings.
 	change func(*uniswapv2.Config)
-	wrap   func(venue.Venue) venue.Venue
-	config string
-
-	ledger *ledger.Ledger
-	state  core.State
-	tick   core.Decision
-	seen   core.Observation
-	step   chan bool
-	done   chan error
 }
 
-func newAgent(c *chain) *agent {
-	return &agent{chain: c, dir: c.t.TempDir(), price: "100", config: agentConfig, wrap: func(v venue.Venue) venue.Venue { return v }}
-}
-
-func (a *agent) wall() time.Time { return time.Unix(int64(a.head().Time), 0) }
-
-// boot starts or restarts the daemon, which recovers from the ledger.
-func (a *agent) boot() {
-	a.t.Helper()
-	cfg := configtest.New(a.t, config.Machine{}, a.config)
-	if cfg.Oracle.Sources[0].Simulated == nil {
-		var err error
-		a.feeds, err = oracle.New(cfg.Oracle.Sources)
-		a.must(err)
-	}
-	set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelV35)
-	a.must(err)
-	nine, err := engine.Embedded(set)
-	a.must(err)
-	var found *ledger.Recovery
-	a.ledger, found, err = ledger.Open(a.dir, ledger.Options{Durability: ledger.AtSeal}) // the ledger has its own tests of durability
-	a.must(err)
-	recovered, err := replay.Recover(a.dir, found)
-	a.must(err)
-	l, err := loop.New(context.Background(), loop.Parts{
-		Config: cfg, Specs: nine, Ledger: a.ledger, Leadership: lease.NewUnfenced(int64(found.HighestEpoch) + 1), Log: logr.Discard(),
-		Clock:  loop.Clock{Wall: a.wall, Boot: func() time.Duration { return time.Duration(a.wall().UnixNano()) }},
-		Gather: a.gather,
-		NewVenue: func(*core.State, bool) (venue.Venue, error) {
-			s := a.settings()
-			if a.change != nil {
-				a.change(&s)
-			}
-			v, err := uniswapv2.New(s)
-			return a.wrap(v), err
-		},
-		OnTick: func(e *loop.TickEvent) { a.seen, a.tick, a.state = *e.Obs, *e.Decision, *e.State },
-		Boot:   core.Boot{Version: "test", Name: "test", BootID: fmt.Sprint("boot", found.HighestEpoch+1), Mode: "live", Specs: set},
-	}, recovered)
-	a.must(err)
-	// The test runs one tick at a time. A killed process stays as it is.
-	a.step, a.done = make(chan bool), make(chan error, 1)
-	step, done := a.step, a.done
-	go func() {
-		defer func() {
-			if p := recover(); p != nil {
-				done <- fmt.Errorf("killed: %v", p)
-			}
-		}()
-		beat := func() bool {
-			done <- nil
-			return <-step
+func newTrader(c *chain) *trader {
+	a := &trader{Agent: agenttest.New(c.t), chain: c}
+	wall := func() time.Time { return time.Unix(int64(c.head().Time), 0) }
+	a.Spec, a.Wait = agentConfig, func() {}
+	a.Time = loop.Clock{Wall: wall, Boot: func() time.Duration { return time.Duration(wall().UnixNano()) }}
+	a.NewVenue = func(*config.Config, *core.State, bool) (venue.Venue, error) {
+		s := c.settings()
+		if a.change != nil {
+			a.change(&s)
 		}
-		done <- l.Drive(context.Background(), beat, func() string { return "the test ended" })
-	}()
-	a.must(<-a.done)
+		return uniswapv2.New(s)
+	}
+	return a
 }
 
-func (a *agent) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-	if a.feeds != nil {
-		return oracle.Gather(ctx, a.feeds, tick, ms)
-	}
-	quotes := make([]guard.Quote, 3)
-	for i := range quotes {
-		quotes[i] = guard.Quote{Source: fmt.Sprint("s", i), Published: ms, Received: ms, Err: "scripted"}
-		if a.price != "" {
-			quotes[i].Price, quotes[i].Err = fixed.MustParse(a.price), ""
-		}
-	}
-	return quotes
-}
-
-// ticks runs n ticks, with blocks after each. So an order is mined and final before the next
-// tick.
-func (a *agent) ticks(n, blocks int) {
+// ticks runs n ticks, with blocks after each. With two, an order is final before the next tick.
+func (a *trader) ticks(n, blocks int) {
 	a.t.Helper()
 	for range n {
-		a.must(a.once())
+		a.Tick(1)
 		a.blocks(blocks)
 	}
 }
 
-// once runs a tick and returns its error.
-func (a *agent) once() error {
-	a.step <- true
-	return <-a.done
+// until runs 1 to 20 ticks, with blocks after each, until the condition holds.
+func (a *trader) until(what string, blocks int, holds func() bool) {
+	a.t.Helper()
+	a.Tick(1)
+	a.Until(what, 19, func() bool { a.blocks(blocks); return holds() })
 }
 
-// until runs ticks until the condition holds, at most 20.
-func (a *agent) until(what string, blocks int, holds func() bool) {
+// books reads the trader's swaps and balances from the chain.
+func (a *trader) books() venuetest.Books {
 	a.t.Helper()
-	for range 20 {
-		if a.ticks(1, blocks); holds() {
-			return
-		}
-	}
-	a.t.Fatalf("%s: not in 20 ticks: %+v, outcomes %+v, quarantine %+v, denied %q, anomalies %v", what, a.state.Position, a.outcomes(),
-		a.state.Quarantine, a.tick.Denied, a.tick.Anomalies)
-}
-
-func (a *agent) holding() bool { return a.state.Position.Qty > 0 }
-func (a *agent) flat() bool    { return a.state.Position.Qty == 0 && a.state.Open == nil }
-
-// kill drops everything except the folder.
-func (a *agent) kill() { a.must(a.ledger.Close()) }
-
-// outcomes returns the outcome records.
-func (a *agent) outcomes() (all []core.Outcome) {
-	a.t.Helper()
-	for rec, err := range ledger.Scan(a.dir, 0) {
+	amount := func(units *big.Int, decimals uint8) fixed.Value {
+		v, err := evm.FromUnits(units, decimals, fixed.Floor)
 		a.must(err)
-		if rec.Kind == ledger.KindOutcome {
-			var o core.Outcome
-			a.must(json.Unmarshal(rec.Body(), &o))
-			all = append(all, o)
+		return v
+	}
+	b := venuetest.Books{
+		Base: amount(a.balance(a.base, a.trader), a.baseDecimals), Quote: amount(a.balance(a.quote, a.trader), a.quoteDecimals),
+		NativeGas: true,
+	}
+	transfers, err := a.Client().FilterLogs(a.t.Context(), ethereum.FilterQuery{
+		FromBlock: new(big.Int), Addresses: []common.Address{a.base},
+		Topics: [][]common.Hash{{crypto.Keccak256Hash([]byte("Transfer(address,address,uint256)"))}},
+	})
+	a.must(err)
+	for _, transfer := range transfers {
+		qty := amount(new(big.Int).SetBytes(transfer.Data), a.baseDecimals)
+		switch common.BytesToHash(addressOf(a.trader).Bytes()) {
+		case transfer.Topics[1]:
+			b.Orders = append(b.Orders, venuetest.Order{Side: core.Sell, Executed: qty})
+		case transfer.Topics[2]:
+			b.Orders = append(b.Orders, venuetest.Order{Side: core.Buy, Executed: qty})
 		}
 	}
-	return all
+	return b
+}
+
+func TestConformance(t *testing.T) {
+	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
+		a := newTrader(startUniswap(t))
+		p := newProxy(t, a.url)
+		a.change = func(s *uniswapv2.Config) { s.RPCURL = p.URL }
+		a.Wait = func() {
+			a.blocks(2)
+			if open := a.State().Open; open != nil && a.Ledger.Head().Size > open.Seq+4 { // it was never sent
+				a.expire()
+			}
+		}
+		return &venuetest.Venue{
+			Agent: a.Agent, Books: a.books, Heal: func() { p.on(pass) },
+			Inject: map[venuetest.Fault]func(core.Action){
+				venuetest.LostReply: func(core.Action) { p.on(loseReply, "eth_sendRawTransaction") },
+				venuetest.Rejection: func(core.Action) { p.on(gateway, "eth_estimateGas") },
+				venuetest.Outage:    func(core.Action) { p.on(cut) },
+			},
+		}
+	}, map[venuetest.Fault]string{venuetest.PartialFill: "a swap is atomic: it fills completely or reverts"})
 }
 
 // settled checks at the end of a test that ledger and chain agree. Every intent was sent at most
 // once and reported once. Position and cash are those of the account, and the records replay to
 // the same bytes.
-func (a *agent) settled(transactions uint64) {
+func (a *trader) settled(transactions uint64) {
 	a.t.Helper()
 	a.ticks(1, 0)
-	a.kill()
-	var replay replay.Replayer
-	for rec, err := range ledger.Scan(a.dir, 0) {
-		a.must(err)
-		a.must(replay.Apply(rec))
-	}
-	if !reflect.DeepEqual(replay.State, a.state) {
-		a.t.Fatalf("replay gives\n%+v, the loop had\n%+v", replay.State, a.state)
-	}
-	acc := a.seen.Account
-	if acc.Base != a.state.Position.Qty {
-		a.t.Fatalf("the account has %s base, the ledger %s", acc.Base, a.state.Position.Qty)
+	a.Crash()
+	a.CheckReplay()
+	acc := a.LastTick().Obs.Account
+	if acc.Base != a.State().Position.Qty {
+		a.t.Fatalf("the account has %s base, the ledger %s", acc.Base, a.State().Position.Qty)
 	}
 	// Gas is paid in the native coin. So the quote balance is the ledger's cash and what the ledger
 	// booked for gas.
 	var gas fixed.Value
-	for _, o := range a.outcomes() {
+	for _, o := range a.Outcomes() {
 		gas += o.Gas
 	}
 	// The ledger books a burn as ordered. The transfer leaves out what the token cannot represent,
 	// which is less than a unit of its six decimals.
-	if dust := acc.Quote - a.state.Cash - gas; dust < 0 || dust >= val("0.000001") || dust > 0 && a.state.Burned == 0 {
-		a.t.Fatalf("the account has %s quote, the ledger %s and %s of gas", acc.Quote, a.state.Cash, gas)
+	if dust := acc.Quote - a.State().Cash - gas; dust < 0 || dust >= val("0.000001") || dust > 0 && a.State().Burned == 0 {
+		a.t.Fatalf("the account has %s quote, the ledger %s and %s of gas", acc.Quote, a.State().Cash, gas)
 	}
 	if n := a.nonce(a.trader); n != 2+transactions {
 		a.t.Fatalf("expected %d transactions after the two approvals, found %d", transactions, n-2)
 	}
 }
 
-func (a *agent) wantQuarantine(code core.Code, manual bool) {
-	a.t.Helper()
-	if q := a.state.Quarantine; !q.Active || q.Reason != code || q.Manual != manual {
-		a.t.Fatalf("expected a quarantine for %s, manual=%t, found %+v of %v", code, manual, q, a.tick.Anomalies)
-	}
-}
-
 // pump lets another trader buy, so that the pool's price rises.
-func (a *agent) pump() {
+func (a *trader) pump() {
 	a.t.Helper()
 	a.sends(a.owner, a.quote, approve.Pack(a.router, times(10_000, pow6)))
 	a.sends(a.owner, a.router, swapIn.Pack(times(10_000, pow6), one, []common.Address{a.quote, a.base}, addressOf(a.owner), forever))
 }
 
 func TestARoundTripAndItsBurnOnTheChain(t *testing.T) {
-	a := newAgent(startUniswap(t))
-	a.boot()
-	a.until("a buy", 2, func() bool { return a.state.Open != nil })
-	if a.holding() {
+	a := newTrader(startUniswap(t))
+	a.Start()
+	a.until("a buy", 2, func() bool { return a.State().Open != nil })
+	if a.Holding() {
 		t.Fatal("a fill was told before its transaction was final")
 	}
-	a.until("its fill", 2, a.holding)
+	a.until("its fill", 2, a.Holding)
 	a.pump() // the pool's price rises by 21 %
-	a.price = "120"
-	a.until("a burn", 1, func() bool { return a.tick.Action != nil && a.tick.Action.Side == core.Burn })
+	a.Price = agenttest.At("120")
+	a.until("a burn", 1, func() bool { return a.LastTick().Act != nil && a.LastTick().Act.Side == core.Burn })
 	if !soldAndFinal(a) {
-		t.Fatalf("burned before the sell was final: %+v", a.outcomes())
+		t.Fatalf("burned before the sell was final: %+v", a.Outcomes())
 	}
-	a.price = "" // no other trade begins
-	a.until("its end", 1, a.flat)
+	a.Price = agenttest.At("") // no other trade begins
+	a.until("its end", 1, a.Flat)
 	var sides []string
-	for _, o := range a.outcomes() {
+	for _, o := range a.Outcomes() {
 		sides = append(sides, fmt.Sprintf("%s %s", o.Side, o.Result))
 	}
 	if got := strings.Join(sides, ", "); !strings.Contains(got, "buy filled") || !strings.Contains(got, "sell filled") ||
 		!strings.HasSuffix(got, "burn filled") {
 		t.Fatalf("found %s", got)
 	}
-	if dust := a.state.Burned - a.burntOnChain(); a.state.Burned <= 0 || dust < 0 || dust >= val("0.000001") {
-		t.Fatalf("the ledger burned %s, the chain %s", a.state.Burned, a.burntOnChain())
+	if dust := a.State().Burned - a.burntOnChain(); a.State().Burned <= 0 || dust < 0 || dust >= val("0.000001") {
+		t.Fatalf("the ledger burned %s, the chain %s", a.State().Burned, a.burntOnChain())
 	}
 	a.settled(3)
 }
 
 // soldAndFinal reports whether the last outcome is that of a sell, filled in full.
-func soldAndFinal(a *agent) bool {
-	all := a.outcomes()
+func soldAndFinal(a *trader) bool {
+	all := a.Outcomes()
 	for i := len(all) - 1; i >= 0; i-- {
 		if all[i].Side == core.Sell {
 			return all[i].Result == core.Filled
@@ -270,82 +203,51 @@ func soldAndFinal(a *agent) bool {
 	return false
 }
 
-// killed kills the process once, before or after an order of that side is sent.
-type killed struct {
-	venue.Venue
-	side   core.Side
-	before bool
-	armed  *bool
-}
-
-func (k killed) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	if o.Side != k.side || !*k.armed {
-		return k.Venue.Do(ctx, o)
-	}
-	*k.armed = false
-	if !k.before {
-		k.Venue.Do(ctx, o)
-	}
-	panic("the process")
-}
-
 // TestACrashAroundEachSendLosesNothingAndSendsNothingTwice kills the process before or after each
 // of the three kinds of order is sent.
 func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 	for _, side := range []core.Side{core.Buy, core.Sell, core.Burn} {
-		for _, before := range []bool{true, false} {
-			when := map[bool]string{true: "before", false: "after"}[before]
-			t.Run(fmt.Sprintf("%s a %s is sent", when, side), func(t *testing.T) {
-				c := startUniswap(t)
-				c.t = t
-				a := newAgent(c)
-				armed := true
-				a.wrap = func(v venue.Venue) venue.Venue { return killed{v, side, before, &armed} }
-				a.boot()
-				for range 20 {
-					err := a.once()
-					if err != nil {
-						break
-					}
-					a.blocks(2)
-					if a.holding() && a.price == "100" {
-						a.pump()
-						a.price = "120"
-					}
+		for _, at := range []agenttest.CrashPoint{agenttest.BeforeSend, agenttest.AfterSend} {
+			t.Run(fmt.Sprintf("%s, %s", side, at), func(t *testing.T) {
+				a, before := newTrader(startUniswap(t)), at == agenttest.BeforeSend
+				a.Start()
+				if side != core.Buy {
+					a.until("a position", 2, a.Holding)
+					a.pump()
+					a.Price = agenttest.At("120")
 				}
-				if armed {
-					t.Fatal("it was not killed")
-				}
-				a.kill()
+				a.Wait = func() { a.blocks(2) }
+				a.CrashAtOrder(side, at)
+				a.Wait = func() {}
 				if before || side != core.Burn {
 					a.blocks(2)
 				}
-				a.boot()
-				a.price = "" // the exit of this trade, and no other trade
+				a.Start()
+				a.Price = agenttest.At("") // the exit of this trade, and no other trade
 				sent := uint64(map[core.Side]int{core.Buy: 1, core.Sell: 2, core.Burn: 3}[side])
 				switch {
 				case side == core.Buy && before: // the order is not sent any more, and ends by its deadline
 					a.ticks(1, 0)
-					if a.state.Open == nil {
-						t.Fatalf("expected the intent open until its deadline, found %+v", a.outcomes())
+					if a.State().Open == nil {
+						t.Fatalf("expected the intent open until its deadline, found %+v", a.Outcomes())
 					}
 					a.expire()
 					a.ticks(1, 2)
-					if out := a.outcomes(); out[len(out)-1].Result != core.NotFound || a.holding() {
+					if out := a.Outcomes(); out[len(out)-1].Result != core.NotFound || a.Holding() {
 						t.Fatalf("found %+v", out)
 					}
 					sent = 0
 				case side == core.Buy: // the buy was filled; the kernel saw no tick of it, so the shell makes it sell
-					a.until("its fill", 2, a.holding)
-					a.until("the exit", 2, a.flat)
+					a.until("its fill", 2, a.Holding)
+					a.until("the exit", 2, a.Flat)
 					sent = 2
 				default:
-					a.until("the end of the trade", 2, func() bool { return a.flat() && a.state.Burned > 0 })
+					a.until("the end of the trade", 2, func() bool { return a.Flat() && a.State().Burned > 0 })
 					sent = 3
 				}
 				a.settled(sent)
 				count := map[string]int{}
-				for _, o := range a.outcomes() {
+				for _, o := range a.Outcomes() {
 					if o.Result.Final() {
 						count[o.ID]++
 					}
@@ -363,67 +265,47 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 func TestALostReplyQuarantinesUntilAManualReleaseAndTheFillIsKept(t *testing.T) {
 	c := startUniswap(t)
 	p := newProxy(t, c.url)
-	a := newAgent(c)
+	a := newTrader(c)
 	a.change = func(s *uniswapv2.Config) { s.RPCURL = p.URL }
 	p.on(loseReply, "eth_sendRawTransaction")
-	a.boot()
-	a.until("a buy", 0, func() bool { return a.state.Open != nil })
+	a.Start()
+	a.until("a buy", 0, func() bool { return a.State().Open != nil })
 	p.on(pass)
 	a.blocks(2)
 	a.ticks(1, 2)
-	a.wantQuarantine(core.OrderAmbiguous, true)
-	if !a.holding() {
-		t.Fatalf("the fill is lost: %+v", a.outcomes())
+	a.CheckQuarantine(core.OrderAmbiguous)
+	if !a.Holding() {
+		t.Fatalf("the fill is lost: %+v", a.Outcomes())
 	}
-	a.until("the exit", 2, a.flat)
+	a.until("the exit", 2, a.Flat)
 	a.ticks(6, 0)
-	a.wantQuarantine(core.OrderAmbiguous, true)
+	a.CheckQuarantine(core.OrderAmbiguous)
 	if n := p.count("eth_sendRawTransaction"); n != 2 {
 		t.Fatalf("expected a buy and a sell sent, found %d", n)
 	}
 	a.settled(2)
 }
 
-func TestANodeThatIsAwayWhileAPositionIsHeldIsAQuarantineAndTheExitFollows(t *testing.T) {
-	c := startUniswap(t)
-	p := newProxy(t, c.url)
-	a := newAgent(c)
-	a.change = func(s *uniswapv2.Config) { s.RPCURL = p.URL }
-	a.boot()
-	a.until("a position", 2, a.holding)
-	p.on(cut)
-	a.ticks(3, 1)
-	a.wantQuarantine(core.VenueUnreachable, false)
-	if !a.holding() || a.state.Exit == "" {
-		t.Fatalf("expected the position kept and its exit pending, found %+v %q", a.state.Position, a.state.Exit)
-	}
-	p.on(pass)
-	a.until("the exit", 2, a.flat)
-	a.until("the release", 0, func() bool { return !a.state.Quarantine.Active })
-	a.price = ""
-	a.settled(2)
-}
-
 func TestASellThatRevertsIsTriedAgainUntilThePositionIsFlat(t *testing.T) {
 	c := startUniswap(t)
-	a := newAgent(c)
-	a.boot()
-	a.until("a position", 2, a.holding)
+	a := newTrader(c)
+	a.Start()
+	a.until("a position", 2, a.Holding)
 	a.sends(a.owner, a.base, approve.Pack(a.router, times(1_000, ether)))
-	a.until("a sell", 0, func() bool { return a.state.Open != nil && a.state.Open.Side == core.Sell })
+	a.until("a sell", 0, func() bool { return a.State().Open != nil && a.State().Open.Side == core.Sell })
 	// Another trader sells much in the same block, before the agent.
 	front := a.sign(a.owner, a.nonce(a.owner), 50, &a.router, nil,
 		swapIn.Pack(times(200, ether), one, []common.Address{a.base, a.quote}, addressOf(a.owner), forever))
 	a.must(a.Client().SendTransaction(context.Background(), front))
 	a.blocks(2)
-	a.price = "69" // the pool's price now
+	a.Price = agenttest.At("69") // the pool's price now
 	a.ticks(1, 0)
-	a.wantQuarantine(core.OrderRejected, false)
-	if out := a.outcomes(); !slices.ContainsFunc(out, func(o core.Outcome) bool { return o.Result == core.Rejected && o.Gas > 0 }) ||
-		!a.holding() {
+	a.CheckQuarantine(core.OrderRejected)
+	if out := a.Outcomes(); !slices.ContainsFunc(out, func(o core.Outcome) bool { return o.Result == core.Rejected && o.Gas > 0 }) ||
+		!a.Holding() {
 		t.Fatalf("found %+v", out)
 	}
 	a.blocks(2)
-	a.until("the exit", 2, a.flat)
+	a.until("the exit", 2, a.Flat)
 	a.settled(3)
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
-	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/integration/network"
 )
 
@@ -60,20 +60,6 @@ var troubles = []trouble{
 	{name: "the node's name is gone", before: (*network.Link).Forget, reason: core.OrderRejected, message: "not sent: "},
 }
 
-// asking calls a function once, before an order reaches the venue.
-type asking struct {
-	venue.Venue
-	before *func()
-}
-
-func (v asking) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	if do := *v.before; do != nil {
-		*v.before = nil
-		do()
-	}
-	return v.Venue.Do(ctx, o)
-}
-
 // TestWhateverTheNetworkDoesToATransactionItIsNeitherSentTwiceNorLost tries each fault at a buy
 // and at a sell. The test moves the chain's time; calls take the machine's time.
 func TestWhateverTheNetworkDoesToATransactionItIsNeitherSentTwiceNorLost(t *testing.T) {
@@ -91,35 +77,33 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	c := startUniswap(t)
 	p := standing(t, c.url)
 	l := network.Serve(t, "node", p)
-	a := newAgent(c)
-	a.config += "tick: {deadline: 5s}\n"
+	a := newTrader(c)
+	a.Spec += "tick: {deadline: 5s}\n"
 	a.change = func(s *uniswapv2.Config) {
 		s.RPCURL = l.URL
 		address, err := url.Parse(l.URL)
 		c.must(err)
 		c.must(os.WriteFile(filepath.Join(filepath.Dir(string(s.KeyFile)), credential.AllowedHosts), []byte(address.Hostname()), 0o600))
 	}
-	var before func()
-	a.wrap = func(v venue.Venue) venue.Venue { return asking{v, &before} }
-	a.boot()
+	a.Start()
 	if side == core.Sell {
-		a.until("a position", 2, a.holding)
+		a.until("a position", 2, a.Holding)
 	}
-	told, sent := len(a.outcomes()), p.count("eth_sendRawTransaction")
+	told, sent := len(a.Outcomes()), p.count("eth_sendRawTransaction")
 	switch {
 	case tr.accepted != nil:
 		p.after("eth_sendRawTransaction", func() { tr.accepted(l) })
 	case tr.leaving != nil:
 		p.after("eth_estimateGas", func() { tr.leaving(l) })
 	default:
-		before = func() { tr.before(l) }
+		a.OnNextOrder(side, func(core.Action) { tr.before(l) })
 	}
 	if side == core.Sell {
-		a.price = "120" // another trader pays more, so the agent sells
+		a.Price = agenttest.At("120") // another trader pays more, so the agent sells
 		a.pump()
 	}
-	a.until("an outcome", 0, func() bool { return len(a.outcomes()) > told })
-	first := a.outcomes()[told]
+	a.until("an outcome", 0, func() bool { return len(a.Outcomes()) > told })
+	first := a.Outcomes()[told]
 	if first.Side != side || first.Result.Final() != (tr.reason == core.OrderRejected) || !strings.Contains(first.Reason, tr.message) {
 		t.Fatalf("expected a %s, and %q, found %+v", side, tr.message, first)
 	}
@@ -127,7 +111,7 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 		a.blocks(1) // before the order's deadline, also on a slow machine
 	}
 	a.ticks(1, 0) // an outcome causes an anomaly at the next tick
-	a.wantQuarantine(tr.reason, tr.reason.AlwaysManual())
+	a.CheckQuarantine(tr.reason)
 	if tr.arrives {
 		for end := time.Now().Add(time.Minute); p.count("eth_sendRawTransaction") == sent && time.Now().Before(end); {
 			time.Sleep(100 * time.Millisecond)
@@ -143,31 +127,31 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	if !arrived && side == core.Buy {
 		a.expire()
 	}
-	a.until("the chain's word", 2, func() bool { return a.state.Open == nil })
-	if side == core.Buy && arrived != slices.ContainsFunc(a.outcomes(),
+	a.until("the chain's word", 2, func() bool { return a.State().Open == nil })
+	if side == core.Buy && arrived != slices.ContainsFunc(a.Outcomes(),
 		func(o core.Outcome) bool { return o.ID == first.ID && len(o.Fills) > 0 }) {
-		t.Fatalf("expected its fill: %t, found %+v", arrived, a.outcomes())
+		t.Fatalf("expected its fill: %t, found %+v", arrived, a.Outcomes())
 	}
-	a.until("a flat account", 2, a.flat)
+	a.until("a flat account", 2, a.Flat)
 	if tr.reason.AlwaysManual() {
-		a.wantQuarantine(tr.reason, true) // until the user acknowledges it
+		a.CheckQuarantine(tr.reason) // until the user acknowledges it
 	} else {
-		a.until("another trade", 2, func() bool { return !a.state.Quarantine.Active && a.holding() })
+		a.until("another trade", 2, func() bool { return !a.State().Quarantine.Active && a.Holding() })
 	}
-	a.price = ""
-	a.until("its end", 2, a.flat)
+	a.Price = agenttest.At("")
+	a.until("its end", 2, a.Flat)
 	mined := a.mined()
 	if traded := arrived || side == core.Sell || !tr.reason.AlwaysManual(); traded != (mined >= 2) || !traded && mined != 0 {
-		t.Fatalf("expected a round trip: %t, found %d transactions, %+v", traded, mined, a.outcomes())
+		t.Fatalf("expected a round trip: %t, found %d transactions, %+v", traded, mined, a.Outcomes())
 	}
 	a.settled(mined)
 }
 
 // mined returns how many transactions the ledger's outcomes name. Each has paid for its gas.
-func (a *agent) mined() (n uint64) {
+func (a *trader) mined() (n uint64) {
 	a.t.Helper()
 	paid := map[string]bool{}
-	for _, o := range a.outcomes() {
+	for _, o := range a.Outcomes() {
 		if o.Gas > 0 && !paid[o.ID] {
 			paid[o.ID] = true
 			n++

@@ -63,52 +63,50 @@ func TestWhateverTheNetworkDoesToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T
 				if killed {
 					name += ", killed"
 				}
-				t.Run(name, func(t *testing.T) { tr.happen(newDesk(t), side, killed) })
+				t.Run(name, func(t *testing.T) { tr.happen(startTrader(t), side, killed) })
 			}
 		}
 	}
 }
 
-func (tr *trouble) happen(d *desk, side core.Side, killed bool) {
-	d.t.Helper()
-	d.until("a good start", d.well)
+func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
+	d.T.Helper()
+	d.Until("a good start", patience, d.well)
 	if side == core.Sell {
-		d.until("a position", func() bool { return d.held() && d.well() })
+		d.Until("a position", patience, func() bool { return d.held() && d.well() })
 	}
-	since, told, atExchange := d.state.Tick, len(d.outcomes()), len(d.exchange.Orders())
+	since, told, atExchange := d.State().Tick, len(d.Outcomes()), len(d.exchange.Orders())
 	if tr.accepted != nil {
 		d.exchange.Fail(krakentest.Fault{Method: "AddOrder", After: func() { tr.accepted(d.kraken) }})
 	} else {
-		d.before = func() { tr.leaving(d.kraken) }
+		d.OnNextOrder(side, func(core.Action) { tr.leaving(d.kraken) })
 	}
-	d.until(string(tr.reason), func() bool { return d.found(tr.reason, since) })
+	d.Until(string(tr.reason), patience, func() bool { return slices.Contains(d.Anomalies(since), tr.reason) })
 	d.wantQuarantine(tr.reason, since)
-	first := d.outcomes()[told]
+	first := d.Outcomes()[told]
 	if first.Side != side || !strings.Contains(first.Reason, tr.says) {
-		d.t.Errorf("expected a %s and %q, found %+v", side, tr.says, first)
+		d.T.Errorf("expected a %s and %q, found %+v", side, tr.says, first)
 	}
 	if killed {
-		d.kill()
+		d.Restart()
 	}
 	if tr.arrives {
 		late := func(line string) bool {
 			return strings.HasPrefix(line, "AddOrder ") && strings.Contains(line, first.ID) && strings.HasSuffix(line, " EService:Deadline elapsed")
 		}
-		d.until("its arrival after its deadline", func() bool { return slices.ContainsFunc(d.exchange.Log(), late) })
+		d.Until("its arrival after its deadline", patience, func() bool { return slices.ContainsFunc(d.exchange.Log(), late) })
 	}
 	if n := len(d.exchange.Orders()) - atExchange; tr.accepted != nil != (n == 1) || n > 1 {
-		d.t.Errorf("expected the exchange to have it %t, found %d orders", tr.accepted != nil, n)
+		d.T.Errorf("expected the exchange to have it %t, found %d orders", tr.accepted != nil, n)
 	}
 	d.kraken.Heal()
-	d.until("the exchange's word", d.settled)
-	d.until("a flat position", d.flat)
+	d.Until("the exchange's word", patience, d.settled)
+	d.Until("a flat position", patience, d.flat)
 	if tr.reason.AlwaysManual() {
 		before := len(d.exchange.Orders())
-		for range 5 {
-			d.tick()
-		}
-		if n := len(d.exchange.Orders()) - before; n != 0 || !d.state.Quarantine.Manual {
-			d.t.Errorf("expected nothing new until a person looks, found %d orders, %+v", n, d.state.Quarantine)
+		d.Tick(5)
+		if n := len(d.exchange.Orders()) - before; n != 0 || !d.State().Quarantine.Manual {
+			d.T.Errorf("expected nothing new until a person looks, found %d orders, %+v", n, d.State().Quarantine)
 		}
 	}
 	d.tradesAgain()

@@ -42,52 +42,48 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 	} {
 		for _, alone := range []string{"http", "poll", "stream"} {
 			t.Run(c.name+", of "+alone+" first", func(t *testing.T) {
-				d := newDesk(t)
-				d.until("a good start", d.well)
-				begun := d.state.Tick
+				d := startTrader(t)
+				d.Until("a good start", patience, d.well)
+				begun := d.State().Tick
 				c.do(d.sources[alone])
-				d.until("a quorum of the other two", func() bool { return d.last().Facts.Fresh.Quorum == 2 })
-				for range 4 {
-					d.tick()
-				}
-				for _, tick := range d.ticks() {
+				d.Until("a quorum of the other two", patience, func() bool { return d.LastTick().Facts.Fresh.Quorum == 2 })
+				d.Tick(4)
+				for _, tick := range d.Ticks() {
 					if tick.Tick > begun && (tick.Facts.Fresh.Quorum < 2 || tick.Quarantine.Active) {
 						t.Fatalf("expected that the others outvote it, found %+v, quorum %d", tick.Anomalies, tick.Facts.Fresh.Quorum)
 					}
 				}
 
-				d.until("a flat position", d.flat)
+				d.Until("a flat position", patience, d.flat)
 				d.market.setCalm(true) // only the fault may end the next position
-				d.until("a position", func() bool { return d.held() && !d.state.Quarantine.Active })
-				since := d.state.Tick
+				d.Until("a position", patience, func() bool { return d.held() && !d.State().Quarantine.Active })
+				since := d.State().Tick
 				for _, name := range d.names {
 					if name != alone {
 						c.do(d.sources[name])
 					}
 				}
-				d.until("the exit", func() bool { return d.found(core.OracleStale, since) && d.flat() })
+				d.Until("the exit", patience, func() bool { return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat() })
 				d.wantQuarantine(core.OracleStale, since)
 				forced := func(tick core.Tick) bool {
 					return tick.Tick > since && tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced && tick.Exit == reason.StalePrices
 				}
-				if !slices.ContainsFunc(d.ticks(), forced) {
-					t.Errorf("expected a forced exit for stale prices, found %+v", d.outcomes())
+				if !slices.ContainsFunc(d.Ticks(), forced) {
+					t.Errorf("expected a forced exit for stale prices, found %+v", d.Outcomes())
 				}
-				for range 3 {
-					d.tick()
-				}
+				d.Tick(3)
 				for i, name := range d.names {
 					want := map[string]string{"http": c.polled, "poll": c.polled, "stream": c.streamed}[name]
 					said := func(tick core.Tick) bool { return want == "" || strings.HasPrefix(tick.Obs.Quotes[i].Err, want) }
-					if !slices.ContainsFunc(d.ticks(), said) {
-						t.Errorf("expected %q of %s, found %+v", want, name, d.last().Obs.Quotes[i])
+					if !slices.ContainsFunc(d.Ticks(), said) {
+						t.Errorf("expected %q of %s, found %+v", want, name, d.LastTick().Obs.Quotes[i])
 					}
 				}
 
 				for _, l := range d.sources {
 					l.Heal()
 				}
-				d.until("all sources again", func() bool { return d.last().Facts.Fresh.Quorum == len(d.names) })
+				d.Until("all sources again", patience, func() bool { return d.LastTick().Facts.Fresh.Quorum == len(d.names) })
 				d.tradesAgain()
 				d.reconcile()
 			})
