@@ -24,8 +24,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// withDouble runs the agent's specs in the double of the Tau binary. orders tells the double what to
-// do, in pairs of name and value.
+// withDouble runs the agent's specs in the double of the Tau binary. orders tells the double what
+// to do, in pairs of name and value.
 func withDouble(r *agenttest.Agent, e config.Engine, deadline time.Duration, orders ...string) {
 	if runtime.GOOS != "linux" {
 		r.T.Skip("the Tau binary is supported only on Linux")

@@ -57,8 +57,8 @@ func (f *feed) set(s feedState, nowMS int64) {
 	f.feedState, f.nowMS = s, nowMS
 }
 
-// oracleAgent is an agent over three real http sources, each with a server of its own. Before every tick
-// the test tells the servers the time and, by state, what to answer.
+// oracleAgent is an agent over three real http sources, each with a server of its own. Before every
+// tick the test tells the servers the time and, by state, what to answer.
 func oracleAgent(t *testing.T, limits string) (r *agenttest.Agent, state *[3]feedState) {
 	r, state = agenttest.New(t), &[3]feedState{}
 	var feeds [3]*feed

@@ -30,16 +30,16 @@ func (c *commanded) order(r v1alpha1.RetentionCommand) {
 	c.commands.Store(&v1alpha1.Commands{Retention: r})
 }
 
-// anchored returns the command that the operator gives when it has witnessed the agent's ledger as it
-// is now.
+// anchored returns the command that the operator gives when it has witnessed the agent's ledger as
+// it is now.
 func anchored(r *agenttest.Agent, keep time.Duration) v1alpha1.RetentionCommand {
 	head := r.Ledger.Head()
 	return v1alpha1.RetentionCommand{KeepMillis: keep.Milliseconds(), Origin: r.Ledger.Origin(), Size: int64(head.Size),
 		Root: head.Root.String()}
 }
 
-// aged returns an agent whose ledger has many sealed segments. They are three hours old, and nothing
-// happened for a day since.
+// aged returns an agent whose ledger has many sealed segments. They are three hours old, and
+// nothing happened for a day since.
 func aged(t *testing.T) (*agenttest.Agent, *commanded) {
 	r, c := agenttest.New(t), &commanded{Unfenced: lease.NewUnfenced(1)}
 	c.order(v1alpha1.RetentionCommand{})
