@@ -63,7 +63,7 @@ func TestStopIsRoundedDownToThePairsTickAndLot(t *testing.T) {
 func TestStopOutlivesItsDeadlineAndTheProcess(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.Foreign = val("3") })
 	o := m.rest()
-	m.clock.add(time.Hour)
+	m.clock.Advance(time.Hour)
 	m.bid("1920.01", "10")
 	m.restart()
 	m.expect("above the trigger", m.venue.Query(m.ctx(), o), core.Pending)
@@ -123,7 +123,7 @@ func TestCoinsThatStayMissingUnderAStopAreReported(t *testing.T) {
 	o := m.rest()
 	m.server.Add("XETH", -val("0.4"))
 	m.expectBase("at first", "1", "0")
-	m.clock.add(listsLag)
+	m.clock.Advance(listsLag)
 	m.expect("the status", m.venue.Query(m.ctx(), o), core.Pending)
 	m.expectBase("once the lists had time", "0.6", "0")
 }
@@ -152,7 +152,7 @@ func TestCancelOfAStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
 	o := m.rest()
 	m.server.Fail(krakentest.Fault{Method: "BalanceEx", Errors: []string{"EAPI:Rate limit exceeded"}})
 	m.venue.Account(m.ctx())
-	m.clock.add(stopAge)
+	m.clock.Advance(stopAge)
 	m.expect("a query", m.venue.Query(m.ctx(), o), core.Ambiguous)
 	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Cancelled)
 }
@@ -165,14 +165,14 @@ func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 	m.expect("a lost reply", m.do(o), core.Ambiguous)
 	m.expect("a query", m.venue.Query(m.ctx(), o), core.Ambiguous)
 	m.expect("a query during the pause", m.venue.Query(m.ctx(), o), core.Ambiguous)
-	m.clock.add(missingPause)
+	m.clock.Advance(missingPause)
 	m.expect("once it is listed", m.venue.Query(m.ctx(), o), core.Pending)
 
 	// Package execution accepts this only if it is repeated after 10 s.
-	m.clock.add(time.Hour)
+	m.clock.Advance(time.Hour)
 	m.bid("1900", "10")
 	m.expect("just filled", m.venue.Query(m.ctx(), o), core.NotFound)
-	m.clock.add(listsLag)
+	m.clock.Advance(listsLag)
 	m.expect("listed again", m.venue.Query(m.ctx(), o), core.Filled, soldAt1900)
 }
 
@@ -188,7 +188,7 @@ func TestLimitOnlyMarketGetsAStopLimitWhileItLasts(t *testing.T) {
 		t.Fatalf("expected a stop at 1920 with a limit of 1880.01, found %+v", got)
 	}
 	query := func() venue.OrderStatus {
-		m.clock.add(stopAge)
+		m.clock.Advance(stopAge)
 		return m.venue.Query(m.ctx(), o)
 	}
 	m.bid("1800", "10")
@@ -229,10 +229,10 @@ func TestRestingStopStaysWithinTheLowestTiersRateLimit(t *testing.T) {
 	for second := range 300 {
 		m.expect(fmt.Sprintf("after %d s", second), m.venue.Query(m.ctx(), o), core.Pending)
 		m.expectBase(fmt.Sprintf("after %d s", second), "1", "0")
-		m.clock.add(time.Second)
+		m.clock.Advance(time.Second)
 	}
 	m.server.Cancel(m.server.Stops()[0].TxID)
-	m.clock.add(stopAge)
+	m.clock.Advance(stopAge)
 	m.expect("after a manual cancel", m.venue.Query(m.ctx(), o), core.Cancelled)
 }
 
@@ -266,7 +266,7 @@ func TestOrdersSinceGetsPastANeighboursOrdersUnderTheRateLimit(t *testing.T) {
 		if got, err = m.venue.OrdersSince(m.ctx(), since); err == nil {
 			break
 		}
-		m.clock.add(limitedPause + 2*time.Second)
+		m.clock.Advance(limitedPause + 2*time.Second)
 	}
 	if err != nil || !slices.Equal(got, []string{ours.ID}) {
 		t.Errorf("expected only our order, found %d orders, %v", len(got), err)
