@@ -45,7 +45,7 @@ func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) 
 	}
 	if p.GaveUp != "" && done.Err == nil {
 		done.Events = append(done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: "FlattenGaveUp", Action: "Stop",
-			Message: "the position is kept: " + p.GaveUp})
+			Message: "any position is kept: " + p.GaveUp})
 	}
 	if done.Err != nil {
 		done.Err = fmt.Errorf("apply children of TauDaemon %s/%s: %w", o.TauDaemon.Namespace, o.TauDaemon.Name, done.Err)

@@ -20,7 +20,7 @@ var (
 	// The daemons export their own metrics. These expose what only the operator knows.
 	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head fails verification.",
 		[]string{"namespace", "name"}, nil)
-	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is open and no daemon is known to be ticking.",
+	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is open or unknown and no daemon is known to be ticking.",
 		[]string{"namespace", "name"}, nil)
 	stopMissingDesc = prometheus.NewDesc("taudaemon_exchange_stop_missing",
 		"1 while a position is open and its configured exchange stop was not working at the last report.", []string{"namespace", "name"}, nil)
@@ -75,14 +75,15 @@ func (s statuses) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// unguarded reports whether the agent holds a position that no daemon is managing. The Healthy
+// unguarded reports whether the agent may hold a position that no daemon is managing. The Healthy
 // condition is Unknown whenever no tick is reported. An agent that was stopped with Keep does not
 // count, because the user chose to keep its position.
 func unguarded(td *v1alpha1.TauDaemon) bool {
 	if stop := plan.StopOf(td); stop.Why != "" && !stop.Flatten {
 		return false
 	}
-	return plan.ShowsPosition(td) &&
+	ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && ready.Reason == v1alpha1.ReasonFlattenIncomplete || plan.ShowsPosition(td) &&
 		meta.IsStatusConditionPresentAndEqual(td.Status.Conditions, v1alpha1.ConditionHealthy, metav1.ConditionUnknown)
 }
 

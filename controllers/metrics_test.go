@@ -41,7 +41,7 @@ taudaemon_exchange_stop_missing{name="eth",namespace="b"} 1
 # TYPE taudaemon_ledger_rejected gauge
 taudaemon_ledger_rejected{name="eth",namespace="a"} 1
 taudaemon_ledger_rejected{name="eth",namespace="b"} 0
-# HELP taudaemon_position_unguarded 1 while a position is open and no daemon is known to be ticking.
+# HELP taudaemon_position_unguarded 1 while a position is open or unknown and no daemon is known to be ticking.
 # TYPE taudaemon_position_unguarded gauge
 taudaemon_position_unguarded{name="eth",namespace="a"} 0
 taudaemon_position_unguarded{name="eth",namespace="b"} 0

@@ -61,7 +61,7 @@ var mayImport = map[string][]string{
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx"},
 	"daemon/httpx":         nil,
-	"daemon/command":       nil,
+	"daemon/command":       {"daemon/core"},
 	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.

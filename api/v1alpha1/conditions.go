@@ -13,7 +13,8 @@ const (
 	ConditionStalled = "Stalled"
 	// ConditionUpToDate: the pod runs the current generation of the spec.
 	ConditionUpToDate = "UpToDate"
-	// ConditionHealthy: at the last reported tick all invariants held, with no stall and no anomaly.
+	// ConditionHealthy: at the last reported tick all invariants held, with no stall and no anomaly,
+	// and no quarantine waits for a manual release.
 	ConditionHealthy = "Healthy"
 	// ConditionQuarantined: the daemon takes on no risk.
 	ConditionQuarantined = "Quarantined"
@@ -39,6 +40,13 @@ const (
 	ReasonHalted = "Halted"
 	// ReasonSuspended: scaled to zero on request.
 	ReasonSuspended = "Suspended"
+	// ReasonFlattenIncomplete: the agent is stopped with Flatten, but no daemon has confirmed that
+	// nothing is held or open.
+	ReasonFlattenIncomplete = "FlattenIncomplete"
+	// ReasonManualReleaseRequired: the last tick had no anomaly, but a quarantine waits for the user.
+	ReasonManualReleaseRequired = "ManualReleaseRequired"
+	// ReasonNotListening: the daemon runs, but its page or inbox can't listen.
+	ReasonNotListening = "NotListening"
 	// ReasonNoReport: the pod has not reported yet.
 	ReasonNoReport = "NoReport"
 	// ReasonStaleReport: the last report has expired.

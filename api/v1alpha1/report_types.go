@@ -48,7 +48,8 @@ type Report struct {
 	Engine string `json:"engine,omitempty"`
 	// tick last committed.
 	Tick int64 `json:"tick"`
-	// healthy: at the last tick all invariants held, with no stall and no anomaly.
+	// healthy: at the last tick all invariants held, with no stall and no anomaly, and no quarantine
+	// waits for a manual release.
 	Healthy bool `json:"healthy"`
 	// oracleFresh: the last tick had a quorum of fresh sources.
 	OracleFresh bool `json:"oracleFresh"`
@@ -77,6 +78,12 @@ type Report struct {
 	FreshSources string `json:"freshSources,omitempty"`
 	// openIntent: the status of an order is not known yet. A working exchange stop does not count.
 	OpenIntent bool `json:"openIntent,omitempty"`
+	// unresolvedOrder describes the order whose status is awaited, if the daemon knows which it is.
+	UnresolvedOrder *UnresolvedOrder `json:"unresolvedOrder,omitempty"`
+	// retrying: the daemon is halted because of its disk, and keeps trying to reopen its ledger.
+	Retrying bool `json:"retrying,omitempty"`
+	// notListening is why the daemon's page or inbox can't listen. The daemon keeps trying.
+	NotListening string `json:"notListening,omitempty"`
 	// reduceOnly: the daemon has acknowledged the ReduceOnly command. After this report it buys
 	// nothing until the command is withdrawn.
 	ReduceOnly bool `json:"reduceOnly,omitempty"`
@@ -84,6 +91,43 @@ type Report struct {
 	Draining bool `json:"draining,omitempty"`
 	// acknowledged: the incident that was last released by an acknowledgement.
 	Acknowledged string `json:"acknowledged,omitempty"`
+}
+
+// UnresolvedOrder is an order without a final status. It blocks all other orders, including exits.
+type UnresolvedOrder struct {
+	// id is the client order ID. It is the argument of kubectl tau resolve.
+	ID string `json:"id"`
+	// side: buy, sell or burn.
+	Side string `json:"side"`
+	// quantity of the whole order.
+	Quantity string `json:"quantity"`
+	// since is when the daemon began to wait for the status, on its clock.
+	Since metav1.Time `json:"since"`
+	// lastError is the venue's last explanation for the missing status.
+	// +optional
+	LastError string `json:"lastError,omitempty"`
+}
+
+// Describe returns the order's side, quantity, ID, age and last error in one sentence.
+func (o *UnresolvedOrder) Describe(now time.Time) string {
+	text := fmt.Sprintf("%s of %s, ID %s, has had no final status for %v", o.Side, o.Quantity, o.ID,
+		max(now.Sub(o.Since.Time), 0).Round(time.Second))
+	if o.LastError != "" {
+		text += ": " + o.LastError
+	}
+	return text
+}
+
+// QuantityUnknown is status.position.quantity while no daemon can confirm the position.
+const QuantityUnknown = "unknown"
+
+// KnownQuantity returns the position's quantity, or QuantityUnknown if the daemon could not read it
+// or an order may have changed it.
+func (r *Report) KnownQuantity() string {
+	if r.OpenIntent || r.UnresolvedOrder != nil || r.Position.Quantity == "" || r.Position.Quantity == "0" && r.ExchangeStop.Open() {
+		return QuantityUnknown
+	}
+	return r.Position.Quantity
 }
 
 // AnomalyReport describes why a tick was unhealthy.
@@ -118,8 +162,12 @@ type QuarantineReport struct {
 
 // PositionReport is the net position from the fills in the ledger.
 type PositionReport struct {
-	// quantity in base units.
+	// quantity in base units. In status it is "unknown" while an order is unresolved, and in place of
+	// a 0 that no daemon can confirm.
 	Quantity string `json:"quantity"`
+	// lastKnownQuantity is the quantity last reported, while quantity is "unknown".
+	// +optional
+	LastKnownQuantity string `json:"lastKnownQuantity,omitempty"`
 	// cost basis of the position, including fees and gas, in quote units.
 	// +optional
 	Cost string `json:"cost,omitempty"`

@@ -140,15 +140,17 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 		WithPorts(containerPort(portName, HTTPPort)).
 		WithResources(resources(&td.Spec)).
 		WithSecurityContext(restricted()).
-		// /livez responds even while the daemon is halted or verifying a long ledger, so these probes
-		// fail only if the process hangs.
-		WithStartupProbe(probe("/livez", 1, 120)).
-		WithLivenessProbe(probe("/livez", 10, 6)).
 		WithReadinessProbe(probe("/readyz", 2, 2)).
 		WithVolumeMounts(
 			applycore.VolumeMount().WithName("config").WithMountPath(ConfigDir).WithReadOnly(true),
 			applycore.VolumeMount().WithName("data").WithMountPath(DataDir),
 			applycore.VolumeMount().WithName("token").WithMountPath(tokenDir).WithReadOnly(true))
+	// /livez responds even while the daemon is halted or verifying a long ledger, so these probes fail
+	// only if the process hangs. A strategy's container could take the port and fail them, so with one
+	// the daemon relies on its own watchdog.
+	if s := td.Spec.Strategy; s == nil || s.Container == nil {
+		ac.WithStartupProbe(probe("/livez", 1, 120)).WithLivenessProbe(probe("/livez", 10, 6))
+	}
 	if hasInbox(td) {
 		ac.WithPorts(containerPort(inboxPortName, inboxPort))
 	}

@@ -301,7 +301,7 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 		"live to paper with an open order": {func(s *scene) {
 			toPaper(s)
 			s.Report.ReduceOnly, s.Report.OpenIntent = true, true
-		}, 1, false, true, false, "holds"},
+		}, 1, false, true, false, "the position is unknown"},
 		"live to paper with a stop that is not final": {func(s *scene) {
 			toPaper(s)
 			s.Report.ReduceOnly = true
@@ -408,7 +408,12 @@ func TestStopSellsFirstOnlyWithFlattenAndOnlyForSoLong(t *testing.T) {
 			suspend(s)
 			s.Report.Phase = v1alpha1.PhaseHalted
 		}, 0, true, false, true, false},
-		"pod gone":                  {func(s *scene) { suspend(s); s.NoPod = true }, 0, false, false, false, false},
+		"pod gone":                    {func(s *scene) { suspend(s); s.NoPod, s.Report.Phase = true, v1alpha1.PhaseStopped }, 0, false, false, false, false},
+		"pod lost while it could buy": {func(s *scene) { suspend(s); s.NoPod = true }, 1, true, true, false, false},
+		"halted daemon that retries": {func(s *scene) {
+			suspend(s)
+			s.Report.Phase, s.Report.Retrying = v1alpha1.PhaseHalted, true
+		}, 1, true, true, false, false},
 		"scaled to zero, pod going": {func(s *scene) { suspend(s); s.Replicas = 0 }, 0, true, false, false, false},
 		"deletion with Flatten":     {deletion, 1, true, true, false, false},
 		"deletion, sold": {func(s *scene) {

@@ -21,7 +21,7 @@ import (
 // else stops an agent.
 
 // FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
-// proceeds, and the position is kept.
+// proceeds, the position is kept, and the agent is Stalled.
 func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
 	return 2*time.Minute + desired.ConfirmationTime(td)
 }
@@ -65,8 +65,7 @@ func decideStop(o *Observed, p *Plan) {
 		return
 	}
 	// Between two pods, as when a node is drained, the next pod sells.
-	last := o.ReportState.Last
-	podComes := o.LiveReplicas() > 0 && (ShowsPosition(o.TauDaemon) || last != nil && !holdsNothing(last))
+	podComes := o.LiveReplicas() > 0 && o.MayHold() != ""
 	if !o.Stop.Flatten || o.Pod == nil && !podComes {
 		return
 	}
@@ -78,7 +77,7 @@ func decideStop(o *Observed, p *Plan) {
 	switch report := o.ReportState.Current(); {
 	case report != nil && report.Phase == v1alpha1.PhaseStopped && holdsNothing(report):
 		// The next pod would have nothing to sell.
-	case report != nil && report.Phase == v1alpha1.PhaseHalted:
+	case report != nil && report.Phase == v1alpha1.PhaseHalted && !report.Retrying:
 		p.GaveUp = fmt.Sprintf("the daemon is %s and can't sell", report.Phase)
 	case !o.Memory.FlattenSince.IsZero() && o.Now.Sub(o.Memory.FlattenSince) >= FlattenLimit(o.TauDaemon):
 		p.GaveUp = fmt.Sprintf("the position was not sold within %s", FlattenLimit(o.TauDaemon))
@@ -100,7 +99,7 @@ func holdsNothing(r *v1alpha1.Report) bool {
 	return !r.OpenIntent && !r.ExchangeStop.Open() && r.Position.Quantity == "0"
 }
 
-// ShowsPosition reports whether status shows an open position, as last reported.
+// ShowsPosition reports whether status shows a position that is open or unknown.
 func ShowsPosition(td *v1alpha1.TauDaemon) bool {
 	return td.Status.Position != nil && td.Status.Position.Quantity != "0"
 }

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -278,7 +277,7 @@ func decideTemplate(o *Observed, p *Plan) {
 func decideLedger(o *Observed, p *Plan) {
 	p.Template = o.Approved()
 	if o.mode() == v1alpha1.ModeLive {
-		if why := o.holdsLive(); why != "" {
+		if why := o.MayHold(); why != "" {
 			p.Held = &Problem{v1alpha1.ReasonChangingMode,
 				"buys are blocked, and mode Paper begins once the live position is sold: " + why + o.paperSwitchHint()}
 			return
@@ -325,48 +324,7 @@ func (o *Observed) paperSwitchHint() string {
 // continues.
 func (o *Observed) LostLive() bool {
 	td := o.TauDaemon
-	return o.StatefulSet == nil && td.Status.Mode == v1alpha1.ModeLive && td.Spec.Mode != v1alpha1.ModeLive && o.holdsLive() != ""
-}
-
-// holdsLive returns why the live agent may still hold or open a position, or "".
-func (o *Observed) holdsLive() string {
-	r := o.ReportState.Last
-	if o.Pod != nil {
-		r = o.ReportState.Current()
-	}
-	switch known := o.TauDaemon.Status.Position; {
-	case o.neverTicked():
-		return ""
-	case r == nil && o.Pod != nil:
-		return o.ReportState.Detail
-	case r == nil && known != nil && known.Quantity != "0":
-		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
-	case r == nil:
-		return "the daemon's last report is missing"
-	case r.Position.Quantity == "":
-		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
-	case r.Position.Quantity == "0" && r.ExchangeStop.Open():
-		return r.ExchangeStop.String()
-	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
-		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
-	case !holdsNothing(r):
-		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
-	case !o.provesFlat(r):
-		return "the daemon has not confirmed yet that it is flat"
-	}
-	return ""
-}
-
-// provesFlat reports whether r shows that the agent is flat and cannot have bought since. A daemon
-// does not report a buy immediately. So r must come from a daemon that has stopped buying, and no
-// later daemon may have acquired the Lease.
-func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
-	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
-}
-
-// leaseTakenAfter reports whether a daemon with a later epoch acquired the Lease.
-func (o *Observed) leaseTakenAfter(epoch int64) bool {
-	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
+	return o.StatefulSet == nil && td.Status.Mode == v1alpha1.ModeLive && td.Spec.Mode != v1alpha1.ModeLive && o.MayHold() != ""
 }
 
 // neverTicked reports whether no daemon of this mode and market got as far as a tick, for example

@@ -29,26 +29,28 @@ var states = []struct {
 	is    rule
 	state v1alpha1.State
 }{
-	{deleting, v1alpha1.StateDeleting},       // nothing else matters
-	{planStalled, v1alpha1.StateStalled},     // needs manual intervention
-	{applyRejected, v1alpha1.StateStalled},   // needs manual intervention
-	{waiting, v1alpha1.StatePending},         // an earlier resource's children are being deleted
-	{flattening, v1alpha1.StatePending},      // the daemon sells and stops
-	{changingMode, v1alpha1.StatePending},    // another mode or market begins soon
-	{rolling, v1alpha1.StatePending},         // the pod is being replaced
-	{podStopping, v1alpha1.StatePending},     // the pod terminates
-	{volumeLost, v1alpha1.StateStalled},      // the user must restore the ledger
-	{suspended, v1alpha1.StateSuspended},     // nothing should run
-	{podMissing, v1alpha1.StatePending},      // nothing runs yet
-	{ledgerRejected, v1alpha1.StateHalted},   // the reported ledger failed verification
-	{reportUnusable, v1alpha1.StateUnknown},  // the daemon has stopped reporting
-	{noReport, v1alpha1.StatePending},        // the daemon has not reported yet
-	{halted, v1alpha1.StateHalted},           // the daemon refuses to tick
-	{stopped, v1alpha1.StatePending},         // the daemon has shut down
-	{leaseNotHeld, v1alpha1.StatePending},    // the daemon may not act
-	{quarantined, v1alpha1.StateQuarantined}, // the daemon takes on no risk
-	{noQuorum, v1alpha1.StatePending},        // the daemon has no price yet
-	{strategyDown, v1alpha1.StateRunning},    // the daemon guards its position, and gets no proposal
+	{deleting, v1alpha1.StateDeleting},         // nothing else matters
+	{planStalled, v1alpha1.StateStalled},       // needs manual intervention
+	{applyRejected, v1alpha1.StateStalled},     // needs manual intervention
+	{waiting, v1alpha1.StatePending},           // an earlier resource's children are being deleted
+	{flattening, v1alpha1.StatePending},        // the daemon sells and stops
+	{changingMode, v1alpha1.StatePending},      // another mode or market begins soon
+	{rolling, v1alpha1.StatePending},           // the pod is being replaced
+	{podStopping, v1alpha1.StatePending},       // the pod terminates
+	{volumeLost, v1alpha1.StateStalled},        // the user must restore the ledger
+	{flattenIncomplete, v1alpha1.StateStalled}, // stopped, but not known to be flat
+	{suspended, v1alpha1.StateSuspended},       // nothing should run
+	{podMissing, v1alpha1.StatePending},        // nothing runs yet
+	{ledgerRejected, v1alpha1.StateHalted},     // the reported ledger failed verification
+	{reportUnusable, v1alpha1.StateUnknown},    // the daemon has stopped reporting
+	{noReport, v1alpha1.StatePending},          // the daemon has not reported yet
+	{halted, v1alpha1.StateHalted},             // the daemon refuses to tick
+	{stopped, v1alpha1.StatePending},           // the daemon has shut down
+	{leaseNotHeld, v1alpha1.StatePending},      // the daemon may not act
+	{quarantined, v1alpha1.StateQuarantined},   // the daemon takes on no risk
+	{noQuorum, v1alpha1.StatePending},          // the daemon has no price yet
+	{strategyDown, v1alpha1.StateRunning},      // the daemon guards its position, and gets no proposal
+	{notListening, v1alpha1.StateRunning},      // the daemon guards its position without its page or inbox
 }
 
 // kstatus maps a state to what kstatus, Flux and Argo CD read: the status of Ready, and the other
@@ -87,6 +89,8 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 		upToDate(v),
 		reported(v, v1alpha1.ConditionHealthy, func(r *v1alpha1.Report) (bool, string, string) {
 			switch {
+			case r.Anomaly == nil && r.Quarantine.Active && r.Quarantine.Release == v1alpha1.ReleaseManual:
+				return false, v1alpha1.ReasonManualReleaseRequired, quarantineMessage(v.o.TauDaemon, r.Quarantine)
 			case r.Healthy:
 				return true, plan.ReasonAsReported, "all invariants hold, no anomaly"
 			case r.Anomaly != nil:
@@ -248,6 +252,25 @@ func suspended(v view) (string, string, bool) {
 		message += "; the volume is kept"
 	}
 	return v1alpha1.ReasonSuspended, message, v.o.Stop.Why != "" && !v.p.Flattening
+}
+
+// flattenIncomplete: a stop with Flatten has ended without a daemon's confirmation. A new resource has
+// no Lease yet by which to tell.
+func flattenIncomplete(v view) (string, string, bool) {
+	why := v.o.MayHold()
+	if !v.o.Stop.Flatten || why == "" || v.o.Lease == nil && v.o.TauDaemon.Status.Position == nil {
+		return "", "", false
+	}
+	return v1alpha1.ReasonFlattenIncomplete, fmt.Sprintf("stopped %s, but not confirmed flat: %s. Any position is unguarded: "+
+		"resume the agent and flatten it again, or stop it with Keep", v.o.Stop.Why, why), true
+}
+
+func notListening(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.NotListening == "" {
+		return "", "", false
+	}
+	return v1alpha1.ReasonNotListening, "the daemon is running, and keeps trying to listen: " + r.NotListening, true
 }
 
 // volumeLost: the claim of a stopped agent was deleted, and no restored ledger has been accepted.

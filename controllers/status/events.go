@@ -66,7 +66,7 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 		add(normal, "ModeChanged", "ChangeMode", fmt.Sprintf("the mode changed from %s to %s", before.Mode, after.Mode))
 	}
 	ready := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionReady)
-	if ready != nil && ready.Reason == v1alpha1.ReasonStrategyDown {
+	if ready != nil && (ready.Reason == v1alpha1.ReasonStrategyDown || ready.Reason == v1alpha1.ReasonNotListening) {
 		if was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionReady); was == nil || was.Reason != ready.Reason {
 			add(warning, ready.Reason, "Observe", ready.Message)
 		}

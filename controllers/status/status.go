@@ -39,6 +39,9 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		s.Effective = effective(&o.TauDaemon.Spec, s)
 	}
 	mirror(s, o)
+	if s.Position = o.Position(s.Position); s.Position == nil || s.Position.Quantity != v1alpha1.QuantityUnknown {
+		s.UnresolvedOrder = nil
+	}
 	if head := o.HeadState.Accepted(); head != nil {
 		s.Ledger = head.DeepCopy()
 		s.Ledger.ShortHead = head.Head[:min(shortHeadDigits, len(head.Head))]
@@ -90,7 +93,7 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 		s.Effective.MaxLossPerDay = orElse(r.MaxLossPerDay, s.Effective.MaxLossPerDay)
 	}
 	if r.Position.Quantity != "" {
-		s.Position = r.Position.DeepCopy()
+		s.UnresolvedOrder = r.UnresolvedOrder.DeepCopy()
 	}
 	if r.ExchangeStop != nil || r.Phase != v1alpha1.PhaseHalted {
 		s.ExchangeStop = r.ExchangeStop.DeepCopy()

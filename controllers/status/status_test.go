@@ -388,7 +388,7 @@ func afterHalt(t *testing.T, before *v1alpha1.TauDaemonStatus) *v1alpha1.TauDaem
 		Message: "segment 1"}
 	o := s.Observed()
 	after := Compute(o, plan.Decide(o), Result{})
-	if after.Position.Quantity != before.Position.Quantity || after.Tick != before.Tick || after.Ledger.Size != before.Ledger.Size ||
+	if after.Position.LastKnownQuantity != before.Position.Quantity || after.Tick != before.Tick || after.Ledger.Size != before.Ledger.Size ||
 		after.Quarantine == nil {
 		t.Errorf("halted: expected the last known facts, found %+v", after)
 	}

@@ -10,12 +10,12 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -134,6 +134,8 @@ type daemon struct {
 	known    leaseHistory
 	waits    string // what startup is waiting for, as last logged
 	ledger   *ledger.Ledger
+	// retried is the report of a halt after which the ledger is reopened; zero after any other run.
+	retried v1alpha1.Report
 	// found is the origin of a ledger that was not accepted.
 	found string
 	// locked is set if this run has the ledger's lock, or had it and found the ledger unusable.
@@ -157,17 +159,21 @@ type Options struct {
 }
 
 // Run runs the agent until ctx is done. It starts over within the process after the Lease is lost
-// or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError.
+// or a halt has ended. Outside a pod, a halt is returned as a *loop.HaltError, unless the disk
+// failed while a position may be held: see reopens.
 func Run(ctx context.Context, o Options) error {
+	var retried v1alpha1.Report
 	for {
-		if err := run(ctx, &o); !errors.Is(err, errRestart) {
+		d := &daemon{load: o.Load, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+		d.known.report = retried // in a pod, the Lease's report replaces it
+		if err := d.run(ctx, &o); !errors.Is(err, errRestart) {
 			return err
 		}
+		retried = d.retried
 	}
 }
 
-func run(ctx context.Context, o *Options) error {
-	d := &daemon{load: o.Load, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+func (d *daemon) run(ctx context.Context, o *Options) error {
 	d.activeLevel.own = d.level
 	newLog := logging.New
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
@@ -202,7 +208,8 @@ func run(ctx context.Context, o *Options) error {
 		if err != nil {
 			return err
 		}
-		d.log.Info("proposals may be pushed", "to", d.pushes.Addr().String())
+		d.server.WatchInbox(d.pushes.Listener())
+		d.log.Info("proposals may be pushed", "to", d.pushes.Listener().Addr().String())
 	}
 	l, err := d.start(ctx)
 	if err == nil {
@@ -247,9 +254,6 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
-	if errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("%w; another taud may be listening there: stop it, or pass another address, such as --listen 127.0.0.1:8082", err)
-	}
 	if err != nil {
 		return err
 	}
@@ -262,7 +266,12 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 	d.server.Handle("GET /{$}", d.page.Document())
 	d.server.Handle("GET /events", d.page.Events())
 	go d.page.Run(serving)
-	d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
+	if d.server.NotListening() == "" {
+		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
+	}
+	if d.podUID != "" {
+		go watchdog(serving, d.server.Wedged, func(why string) { panic("the tick loop is hung: " + why) })
+	}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -299,6 +308,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	// If the daemon halts before its first tick, its report must not hide what the ledger holds.
 	if s := &recovered.State; s.Tick > 0 {
 		d.known.report.Position.Quantity, d.known.report.OpenIntent = s.Position.Qty.String(), s.Open != nil
+		if s.Open == nil {
+			d.known.report.UnresolvedOrder = nil
+		}
 	}
 	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,6 +23,44 @@ var errRestart = errors.New("the daemon must start over")
 
 // venuePause is the delay before a first boot retries an unreachable venue.
 const venuePause = time.Minute
+
+// reopenPause is the delay before a daemon that halted for its disk reopens its ledger.
+const reopenPause = 10 * time.Second
+
+// reopens reports whether a halt is retried: the disk failed, and the halt's report does not rule
+// out a position. Nothing is known to be at risk if no daemon has ever reported.
+//
+// The retry is a full restart within the process. So the Lease is acquired again, ledger.Open
+// rewrites the records that a failed sync may have left only in the page cache, and startup
+// reconciliation queries the fallback exit before any other order is submitted.
+func reopens(reason loop.HaltReason, r *v1alpha1.Report) bool {
+	disk := []loop.HaltReason{loop.HaltCommitFailed, loop.HaltLedgerPoisoned, loop.HaltLedgerUnreadable, loop.HaltCommandsUnreadable}
+	return slices.Contains(disk, reason) && r.KnownQuantity() != "0" && (r.Position.Quantity != "" || r.Epoch > 0)
+}
+
+// after returns a function that reports whether the pause has elapsed since now.
+func after(pause time.Duration) func() bool {
+	begun := time.Now()
+	return func() bool { return time.Since(begun) >= pause }
+}
+
+// watchdog calls hung once wedged has returned a reason for a minute, as a liveness probe would. A
+// pod with a strategy's container has no such probe, because that container could take over the port
+// and have the daemon killed.
+func watchdog(ctx context.Context, wedged func() string, hung func(why string)) {
+	const period, failures = 10 * time.Second, 6
+	for failed := 0; failed < failures; failed++ {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(period):
+		}
+		if wedged() == "" {
+			failed = -1
+		}
+	}
+	hung(wedged())
+}
 
 // haltedManually reports whether a run outside a pod ended with a manual halt. That is a clean
 // exit, as after a signal. In a pod the process keeps running, because it would only be restarted.
@@ -45,7 +84,10 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 // end ends a run: on request, after the loss of the Lease, or halted. It closes sources, engines
 // and ledger. It returns errRestart if the daemon must start over.
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
-	d.notifier.Stopped(err)
+	var halt *loop.HaltError
+	if failedAgain := d.known.report.Retrying && l == nil && errors.As(err, &halt) && reopens(halt.Reason, &d.known.report); !failedAgain {
+		d.notifier.Stopped(err)
+	}
 	defer d.notifier.Close()
 	if d.Setup != nil { // before a halt, which may last indefinitely
 		if err := oracle.Close(d.Sources); err != nil {
@@ -78,13 +120,9 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 			}
 		}()
 	}
-	var halt *loop.HaltError
 	switch {
-	case errors.As(err, &halt) && d.podUID != "":
-		if stayHalted(ctx, d.halted(l, halt)) {
-			return errRestart
-		}
-		return nil
+	case errors.As(err, &halt):
+		return d.halt(ctx, l, halt)
 	case errors.Is(err, lease.ErrLost) || errors.Is(err, lease.ErrUnreachable):
 		// Another daemon may need the ledger's lock. And a container that exited would restart only
 		// after Kubernetes' back-off, with the position unguarded.
@@ -100,13 +138,29 @@ func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 		return err
 	}
 	last := d.known.report // what an earlier process reported is still what is known of the ledger
-	last.Phase, last.Reason, last.Message = v1alpha1.PhaseStopped, "", ""
+	last.Phase, last.Reason, last.Message, last.Retrying = v1alpha1.PhaseStopped, "", "", false
 	if l != nil {
 		last = d.reporter.Report(l.Status(), v1alpha1.PhaseStopped)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
 	return d.leadership.Release(ctx, last)
+}
+
+// halt stays halted, and returns errRestart once the halt is over. Outside a pod it returns the halt
+// instead, unless that is retried.
+func (d *daemon) halt(ctx context.Context, l *loop.Loop, halt *loop.HaltError) error {
+	h := d.halted(l, halt)
+	if h.Report.Retrying {
+		d.retried = h.Report
+	}
+	switch {
+	case (d.podUID != "" || h.Report.Retrying) && stayHalted(ctx, h):
+		return errRestart
+	case d.podUID != "":
+		return nil
+	}
+	return halt
 }
 
 // halted returns the halt with the last known state. The report keeps the ledger's head that was
@@ -122,6 +176,9 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 		r.Ledger = report.LedgerHead(d.ledger)
 	}
 	r.Reason, r.Message = string(halt.Reason), halt.Err.Error()
+	if r.Retrying = reopens(halt.Reason, &r); r.Retrying {
+		r.Message += fmt.Sprintf("; reopening the ledger every %v", reopenPause)
+	}
 	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
 	if l != nil && halt.Reason == loop.HaltOrdered && !ordered {
 		h.Released = d.inbox.Released
@@ -133,8 +190,10 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 		h.Released = secretsChanged(d.load)
 	}
 	if halt.Reason == loop.HaltVenueUnreachable {
-		begun := time.Now()
-		h.Released = func() bool { return time.Since(begun) >= venuePause }
+		h.Released = after(venuePause)
+	}
+	if r.Retrying {
+		h.Released = after(reopenPause)
 	}
 	if d.api != nil {
 		h.Acquire = func(ctx context.Context) (lease.Leadership, error) {

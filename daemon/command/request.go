@@ -9,6 +9,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 const (
@@ -19,7 +21,7 @@ const (
 	maxRequest, maxText = 16 << 10, 500
 )
 
-// Request is a manual request. Exactly one of Halt, Flatten and Release is set.
+// Request is a manual request. Exactly one of Halt, Flatten, Release and Resolve is set.
 type Request struct {
 	// Halt asks the daemon to stop ticking. Its value is the reason.
 	Halt string `json:"halt,omitempty"`
@@ -29,13 +31,15 @@ type Request struct {
 	// the current one if Incident is empty.
 	Release  bool   `json:"release,omitempty"`
 	Incident string `json:"incident,omitempty"`
+	// Resolve states the outcome of an order whose status is unknown.
+	Resolve core.Resolution `json:"resolve,omitzero"`
 
 	name string
 }
 
 // Response is the daemon's response to a request.
 type Response struct {
-	// Done is true if the request took effect. Otherwise nothing changed, and Text explains why.
+	// Done is true if the request took effect. Otherwise Text explains why not.
 	Done bool   `json:"done"`
 	Text string `json:"text"`
 }
@@ -43,18 +47,20 @@ type Response struct {
 // check validates the request.
 func (o *Request) check() error {
 	kinds := 0
-	for _, asked := range []bool{o.Halt != "", o.Flatten, o.Release} {
+	for _, asked := range []bool{o.Halt != "", o.Flatten, o.Release, o.Resolve != core.Resolution{}} {
 		if asked {
 			kinds++
 		}
 	}
 	switch {
 	case kinds != 1:
-		return errors.New("expected one of halt, flatten and release")
+		return errors.New("expected one of halt, flatten, release and resolve")
+	case o.Resolve != core.Resolution{} && (o.Resolve.ID == "" || o.Resolve.By == ""):
+		return errors.New("expected a resolution with an order ID and the name of who states it")
 	case o.Incident != "" && !o.Release:
 		return errors.New("expected an incident only with a release")
 	}
-	for _, text := range []string{o.Halt, o.Incident} {
+	for _, text := range []string{o.Halt, o.Incident, o.Resolve.ID, o.Resolve.By} {
 		if len(text) > maxText || !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			return fmt.Errorf("expected at most %d bytes of text in one line, found %.*q", maxText, maxText, text)
 		}

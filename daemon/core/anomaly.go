@@ -33,8 +33,12 @@ const (
 	PreTradeDenied Code = "PreTradeDenied"
 	// OrderRejected: the venue rejected an order.
 	OrderRejected Code = "OrderRejected"
-	// OrderAmbiguous: an order's status is unknown. Always Manual.
+	// OrderAmbiguous: an order's status is unknown. It is raised at every tick until it is known.
 	OrderAmbiguous Code = "OrderAmbiguous"
+	// OrderUnrecorded: the venue has an order that the ledger lacks. Always Manual.
+	OrderUnrecorded Code = "OrderUnrecorded"
+	// ResolutionContradicted: the venue reports another outcome than the user stated. Always Manual.
+	ResolutionContradicted Code = "ResolutionContradicted"
 	// SlippageExceeded: an order was filled at a price worse than its limit.
 	SlippageExceeded Code = "SlippageExceeded"
 	// SettlementMismatch: a fill does not match its order.
@@ -68,7 +72,8 @@ const (
 func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement, InvariantBroken, Stalled,
-		PreTradeDenied, OrderRejected, OrderAmbiguous, SlippageExceeded, SettlementMismatch, ReplayAlert, PositionMismatch, BalanceLow,
+		PreTradeDenied, OrderRejected, OrderAmbiguous, OrderUnrecorded, ResolutionContradicted,
+		SlippageExceeded, SettlementMismatch, ReplayAlert, PositionMismatch, BalanceLow,
 		PositionGone, VenueUnreachable, ClockStep, TickOverrun, LeaseThin, DiskLow, LedgerDamaged, RiskHalted,
 	}
 }

@@ -332,8 +332,8 @@ func TestAFurtherManualReasonRenamesTheIncident(t *testing.T) {
 		w.tick(o)
 		return w.state.Quarantine
 	}
-	first := with("", core.OrderAmbiguous)
-	second := with("", core.OrderAmbiguous, core.LedgerDamaged)
+	first := with("", core.OrderUnrecorded)
+	second := with("", core.OrderUnrecorded, core.LedgerDamaged)
 	if second.Incident == first.Incident || second.Reason != core.LedgerDamaged {
 		t.Fatalf("expected a new incident for the ledger's damage, found %+v after %+v", second, first)
 	}
@@ -341,7 +341,7 @@ func TestAFurtherManualReasonRenamesTheIncident(t *testing.T) {
 		t.Error("the release of the lost order also ended the quarantine of the damaged ledger")
 	}
 	for range 3 { // what is known already changes no name
-		if q := with("", core.OrderAmbiguous, core.LedgerDamaged); q.Incident != second.Incident {
+		if q := with("", core.OrderUnrecorded, core.LedgerDamaged); q.Incident != second.Incident {
 			t.Fatalf("expected incident %s to go on, found %s", second.Incident, q.Incident)
 		}
 	}
@@ -422,7 +422,7 @@ func TestAnAmbiguousOrderBlocksNewRiskUntilItIsResolved(t *testing.T) {
 			t.Fatalf("%+v", d.Action)
 		}
 	}
-	if w.state.Open == nil || w.state.Open.ID != id || w.state.Quarantine.Reason != core.OrderAmbiguous || !w.state.Quarantine.Manual {
+	if w.state.Open == nil || w.state.Open.ID != id || w.state.Quarantine.Manual {
 		t.Fatalf("%+v %+v", w.state.Open, w.state.Quarantine)
 	}
 	w.settle(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not believe in

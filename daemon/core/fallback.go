@@ -112,6 +112,8 @@ func (s *State) applyFallback(out *Outcome) error {
 	}
 	e := *s.Fallback
 	a := e.Action()
-	s.flag(&Intent{Action: a, Seq: e.Seq, ID: e.ID}, out)
+	intent := Intent{Action: a, Seq: e.Seq, ID: e.ID}
+	s.flag(&intent, out)
+	s.rememberResolution(&intent, out)
 	return s.book(&a, out)
 }

@@ -66,6 +66,11 @@ type Observation struct {
 	// Reconciled is true if startup reconciliation was in progress at the previous tick and has
 	// since completed. An exit from the previous tick could not be submitted until now.
 	Reconciled bool `json:"reconciled,omitempty"`
+	// Unresolved is the order whose status the venue failed to report, or nil. It only explains the
+	// tick, and affects no decision.
+	Unresolved *UnresolvedOrder `json:"unresolved,omitempty"`
+	// Verified is the ID of a manually resolved order whose final status the venue has now reported.
+	Verified string `json:"verified,omitempty"`
 	// Release is the incident that the user releases at this tick; empty for none.
 	Release string `json:"ack,omitempty"`
 	// Flatten closes the position and blocks new entries.

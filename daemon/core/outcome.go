@@ -88,6 +88,8 @@ type Outcome struct {
 	Reason string `json:"why,omitempty"`
 	// Replay is true if the venue reports that the ID or the nonce was used before.
 	Replay bool `json:"replay,omitempty"`
+	// Resolution is set if the user stated this outcome, and not the venue: see resolve.go.
+	Resolution *Resolution `json:"resolution,omitempty"`
 	// Fallback is the exit that this outcome pre-authorizes, if a position remains.
 	Fallback *FallbackExit `json:"fallback,omitempty"`
 }
@@ -133,6 +135,7 @@ func (s *State) closeIfFlat() {
 func (s *State) applyIntent(out *Outcome) (err error) {
 	intent := *s.Open
 	s.flag(&intent, out)
+	s.rememberResolution(&intent, out)
 	if err := s.book(&intent.Action, out); err != nil {
 		return err
 	}

@@ -55,7 +55,8 @@ func (q *Quarantine) IsZero() bool { return *q == Quarantine{} }
 // configuration.
 func (c Code) AlwaysManual() bool {
 	switch c {
-	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderAmbiguous, PositionGone, LedgerDamaged, RiskHalted:
+	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderUnrecorded, ResolutionContradicted, PositionGone,
+		LedgerDamaged, RiskHalted:
 		return true
 	}
 	return false

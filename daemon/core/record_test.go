@@ -232,7 +232,12 @@ var (
 			Result: core.Result(text.Draw(t, "result")),
 			Fills:  rapid.SliceOfN(fill, 0, 3).Draw(t, "fills"), Gas: amount.Draw(t, "gas"), Reason: text.Draw(t, "reason"),
 			Replay: flag.Draw(t, "replay"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"),
+			Resolution: rapid.Ptr(anyResolution, true).Draw(t, "resolution"),
 		}
+	})
+	anyResolution = rapid.Custom(func(t *rapid.T) core.Resolution {
+		return core.Resolution{ID: text.Draw(t, "id"), By: text.Draw(t, "by"),
+			Total: core.Fill{Qty: amount.Draw(t, "qty"), Price: amount.Draw(t, "price"), Fee: amount.Draw(t, "fee")}}
 	})
 	anyFallback = rapid.Custom(func(t *rapid.T) core.FallbackExit {
 		return core.FallbackExit{Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"), Qty: amount.Draw(t, "qty"), Limit: amount.Draw(t, "limit"),
@@ -300,6 +305,11 @@ var (
 			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
 			Specs: [9]string{3: text.Draw(t, "spec")},
 		}
+		if flag.Draw(t, "resolved") {
+			s.Resolved = []core.ResolvedOrder{
+				{Resolution: anyResolution.Draw(t, "resolution"), Action: anyAction.Draw(t, "order"), Verified: flag.Draw(t, "verified")},
+			}
+		}
 		if flag.Draw(t, "open") {
 			s.Open = &core.Intent{Action: anyAction.Draw(t, "action"), Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"),
 				Tick: counts.Draw(t, "at"), Ambiguous: flag.Draw(t, "ambiguous"),
@@ -351,6 +361,10 @@ var (
 				Missing: text.Draw(t, "missing"), Size: amount.Draw(t, "size"),
 			}
 			tick.Obs.Pushed = []core.Proposal{*tick.Obs.Proposal, {ID: text.Draw(t, "another")}}
+		}
+		if tick.Obs.Verified = text.Draw(t, "verified"); flag.Draw(t, "unresolved") {
+			tick.Obs.Unresolved = &core.UnresolvedOrder{ID: text.Draw(t, "id"), Side: core.Side(text.Draw(t, "side")), Qty: amount.Draw(t, "qty"),
+				Since: whole.Draw(t, "since"), Err: text.Draw(t, "err")}
 		}
 		if flag.Draw(t, "act") {
 			a := anyAction.Draw(t, "action")

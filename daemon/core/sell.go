@@ -11,7 +11,7 @@ import (
 
 // This file holds the complete rule for selling. An exit becomes pending when the kernel sells,
 // returns no verdict or misbehaves: see requireExit. Specs are replaceable, so core itself enforces
-// the rows prices, health, risk and commands: see requiredExit. The bundled kernels sell as soon as
+// the rows prices, health, risk and commands: see RequiredExit. The bundled kernels sell as soon as
 // any of these is true:
 //
 //	prices    are stale
@@ -143,22 +143,21 @@ func (t *step) requireExit() {
 		s.Exit = t.exitReason()
 		s.BurnArmed = t.v.Out.Burn
 	case t.broken:
-		s.Exit = cmp.Or(t.requiredExit(), reason.KernelFault)
+		s.Exit = cmp.Or(t.Facts.RequiredExit(t.o), reason.KernelFault)
 	case !t.v.Out.Holding: // also while a buy is open: the kernel may sell before the first fill arrives
 		s.Exit = reason.KernelFlat
 	}
 }
 
-// requiredExit returns why the position must be sold regardless of the specs, or "". The risk guard
-// covers every limit and stop, including the holding time.
-func (t *step) requiredExit() reason.Code {
-	f := &t.Facts
+// RequiredExit returns why a position must be sold at this tick regardless of the specs and the
+// strategy, or "". The risk guard covers every limit and stop, including the holding time.
+func (f *Facts) RequiredExit(o *Observation) reason.Code {
 	switch {
 	case !f.Fresh.OK:
 		return reason.StalePrices
 	case f.failing():
 		return reason.FailureEcho
-	case t.o.Flatten:
+	case o.Flatten:
 		return reason.Flatten
 	case !f.Risk.OK:
 		return f.Risk.Reason
@@ -169,7 +168,7 @@ func (t *step) requiredExit() reason.Code {
 // exitReason returns why the kernel sold.
 func (t *step) exitReason() reason.Code {
 	f := &t.Facts
-	switch required := t.requiredExit(); {
+	switch required := t.Facts.RequiredExit(t.o); {
 	case required != "":
 		return required
 	case f.Market.AboveTarget && f.Want != "":

@@ -42,6 +42,8 @@ type State struct {
 	Open *Intent `json:"open,omitempty"`
 	// Fallback is the fallback exit that the last outcome authorized; nil while flat.
 	Fallback *FallbackExit `json:"fallback,omitempty"`
+	// Resolved holds the latest manual resolutions, oldest first: see resolve.go.
+	Resolved []ResolvedOrder `json:"resolved,omitempty"`
 	// BurnArmed is true if the kernel requested a burn with its last sell. The burn waits until the
 	// sell is final.
 	BurnArmed bool `json:"burn_armed,omitempty"`

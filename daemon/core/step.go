@@ -47,6 +47,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 			next.LastMedian = f.Fresh.Median
 		}
 	}
+	next.markVerified(o.Verified)
 	if o.Release != "" {
 		next.Released = o.Release
 	}
@@ -127,8 +128,8 @@ func (t *step) checkInvariants() {
 	switch violated := zeros(contract.InvariantMonitor, t.v.Monitors[contract.InvariantMonitor]); {
 	case violated != "":
 		a.Reason, a.Args.Name = reason.InvariantViolated, violated
-	case holds && t.requiredExit() != "":
-		a.Reason, a.Args.Exit = reason.ExitIgnored, t.requiredExit()
+	case holds && t.Facts.RequiredExit(t.o) != "":
+		a.Reason, a.Args.Exit = reason.ExitIgnored, t.Facts.RequiredExit(t.o)
 	default:
 		return
 	}

@@ -39,6 +39,10 @@ type Executor struct {
 	Deps
 	startup  startupReconciliation
 	outcomes map[string]bool // IDs of open intents that have an outcome record
+
+	lastOpen, lastFallback lastResponse
+	verifyAt               time.Duration // the Boot time from which verify may query again
+	verifications          int
 }
 
 // New returns an Executor. Call Reconcile before any other method that contacts the venue.

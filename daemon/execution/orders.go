@@ -16,7 +16,8 @@ import (
 
 // This file holds the complete rule for an order whose response was lost:
 //
-//  1. The order is recorded as Ambiguous and stays open. A manual quarantine starts.
+//  1. The order is recorded as Ambiguous and stays open. The agent is quarantined until the status
+//     is known.
 //  2. No other order is submitted. If an exit is pending, each tick cancels an open buy or an
 //     expired sell, if the venue supports that.
 //  3. The order is polled at every tick, and between ticks with exponential backoff. If a Uniswap
@@ -28,11 +29,10 @@ import (
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger and resumes at
 // step 2. It also reconciles orders that the ledger may be missing: see Reconcile.
-// If the process died before step 1 and the venue now reports a status, no manual quarantine
-// starts.
+// If the process died before step 1 and the venue now reports a status, no quarantine starts.
 //
-// Nothing else resolves the order, not even a manual release. If the venue never responds, the
-// agent never sells, and the user must sell at the exchange.
+// A manual release does not resolve the order. If the venue never responds, the agent cannot sell
+// until the user states the outcome: see unresolved.go.
 
 // MaxVenueSkew is the tolerated skew between the venue's clock and ours. An order that expired
 // longer ago than this can no longer execute.
@@ -106,6 +106,7 @@ type Reply struct {
 	Account core.Account
 
 	fallback, open *venue.OrderStatus // nil if not queried
+	verification   *verification      // nil if not queried
 	orders         []string
 	ordersErr      error
 }
@@ -129,11 +130,12 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	return r
 }
 
-// Observe fetches order statuses and balances for a tick. It changes no state, so it may run
+// Observe fetches order statuses and balances for a tick. It records nothing, so it may run
 // concurrently with other reads. Pass the result to Apply.
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
 	r.Account = e.Venue.Account(ctx)
+	r.verification = e.verify(ctx)
 	return r
 }
 
@@ -182,6 +184,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 	if exit == nil || open != nil && open.Side == core.Buy {
 		return nil
 	}
+	e.note(&e.lastFallback, exit.ID, &status)
 	var sold int64
 	for _, f := range status.Fills {
 		sold += int64(f.Qty)
@@ -219,7 +222,7 @@ func (e *Executor) compareOrders(r *Reply) {
 	}
 	for _, id := range r.orders {
 		if !slices.Contains(s.known, id) {
-			e.Raise(core.OrderAmbiguous,
+			e.Raise(core.OrderUnrecorded,
 				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after its torn tail was truncated", id))
 		}
 	}
@@ -264,6 +267,7 @@ func (e *Executor) mayStillArrive(open *core.Intent) bool {
 // recordStatus records a response about the open intent, unless it has nothing new.
 func (e *Executor) recordStatus(open *core.Intent, status venue.OrderStatus, c call) error {
 	status, changed := e.interpret(open, status, c)
+	e.note(&e.lastOpen, open.ID, &status)
 	if !changed {
 		return nil
 	}

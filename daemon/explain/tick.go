@@ -83,6 +83,8 @@ func result(t *core.Tick) string {
 		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(a.Reason, t))
 	case a != nil:
 		return "ordered a burn of " + amount(a.Qty)
+	case t.Obs.Unresolved != nil:
+		return waitsFor(t)
 	case t.Cancel != "":
 		return "cancelling a live order before the exit: " + Reason(t.Exit)
 	case t.Exit != "":
@@ -94,6 +96,16 @@ func result(t *core.Tick) string {
 		return "nothing was bought: " + why
 	}
 	return "nothing is held"
+}
+
+// waitsFor describes a tick that waits for an order's status.
+func waitsFor(t *core.Tick) string {
+	o := t.Obs.Unresolved
+	text := fmt.Sprintf("the status of %s %s is unknown (%s)", o.Side, o.ID, o.Err)
+	if t.Exit != "" {
+		return fmt.Sprintf("%s, which blocks the exit (%s)", text, Reason(t.Exit))
+	}
+	return text + ", which blocks other orders"
 }
 
 // withCause extends a failure echo exit reason with the anomaly that caused it, if the record has

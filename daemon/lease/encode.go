@@ -21,7 +21,7 @@ func encode(r v1alpha1.Report) (string, error) {
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
-		r.Decision, r.FreshSources, r.Anomaly = "", "", nil
+		r.Decision, r.FreshSources, r.NotListening, r.Anomaly = "", "", "", nil
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
@@ -93,6 +93,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.Acknowledged != next.Acknowledged ||
 		sent.Draining != next.Draining ||
 		sent.ReduceOnly != next.ReduceOnly ||
+		(sent.UnresolvedOrder == nil) != (next.UnresolvedOrder == nil) && !next.Healthy ||
 		next.Draining && sent.OpenIntent != next.OpenIntent
 }
 

@@ -275,7 +275,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.silent = true
 				}
 			},
-			story:  "03 buy Kernel; outcome buy ambiguous; 04 OrderAmbiguous",
+			story:  "03 buy Kernel; outcome buy ambiguous; 04 OrderAmbiguous; 05 OrderAmbiguous; 06 OrderAmbiguous; 07 OrderAmbiguous",
 			reason: core.OrderAmbiguous,
 		},
 	} {

@@ -75,6 +75,12 @@ func (l *Loop) takeRequests(ms int64) error {
 		if slices.ContainsFunc(l.requests.responses, func(r response) bool { return r.request == request }) {
 			continue // already recorded; the response is sent after the tick's record
 		}
+		if request.Resolve.ID != "" {
+			if err := l.resolve(request); err != nil {
+				return err
+			}
+			continue
+		}
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
 		if request.Release {
 			c.Incident = request.Incident
@@ -101,6 +107,17 @@ func (l *Loop) takeRequests(ms int64) error {
 	return nil
 }
 
+// resolve records the outcome that a request states for an order, and queues the response.
+func (l *Loop) resolve(request command.Request) (err error) {
+	r := response{request: request}
+	if r.Text, r.Done, err = l.Executor.Resolve(request.Resolve); err != nil {
+		return asHalt(err)
+	}
+	l.Log.Info("manual resolution", "id", request.Resolve.ID, "by", request.Resolve.By, "result", r.Text)
+	l.requests.responses = append(l.requests.responses, r)
+	return nil
+}
+
 // response describes the effect of a request. before is the state before the request.
 func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 	if c.Halt != "" {
@@ -108,15 +125,8 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 		r.Text = fmt.Sprintf("halted after tick %d with a position of %s; taud release ends it", l.state.Tick, l.state.Position.Qty)
 		return r
 	}
-	if c.Sell && l.state.Position.Qty == 0 {
-		r.Done, r.Text = true, "nothing is held, and nothing is bought until taud release"
-		return r
-	}
 	if c.Sell {
-		r.Done = true
-		r.Text = fmt.Sprintf("the position of %s is sold from tick %d on, and nothing is bought until taud release", l.state.Position.Qty,
-			l.state.Tick+1)
-		return r
+		return r // confirmFlatten completes it
 	}
 	var text []string
 	if before.Halted != "" {
@@ -172,14 +182,44 @@ func (l *Loop) command(ms int64, c *core.Command) error {
 	return nil
 }
 
-// respondToRequests sends the queued responses. The requests' effects must be durable.
+// respondToRequests sends the queued responses, except to a flatten. The requests' effects must be
+// durable.
 func (l *Loop) respondToRequests() {
+	var flattens []response
 	for _, r := range l.requests.responses {
-		if err := l.Local.Done(r.request, r.Response); err != nil {
-			l.Log.Error(err, "the response to a manual request was not written")
+		if r.request.Flatten {
+			flattens = append(flattens, r)
+		} else {
+			l.respond(r)
 		}
 	}
-	l.requests = requests{}
+	l.requests = requests{responses: flattens}
+}
+
+// confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
+// succeeds only if nothing is held or open.
+func (l *Loop) confirmFlatten() {
+	const goesOn = "; the flatten stays in effect until taud release: see taud status"
+	for _, r := range l.requests.responses {
+		switch u, orders := l.Executor.Unresolved(), l.Executor.Reconciling(); {
+		case u != nil:
+			r.Text = fmt.Sprintf("the position is unknown, because %s %s has no final status (%s)", u.Side, u.ID, cmp.Or(u.Err, "pending")) + goesOn
+		case orders != "":
+			r.Text = "the position is unknown, because startup reconciliation is waiting for " + orders + goesOn
+		case l.Executor.Exposed():
+			r.Text = fmt.Sprintf("the position of %s is not sold yet", l.state.Position.Qty) + goesOn
+		default:
+			r.Done, r.Text = true, "nothing is held, and nothing is bought until taud release"
+		}
+		l.respond(r)
+	}
+	l.requests.responses = nil
+}
+
+func (l *Loop) respond(r response) {
+	if err := l.Local.Done(r.request, r.Response); err != nil {
+		l.Log.Error(err, "the response to a manual request was not written")
+	}
 }
 
 // operatorHalt returns a *HaltError if the operator has ordered a halt, which it does when the
@@ -208,6 +248,7 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 		}
 	}
 	l.respondToRequests()
+	l.confirmFlatten()
 	return manualHaltError(why)
 }
 

@@ -15,6 +15,10 @@ type Status struct {
 	Boot *core.Boot
 	// Flatten is set while the operator's command to flatten is in force.
 	Flatten bool
+	// Unresolved is the order whose final status is awaited, or nil. Reconciling is set until
+	// startup reconciliation is complete. With either, the position may differ from State's.
+	Unresolved  *core.UnresolvedOrder
+	Reconciling bool
 	// DiskLow is set if free space was unknown or below the warning threshold at the last tick.
 	DiskLow bool
 }
@@ -41,7 +45,11 @@ type Metrics interface {
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
-	return Status{State: &l.state, Boot: &l.boot, Flatten: l.flatten, DiskLow: l.diskLow}
+	s := Status{State: &l.state, Boot: &l.boot, Flatten: l.flatten, DiskLow: l.diskLow}
+	if l.Executor != nil {
+		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
+	}
+	return s
 }
 
 // emit completes a tick: it queues TickOverrun if the tick missed its deadline, allows the Lease to

@@ -342,7 +342,7 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 	}{
 		{"a clean end", &listed{more: []string{"unknown"}}, false, ""},
 		{"a torn tail, and all orders are known", &listed{}, true, ""},
-		{"a torn tail, and an order that the ledger has not", &listed{more: []string{"unknown"}}, true, core.OrderAmbiguous},
+		{"a torn tail, and an order that the ledger has not", &listed{more: []string{"unknown"}}, true, core.OrderUnrecorded},
 		{"a torn tail, and a venue that does not answer", &listed{err: errors.New("busy")}, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -381,7 +381,7 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 			}
 			found := core.Code("")
 			for _, a := range r.LastTick().Anomalies {
-				if a.Code == core.OrderAmbiguous {
+				if a.Code == core.OrderUnrecorded {
 					found = a.Code
 				}
 			}

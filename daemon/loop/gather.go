@@ -26,19 +26,20 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	if err := l.Executor.Apply(&reply); err != nil {
 		return asHalt(err)
 	}
-	obs.Account, obs.Reconciling = reply.Account, l.Executor.Reconciling()
-	obs.Reconciled = l.reconciling && obs.Reconciling == ""
-	l.reconciling = obs.Reconciling != ""
-	obs.Lease = l.leaseState()
-	if err := l.takeCommands(obs); err != nil {
+	obs.Account, obs.Lease = reply.Account, l.leaseState()
+	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err
 	}
+	obs.Reconciling = l.Executor.Reconciling()
+	obs.Reconciled = l.reconciling && obs.Reconciling == ""
+	l.reconciling = obs.Reconciling != ""
 	if err := l.checkPosition(obs); err != nil {
 		return err
 	}
 	l.checkSpace()
 	l.takeDamage()
 	obs.Events, l.events = l.events, nil
+	l.Executor.Explain(obs, &reply)
 	if step := l.clockStep(wall, now); step != 0 {
 		obs.Events = append(obs.Events,
 			core.Anomaly{Code: core.ClockStep, Detail: fmt.Sprintf("the wall clock moved by %v more than time passed", step)})

@@ -19,8 +19,8 @@ type Strategy interface {
 }
 
 // askStrategy queries the strategy if a request is due at this tick. It skips the request while an
-// exit is pending, because the response could not change anything. It adds the response to obs and
-// facts.
+// exit is pending or required, because the response could only delay it. It adds the response to obs
+// and facts.
 func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *core.Facts, begun time.Duration) {
 	if l.Strategy == nil || l.Inbox != nil {
 		return
@@ -30,7 +30,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		price = 0
 	}
 	l.Bars.Add(tick, price, facts.Fresh.Volume)
-	if l.state.Exit != "" || !l.Bars.Due(tick) {
+	if l.state.Exit != "" || l.state.Position.Qty > 0 && facts.RequiredExit(obs) != "" || !l.Bars.Due(tick) {
 		return
 	}
 	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}

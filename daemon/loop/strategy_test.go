@@ -86,7 +86,7 @@ func openInbox(r *agenttest.Agent) (push func(body string) string) {
 	r.Inbox = inbox
 	return func(body string) string {
 		r.T.Helper()
-		response, err := http.Post("http://"+inbox.Addr().String()+"/"+pushToken, "text/plain", strings.NewReader(body))
+		response, err := http.Post("http://"+inbox.Listener().Addr().String()+"/"+pushToken, "text/plain", strings.NewReader(body))
 		r.Must(err)
 		defer response.Body.Close()
 		text, err := io.ReadAll(response.Body)
@@ -230,7 +230,7 @@ func TestHostileSendersBreakNoDiscipline(t *testing.T) {
 		var senders sync.WaitGroup
 		for n := range 3 {
 			s := &sender{random: rand.New(rand.NewPCG(uint64(run), uint64(n)))}
-			senders.Go(func() { s.flood(ctx, fmt.Sprintf("%d-%d-", run, n), r.Inbox.Addr().String()) })
+			senders.Go(func() { s.flood(ctx, fmt.Sprintf("%d-%d-", run, n), r.Inbox.Listener().Addr().String()) })
 		}
 		for ticking := time.Now(); time.Since(ticking) < time.Second; {
 			r.Tick(1)

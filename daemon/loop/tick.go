@@ -75,6 +75,7 @@ func (l *Loop) tick(ctx context.Context) error {
 		return asHalt(err)
 	}
 
+	l.confirmFlatten()
 	if err := l.snapshot(); err != nil {
 		return err
 	}

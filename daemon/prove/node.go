@@ -119,7 +119,7 @@ func (x *explorer) template(b *book) core.State {
 	case autoAnomaly:
 		s.OutcomeAnomalies = []core.Anomaly{{Code: core.OrderRejected}}
 	case manualAnomaly:
-		s.OutcomeAnomalies = []core.Anomaly{{Code: core.OrderAmbiguous}}
+		s.OutcomeAnomalies = []core.Anomaly{{Code: core.LedgerDamaged}}
 	}
 	return s
 }

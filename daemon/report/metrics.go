@@ -131,8 +131,9 @@ var (
 	tickedDesc      = desc("taud_last_tick_timestamp_seconds", "When the last tick of this process ended, as a Unix time.")
 	haltedDesc      = desc("taud_halted", "1 while the daemon is halted, by reason.", "reason")
 	exitPendingDesc = desc("taud_exit_pending", "1 while an exit is pending.")
+	unresolvedDesc  = desc("taud_unresolved_order_age_seconds", "Time for which an order has had no final status.", "id", "side")
 	tickDesc        = desc("taud_tick", "Number of the last tick in this ledger.")
-	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly.")
+	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly, and no manual release is due.")
 	quarantineDesc  = desc("taud_quarantine", "1 while the agent is quarantined and does not buy.")
 	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine needs a manual release.")
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
@@ -165,7 +166,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		tickedDesc, haltedDesc, exitPendingDesc, manualDesc, anomalyDesc, diskDesc,
+		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
 		equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
 	} {
@@ -213,6 +214,9 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		set(tickedDesc, float64(st.ticked.UnixMilli())/1000)
 	}
 	set(exitPendingDesc, bit(r.Position.ExitPending))
+	if o := r.UnresolvedOrder; o != nil {
+		set(unresolvedDesc, max(time.Since(o.Since.Time), 0).Seconds(), o.ID, o.Side)
+	}
 	set(tickDesc, float64(r.Tick))
 	set(healthDesc, bit(r.Healthy))
 	set(quarantineDesc, bit(r.Quarantine.Active))
@@ -229,7 +233,9 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		seconds(ageDesc, src.AgeMillis, src.Name)
 		seconds(skewDesc, src.ClockAheadMillis, src.Name)
 	}
-	decimal(positionDesc, r.Position.Quantity)
+	if r.Position.Quantity != "0" || r.KnownQuantity() == "0" { // the alerts need a held position even if it is uncertain
+		decimal(positionDesc, r.Position.Quantity)
+	}
 	decimal(realizedPnLDesc, r.Position.RealizedPnL)
 	decimal(equityDesc, st.Equity)
 	decimal(capitalDesc, r.Capital)

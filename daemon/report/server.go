@@ -41,23 +41,24 @@ type Options struct {
 type Server struct {
 	http     *http.Server
 	mux      *http.ServeMux
-	listener net.Listener
+	listener *httpx.Listener
 	limit    time.Duration
 	metrics  *Metrics
 
 	state   atomic.Pointer[state]
 	fence   atomic.Pointer[lease.Fence]
 	waiting atomic.Pointer[string]
+	inbox   atomic.Pointer[httpx.Listener]
 }
 
 // shutdownTime is how long Serve lets requests finish.
 const shutdownTime = 3 * time.Second
 
-// Listen binds the address, so that an invalid or busy one fails before anything else is started.
+// Listen binds the address. It fails for a malformed one. If the address is busy, Serve keeps trying.
 func Listen(o Options) (*Server, error) {
-	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", o.Listen)
+	l, err := httpx.Listen(o.Listen, o.Log)
 	if err != nil {
-		return nil, fmt.Errorf("--listen: expected an address that is free, such as \":8080\", found %q: %w", o.Listen, err)
+		return nil, fmt.Errorf("--listen: expected an address such as \":8080\", found %q: %w", o.Listen, err)
 	}
 	if o.Log.GetSink() == nil {
 		o.Log = logr.Discard()
@@ -67,7 +68,7 @@ func Listen(o Options) (*Server, error) {
 	s.metrics = newMetrics(s, &o)
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
-		respond(w, wedged(s.state.Load(), time.Now(), s.limit))
+		respond(w, s.Wedged())
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		respond(w, notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit))
@@ -93,6 +94,25 @@ func (s *Server) Handle(pattern string, h http.Handler) { s.mux.Handle(pattern, 
 
 // Addr returns the address that the server listens on.
 func (s *Server) Addr() net.Addr { return s.listener.Addr() }
+
+// WatchInbox makes NotListening cover the inbox's listener too.
+func (s *Server) WatchInbox(l *httpx.Listener) { s.inbox.Store(l) }
+
+// NotListening returns why the server or the inbox can't listen, or "".
+func (s *Server) NotListening() string {
+	if err := s.listener.Err(); err != nil {
+		return "page, probes and metrics: " + err.Error()
+	}
+	if inbox := s.inbox.Load(); inbox != nil {
+		if err := inbox.Err(); err != nil && !errors.Is(err, net.ErrClosed) {
+			return "inbox: " + err.Error()
+		}
+	}
+	return ""
+}
+
+// Wedged returns why /livez fails, or "".
+func (s *Server) Wedged() string { return wedged(s.state.Load(), time.Now(), s.limit) }
 
 // Serve handles requests until ctx is done. The address is free when Serve returns, and requests in
 // flight may take three seconds more.

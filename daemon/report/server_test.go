@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -191,16 +190,16 @@ func TestHTTP(t *testing.T) {
 }
 
 func TestListenNamesWhatIsWrong(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer taken.Close()
-	for _, addr := range []string{taken.Addr().String(), "no-port", "127.0.0.1:notaport"} {
-		if _, err := Listen(Options{Listen: addr}); err == nil || !strings.Contains(err.Error(), "--listen") ||
-			!strings.Contains(err.Error(), addr) {
-			t.Errorf("%s: got %v", addr, err)
+	for _, address := range []string{"8080", "127.0.0.1:notaport"} {
+		if _, err := Listen(Options{Listen: address}); err == nil || !strings.Contains(err.Error(), "--listen") ||
+			!strings.Contains(err.Error(), address) {
+			t.Errorf("%s: got %v", address, err)
 		}
+	}
+	busy := start(t).Addr().String()
+	s, err := Listen(Options{Listen: busy})
+	if err != nil || !strings.Contains(s.NotListening(), busy) {
+		t.Errorf("want a server that reports the busy address %s, got %v", busy, err)
 	}
 }
 
@@ -216,6 +215,8 @@ func TestMetricsGolden(t *testing.T) {
 		{Name: "a", OK: true, Price: "100.5", Confidence: "0.25", AgeMillis: new(int64(1250)), ClockAheadMillis: new(int64(-2000))},
 		{Name: "b", Why: "connect: connection refused"},
 	}
+	n.Report.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "sell"}
+	n.Report.UnresolvedOrder.Since.Time = time.Now().Add(-time.Hour)
 	s.Set(n)
 	m := s.Metrics()
 	m.SourceFailed("b", "connect: connection refused")
@@ -234,6 +235,9 @@ func TestMetricsGolden(t *testing.T) {
 	}
 	var got strings.Builder
 	for line := range strings.Lines(body) {
+		if series, age, _ := strings.Cut(line, "} 36"); strings.HasPrefix(series, "taud_unresolved_order_age_seconds{") && age != "" {
+			line = series + "} 3600\n" // without the duration of this test
+		}
 		if strings.Contains(line, "taud_") && !strings.Contains(line, "taud_build_info") &&
 			!strings.HasPrefix(line, "taud_last_tick_timestamp_seconds ") { // the time of this run
 			got.WriteString(line)

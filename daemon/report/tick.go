@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -139,6 +140,7 @@ func (r *Reporter) Publish(status loop.Status) {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
 		}
 	}
+	s.Report.NotListening = clip(r.server.NotListening())
 	r.server.Set(s)
 	r.leadership.Publish(s.Report)
 }
@@ -155,10 +157,15 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	out := v1alpha1.Report{
 		UnixMilli: time.Now().UnixMilli(), Phase: phase, Epoch: r.leadership.Epoch(),
 		ConfigDigest: status.Boot.Config, SpecDigest: status.Boot.Specs[contract.Kernel].Digest, Engine: status.Boot.Engine,
-		Tick: int64(s.Tick), Healthy: r.last.healthy, OracleFresh: r.last.fresh,
+		Tick: int64(s.Tick), Healthy: r.last.healthy && !s.Quarantine.Manual, OracleFresh: r.last.fresh,
 		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
 		Ledger:     LedgerHead(r.ledger),
-		OpenIntent: s.Open != nil, Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
+		OpenIntent: s.Open != nil || status.Reconciling, Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
+	}
+	if u := status.Unresolved; u != nil {
+		out.UnresolvedOrder = &v1alpha1.UnresolvedOrder{
+			ID: u.ID, Side: string(u.Side), Quantity: u.Qty.String(), Since: metav1.NewTime(time.UnixMilli(u.Since)), LastError: u.Err,
+		}
 	}
 	if r.last.record == nil { // no tick yet in this process
 		return out

@@ -1,7 +1,6 @@
 package strategy
 
 import (
-	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -10,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/url"
 	"path/filepath"
@@ -44,7 +42,7 @@ type Inbox struct {
 	token    credential.File
 	kept     string // the file of the last flat: see saved_flat.go
 	interval time.Duration
-	listener net.Listener
+	listener *httpx.Listener
 	server   *http.Server
 	log      logr.Logger
 	begin    sync.Once
@@ -71,12 +69,13 @@ type Next struct {
 	Seen []string
 }
 
-// NewInbox binds the address. It serves no requests until the first call of Expect. dataDir is the
-// daemon's data directory, which must exist by then. interval is the time between two ticks.
+// NewInbox binds the address, or keeps trying if it is busy. It serves no requests until the first
+// call of Expect. dataDir is the daemon's data directory, which must exist by then. interval is the
+// time between two ticks.
 func NewInbox(listen string, token credential.File, dataDir string, interval time.Duration, log logr.Logger) (*Inbox, error) {
-	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", listen)
+	l, err := httpx.Listen(listen, log)
 	if err != nil {
-		return nil, fmt.Errorf("strategy.inbox.listen: expected an available address, such as \":8081\", found %q: %w", listen, err)
+		return nil, fmt.Errorf("strategy.inbox.listen: expected an address such as \":8081\", found %q: %w", listen, err)
 	}
 	i := &Inbox{token: token, kept: filepath.Join(dataDir, "pushed-flat.json"), interval: interval, listener: l, log: log}
 	i.server = &http.Server{
@@ -88,18 +87,11 @@ func NewInbox(listen string, token credential.File, dataDir string, interval tim
 	return i, nil
 }
 
-// Addr returns the address that the inbox listens on.
-func (i *Inbox) Addr() net.Addr { return i.listener.Addr() }
+// Listener returns the inbox's listener.
+func (i *Inbox) Listener() *httpx.Listener { return i.listener }
 
 // Close releases the address without waiting for requests in flight.
-func (i *Inbox) Close() error { return errors.Join(i.server.Close(), ignoreClosed(i.listener.Close())) }
-
-func ignoreClosed(err error) error {
-	if errors.Is(err, net.ErrClosed) {
-		return nil
-	}
-	return err
-}
+func (i *Inbox) Close() error { return errors.Join(i.server.Close(), i.listener.Close()) }
 
 // Expect announces the next tick. Call it at the end of every tick.
 func (i *Inbox) Expect(next Next) {

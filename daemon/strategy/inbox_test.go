@@ -48,7 +48,7 @@ func open(t *testing.T, file string) *strategy.Inbox {
 // push posts a body to a path, with a header if it is not empty. It returns the answer in one line.
 func push(t *testing.T, i *strategy.Inbox, method, path, authorization, body string) string {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+i.Addr().String()+path, strings.NewReader(body))
+	r, err := http.NewRequestWithContext(t.Context(), method, "http://"+i.Listener().Addr().String()+path, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -178,7 +178,7 @@ func TestOnlyARecentFlatOutlivesTheProcess(t *testing.T) {
 func TestSlowSendersHoldUpNobody(t *testing.T) {
 	i, _ := inbox(t, strategy.Next{Tick: 1})
 	for range 300 {
-		c, err := net.Dial("tcp", i.Addr().String())
+		c, err := net.Dial("tcp", i.Listener().Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -3507,6 +3507,10 @@ spec:
                       exitPending: an exit is pending. The sell is retried at every tick until the position is
                       flat.
                     type: boolean
+                  lastKnownQuantity:
+                    description: lastKnownQuantity is the quantity last reported,
+                      while quantity is "unknown".
+                    type: string
                   pnl:
                     description: pnl since the start of the ledger, realized and unrealized,
                       net of all costs, in quote units.
@@ -3516,7 +3520,9 @@ spec:
                       the current UTC day.
                     type: string
                   quantity:
-                    description: quantity in base units.
+                    description: |-
+                      quantity in base units. In status it is "unknown" while an order is unresolved, and in place of
+                      a 0 that no daemon can confirm.
                     type: string
                   realizedPnL:
                     description: realizedPnL since the start of the ledger, net of
@@ -3630,6 +3636,35 @@ spec:
                 description: tick last reported.
                 format: int64
                 type: integer
+              unresolvedOrder:
+                description: unresolvedOrder is the order whose final status the daemon
+                  was waiting for at its last report.
+                properties:
+                  id:
+                    description: id is the client order ID. It is the argument of
+                      kubectl tau resolve.
+                    type: string
+                  lastError:
+                    description: lastError is the venue's last explanation for the
+                      missing status.
+                    type: string
+                  quantity:
+                    description: quantity of the whole order.
+                    type: string
+                  side:
+                    description: 'side: buy, sell or burn.'
+                    type: string
+                  since:
+                    description: since is when the daemon began to wait for the status,
+                      on its clock.
+                    format: date-time
+                    type: string
+                required:
+                - id
+                - quantity
+                - side
+                - since
+                type: object
             type: object
         required:
         - spec

@@ -329,6 +329,26 @@ func TestAFlattenThatSoldNothingFailsAtOnce(t *testing.T) {
 	}
 }
 
+func TestAFlattenFailsWithAnUnresolvedOrderAndStatusShowsIt(t *testing.T) {
+	incomplete := func(td *v1alpha1.TauDaemon) {
+		td.Status.State, td.Status.Position = v1alpha1.StateStalled, &v1alpha1.PositionReport{Quantity: "unknown", LastKnownQuantity: "0"}
+		td.Status.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", LastError: "Permission denied"}
+		td.Status.Conditions = []metav1.Condition{{Type: "Ready", Reason: v1alpha1.ReasonFlattenIncomplete, Message: "not confirmed flat"}}
+	}
+	_, err := run(t, incomplete, []client.Object{quarantined()}, "flatten", "eth", "--wait", "10s")
+	if err == nil || !strings.Contains(err.Error(), "its position is unknown: not confirmed flat") {
+		t.Errorf("flatten: want an error about the unknown position, got %v", err)
+	}
+	td := quarantined()
+	incomplete(td)
+	out, err := run(t, nil, []client.Object{td}, "status", "eth")
+	for _, want := range []string{"position       unknown", "buy of 2, ID 3f9c", "Permission denied", "kubectl tau resolve eth 3f9c"} {
+		if err != nil || !strings.Contains(out, want) {
+			t.Errorf("status: want %q, got %v\n%s", want, err, out)
+		}
+	}
+}
+
 func TestAReportHidesKeysThatStandInTheResource(t *testing.T) {
 	td := quarantined()
 	td.Spec.Strategy = &v1alpha1.StrategySpec{Container: &v1alpha1.ContainerStrategy{

@@ -53,7 +53,7 @@ func whyCommand(p *plugin) *cobra.Command {
 			if p.output == formatJSON {
 				return writeJSON(c.OutOrStdout(), explanation{Name: td.Name, Tick: uint64(td.Status.Tick), State: td.Status.State, Why: reason(td)})
 			}
-			if td.Status.Decision == "" || td.Status.State != v1alpha1.StateRunning {
+			if td.Status.Decision == "" || td.Status.State != v1alpha1.StateRunning || td.Status.UnresolvedOrder != nil {
 				return describe(c.OutOrStdout(), td, time.Now())
 			}
 			_, err = fmt.Fprintln(c.OutOrStdout(), td.Status.Decision)

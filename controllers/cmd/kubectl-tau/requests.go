@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -39,7 +40,7 @@ var requests = []request{
 	{
 		use: "flatten", short: "Kill switch: sell the position now and stop the agent until resumed",
 		annotation: stop(v1alpha1.StopFlatten),
-		done:       stopped,
+		done:       func(td *v1alpha1.TauDaemon) bool { return stopped(td) || flattenIncomplete(td) != "" },
 		failed:     checkFlat,
 		meaning:    "flat and stopped until kubectl tau resume",
 	},
@@ -101,14 +102,25 @@ func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error)
 
 func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
 
+// flattenIncomplete returns the operator's message about a flatten that no daemon confirmed, or "".
+func flattenIncomplete(td *v1alpha1.TauDaemon) string {
+	if c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonFlattenIncomplete {
+		return c.Message
+	}
+	return ""
+}
+
 // checkFlat returns an error unless a stopped agent is known to be flat.
 func checkFlat(td *v1alpha1.TauDaemon) error {
 	quantity := position(td).Quantity
+	if why := flattenIncomplete(td); why != "" {
+		return fmt.Errorf("%s: its position is %s: %s", td.Name, cmp.Or(quantity, v1alpha1.QuantityUnknown), why)
+	}
 	if quantity == "0" {
 		return nil
 	}
 	return fmt.Errorf("%s: stopped, but its position is %s and unguarded. Sell on the exchange, or run kubectl tau resume %[1]s "+
-		"and flatten again", td.Name, cmp.Or(quantity, "unknown"))
+		"and flatten again", td.Name, cmp.Or(quantity, v1alpha1.QuantityUnknown))
 }
 
 // quarantinedAgain returns an error if another incident has followed the one that was released.
@@ -122,7 +134,7 @@ func quarantinedAgain(td *v1alpha1.TauDaemon) error {
 }
 
 func requestCommands(p *plugin) []*cobra.Command {
-	commands := []*cobra.Command{haltCommand(p)}
+	commands := []*cobra.Command{haltCommand(p), resolveCommand(p)}
 	for _, r := range requests {
 		var patience time.Duration
 		var incident string

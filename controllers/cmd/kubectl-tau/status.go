@@ -125,6 +125,8 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	switch position.Quantity {
 	case "":
 		p.printf("  position       unknown: no daemon has reported yet\n")
+	case v1alpha1.QuantityUnknown:
+		p.printf("  position       unknown: it was %s when last confirmed\n", position.LastKnownQuantity)
 	case "0":
 		p.printf("  position       flat\n")
 	default:
@@ -132,6 +134,10 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	}
 	if stop := s.ExchangeStop; stop.Open() {
 		p.printf("  exchange stop  %s: sells %s at %s, order %s\n", stop.State, stop.Quantity, stop.Trigger, stop.OrderID)
+	}
+	if o := s.UnresolvedOrder; o != nil {
+		p.printf("  unresolved     %s\n", o.Describe(now))
+		p.printf("                 if that lasts, look it up at the exchange, then run kubectl tau resolve %s %s\n", td.Name, o.ID)
 	}
 	if position.ExitPending {
 		p.printf("  exit pending   the sell is retried at every tick until the position is flat\n")
@@ -183,8 +189,8 @@ func wrong(c metav1.Condition) bool {
 		return false
 	case v1alpha1.ConditionProtected: // an open order is printed separately, and Ready explains an Unknown
 		return c.Reason == v1alpha1.ReasonNoExchangeStop
-	case v1alpha1.ConditionReady: // it is True with another reason if only the strategy is down
-		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonStrategyDown
+	case v1alpha1.ConditionReady: // it is True with another reason if only the strategy or a listener is down
+		return c.Status != metav1.ConditionTrue || c.Reason == v1alpha1.ReasonStrategyDown || c.Reason == v1alpha1.ReasonNotListening
 	case v1alpha1.ConditionUpToDate: // it is True with another reason if the volume can't grow
 		return c.Reason != v1alpha1.ReasonUpToDate
 	case v1alpha1.ConditionOracleFresh: // it is True as long as the other sources form a quorum
@@ -198,6 +204,9 @@ func end(td *v1alpha1.TauDaemon) string {
 	q := td.Status.Quarantine
 	if q.Reason == string(core.PositionGone) {
 		return fmt.Sprintf("kubectl tau release %s --incident %s ends it, and writes off any coins still missing", td.Name, q.Incident)
+	}
+	if td.Status.UnresolvedOrder != nil && q.Reason == string(core.OrderAmbiguous) {
+		return "it cannot end until the order has a final status"
 	}
 	if q.Release == v1alpha1.ReleaseManual {
 		return fmt.Sprintf("kubectl tau release %s ends it", td.Name)

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 2a90ee5154f90ad262ca8e99063e81fe57f2f8c55b5636b5824b79c9b1511bbe
+    taudaemon.io/template-digest: 2816d08da077a25df8df8ed46ceb78b0bb74a29e26f91517b7e243681860f183
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -53,14 +53,6 @@ spec:
     - name: TAUD_LISTEN
       value: :8080
     image: registry.test/taud:1
-    livenessProbe:
-      failureThreshold: 6
-      httpGet:
-        path: /livez
-        port: http
-        scheme: HTTP
-      periodSeconds: 10
-      timeoutSeconds: 2
     name: taud
     ports:
     - containerPort: 8080
@@ -86,14 +78,6 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
-    startupProbe:
-      failureThreshold: 120
-      httpGet:
-        path: /livez
-        port: http
-        scheme: HTTP
-      periodSeconds: 1
-      timeoutSeconds: 2
     volumeMounts:
     - mountPath: /etc/taud
       name: config

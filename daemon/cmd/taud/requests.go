@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,12 +13,14 @@ import (
 	"github.com/spf13/cobra"
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 )
 
 const requestHelp = "\n\nThe request is queued in the agent's data folder, where the daemon picks it up. In a pod, run:\n" +
 	"  kubectl exec NAME-taud-0 -- /taud %s\n" +
-	"The daemon's response is printed on one line. Exit code 0: done. 1: nothing changed; the response has the reason.\n" +
+	"The daemon's response is printed on one line. Exit code 0: done. 1: not done; the response has the reason.\n" +
 	"2: no daemon or no response in time; the request stays queued until the daemon next starts."
 
 func haltCommand() *cobra.Command {
@@ -39,7 +42,8 @@ func flattenCommand() *cobra.Command {
 	var f requestFlags
 	c := &cobra.Command{
 		Use: "flatten", Short: "Kill switch: sell the position now, and block buys until released", Args: cobra.NoArgs,
-		Long: "Sell the position now, and block buys until taud release. The daemon keeps ticking." + fmt.Sprintf(requestHelp, "flatten"),
+		Long: "Sell the position now, and block buys until taud release. The daemon keeps ticking.\n" +
+			"It succeeds only if nothing is held or open after the next tick. Otherwise the daemon keeps trying to sell." + fmt.Sprintf(requestHelp, "flatten"),
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.give(c.Context(), c.OutOrStdout(), requests.Request{Flatten: true})
 		},
@@ -60,6 +64,41 @@ func releaseCommand() *cobra.Command {
 	}
 	f.flags(c)
 	c.Flags().StringVar(&r.Incident, "incident", "", "incident ID to release, such as q41 (default: the current one, unless it is PositionGone)")
+	return c
+}
+
+func resolveCommand() *cobra.Command {
+	var f requestFlags
+	var notExecuted bool
+	var by string
+	var total core.Fill
+	amounts := map[string]*fixed.Value{"quantity": &total.Qty, "price": &total.Price, "fee": &total.Fee}
+	c := &cobra.Command{
+		Use: "resolve ORDER-ID", Short: "State the outcome of an order whose status the venue does not report", Args: cobra.ExactArgs(1),
+		Long: "State the outcome of the order that taud status shows as unresolved. Look it up at the exchange first, and cancel it\n" +
+			"there if it is still open. The ledger records the statement, and trading continues from it. If the venue later reports\n" +
+			"another outcome, the agent is quarantined until you release it." + fmt.Sprintf(requestHelp, "resolve ORDER-ID --not-executed"),
+		RunE: func(c *cobra.Command, args []string) error {
+			if notExecuted == (total.Qty > 0) {
+				return fmt.Errorf("expected --not-executed or a --quantity above 0, found the quantity %s", total.Qty)
+			}
+			return f.give(c.Context(), c.OutOrStdout(), requests.Request{Resolve: core.Resolution{ID: args[0], By: by, Total: total}})
+		},
+	}
+	f.flags(c)
+	for name, usage := range map[string]string{
+		"quantity": "the order's total filled quantity, in base units", "price": "the average price of its fills",
+		"fee": "its total fees and gas, in quote units",
+	} {
+		c.Flags().Func(name, usage, func(text string) (err error) {
+			*amounts[name], err = fixed.Parse(text)
+			return err
+		})
+	}
+	c.Flags().BoolVar(&notExecuted, "not-executed", false, "nothing was filled, and the order is not open")
+	c.Flags().StringVar(&by, "by", cmp.Or(os.Getenv("USER"), fmt.Sprint("uid ", os.Getuid())), "who states it, for the ledger")
+	c.MarkFlagsRequiredTogether("quantity", "price", "fee")
+	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
 	return c
 }
 

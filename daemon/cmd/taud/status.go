@@ -96,7 +96,13 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 			"daemon its own address", f.Machine.Listen)}
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
-	p.line("position %s; realized PnL %s, burned %s", r.Position.Quantity, r.Position.RealizedPnL, r.Position.Burned)
+	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), r.Position.RealizedPnL, r.Position.Burned)
+	if o := r.UnresolvedOrder; o != nil {
+		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
+	}
+	if r.NotListening != "" {
+		p.line("not listening: %s", r.NotListening)
+	}
 	if r.MaxLossPerDay != "" {
 		p.line("capital %s; PnL today %s", explain.Amount(r.Capital), explain.Amount(r.Position.PnLToday))
 		p.line("today can cost at most %s; %s", explain.Amount(r.MaxLossPerDay), explain.Gap(r.Position.Value))

@@ -151,6 +151,8 @@ func state(s *report.Status) (level, text string) {
 		return "wait", "Stopped cleanly"
 	case s.NotReady != "":
 		return "bad", "Not ready: " + plain(s.NotReady)
+	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
+		return "bad", "Position unknown: a " + plain(r.UnresolvedOrder.Describe(time.Now()))
 	case r.Quarantine.Active:
 		return "warn", quarantined(&r.Quarantine)
 	case r.Draining:
@@ -178,6 +180,9 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	position := fact{Name: "Position", Value: t.Position.String(), Small: "flat"}
 	if t.Position > 0 {
 		position.Small = fmt.Sprintf("if sold now: %s after all costs", signed(f.Profit.Profit))
+	}
+	if r != nil && r.Position.Quantity != "" && r.KnownQuantity() == v1alpha1.QuantityUnknown {
+		position.Value, position.Small = v1alpha1.QuantityUnknown, r.Position.Quantity+" without the unresolved order"
 	}
 	equity := fact{Name: "Equity", Value: f.Equity.String(), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}

@@ -79,7 +79,7 @@ func TestAKilledDaemonContinuesItsLedger(t *testing.T) {
 	t.Parallel()
 	create(t, "killed")
 	before, _ := eventually(t, "killed", 60*time.Second, "a trade", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Tick > 8 && td.Status.Position != nil && td.Status.Position.Quantity != "0"
+		return td.Status.Tick > 8 && td.Status.Position != nil && td.Status.Position.Cost != ""
 	})
 	uid := string(pod(t, "killed").UID)
 	if n := killTaud(t, uid); n != 1 {
@@ -181,7 +181,7 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	t.Cleanup(func() { scaleFeed(t, 1, feeds...) })
 	for round := 1; ; round++ {
 		eventually(t, "stale", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
-			return isRunning(td) && td.Status.Position != nil && td.Status.Position.Quantity != "0"
+			return isRunning(td) && td.Status.Position != nil && td.Status.Position.Cost != ""
 		})
 		scaleFeed(t, 0, feeds...)
 		td, _ := eventually(t, "stale", 30*time.Second, "quarantine", func(td v1alpha1.TauDaemon) bool {

@@ -36,7 +36,7 @@ func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 	t.Parallel()
 	create(t, "binary", withTheDouble...)
 	eventually(t, "binary", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
-		return td.Status.Position != nil && td.Status.Position.Quantity != "0"
+		return td.Status.Position != nil && td.Status.Position.Cost != ""
 	})
 	eventually(t, "binary", 60*time.Second, "a sale", func(v1alpha1.TauDaemon) bool { return sales(t, "binary") > 0 })
 	td := agent(t, "binary")

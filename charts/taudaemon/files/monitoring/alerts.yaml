@@ -24,6 +24,13 @@ spec:
         summary: 'The agent {{ $labels.pod }} has had an exit pending for 5 minutes'
         description: 'A stop, a timeout or a quarantine triggered the exit. The sell is retried at every tick.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitPending.md
+    - alert: TauDaemonOrderUnresolved
+      expr: 'taud_unresolved_order_age_seconds > 180'
+      labels: {severity: critical}
+      annotations:
+        summary: 'The {{ $labels.side }} {{ $labels.id }} of the agent {{ $labels.pod }} has no final status'
+        description: 'The position is unknown, and no other order is submitted, not even an exit.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOrderUnresolved.md
     - alert: TauDaemonNoExitPossible
       expr: 'taud_position_base > 0 and on (namespace, pod) (taud_halted == 1 or on (namespace, pod) taud_last_tick_anomaly{code=~"VenueUnreachable|BalanceLow"})'
       for: 3m
@@ -137,7 +144,7 @@ spec:
       for: 3m
       labels: {severity: critical}
       annotations:
-        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded position'
+        summary: 'The agent {{ $labels.namespace }}/{{ $labels.name }} has an unguarded or unknown position'
         description: 'No daemon enforces its stops. The pod is not running, the daemon is halted, or a flatten did not sell.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPositionUnguarded.md
     - alert: TauDaemonExchangeStopMissing

@@ -37,7 +37,7 @@ type trouble struct {
 	begin func(*testing.T, *agent)
 }
 
-// troubles returns them all. FEED and EXCHANGE in a spec are the addresses of the outside world.
+// troubles returns them all. FEED, EXCHANGE and DENYING in a spec are addresses of the outside world.
 func troubles(o *outside) []trouble {
 	return []trouble{
 		{
@@ -135,6 +135,13 @@ func troubles(o *outside) []trouble {
 			},
 		},
 		{
+			agent: "denied", cause: "the exchange loses the response to an order, and denies every query",
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: DENYING, secretRef: {name: denied}}},
+			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonOrderUnresolved"},
+		},
+		{
 			agent: "refused", cause: "its spec asks for an image that the operator does not allow", spec: `{pod: {image: registry.test/mine}}`,
 			alerts: []string{"TauDaemonStalled"},
 		},
@@ -143,9 +150,9 @@ func troubles(o *outside) []trouble {
 
 // outside is the world that the agents ask.
 type outside struct {
-	feed, exchange *httptest.Server
-	kraken         *krakentest.Server
-	silent, gapped atomic.Bool
+	feed, exchange, denying *httptest.Server
+	kraken                  *krakentest.Server
+	silent, gapped          atomic.Bool
 }
 
 const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
@@ -153,10 +160,15 @@ const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc
 func newOutside(t *testing.T) *outside {
 	t.Helper()
 	price := fixed.MustParse
-	o := &outside{kraken: krakentest.New(krakentest.Options{
+	options := krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
 		Balances: map[string]fixed.Value{"ZUSD": price("100000")},
-	})}
+	}
+	o, denying := &outside{kraken: krakentest.New(options)}, krakentest.New(options)
+	denying.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true, Status: 520})
+	denying.Fail(krakentest.Fault{Method: "ClosedOrders", Times: -1, Errors: []string{"EGeneral:Permission denied"}})
+	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
+	t.Cleanup(o.denying.Close)
 	o.kraken.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}},
 		[]krakentest.Level{{Price: price("2001"), Qty: price("50")}})
 	o.exchange = httptest.NewTLSServer(o.kraken)
@@ -201,7 +213,7 @@ func untilHolding(t *testing.T, a *agent) {
 	until(t, "a position", func() bool {
 		td := &v1alpha1.TauDaemon{}
 		must(t, a.node.api.Get(t.Context(), client.ObjectKey{Namespace: a.pod.Namespace, Name: a.name}, td))
-		return td.Status.Position != nil && td.Status.Position.Quantity != "0"
+		return td.Status.Position != nil && td.Status.Position.Cost != ""
 	})
 }
 
@@ -224,14 +236,16 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	n, o := newNode(t), newOutside(t)
 	certificate := filepath.Join(n.dir, "exchange.pem")
 	must(t, os.WriteFile(certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: o.exchange.Certificate().Raw}), 0o600))
-	must(t, n.api.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "kraken"},
-		StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},
-	}))
+	for _, name := range []string{"kraken", "denied"} {
+		must(t, n.api.Create(t.Context(), &corev1.Secret{
+			ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name},
+			StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},
+		}))
+	}
 	stop := n.operator(t, "--agent-ca-file="+certificate)
 
 	all := troubles(o)
-	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL)
+	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL)
 	n.declare(t, "steady", steady)
 	for _, trouble := range all {
 		n.declare(t, trouble.agent, addresses.Replace(trouble.spec))

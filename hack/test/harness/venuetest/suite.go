@@ -112,8 +112,8 @@ func (v *Venue) checkExecuted(before, want int) {
 
 func (v *Venue) executed() int { return len(executions(v.Books().Orders)) }
 
-// loseReply: the fill is booked, the position is closed, and nothing is bought until the user has
-// acknowledged the incident.
+// loseReply: the fill is booked, the position is closed, and the quarantine ends without a
+// release.
 func (v *Venue) loseReply(side core.Side, restart bool) {
 	v.OnNextOrder(side, v.Inject[LostReply])
 	v.Until("an order", patience, func() bool { return v.BeforeOrder == nil })
@@ -124,9 +124,8 @@ func (v *Venue) loseReply(side core.Side, restart bool) {
 	v.UntilAnomaly(core.OrderAmbiguous, 1)
 	v.CheckQuarantine(core.OrderAmbiguous)
 	v.Until("a flat position", patience, func() bool { return v.Resolved() && v.Flat() })
-	v.Tick(6)
-	v.CheckQuarantine(core.OrderAmbiguous)
 	v.checkExecuted(0, 2) // one buy and its sell
+	v.Until("the end of the quarantine", patience, func() bool { return !v.State().Quarantine.Active })
 }
 
 // crash: the next process learns from the venue whether the order was executed.

@@ -262,7 +262,7 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 	}
 }
 
-func TestALostReplyQuarantinesUntilAManualReleaseAndTheFillIsKept(t *testing.T) {
+func TestALostReplyQuarantinesUntilTheOrderIsSettledAndTheFillIsKept(t *testing.T) {
 	c := startUniswap(t)
 	p := newProxy(t, c.url)
 	a := newTrader(c)
@@ -278,8 +278,7 @@ func TestALostReplyQuarantinesUntilAManualReleaseAndTheFillIsKept(t *testing.T) 
 		t.Fatalf("the fill is lost: %+v", a.Outcomes())
 	}
 	a.until("the exit", 2, a.Flat)
-	a.ticks(6, 0)
-	a.CheckQuarantine(core.OrderAmbiguous)
+	a.Price = agenttest.At("") // no further trade
 	if n := p.count("eth_sendRawTransaction"); n != 2 {
 		t.Fatalf("expected a buy and a sell sent, found %d", n)
 	}

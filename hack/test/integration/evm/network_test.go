@@ -133,16 +133,12 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 		t.Fatalf("expected its fill: %t, found %+v", arrived, a.Outcomes())
 	}
 	a.until("a flat account", 2, a.Flat)
-	if tr.reason.AlwaysManual() {
-		a.CheckQuarantine(tr.reason) // until the user acknowledges it
-	} else {
-		a.until("another trade", 2, func() bool { return !a.State().Quarantine.Active && a.Holding() })
-	}
+	a.until("another trade", 2, func() bool { return !a.State().Quarantine.Active && a.Holding() })
 	a.Price = agenttest.At("")
 	a.until("its end", 2, a.Flat)
 	mined := a.mined()
-	if traded := arrived || side == core.Sell || !tr.reason.AlwaysManual(); traded != (mined >= 2) || !traded && mined != 0 {
-		t.Fatalf("expected a round trip: %t, found %d transactions, %+v", traded, mined, a.Outcomes())
+	if mined < 2 {
+		t.Fatalf("expected a round trip, found %d transactions, %+v", mined, a.Outcomes())
 	}
 	a.settled(mined)
 }

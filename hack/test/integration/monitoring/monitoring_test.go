@@ -62,6 +62,7 @@ var causes = map[string][]string{
 	"TauDaemonMaxLossExceeded": losing("50.01"),
 	"TauDaemonDailyLossLimit":  losing("20"),
 	"TauDaemonHighTurnover":    trading("400"),
+	"TauDaemonOrderUnresolved": {`taud_unresolved_order_age_seconds{id="3f9c",` + agent + `,side="buy"} 0+60x60`},
 	"TauDaemonQuarantined":     {`taud_quarantine{` + agent + `} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},

@@ -102,13 +102,6 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	d.kraken.Heal()
 	d.Until("the exchange's word", patience, d.settled)
 	d.Until("a flat position", patience, d.flat)
-	if tr.reason.AlwaysManual() {
-		before := len(d.exchange.Orders())
-		d.Tick(5)
-		if n := len(d.exchange.Orders()) - before; n != 0 || !d.State().Quarantine.Manual {
-			d.T.Errorf("expected nothing new until a person looks, found %d orders, %+v", n, d.State().Quarantine)
-		}
-	}
 	d.tradesAgain()
 	d.reconcile()
 }

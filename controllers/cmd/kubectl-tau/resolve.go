@@ -1,0 +1,40 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+	authenticationv1 "k8s.io/api/authentication/v1"
+)
+
+// resolveCommand runs taud resolve in the agent's pod, which validates the statement and responds.
+func resolveCommand(p *plugin) *cobra.Command {
+	c := &cobra.Command{
+		Use: "resolve NAME ORDER-ID", Short: "State the outcome of an order whose status the venue does not report",
+		Long: "State the outcome of the order that kubectl tau status shows as unresolved. Look it up at the exchange first, and cancel\n" +
+			"it there if it is still open. The ledger records the statement with your user name. The agent must be running.",
+		Args: cobra.ExactArgs(2), ValidArgsFunction: p.names,
+		RunE: func(c *cobra.Command, args []string) error {
+			review := &authenticationv1.SelfSubjectReview{}
+			if err := p.client.Create(c.Context(), review); err != nil {
+				return fmt.Errorf("look up your user name for the ledger: %w", err)
+			}
+			// The daemon looks for requests at least six times per lease duration, which may be minutes.
+			request := []string{"resolve", "--wait=2m", "--by=" + review.Status.UserInfo.Username}
+			for _, name := range []string{"not-executed", "quantity", "price", "fee"} {
+				if f := c.Flags().Lookup(name); f.Changed {
+					request = append(request, "--"+name+"="+f.Value.String())
+				}
+			}
+			return p.taud(c, args[0], append(request, "--", args[1])...)
+		},
+	}
+	c.Flags().Bool("not-executed", false, "nothing was filled, and the order is not open")
+	c.Flags().String("quantity", "", "the order's total filled quantity, in base units")
+	c.Flags().String("price", "", "the average price of its fills")
+	c.Flags().String("fee", "", "its total fees and gas, in quote units")
+	c.MarkFlagsOneRequired("not-executed", "quantity")
+	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
+	c.MarkFlagsRequiredTogether("quantity", "price", "fee")
+	return c
+}

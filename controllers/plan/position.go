@@ -1,0 +1,87 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds the rule for what the operator knows about a position. An agent counts as flat
+// only if a daemon has confirmed that nothing is held or open, and no daemon can have bought since.
+// A stale or missing report never counts. Stops, deletions, mode changes, status and metrics all
+// follow from MayHold.
+
+// MayHold returns why the agent may still hold or open a position, or "".
+func (o *Observed) MayHold() string {
+	r := o.ReportState.Last
+	if o.Pod != nil {
+		r = o.ReportState.Current()
+	}
+	switch known := o.TauDaemon.Status.Position; {
+	case o.neverTicked():
+		return ""
+	case r == nil && o.Pod != nil:
+		return o.ReportState.Detail
+	case r == nil && known != nil && known.Quantity != "0" && known.Quantity != v1alpha1.QuantityUnknown:
+		return fmt.Sprintf("the agent held %s at its last report", known.Quantity)
+	case r == nil:
+		return "the daemon's last report is missing"
+	case r.Position.Quantity == "":
+		return fmt.Sprintf("the position is unknown, because the daemon failed to start (%s)", r.Reason)
+	case r.Position.Quantity == "0" && r.ExchangeStop.Open():
+		return r.ExchangeStop.String()
+	case r.UnresolvedOrder != nil:
+		u := r.UnresolvedOrder
+		return strings.TrimSuffix(fmt.Sprintf("the position is unknown, because %s %s has no final status: %s", u.Side, u.ID, u.LastError), ": ")
+	case r.OpenIntent:
+		return "the position is unknown, because an order has no final status"
+	case !holdsNothing(r) && r.Phase == v1alpha1.PhaseHalted:
+		return fmt.Sprintf("the daemon holds %s and is halted (%s)", r.Position.Quantity, r.Reason)
+	case !holdsNothing(r):
+		return fmt.Sprintf("the agent holds %s", r.Position.Quantity)
+	case !o.provesFlat(r):
+		return "the daemon has not confirmed yet that it is flat"
+	}
+	return ""
+}
+
+// provesFlat reports whether r shows that the agent is flat and cannot have bought since. A daemon
+// does not report a buy immediately. So r must come from a daemon that has stopped buying, and no
+// later daemon may have acquired the Lease.
+func (o *Observed) provesFlat(r *v1alpha1.Report) bool {
+	return holdsNothing(r) && (r.Phase != v1alpha1.PhaseRunning || confirmedFlat(r)) && !o.leaseTakenAfter(r.Epoch)
+}
+
+// leaseTakenAfter reports whether a daemon with a later epoch acquired the Lease.
+func (o *Observed) leaseTakenAfter(epoch int64) bool {
+	return o.Lease != nil && int64(ptr.Deref(o.Lease.Spec.LeaseTransitions, 0)) > epoch
+}
+
+// Position returns the position to show in status. before is the one shown so far, or nil.
+//
+// Without a current report, a quantity above 0 stays as last reported. A 0 becomes unknown, unless
+// the last daemon proved it.
+func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionReport {
+	p, last := before.DeepCopy(), o.ReportState.Last
+	var shown string
+	switch r := o.ReportState.Current(); {
+	case r != nil && r.Position.Quantity != "":
+		p, shown = r.Position.DeepCopy(), r.KnownQuantity()
+	case p == nil:
+		return nil
+	case last != nil && last.Epoch >= desired.Epoch(o.TauDaemon) && o.provesFlat(last):
+		p, shown = last.Position.DeepCopy(), "0"
+	case p.Quantity == "0":
+		shown = v1alpha1.QuantityUnknown
+	default:
+		return p
+	}
+	if p.LastKnownQuantity = ""; shown != p.Quantity {
+		p.Quantity, p.LastKnownQuantity = shown, p.Quantity
+	}
+	return p
+}

@@ -1,0 +1,74 @@
+package status
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+func TestAPositionIsZeroOnlyIfADaemonConfirmsIt(t *testing.T) {
+	order := func(s *scene) {
+		s.Report.OpenIntent = true
+		s.Report.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", LastError: "Permission denied"}
+	}
+	shutDown := func(s *scene) { s.Report.Phase = v1alpha1.PhaseStopped }
+	stop := func(policy string, before func(*scene)) func(*scene) {
+		return func(s *scene) {
+			before(s)
+			s.TD.Annotations, s.NoPod, s.Replicas = map[string]string{v1alpha1.AnnotationStop: policy}, true, 0
+		}
+	}
+	killed := func(*scene) {}
+	const incomplete = "unknown False FlattenIncomplete"
+	for name, c := range map[string]struct {
+		given         func(*scene)
+		want, message string // the quantity with Ready's status and reason, and a part of its message
+	}{
+		"ticking":             {func(*scene) {}, "0 True Ready", ""},
+		"an unresolved order": {order, "unknown True Ready", ""},
+		"a stale report":      {func(s *scene) { s.Now = s.Now.Add(time.Hour) }, "unknown Unknown StaleReport", ""},
+		"no report":           {func(s *scene) { s.Report = nil }, "unknown False NoReport", ""},
+		"an unread ledger": {func(s *scene) { s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, "" },
+			"unknown False Halted", ""},
+		"a busy port":               {func(s *scene) { s.Report.NotListening = "in use" }, "0 True NotListening", "in use"},
+		"suspended":                 {stop("Keep", shutDown), "0 True Suspended", ""},
+		"suspended, and killed":     {stop("Keep", killed), "unknown True Suspended", ""},
+		"flattened":                 {stop("Flatten", shutDown), "0 True Suspended", ""},
+		"flattened, and killed":     {stop("Flatten", killed), incomplete, "has not confirmed"},
+		"flattened, with an order":  {stop("Flatten", func(s *scene) { shutDown(s); order(s) }), incomplete, "3f9c has no final status: Permission"},
+		"flattened, and not sold":   {stop("Flatten", func(s *scene) { shutDown(s); s.Report.Position.Quantity = "2" }), incomplete, "holds 2"},
+		"flattened, without report": {stop("Flatten", func(s *scene) { s.Report = nil }), incomplete, "missing"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := plantest.New(t)
+			s.TD.Status.Position = &v1alpha1.PositionReport{Quantity: "0"}
+			c.given(s)
+			o := s.Observed()
+			status := Compute(o, plan.Decide(o), Result{})
+			ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
+			got := status.Position.Quantity + " " + string(ready.Status) + " " + ready.Reason
+			if got != c.want || !strings.Contains(ready.Message, c.message) {
+				t.Errorf("want %q with %q, got %q with %q", c.want, c.message, got, ready.Message)
+			}
+			if (status.UnresolvedOrder != nil) != (name == "an unresolved order") {
+				t.Errorf("want an unresolved order only from a current report, got %+v", status.UnresolvedOrder)
+			}
+		})
+	}
+}
+
+func TestAQuarantineThatWaitsForAReleaseIsNotHealthy(t *testing.T) {
+	s := plantest.New(t)
+	s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "q5", Reason: "RiskHalted", Release: v1alpha1.ReleaseManual}
+	o := s.Observed()
+	c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionHealthy)
+	if c.Status != "False" || c.Reason != v1alpha1.ReasonManualReleaseRequired {
+		t.Errorf("want Healthy False for a manual release, got %+v", c)
+	}
+}

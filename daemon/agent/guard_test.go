@@ -1,0 +1,164 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+func localOptions(load func() (*config.Config, error)) Options {
+	return Options{
+		Load: load, Warnings: func(context.Context, *Setup) []string { return nil },
+		Lease: func(func(string) string) (lease.API, string, error) { return nil, "", nil },
+	}
+}
+
+// listeningOn returns the configuration of the agent in dir, with another address.
+func listeningOn(dir, address string) func() (*config.Config, error) {
+	return func() (*config.Config, error) {
+		c, err := loader(dir)()
+		if err == nil {
+			c.Report.Listen = address
+		}
+		return c, err
+	}
+}
+
+// countRecords returns how many records of a ledger contain the text.
+func countRecords(dir, text string) (n int) {
+	for rec, err := range ledger.Scan(filepath.Join(dir, "data", "ledger"), 0) {
+		if err != nil {
+			break // it is being written
+		}
+		if strings.Contains(string(rec.Line), text) {
+			n++
+		}
+	}
+	return n
+}
+
+const soldRecord = `"side":"sell","result":"filled"`
+
+func TestADaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	dir := folder(t, configtest.Eager)
+	o := localOptions(listeningOn(dir, taken.Addr().String()))
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- Run(ctx, o) }()
+	waitFor(t, "a sell", func() bool { return len(ended) > 0 || countRecords(dir, soldRecord) > 0 })
+	if halt, ok := errors.AsType[*loop.HaltError](Run(ctx, o)); !ok || halt.Reason != loop.HaltLedgerLocked {
+		t.Errorf("want a second daemon on the folder to be refused, got %v", halt)
+	}
+	stop()
+	if err := <-ended; err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAHaltForTheDiskIsRetriedUnlessNothingIsHeld(t *testing.T) {
+	for _, c := range []struct {
+		reason   loop.HaltReason
+		quantity string
+		open     bool
+		epoch    int64
+		retried  bool
+	}{
+		{loop.HaltLedgerPoisoned, "2", false, 1, true},
+		{loop.HaltCommitFailed, "0", true, 1, true},
+		{loop.HaltLedgerUnreadable, "", false, 1, true},
+		{loop.HaltLedgerUnreadable, "", false, 0, false},
+		{loop.HaltLedgerPoisoned, "0", false, 1, false},
+		{loop.HaltLedgerDamaged, "2", false, 1, false},
+		{loop.HaltOutcomeMismatch, "2", false, 1, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			d := &daemon{podUID: "pod"}
+			d.known.report = v1alpha1.Report{Epoch: c.epoch, OpenIntent: c.open, Position: v1alpha1.PositionReport{Quantity: c.quantity}}
+			h := d.halted(nil, &loop.HaltError{Reason: c.reason, Err: errors.New("input/output error")})
+			early := h.over()
+			time.Sleep(reopenPause)
+			if early || h.over() != c.retried || h.Report.Retrying != c.retried {
+				t.Errorf("%+v: got a retry at once: %t, after the pause: %t, and the report %+v", c, early, h.over(), h.Report)
+			}
+		})
+	}
+}
+
+// The ledger fails under a position, and the first attempt to reopen it fails too.
+func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
+	tier.Long(t)
+	dir := folder(t, configtest.Eager)
+	first := podDaemon(t, dir, nil)
+	first.podUID, first.api = "", nil
+	l, err := first.start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for l.Status().State.Position.Qty == 0 {
+		if err := l.Step(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	failed := &loop.HaltError{Reason: loop.HaltLedgerPoisoned, Err: errors.New("input/output error")}
+	if err := first.end(t.Context(), l, failed); !errors.Is(err, errRestart) {
+		t.Fatalf("want a restart, got %v", err)
+	}
+	o := localOptions(listeningOn(dir, "127.0.0.1:0"))
+	next := func(before *daemon) *daemon {
+		return &daemon{load: o.Load, level: first.level, bootID: lease.NewBootID(), known: leaseHistory{report: before.retried}}
+	}
+	path := filepath.Join(dir, "data", "ledger")
+	if err := errors.Join(os.Rename(path, path+".away"), os.WriteFile(path, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	second := next(first)
+	if err := second.run(t.Context(), &o); !errors.Is(err, errRestart) || second.retried.Position.Quantity != "1" {
+		t.Fatalf("want another restart for the position of 1, got %v and %+v", err, second.retried)
+	}
+	if err := errors.Join(os.Remove(path), os.Rename(path+".away", path)); err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error, 1)
+	go func() { ended <- next(second).run(ctx, &o) }()
+	waitFor(t, "the exit", func() bool { return len(ended) > 0 || countRecords(dir, soldRecord) > 0 })
+	stop()
+	if err := <-ended; err != nil {
+		t.Error(err)
+	}
+}
+
+func TestTheWatchdogEndsOnlyADaemonThatStaysHung(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begun := time.Now()
+		wedged := func() string {
+			if time.Since(begun) == 50*time.Second {
+				return ""
+			}
+			return "no tick"
+		}
+		watchdog(t.Context(), wedged, func(string) {})
+		if took := time.Since(begun); took != 110*time.Second {
+			t.Errorf("want the end a minute after the last tick, at 110 s, got %v", took)
+		}
+	})
+}

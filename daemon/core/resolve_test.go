@@ -1,0 +1,53 @@
+package core_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
+	n := fixed.MustParse
+	buy := core.Intent{Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Best: n("90")}}
+	sell := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("99"), Best: n("110")}}
+	stop := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Trigger: n("97")}}
+	burn := core.Intent{Action: core.Action{Side: core.Burn, Qty: n("2")}}
+	half := buy
+	half.Qty, half.Booked = n("1"), core.Booked{Qty: n("1"), Notional: n("99"), Fee: n("0.1")}
+	for _, c := range []struct {
+		order                 core.Intent
+		qty, price, fee, want string
+	}{
+		{buy, "0", "0", "0", "cancelled []"},
+		{buy, "2", "100", "0.2", "filled [{2 100 0.2}]"},
+		{buy, "0.5", "101", "0", "partial [{0.5 101 0}]"},
+		{buy, "2.1", "100", "0", "quantity must be"},
+		{buy, "-1", "100", "0", "quantity must be"},
+		{buy, "2", "101.1", "0", "price must be 90 to 101"},
+		{buy, "2", "10", "0", "price must be 90 to 101"},
+		{buy, "2", "100", "-1", "fee must be 0 to 200"},
+		{buy, "2", "100", "201", "fee must be 0 to 200"},
+		{sell, "2", "98", "0", "price must be 99 to 110"},
+		{sell, "2", "1000", "0", "price must be 99 to 110"},
+		{stop, "2", "60", "0", "filled [{2 60 0}]"},
+		{stop, "2", "970", "0", "price must be"},
+		{half, "0", "0", "0", "the 1 already booked"},
+		{half, "1", "99", "0.1", "partial []"},
+		{half, "2", "100", "0.3", "filled [{1 101 0.2}]"},
+		{burn, "2", "0", "0", "filled []"},
+		{burn, "1", "0", "0", "a burn must have the quantity 2"},
+	} {
+		r := core.Resolution{Total: core.Fill{Qty: n(c.qty), Price: n(c.price), Fee: n(c.fee)}}
+		result, fills, err := r.Outcome(&c.order)
+		got := fmt.Sprint(result, " ", fills)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, c.want) {
+			t.Errorf("%s stated as %+v: want %q, got %q", c.order.Side, r.Total, c.want, got)
+		}
+	}
+}

@@ -1,0 +1,187 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds what is known about an order without a final status, and the way out if the venue
+// never reports one: a manual resolution. See core/resolve.go for its terms.
+
+const (
+	// maxErrBytes bounds the venue's explanation in records and reports.
+	maxErrBytes = 160
+	// verifyPause is the time between two queries about manually resolved orders. They share the
+	// venue's rate limit with exits.
+	verifyPause = time.Minute
+)
+
+// lastResponse is the venue's latest response about an order.
+type lastResponse struct {
+	id  string
+	err string
+	// failingSince is the Unix time in milliseconds since which every response was Ambiguous, or 0.
+	failingSince int64
+}
+
+// note remembers a response about an order, and logs it if the explanation for an unknown status
+// has changed. A venue's Reason contains no credentials: see venue.OrderStatus.
+func (e *Executor) note(last *lastResponse, id string, status *venue.OrderStatus) {
+	next := lastResponse{id: id, err: oneLine(status.Reason)}
+	if status.Result == core.Ambiguous {
+		if next.failingSince = e.Clock.Wall().UnixMilli(); last.id == id && last.failingSince != 0 {
+			next.failingSince = last.failingSince
+		}
+		if next != *last {
+			e.Log.Info("an order has an unknown status; retrying", "id", id, "error", next.err)
+		}
+	}
+	*last = next
+}
+
+// oneLine returns at most maxErrBytes of text, without unprintable characters.
+func oneLine(text string) string {
+	text = strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return ' '
+	}, text)
+	return strings.ToValidUTF8(text[:min(len(text), maxErrBytes)], "")
+}
+
+// Unresolved returns the order whose final status is awaited, or nil. That is the open intent, or
+// else a fallback exit that a previous process may have submitted. A resting stop counts only while
+// its status can't be read.
+func (e *Executor) Unresolved() *core.UnresolvedOrder {
+	order, last := e.awaited()
+	if order == nil {
+		return nil
+	}
+	u := &core.UnresolvedOrder{ID: order.ID, Side: order.Side, Qty: order.Qty + order.Booked.Qty}
+	if last.id == order.ID {
+		u.Err = last.err
+	}
+	// The time of submission follows from the expiry, which survives a restart.
+	switch {
+	case order.Trigger > 0:
+		u.Since = last.failingSince
+	case order == e.State.Open:
+		u.Since = order.Expires - e.OrderLife().Milliseconds()
+	default:
+		u.Since = order.Expires - e.fallbackLife().Milliseconds()
+	}
+	return u
+}
+
+// awaited returns the order that Unresolved describes, with the latest response about it.
+func (e *Executor) awaited() (*core.Intent, *lastResponse) {
+	if open := e.State.Open; open != nil && (open.Trigger == 0 || e.lastOpen.id == open.ID && e.lastOpen.failingSince != 0) {
+		return open, &e.lastOpen
+	}
+	if exit := e.State.Fallback; exit != nil && exit.ID == e.startup.fallback {
+		order := &core.Intent{Action: exit.Action(), Seq: exit.Seq, ID: exit.ID}
+		order.Expires = e.startup.until - MaxVenueSkew.Milliseconds()
+		return order, &e.lastFallback
+	}
+	return nil, nil
+}
+
+// Explain adds to a tick's observation what is known about unresolved and manually resolved orders.
+// r is the tick's reply, which must have been applied.
+//
+// OrderAmbiguous is raised for as long as the status is unknown, so the quarantine cannot end
+// before the order is settled, and ends automatically afterwards. A failed query about a resting
+// stop is no anomaly: it would sell a position that is protected.
+func (e *Executor) Explain(obs *core.Observation, r *Reply) {
+	if u := e.Unresolved(); u != nil && u.Err != "" {
+		obs.Unresolved = u
+	}
+	queued := slices.ContainsFunc(e.State.OutcomeAnomalies, func(a core.Anomaly) bool { return a.Code == core.OrderAmbiguous })
+	if open := e.State.Open; open != nil && open.Ambiguous && open.Trigger == 0 && !queued {
+		obs.Events = append(obs.Events,
+			core.Anomaly{Code: core.OrderAmbiguous, Args: core.Args{Side: open.Side, Qty: open.Qty}, Detail: e.lastOpen.err})
+	}
+	if v := r.verification; v != nil && v.status.Result.Final() {
+		obs.Verified = v.order.ID
+		if why := v.order.Contradiction(v.status.Result, v.status.Fills); why != "" {
+			obs.Events = append(obs.Events, core.Anomaly{Code: core.ResolutionContradicted, Detail: why})
+		}
+	}
+}
+
+// Resolve records the outcome that the user states for the unresolved order. It returns a message
+// for the user, and whether the ledger now has that statement. Repeating a statement changes
+// nothing. An error means that the record could not be written.
+func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error) {
+	for _, before := range e.State.Resolved {
+		if before.ID == r.ID {
+			return fmt.Sprintf("order %s was already resolved by %s: %s", r.ID, before.By, describe(before.Total)), before.Total == r.Total, nil
+		}
+	}
+	order, _ := e.awaited()
+	switch {
+	case order == nil:
+		return "nothing resolved: no order has an unknown status", false, nil
+	case order.ID != r.ID:
+		return fmt.Sprintf("nothing resolved: expected order %s, found %s", order.ID, r.ID), false, nil
+	case e.mayStillArrive(order):
+		return fmt.Sprintf("nothing resolved: the venue may still accept order %s; check it again after %s", r.ID,
+			time.UnixMilli(order.Expires).Add(MaxVenueSkew).UTC().Format(time.RFC3339)), false, nil
+	}
+	result, fills, invalid := r.Outcome(order)
+	if invalid != nil {
+		return "nothing resolved: " + invalid.Error(), false, nil //nolint:nilerr // a denial is a response
+	}
+	out := &core.Outcome{Intent: order.Seq, ID: order.ID, Side: order.Side, Resolution: &r}
+	status := venue.OrderStatus{Result: result, Fills: fills, Reason: "stated by " + r.By}
+	if _, invalid := e.complete(new(*out), venue.OrderOf(order), status); invalid != nil {
+		return "nothing resolved: " + invalid.Error(), false, nil //nolint:nilerr // a denial is a response
+	}
+	err = e.record(out, venue.OrderOf(order), status)
+	delete(e.outcomes, order.ID)
+	e.startup.resolved(order.ID, e.State.Fallback)
+	if exit := e.State.Fallback; exit == nil || exit.ID != e.startup.fallback {
+		e.startup.fallback = ""
+	}
+	return fmt.Sprintf("order %s is resolved: %s; the position is %s", r.ID, describe(r.Total), e.State.Position.Qty), err == nil, err
+}
+
+func describe(total core.Fill) string {
+	if total.Qty == 0 {
+		return "not executed"
+	}
+	return fmt.Sprintf("filled %s at %s, fee %s", total.Qty, total.Price, total.Fee)
+}
+
+// verification is the venue's response about a manually resolved order.
+type verification struct {
+	order  core.ResolvedOrder
+	status venue.OrderStatus
+}
+
+// verify queries one manually resolved order that the venue has not confirmed, each in turn. It
+// returns nil if no query is due. A pending exit takes priority. A stop is cancelled instead,
+// because the ledger no longer accounts for it if it still rests.
+func (e *Executor) verify(ctx context.Context) *verification {
+	if len(e.State.Resolved) == 0 || e.State.Exit != "" || e.Clock.Boot() < e.verifyAt || e.Margin() <= 0 {
+		return nil
+	}
+	waiting := slices.DeleteFunc(slices.Clone(e.State.Resolved), func(r core.ResolvedOrder) bool { return r.Verified })
+	if len(waiting) == 0 {
+		return nil
+	}
+	e.verifyAt, e.verifications = e.Clock.Boot()+verifyPause, e.verifications+1
+	r, ask := waiting[e.verifications%len(waiting)], e.Venue.Query
+	if r.Action.Trigger > 0 {
+		ask = e.Venue.Cancel
+	}
+	return &verification{r, ask(ctx, venue.Order{ID: r.ID, Action: r.Action})}
+}

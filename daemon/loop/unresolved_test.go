@@ -1,0 +1,228 @@
+package loop_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/command"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// denyingAgent is an agent whose venue can lose an order's response and deny every query.
+type denyingAgent struct {
+	*agenttest.Agent
+	venue *denyingVenue
+	data  string
+}
+
+type denyingVenue struct {
+	*agenttest.Market
+	// loses is the side of the next order whose response is lost. executes is whether it arrives.
+	loses            core.Side
+	executes, denies bool
+}
+
+func (v *denyingVenue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if o.Side != v.loses {
+		return v.Market.Do(ctx, o)
+	}
+	if v.loses, v.denies = "", true; v.executes {
+		v.Market.Do(ctx, o)
+	}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: "status 520"}
+}
+
+func (v *denyingVenue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if v.denies {
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "Permission\ndenied\x1b" + strings.Repeat("x", 1000)}
+	}
+	return v.Market.Query(ctx, o)
+}
+
+func (v *denyingVenue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if v.denies {
+		return v.Query(ctx, o)
+	}
+	return v.Market.Cancel(ctx, o)
+}
+
+func newDenyingAgent(t *testing.T, spec ...string) *denyingAgent {
+	a := &denyingAgent{Agent: agenttest.New(t, spec...), data: t.TempDir()}
+	a.venue = &denyingVenue{Market: a.UseMarket(paper.Config{})}
+	a.UseVenue(a.venue)
+	var err error
+	a.Local, err = command.Open(a.data)
+	a.Must(err)
+	return a
+}
+
+// loseOrder returns an agent that has waited for the status of an order for many ticks.
+func loseOrder(t *testing.T, side core.Side, executes bool) (a *denyingAgent, id string) {
+	a = newDenyingAgent(t)
+	a.venue.loses, a.venue.executes = side, executes
+	a.Start()
+	a.Until("a lost response", 10, func() bool { return a.venue.denies })
+	a.Tick(20)
+	return a, a.State().Open.ID
+}
+
+// request submits a manual request, ticks once, and checks the response.
+func (a *denyingAgent) request(r command.Request, done bool, text string) {
+	a.T.Helper()
+	submitted, err := command.Submit(a.data, r)
+	a.Must(err)
+	a.Tick(1)
+	ctx, cancel := context.WithCancel(a.T.Context())
+	cancel() // the response is due by the end of the tick
+	if got, err := submitted.Wait(ctx); err != nil || got.Done != done || !strings.Contains(got.Text, text) {
+		a.T.Fatalf("%+v: want done %t and %q, got %+v, %v", r, done, text, got, err)
+	}
+}
+
+func stated(id, qty, price string) command.Request {
+	return command.Request{Resolve: core.Resolution{ID: id, By: "ada", Total: core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)}}}
+}
+
+func TestAnOrderOfUnknownStatusIsShownAndNoFlattenSucceeds(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, true)
+	a.Restart()
+	a.Acknowledge()
+	a.Tick(10)
+	r := a.Report(v1alpha1.PhaseRunning)
+	o := r.UnresolvedOrder
+	if o == nil || o.ID != id || o.Side != "buy" || !strings.HasPrefix(o.LastError, "Permission denied x") || len(o.LastError) > 160 {
+		t.Fatalf("want the buy %s with the venue's last error in one short line, got %+v", id, o)
+	}
+	if age := a.Clock.Now().Sub(o.Since.Time).Seconds(); age != 30 {
+		t.Errorf("want an age of 30 s across the restart, got %v", age)
+	}
+	if r.KnownQuantity() != v1alpha1.QuantityUnknown || r.Healthy || !r.Quarantine.Active {
+		t.Errorf("want an unknown position and a quarantine even after a release, got %+v", r)
+	}
+	if !strings.Contains(r.Decision, id) || !strings.Contains(r.Decision, "Permission denied") {
+		t.Errorf("want the order and the error in the decision, got %q", r.Decision)
+	}
+	a.request(command.Request{Flatten: true}, false, "the position is unknown")
+	a.venue.denies = false
+	a.Until("the exit", 5, a.Flat)
+	a.request(command.Request{Flatten: true}, true, "nothing is held")
+	a.CheckReplay()
+}
+
+func TestAnOrderThatTheVenueSettlesNeedsNoRelease(t *testing.T) {
+	a, _ := loseOrder(t, core.Buy, true)
+	a.CheckQuarantine(core.OrderAmbiguous)
+	a.venue.denies = false
+	a.Until("the end of the quarantine", 10, func() bool { return !a.State().Quarantine.Active })
+	a.Market.CheckBooks()
+}
+
+func TestAUserResolvesAnOrderOnceAndTheExitFollows(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, true)
+	a.request(stated("other", "1", "100"), false, "expected order "+id)
+	a.request(stated(id, "2", "100"), false, "quantity must be")
+	a.request(stated(id, "1", "100"), true, "is resolved")
+	a.Until("the exit", 3, a.Flat)
+	a.Restart()
+	a.request(stated(id, "1", "100"), true, "already resolved by ada")
+	a.request(stated(id, "0", "0"), false, "already resolved by ada")
+	byUser := slices.DeleteFunc(a.Outcomes(), func(o core.Outcome) bool { return o.Resolution == nil })
+	if len(byUser) != 1 || byUser[0].ID != id || byUser[0].Resolution.By != "ada" {
+		t.Errorf("want one outcome of %s by ada, got %+v", id, byUser)
+	}
+	a.venue.denies = false
+	a.Until("the venue's confirmation", 200, func() bool { return a.State().Resolved[0].Verified })
+	if slices.Contains(a.Anomalies(0), core.ResolutionContradicted) {
+		t.Error("want no contradiction of a true statement")
+	}
+	a.CheckReplay()
+}
+
+func TestAnOrderThatMayStillArriveCannotBeResolved(t *testing.T) {
+	a := newDenyingAgent(t)
+	a.venue.loses = core.Buy
+	a.Start()
+	a.Until("a lost response", 10, func() bool { return a.venue.denies })
+	a.request(stated(a.State().Open.ID, "0", "0"), false, "may still accept")
+}
+
+// After a crash, the fallback exit is unresolved too, and would block the exit just the same.
+func TestResolvingALostSellAndTheFallbackExitUnblocksTheExit(t *testing.T) {
+	a, id := loseOrder(t, core.Sell, false)
+	a.Restart()
+	a.Tick(10)
+	a.request(stated(id, "0", "0"), true, "not executed")
+	fallback := a.Report(v1alpha1.PhaseRunning).UnresolvedOrder
+	if fallback == nil || fallback.ID != a.State().Fallback.ID || !a.Holding() {
+		t.Fatalf("want the fallback exit unresolved and nothing sold, got %+v", fallback)
+	}
+	a.request(stated(fallback.ID, "0", "0"), true, "not executed")
+	if !a.Flat() {
+		t.Errorf("want the exit at the same tick, got %+v", a.LastTick())
+	}
+	a.Market.CheckBooks()
+	a.CheckReplay()
+}
+
+func TestAVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, true)
+	a.Lease.Command.ReduceOnly = true
+	a.request(stated(id, "0", "0"), true, "not executed")
+	a.Tick(10)
+	a.Restart()
+	a.venue.denies = false
+	a.UntilAnomaly(core.ResolutionContradicted, 2)
+	a.Tick(100)
+	a.CheckQuarantine(core.ResolutionContradicted)
+	if r := a.Report(v1alpha1.PhaseRunning); r.Healthy || !a.LastTick().Healthy {
+		t.Errorf("want clean ticks, but no healthy report before the release, got %+v", r)
+	}
+	a.Acknowledge()
+	a.Tick(1)
+	if r := a.Report(v1alpha1.PhaseRunning); !r.Healthy {
+		t.Errorf("want a healthy report after the release, got %+v", r)
+	}
+	a.CheckReplay()
+}
+
+// alwaysLong is a strategy that remembers the tick of its last request.
+type alwaysLong struct{ asked uint64 }
+
+func (*alwaysLong) WantsHistory() bool { return false }
+
+func (s *alwaysLong) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	s.asked = q.Tick
+	return core.Proposal{Want: core.Long}
+}
+
+const withStrategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"
+
+func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
+	for name, cause := range map[string]func(*agenttest.Agent){
+		"a stop":       func(a *agenttest.Agent) { a.Price = agenttest.At("97") },
+		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At("") },
+		"an anomaly":   func(a *agenttest.Agent) { a.Disk.Full = true },
+		"a flatten":    func(a *agenttest.Agent) { a.Lease.Command.Flatten = true },
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, s := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}"), &alwaysLong{}
+			a.Strategy = s
+			a.Start()
+			a.Until("a position", 10, a.Holding)
+			cause(a)
+			a.Tick(1)
+			if a.Holding() || s.asked == a.State().Tick {
+				t.Errorf("want an exit without a request, got a position of %s and a request at tick %d", a.State().Position.Qty, s.asked)
+			}
+			a.CheckReplay()
+		})
+	}
+}
