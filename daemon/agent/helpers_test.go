@@ -42,7 +42,8 @@ func load(dir string) (*Setup, error) {
 
 // krakenVenue is the spec of a live agent on the exchange at a URL. See secretOf for its
 // credentials.
-const krakenVenue = configtest.Live + "market: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
+const krakenVenue = configtest.Live + "economics: {capital: '100000'}\n" +
+	"market: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
 
 // secretOf returns the folder of the Secret named secret, for the agent in dir.
 func secretOf(dir string) string { return filepath.Join(dir, "secrets", "secret") }

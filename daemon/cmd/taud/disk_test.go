@@ -44,7 +44,8 @@ func outcomes(t *testing.T, dir string) (all []core.Outcome) {
 
 // krakenVenue is the spec of a live agent on the exchange at a URL. The CRD accepts only https
 // there, so the tests pass it with --admitted. See secretOf for its credentials.
-const krakenVenue = configtest.Live + "market: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
+const krakenVenue = configtest.Live + "economics: {capital: '100000'}\n" +
+	"market: ETH/USD\nvenue: {kraken: {url: %q, secretRef: {name: secret}}}\n"
 
 // secretOf returns the folder of the Secret named secret, for the agent in dir.
 func secretOf(dir string) string { return filepath.Join(dir, "secrets", "secret") }
