@@ -80,7 +80,7 @@ var mayImport = map[string][]string{
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
 	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
-	"daemon/execution": {"daemon/config", "daemon/core", "daemon/fixed", "daemon/replay", "daemon/venue"},
+	"daemon/execution": {"daemon/config", "daemon/core/...", "daemon/fixed", "daemon/replay", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {

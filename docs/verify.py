@@ -18,7 +18,7 @@ Exit code: 0 verified, 1 verification failed, 2 inconclusive.
 import base64, hashlib, json, os, re, subprocess, sys
 
 HEADER = re.compile(
-    rb'\{"v":1,"seq":(0|[1-9][0-9]*),"prev":"([0-9a-f]{64})","kind":"(boot|tick|outcome|command|snapshot|shutdown)",'
+    rb'\{"v":1,"seq":(0|[1-9][0-9]*),"prev":"([0-9a-f]{64})","kind":"(boot|tick|step|outcome|command|snapshot|shutdown)",'
     rb'"ms":(0|[1-9][0-9]*),"epoch":(0|[1-9][0-9]*)(?=[,}])')
 NAMES = ["v", "seq", "prev", "kind", "ms", "epoch"]  # of the header, in order
 

@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -307,7 +308,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	// If the daemon halts before its first tick, its report must not hide what the ledger holds.
 	if s := &recovered.State; s.Tick > 0 {
-		d.known.report.Position.Quantity, d.known.report.OpenIntent = s.Position.Qty.String(), s.Open != nil
+		d.known.report.Position.Quantity, d.known.report.OpenIntent = s.Position.Qty.String(), s.Open != nil && !s.Protected()
+		d.known.report.ExchangeStop = report.ExchangeStop(&d.lastBoot.Params, s)
 		if s.Open == nil {
 			d.known.report.UnresolvedOrder = nil
 		}
@@ -350,8 +352,12 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	return loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
-		Gather: d.gather, Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
-		OnIdle: d.reporter.Publish, Metrics: d.server.Metrics(),
+		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
+		Metrics: d.server.Metrics(),
+		OnIdle: func(s loop.Status) {
+			d.notifier.Changed(s.State)
+			d.reporter.Publish(s)
+		},
 		OnTick: func(e *loop.TickEvent) {
 			d.notifier.Tick(e)
 			d.reporter.Tick(e)
@@ -386,6 +392,16 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {
 	return oracle.Gather(ctx, d.Sources, tick, ms)
+}
+
+// checker returns loop.Parts.Check for the sources.
+func (d *daemon) checker() func(context.Context, int64, []bool) []guard.Quote {
+	if slices.ContainsFunc(d.Sources, oracle.SteppedByTick) {
+		return nil
+	}
+	return func(ctx context.Context, ms int64, resting []bool) []guard.Quote {
+		return oracle.Check(ctx, d.Sources, resting, ms)
+	}
 }
 
 // diskThresholds returns the ledger's low-disk-space thresholds. On a small disk they are a share

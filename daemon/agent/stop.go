@@ -21,7 +21,7 @@ import (
 // errRestart ends a run after which the same process must start over.
 var errRestart = errors.New("the daemon must start over")
 
-// venuePause is the delay before a first boot retries an unreachable venue.
+// venuePause is the delay before a first boot checks the venue again.
 const venuePause = time.Minute
 
 // reopenPause is the delay before a daemon that halted for its disk reopens its ledger.
@@ -189,7 +189,7 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 	if halt.Reason == loop.HaltInvalidConfig || halt.Reason == loop.HaltVenueFailed {
 		h.Released = secretsChanged(d.load)
 	}
-	if halt.Reason == loop.HaltVenueUnreachable {
+	if halt.Reason == loop.HaltVenueUnreachable || halt.Reason == loop.HaltOrphanedStop {
 		h.Released = after(venuePause)
 	}
 	if r.Retrying {

@@ -147,7 +147,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
-		Config: c, Specs: specs, Gather: f.gather, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Leadership: user,
+		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Leadership: user,
 		Clock: f.clock(), Log: logr.Discard(),
 		OnTick: func(e *loop.TickEvent) {
 			book.tick(e.Obs, e.Decision, e.State)
@@ -164,7 +164,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		if program, ok := o.Strategy.(interface{ Ended() string }); ok && !o.RestartStrategy {
 			exited = program.Ended()
 		}
-		return exited == "" && user.ended == "" && f.beat()
+		return exited == "" && user.ended == "" && f.beat(ctx, l)
 	}
 	// The recording's digest is in the last record, not in the first. So no record depends on data
 	// that was unknown at its time.
@@ -204,7 +204,7 @@ func makeEmpty(dir string) error {
 }
 
 // paperVenue returns the configured paper venue, on the recording's clock and prices.
-func paperVenue(c *config.Config, f *feed) venue.Venue {
+func paperVenue(c *config.Config, f *feed) *paper.Venue {
 	p := paper.Configured(c, f.clock().Wall)
 	p.Market = f.market
 	return paper.New(p, 0, c.Params.Capital)

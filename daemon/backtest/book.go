@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
 
 // book does a run's accounting alongside the loop. It only observes each tick and each venue
@@ -56,10 +57,10 @@ func newBook(c *config.Config, p *picture.Picture) *book {
 }
 
 // over wraps v so that the book sees its responses.
-func (b *book) over(v venue.Venue) venue.Venue { return &listening{v, b} }
+func (b *book) over(v *paper.Venue) venue.Venue { return &listening{v, b} }
 
 type listening struct {
-	venue.Venue
+	*paper.Venue
 	book *book
 }
 
@@ -165,7 +166,9 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 		return
 	}
 	if len(did.Fills) == 0 && !did.more {
-		b.rejected++
+		if did.Trigger == 0 || did.Result == core.Rejected { // a cancelled stop has done its job
+			b.rejected++
+		}
 		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
 		return
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -22,9 +23,9 @@ type feed struct {
 	// begun and now are Unix milliseconds, step is the tick's interval.
 	begun, now, step int64
 	started          bool
-	// next is the index of the first row that is not known yet.
-	next   int
-	quotes []guard.Quote
+	// next is the index of the first row that no tick knows yet. seen is the same for stop checks.
+	next, seen int
+	quotes     []guard.Quote
 }
 
 func newFeed(d *Data, sources int, interval time.Duration) *feed {
@@ -36,17 +37,47 @@ func newFeed(d *Data, sources int, interval time.Duration) *feed {
 	return f
 }
 
-// beat moves the clock to the next tick. It returns false after the last one.
-func (f *feed) beat() bool {
+// beat moves the clock to the next tick, and runs what l has to do before it. It returns false after
+// the last tick.
+func (f *feed) beat(ctx context.Context, l *loop.Loop) bool {
 	if !f.started {
 		f.started = true
 		return true
 	}
-	if f.now+f.step > f.rows[len(f.rows)-1].MS {
+	tick := f.now + f.step
+	if tick > f.rows[len(f.rows)-1].MS {
 		return false
 	}
-	f.now += f.step
+	if f.rows[f.next].MS < tick {
+		f.between(ctx, l, tick)
+	}
+	f.now = tick
 	return true
+}
+
+// between plays the rows before a tick. Work that is due waits for the next row, because it would
+// find nothing new. Only a second reading or a first retry, which are due within a second, does not.
+func (f *feed) between(ctx context.Context, l *loop.Loop, tick int64) {
+	for due, ok := l.Due(); ok; due, ok = l.Due() {
+		at := max(f.begun+due.Milliseconds(), f.now)
+		if at-f.now > core.ConfirmMS {
+			at = max(at, f.rows[f.unknown()].MS)
+		}
+		if at >= tick {
+			return
+		}
+		f.now = at
+		_ = l.Between(ctx) // the next tick returns the error
+	}
+}
+
+// unknown returns the index of the first row after the current time. It is valid between ticks.
+func (f *feed) unknown() int {
+	f.seen = max(f.seen, f.next)
+	for f.rows[f.seen].MS <= f.now {
+		f.seen++
+	}
+	return f.seen
 }
 
 // clock returns the loop's clock. It is frozen within a tick, so no deadline within a tick ever
@@ -68,7 +99,15 @@ func (f *feed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
 	for ; f.next < len(f.rows) && f.rows[f.next].MS <= ms; f.next++ {
 		volume += f.rows[f.next].Volume // bounded by Read
 	}
-	known := &f.rows[f.next-1] // the first tick is at the time of the first row
+	return f.quote(&f.rows[f.next-1], volume, ms) // the first tick is at the time of the first row
+}
+
+// check returns the sources' quotes between ticks.
+func (f *feed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
+	return f.quote(&f.rows[f.unknown()-1], 0, ms)
+}
+
+func (f *feed) quote(known *Row, volume fixed.Value, ms int64) []guard.Quote {
 	for i := range f.quotes {
 		f.quotes[i] = guard.Quote{Source: f.names[i], Price: known.Price, Volume: volume, Published: known.MS, Received: ms}
 	}

@@ -70,6 +70,8 @@ type Tick struct {
 	Interval time.Duration
 	// Deadline of one tick, gather to commit, 10 ms to 150 s.
 	Deadline time.Duration
+	// StopCheck is the interval of the stop checks between ticks; 0 for none.
+	StopCheck time.Duration
 }
 
 // Engine configures what runs the specs.

@@ -60,7 +60,8 @@ logLevel: debug
 economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimit: 15, gasUnitCost: "0.05", minProfit: "-0.25", burnShareBps: 9}
 strategy: {signal: {bandWindow: 30, bandBps: -10, targetBps: 80, trendWindow: 0, volumeWindow: 4, minVolume: "1"}}
 risk: {maxPositionTicks: 3, maxPositionQuantity: "4.5", maxDrawdownBps: 500, emergencySlippageBps: 300, cooldownTicks: 6,
-  maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16}
+  maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16, stopCheckInterval: 17s,
+  exchangeStop: {offsetBps: 18}, exitFloorBps: 19}
 economics: {capital: "1000"}
 venue: {paper: {slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
 oracle:
@@ -84,6 +85,7 @@ oracle:
 	value := fixed.MustParse
 	expect(t, "params", c.Params, core.Params{
 		FailHoldTicks: 5, ClearTicks: 7, ManualRelease: true, MaxMoveBps: 500, CooldownTicks: 6, EmergencySlippageBps: 300, MostGainBps: 1000,
+		StopOffsetBps: 18, ExitFloorBps: 19,
 		Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
 		HeldMaxAgeMS: []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
 		Costs:        guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},
@@ -92,7 +94,7 @@ oracle:
 		Risk: guard.RiskLimits{MaxPositionTicks: 3, MaxPositionQty: value("4.5"), MaxDrawdownBps: 500, MaxTradesPerDay: 11, MaxDailyLossBps: 12,
 			Stops: guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16}},
 	})
-	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond})
+	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond, StopCheck: 17 * time.Second})
 	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger"})
 	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{SlippageBps: 2, Seed: 11,
 		Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}})

@@ -41,7 +41,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	c := &Config{
 		Name:     path.Join(td.Namespace, td.Name),
 		Mode:     Mode(strings.ToLower(string(s.Mode))),
-		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline)},
+		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline), StopCheck: duration(s.Risk.StopCheckInterval)},
 		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir},
 		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld)},
 		Strategy: newStrategy(agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),

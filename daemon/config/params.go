@@ -43,6 +43,7 @@ func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 		MinProfit:            amount(economics.MinProfit),
 		BurnShareBps:         optional(economics.BurnShareBps),
 		EmergencySlippageBps: optional(risk.EmergencySlippageBps),
+		ExitFloorBps:         optional(risk.ExitFloorBps),
 		MostGainBps:          mostGainBps,
 		CooldownTicks:        uint64(optional(risk.CooldownTicks)),
 		Risk: guard.RiskLimits{
@@ -58,6 +59,9 @@ func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 			},
 		},
 		ExitOnLeaseRisk: s.Lease.OnRisk == v1alpha1.LeaseRiskExit,
+	}
+	if stop := risk.ExchangeStop; stop != nil {
+		p.StopOffsetBps = optional(stop.OffsetBps)
 	}
 	builtIn := strategy.Signal
 	if builtIn == nil {

@@ -39,6 +39,8 @@ const (
 	OrderUnrecorded Code = "OrderUnrecorded"
 	// ResolutionContradicted: the venue reports another outcome than the user stated. Always Manual.
 	ResolutionContradicted Code = "ResolutionContradicted"
+	// StopRejected: the venue rejected the exchange stop. Always Manual.
+	StopRejected Code = "StopRejected"
 	// SlippageExceeded: an order was filled at a price worse than its limit.
 	SlippageExceeded Code = "SlippageExceeded"
 	// SettlementMismatch: a fill does not match its order.
@@ -72,7 +74,7 @@ const (
 func Codes() []Code {
 	return []Code{
 		OracleStale, PriceMove, ClockSkew, GuardError, NoVerdict, EngineDisagreement, WitnessDisagreement, InvariantBroken, Stalled,
-		PreTradeDenied, OrderRejected, OrderAmbiguous, OrderUnrecorded, ResolutionContradicted,
+		PreTradeDenied, OrderRejected, OrderAmbiguous, OrderUnrecorded, ResolutionContradicted, StopRejected,
 		SlippageExceeded, SettlementMismatch, ReplayAlert, PositionMismatch, BalanceLow,
 		PositionGone, VenueUnreachable, ClockStep, TickOverrun, LeaseThin, DiskLow, LedgerDamaged, RiskHalted,
 	}

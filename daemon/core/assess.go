@@ -1,6 +1,8 @@
 package core
 
 import (
+	"cmp"
+
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/core/signal"
@@ -62,7 +64,7 @@ func Assess(p *Params, s *State, o *Observation) (f Facts) {
 	riskReleased := f.release(o.Release)
 	f.guards(p, s, o, riskReleased)
 	f.reconcile(s, o)
-	if o.Lease == LeaseMarginThin && p.ExitOnLeaseRisk {
+	if o.Lease == LeaseMarginThin && p.ExitOnLeaseRisk && !s.Protected() {
 		f.raise(Anomaly{Code: LeaseThin})
 	}
 	if f.Risk.Drawdown && !f.quarantine.RiskHalted {
@@ -132,6 +134,12 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 		Price: f.Price, Entry: s.Position.Entry, High: s.Position.High, Trades: s.Trades.at(o).Count, Overdrawn: s.overdrawn(),
 	})
 	f.failed("risk", err)
+	if why := &s.StoppedOut; why.Reason != "" {
+		f.Risk.OK, f.Risk.Reason, f.Risk.Stop = false, why.Reason, cmp.Or(why.Stop, f.Risk.Stop)
+		if why.Drawdown {
+			f.Risk.Drawdown, f.Risk.DrawdownBps = true, max(why.DrawdownBps, f.Risk.DrawdownBps)
+		}
+	}
 	if o.Closed != "" {
 		f.Risk.NoEntry = reason.OutsideTradingHours
 	}
@@ -170,10 +178,14 @@ func (f *Facts) moved(p *Params, s *State) bool {
 
 // reconcile compares the position according to the kernel, the ledger and the venue. The kernel
 // considers itself flat as soon as it sells. That mismatch is not an anomaly if the exit was only
-// waiting for startup reconciliation.
+// waiting for startup reconciliation. Nor is it one if the kernel has yet to learn of an exit that
+// began between ticks. A working exchange stop suspends neither comparison.
 func (f *Facts) reconcile(s *State, o *Observation) {
 	open := unresolved(s, o)
-	waited := o.Reconciled && s.Exit != ""
+	if s.Protected() {
+		open = o.Reconciling != ""
+	}
+	waited := o.Reconciled && s.Exit != "" || s.StoppedOut.Reason != ""
 	if held := s.Position.Qty > 0; !open && !waited && s.Kernel.Holding != held {
 		why := reason.KernelHolding
 		if held {
@@ -184,6 +196,7 @@ func (f *Facts) reconcile(s *State, o *Observation) {
 	switch {
 	case o.Account.Err != "":
 		f.raise(Anomaly{Code: VenueUnreachable, Detail: o.Account.Err})
+	case o.StopUnlisted:
 	case !open && o.Account.Base < s.Position.Qty:
 		f.raise(Anomaly{Code: BalanceLow, Args: Args{Qty: s.Position.Qty, Found: o.Account.Base}})
 	case !open && o.Account.Base > s.Position.Qty:

@@ -5,6 +5,7 @@
 //	verdicts := core.Consult(params, state, obs, facts, specs)  // steps 3 to 6: the nine specs
 //	next, d := core.Decide(params, state, obs, facts, verdicts) // steps 7 and 8: health and action
 //	state, err := core.ApplyOutcome(next, outcome)              // step 9: book the fills
+//	next, step := core.Execute(params, state, stepObs)          // between ticks: exit, exchange stop
 //	state = core.ApplyBoot(state, boot)                         // on process start
 //	state = core.ApplyCommand(state, command)                   // on a user or operator command
 //
@@ -17,6 +18,8 @@
 //
 //	buy.go         what can block a buy
 //	sell.go        when an exit becomes pending, and what can block it
+//	execute.go     what may happen between ticks
+//	stop.go        when the exchange stop is placed and cancelled
 //	quarantine.go  when a quarantine begins and ends
 //	fallback.go    the exit that is pre-authorized in case the ledger fails
 //	strategy.go    what a strategy's proposal can do
@@ -34,7 +37,7 @@
 // An order is unresolved until the venue reports its final status. It is either the open intent
 // (State.Open), or an order that a previous process may have submitted (Observation.Reconciling).
 // While an order is unresolved, no other order is submitted, and the account's balance is allowed
-// to differ from the position.
+// to differ from the position, unless that order is a working exchange stop.
 //
 // # Anomalies and the failure echo
 //

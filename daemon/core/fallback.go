@@ -90,18 +90,17 @@ func (e *FallbackExit) moveLimit(p *Params, price fixed.Value) (err error) {
 	return err
 }
 
-// moveFallbackLimit reprices the fallback exit on a fresh tick.
-func (t *step) moveFallbackLimit() {
-	before := t.next.Fallback
-	if before == nil || !t.Facts.Fresh.OK || t.Facts.Price == before.Reference {
-		return
+// moveFallbackLimit reprices the fallback exit at LastPrice.
+func (s *State) moveFallbackLimit(p *Params) error {
+	if s.Fallback == nil || s.LastPrice == s.Fallback.Reference {
+		return nil
 	}
-	moved := *before
-	if err := moved.moveLimit(t.p, t.Facts.Price); err != nil {
-		t.raise(overflow("fallback_limit"))
-		return
+	moved := *s.Fallback
+	if err := moved.moveLimit(p, s.LastPrice); err != nil {
+		return err
 	}
-	t.next.Fallback = &moved
+	s.Fallback = &moved
+	return nil
 }
 
 // applyFallback books the outcome of a fallback exit that a previous process submitted after its

@@ -71,6 +71,9 @@ type Observation struct {
 	Unresolved *UnresolvedOrder `json:"unresolved,omitempty"`
 	// Verified is the ID of a manually resolved order whose final status the venue has now reported.
 	Verified string `json:"verified,omitempty"`
+	// StopUnlisted is true if the venue could not find the exchange stop at this tick. It may just
+	// have filled, so the balance may differ from the position.
+	StopUnlisted bool `json:"stop_unlisted,omitempty"`
 	// Release is the incident that the user releases at this tick; empty for none.
 	Release string `json:"ack,omitempty"`
 	// Flatten closes the position and blocks new entries.

@@ -90,6 +90,11 @@ type Outcome struct {
 	Replay bool `json:"replay,omitempty"`
 	// Resolution is set if the user stated this outcome, and not the venue: see resolve.go.
 	Resolution *Resolution `json:"resolution,omitempty"`
+	// Stop is true for an exchange stop. If that was rejected, WouldTrigger is true if it would have
+	// triggered at once, and Transient is true if the cause is an outage or a rate limit.
+	Stop         bool `json:"stop,omitempty"`
+	WouldTrigger bool `json:"would_trigger,omitempty"`
+	Transient    bool `json:"transient,omitempty"`
 	// Fallback is the exit that this outcome pre-authorizes, if a position remains.
 	Fallback *FallbackExit `json:"fallback,omitempty"`
 }
@@ -127,6 +132,7 @@ func ApplyOutcome(s State, out *Outcome) (State, error) {
 func (s *State) closeIfFlat() {
 	if s.Position.Qty == 0 {
 		s.Exit, s.Position, s.Fallback = "", Position{}, nil
+		s.SellsWithoutQuorum, s.Rearm = 0, false
 	}
 }
 
@@ -138,6 +144,9 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 	s.rememberResolution(&intent, out)
 	if err := s.book(&intent.Action, out); err != nil {
 		return err
+	}
+	if intent.Trigger > 0 {
+		s.applyStop(&intent, out)
 	}
 	if intent.Booked, err = intent.Booked.with(intent.Side, out.Fills); err != nil {
 		return err
@@ -159,7 +168,7 @@ func (s *State) book(a *Action, out *Outcome) error {
 		}
 		return s.gas(Burn, out.Gas)
 	}
-	if out.Result == Dust {
+	if out.Result == Dust && a.Trigger == 0 {
 		return s.sold(Fill{Qty: a.Qty})
 	}
 	for _, f := range out.Fills {
@@ -186,13 +195,13 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 	if out.Replay {
 		raise(Anomaly{Code: ReplayAlert, Reason: reason.DuplicateOrder, Args: order, Detail: out.Reason})
 	}
-	switch out.Result {
-	case Rejected, NotFound:
+	stop := intent.Trigger > 0 // it has no limit, and applyStop judges its result
+	switch {
+	case stop:
+	case out.Result == Rejected || out.Result == NotFound:
 		raise(Anomaly{Code: OrderRejected, Args: order, Detail: out.Reason})
-	case Ambiguous:
-		if !intent.Ambiguous {
-			raise(Anomaly{Code: OrderAmbiguous, Args: order, Detail: out.Reason})
-		}
+	case out.Result == Ambiguous && !intent.Ambiguous:
+		raise(Anomaly{Code: OrderAmbiguous, Args: order, Detail: out.Reason})
 	}
 	if got := filled(out.Fills); got > intent.Qty && intent.Booked.Qty > 0 {
 		raise(Anomaly{Code: ReplayAlert, Reason: reason.DuplicateFill, Args: Args{Qty: intent.Qty, Found: got}})
@@ -200,7 +209,7 @@ func (s *State) flag(intent *Intent, out *Outcome) {
 		raise(Anomaly{Code: SettlementMismatch, Reason: reason.Overfilled, Args: Args{Qty: intent.Qty, Found: got}})
 	}
 	for _, f := range out.Fills {
-		if intent.Side == Buy && f.Price > intent.Limit || intent.Side == Sell && f.Price < intent.Limit {
+		if intent.Side == Buy && f.Price > intent.Limit || intent.Side == Sell && !stop && f.Price < intent.Limit {
 			raise(Anomaly{Code: SlippageExceeded, Args: Args{Price: f.Price, Limit: intent.Limit}})
 		}
 		if intent.outsidePriceBand(f) {

@@ -38,8 +38,14 @@ type Params struct {
 	// BurnShareBps is the share of a trade's realized profit that is burned, 0 to 10000.
 	BurnShareBps int64 `json:"burn_share_bps"`
 	// EmergencySlippageBps is how far below the last good price a forced exit may sell. See
-	// exitPrice for when a lower reference price is used.
+	// sellOrder for when a lower reference price is used.
 	EmergencySlippageBps int64 `json:"emergency_slippage_bps"`
+	// ExitFloorBps is how far below the last good price an exit's limit may fall while there is no
+	// quorum: see sellOrder.
+	ExitFloorBps int64 `json:"exit_floor_bps,omitzero"`
+	// StopOffsetBps is how far the exchange stop rests below the daemon's highest stop; 0: no
+	// exchange stop.
+	StopOffsetBps int64 `json:"stop_offset_bps,omitzero"`
 	// MostGainBps is the width of the price band: a fill is booked at most this much better than
 	// its reference price.
 	MostGainBps int64 `json:"most_gain_bps"`

@@ -56,7 +56,7 @@ func (q *Quarantine) IsZero() bool { return *q == Quarantine{} }
 func (c Code) AlwaysManual() bool {
 	switch c {
 	case EngineDisagreement, WitnessDisagreement, InvariantBroken, OrderUnrecorded, ResolutionContradicted, PositionGone,
-		LedgerDamaged, RiskHalted:
+		StopRejected, LedgerDamaged, RiskHalted:
 		return true
 	}
 	return false

@@ -86,6 +86,7 @@ func ApplyBoot(s State, b *Boot) State {
 	}
 	s.Config, s.Specs = b.Config, specs
 	s.EverFresh = s.Position.Qty > 0
+	s.Rearm = s.Rearm && b.Params.trigger(&s.Position) > 0
 	s.LastMedian = 0 // a move during the downtime is not an anomaly
 	return s
 }
@@ -161,6 +162,9 @@ type Command struct {
 	// Local is true for a manual request on the daemon's machine, and false for an operator
 	// command. A manual halt survives a restart.
 	Local bool `json:"local,omitempty"`
+	// Unrecorded is true for the daemon's own halt after it found an order that the ledger lacks.
+	// It lasts as a manual halt does, and the release confirms that the user has dealt with it.
+	Unrecorded bool `json:"unrecorded,omitempty"`
 	// WriteOff is the part of the position that the release writes off: see writeoff.go.
 	WriteOff Fill `json:"write_off,omitzero"`
 }
@@ -168,7 +172,7 @@ type Command struct {
 // ApplyCommand returns the state after a command. Incident and Flatten take effect with the next
 // tick's observation.
 func ApplyCommand(s State, c *Command) State {
-	if c.Local && c.Halt != "" {
+	if (c.Local || c.Unrecorded) && c.Halt != "" {
 		s.Halted = c.Halt
 	}
 	s.Selling = s.Selling || c.Sell

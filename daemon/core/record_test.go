@@ -42,6 +42,7 @@ func sameBytes[T any](t *rapid.T, body T) {
 func TestRecordsAreReadAsTheyWereWritten(t *testing.T) {
 	t.Run("boot", rapid.MakeCheck(func(t *rapid.T) { sameBytes(t, anyBoot.Draw(t, "boot")) }))
 	t.Run("tick", rapid.MakeCheck(func(t *rapid.T) { sameBytes(t, anyTick.Draw(t, "tick")) }))
+	t.Run("step", rapid.MakeCheck(func(t *rapid.T) { sameBytes(t, anyStep.Draw(t, "step")) }))
 	t.Run("outcome", rapid.MakeCheck(func(t *rapid.T) { sameBytes(t, anyOutcome.Draw(t, "outcome")) }))
 	t.Run("snapshot", rapid.MakeCheck(func(t *rapid.T) {
 		sameBytes(t, core.Snapshot{Boot: rapid.Uint64().Draw(t, "boot"), State: anyState.Draw(t, "state")})
@@ -154,6 +155,7 @@ func TestTheGeneratorsLeaveNoFieldOut(t *testing.T) {
 	for seed := range 100 {
 		for name, body := range map[string]any{
 			"Boot": anyBoot.Example(seed), "Tick": anyTick.Example(seed), "Outcome": anyOutcome.Example(seed), "State": anyState.Example(seed),
+			"Step": anyStep.Example(seed),
 		} {
 			look(name, reflect.ValueOf(body))
 		}
@@ -231,6 +233,7 @@ var (
 			Intent: counts.Draw(t, "intent"), ID: text.Draw(t, "id"), Side: core.Side(text.Draw(t, "side")),
 			Result: core.Result(text.Draw(t, "result")),
 			Fills:  rapid.SliceOfN(fill, 0, 3).Draw(t, "fills"), Gas: amount.Draw(t, "gas"), Reason: text.Draw(t, "reason"),
+			Stop: flag.Draw(t, "stop"), WouldTrigger: flag.Draw(t, "would trigger"), Transient: flag.Draw(t, "transient"),
 			Replay: flag.Draw(t, "replay"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"),
 			Resolution: rapid.Ptr(anyResolution, true).Draw(t, "resolution"),
 		}
@@ -261,6 +264,7 @@ var (
 				MaxTradesPerDay: counts.Draw(t, "trades"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
 			Signal: signal.Params{BandWindow: rapid.Int().Draw(t, "bw"), BandBps: whole.Draw(t, "band"), TargetBps: whole.Draw(t, "target"),
 				TrendWindow: rapid.Int().Draw(t, "tw"), VolumeWindow: rapid.Int().Draw(t, "vw"), MinVolume: amount.Draw(t, "mv")},
+			ExitFloorBps: whole.Draw(t, "floor"), StopOffsetBps: whole.Draw(t, "offset"),
 			ExitOnLeaseRisk: flag.Draw(t, "exit"), HoldIsProgress: flag.Draw(t, "progress"),
 			HeldMaxAgeMS: rapid.SliceOfN(whole, 0, 4).Draw(t, "held ages"),
 			Strategy:     core.StrategyParams{Kind: text.Draw(t, "strategy"), SilentTicks: counts.Draw(t, "silent")},
@@ -303,6 +307,8 @@ var (
 				Volumes: rapid.SliceOfN(amount, 0, 3).Draw(t, "volumes")},
 			OutcomeAnomalies: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "pending"), Released: text.Draw(t, "ack"), Halted: text.Draw(t, "halted"),
 			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
+			StoppedOut: rapid.Make[guard.RiskResult]().Draw(t, "stopped out"), SellsWithoutQuorum: whole.Draw(t, "sells"),
+			Rearm: flag.Draw(t, "rearm"),
 			Specs: [9]string{3: text.Draw(t, "spec")},
 		}
 		if flag.Draw(t, "resolved") {
@@ -312,10 +318,24 @@ var (
 		}
 		if flag.Draw(t, "open") {
 			s.Open = &core.Intent{Action: anyAction.Draw(t, "action"), Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"),
-				Tick: counts.Draw(t, "at"), Ambiguous: flag.Draw(t, "ambiguous"),
+				Tick: counts.Draw(t, "at"), Ambiguous: flag.Draw(t, "ambiguous"), Stop: rapid.Make[core.StopStatus]().Draw(t, "stop"),
 				Booked: core.Booked{Qty: amount.Draw(t, "booked"), Notional: amount.Draw(t, "notional"), Fee: amount.Draw(t, "fee")}}
 		}
 		return s
+	})
+	anyReading = rapid.Custom(func(t *rapid.T) core.Reading {
+		return core.Reading{MS: whole.Draw(t, "ms"), Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes")}
+	})
+	anyStep = rapid.Custom(func(t *rapid.T) core.Step {
+		return core.Step{
+			Tick: counts.Draw(t, "tick"), Price: amount.Draw(t, "price"), Position: amount.Draw(t, "position"), Exit: code.Draw(t, "exit"),
+			Began: flag.Draw(t, "began"), Act: rapid.Ptr(anyAction, true).Draw(t, "action"), Cancel: text.Draw(t, "cancel"),
+			Obs: &core.StepObservation{
+				First: anyReading.Draw(t, "first"), Reading: anyReading.Draw(t, "reading"), Account: rapid.Ptr(anyAccount, true).Draw(t, "account"),
+				Lease: core.LeaseState(text.Draw(t, "lease")), Expires: whole.Draw(t, "expires"), Reconciling: text.Draw(t, "reconciling"),
+				Flatten: flag.Draw(t, "flatten"), NoSell: flag.Draw(t, "no sell"), NoStop: flag.Draw(t, "no stop"),
+			},
+		}
 	})
 	anyTick = rapid.Custom(func(t *rapid.T) core.Tick {
 		facts := core.Facts{
@@ -348,7 +368,7 @@ var (
 			Obs: &core.Observation{Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes"), Account: anyAccount.Draw(t, "account"),
 				Lease: core.LeaseState(text.Draw(t, "lease")), Reconciled: flag.Draw(t, "reconciled"), Expires: whole.Draw(t, "expires"),
 				Reconciling: text.Draw(t, "reconciling"), Release: text.Draw(t, "ack"), Flatten: flag.Draw(t, "flatten"),
-				Closed: text.Draw(t, "closed"), ReduceOnly: flag.Draw(t, "reduce only"),
+				Closed: text.Draw(t, "closed"), ReduceOnly: flag.Draw(t, "reduce only"), StopUnlisted: flag.Draw(t, "unlisted"),
 				Events: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "events")},
 			NoVerdict: text.Draw(t, "no verdict"), Healthy: flag.Draw(t, "healthy"),
 			Anomalies:  rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "anomalies"),

@@ -22,18 +22,22 @@ import (
 //	commands  flatten, or trading hours end with onStop: Flatten
 //	time      the kernel's maximum holding time is reached
 //
-// A pending exit is retried every tick until the position is flat. Only these can block it:
+// An exit may also begin between ticks: see execute.go and stop.go.
+//
+// A pending exit is retried at every tick, and by steps between them, until the position is flat.
+// Only these can block it:
 //
 //   - The Lease is lost. It may also expire just before the order is submitted.
 //   - An earlier order is unresolved. An open buy or an expired sell is cancelled first.
+//   - The exchange stop is kept, or must be placed again first: see stop.go.
 //   - The venue reports no balance to sell. The user can then write the position off: see
 //     writeoff.go.
 //   - The venue rejects the order, for example because its Secret does not allow it. A position
 //     below the minimum order size stays in the account as dust and is booked as sold at zero.
 //     Uniswap also needs an allowance, funds for gas, and a gas price within the configured cap. It
 //     needs the account's nonce too, so this tick must have read the account.
-//   - The market is below the limit price, and the order ends unfilled. The next tick lowers the
-//     limit only as far as enough sources confirm the drop: see exitPrice.
+//   - The market is below the limit price, and the order ends unfilled. The next try follows the
+//     median. Without a quorum, its limit falls step by step, down to a floor: see sellOrder.
 //   - The daemon has stopped or is halted. The user or the operator can halt it. It also halts if
 //     its configuration, ledger or venue is unusable. After a failed ledger write, one last sell
 //     may still be submitted: the fallback exit.
@@ -80,52 +84,66 @@ type sellCheck struct {
 	LeaseNotLost bool
 }
 
-// sell plans an exit. A forced exit needs no fresh price and uses the emergency slippage. An open
-// buy or an expired sell is cancelled first. An unexpired sell is left to work.
+// sell plans an exit. A forced exit needs no fresh price and uses the emergency slippage. The
+// exchange stop, an open buy or an expired sell is cancelled first. An unexpired sell is left to
+// work.
 func (t *step) sell() {
 	s, f := t.next, &t.Facts
-	if open := s.Open; open != nil && (open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires) {
+	switch open := s.Open; {
+	case open == nil || open.Stop.State == StopPendingCancel:
+	case open.Trigger > 0:
+		if t.Denied = keepsStop(t.o.Lease, t.o.Flatten, t.o.Reconciling); t.Denied != "" {
+			return
+		}
+		t.Cancel = s.cancelStop()
+	case open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires:
 		t.Cancel = open.ID
 	}
 	qty, why := planSell(sellCheck{
 		Position: s.Position.Qty, Balance: t.o.Account.Base, BalanceKnown: t.o.Account.Err == "", Quantity: s.Position.Qty,
 		Unresolved: unresolved(s, t.o), LeaseNotLost: t.o.Lease != LeaseLost,
 	})
-	if why != "" {
-		t.Denied = why
-		return
+	if why == "" && s.Rearm {
+		why = reason.StopFirst
 	}
-	a := Action{Side: Sell, Qty: qty, Reference: t.exitPrice(), Reason: s.Exit}
-	slippage := t.p.Costs.SlippageBps
-	if a.Forced = !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0; a.Forced {
-		slippage = max(slippage, t.p.EmergencySlippageBps)
+	if t.Denied = why; why == "" {
+		forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0
+		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{t.o.MS, t.o.Quotes})
 	}
-	limit, err := guard.LimitBelow(a.Reference, slippage)
-	if err != nil { // unreachable, since the factor is at most 1; a limit of 0 would still allow the exit
-		t.raise(overflow("sell_limit"))
-	}
-	a.Limit = limit
-	t.Action = &a
 }
 
-// exitPrice returns the reference price for an exit's limit. Without a quorum, the tick uses the
-// last good price, and the market may have fallen since. If enough fresh sources confirm a lower
-// price, that one is used: see guard.FallenTo. If MaxMoveBps is set, the result is at most that far
-// below the last good price.
-func (t *step) exitPrice() fixed.Value {
-	price := t.Facts.Price
-	if t.Facts.Fresh.OK {
-		return price
+// minExitStepBps is the least by which an exit's limit falls with each try without a quorum.
+const minExitStepBps = 100
+
+// sellOrder returns a sell for the pending exit, and notes the try in s. If priced is true,
+// LastPrice is the current price, and the limit is the slippage below it.
+//
+// Otherwise the market may have fallen since, and the limit is the lower of two:
+//
+//   - The slippage below a lower price that enough fresh sources confirm: see guard.FallenTo. If
+//     MaxMoveBps is set, that price counts as at most that far below LastPrice.
+//   - A limit that falls by the slippage with each try, down to ExitFloorBps below LastPrice.
+func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Reading) *Action {
+	slippage := p.Costs.SlippageBps
+	if forced {
+		slippage = max(slippage, p.EmergencySlippageBps)
 	}
-	fallen := guard.FallenTo(t.p.FreshnessAt(t.before), t.o.Quotes, t.o.MS)
-	if fallen == 0 {
-		return price
+	a := &Action{Side: Sell, Qty: qty, Reference: s.LastPrice, Limit: below(s.LastPrice, slippage), Forced: forced, Reason: s.Exit}
+	s.Rearm = p.trigger(&s.Position) > 0
+	if priced {
+		s.SellsWithoutQuorum = 0
+		return a
 	}
-	if t.p.MaxMoveBps > 0 {
-		lowest, _ := guard.LimitBelow(price, min(t.p.MaxMoveBps, fixed.BpsScale)) // a fraction of price cannot overflow
-		fallen = max(fallen, lowest)
+	if fallen := guard.FallenTo(p.FreshnessAt(s), r.Quotes, r.MS); fallen > 0 {
+		if p.MaxMoveBps > 0 {
+			fallen = max(fallen, below(s.LastPrice, p.MaxMoveBps))
+		}
+		a.Reference = min(fallen, s.LastPrice)
 	}
-	return min(fallen, price)
+	falling := min(slippage+s.SellsWithoutQuorum*max(slippage, minExitStepBps), p.ExitFloorBps)
+	a.Limit = min(below(a.Reference, slippage), below(s.LastPrice, falling))
+	s.SellsWithoutQuorum++
+	return a
 }
 
 // requireExit marks an exit as pending until the position is flat, because the kernel's sell output

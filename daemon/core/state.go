@@ -21,7 +21,8 @@ type State struct {
 	// EverFresh is true if prices have been fresh since this boot, or a position was open at boot.
 	// Only then are stale prices an anomaly.
 	EverFresh bool `json:"ever_fresh"`
-	// LastPrice is the median of the last fresh tick that did not move too far; 0 before one.
+	// LastPrice is the median of the last fresh tick that did not move too far, or of a later step
+	// of an exit; 0 before one.
 	LastPrice fixed.Value `json:"last_price"`
 	// LastMedian is the median of the last fresh tick since this boot, even if it moved too far.
 	// The next move is measured from it. It is 0 before such a tick, and if there is no move limit.
@@ -38,6 +39,13 @@ type State struct {
 	// Exit is the reason for the pending exit; empty if there is none. An exit stays pending until
 	// the position is flat.
 	Exit reason.Code `json:"exit,omitempty"`
+	// StoppedOut is the breach that began an exit between ticks, until the specs have been told of
+	// it. Its Reason is empty if there is none.
+	StoppedOut guard.RiskResult `json:"stopped_out,omitzero"`
+	// SellsWithoutQuorum counts the exit's consecutive sells that had no fresh price.
+	SellsWithoutQuorum int64 `json:"sells_without_quorum,omitzero"`
+	// Rearm is true if the exchange stop must be placed before the next sell.
+	Rearm bool `json:"rearm,omitempty"`
 	// Open is the intent that has no final outcome yet, or nil.
 	Open *Intent `json:"open,omitempty"`
 	// Fallback is the fallback exit that the last outcome authorized; nil while flat.
@@ -165,7 +173,7 @@ const (
 	Burn Side = "burn"
 )
 
-// Action is the order or burn that a tick decided on. A tick submits at most one.
+// Action is the order or burn that a tick or a step decided on. Each submits at most one.
 type Action struct {
 	Side Side `json:"side"`
 	// Qty is in base units, and for a burn in quote units.
@@ -199,13 +207,15 @@ type Intent struct {
 	// derived from that record's hash.
 	Seq uint64 `json:"seq"`
 	ID  string `json:"id"`
-	// Tick is the tick that decided on the action.
+	// Tick is the tick that decided on the action, or the last one before its step.
 	Tick uint64 `json:"tick"`
 	// Booked is the part of the order that earlier outcomes booked.
 	Booked Booked `json:"booked,omitzero"`
 	// Ambiguous is true while the order's status is unknown. Such an order is never resubmitted
 	// speculatively.
 	Ambiguous bool `json:"ambiguous,omitempty"`
+	// Stop is zero unless the order is an exchange stop.
+	Stop StopStatus `json:"stop,omitzero"`
 }
 
 // Equity returns cash plus the position marked to price, rounded down.

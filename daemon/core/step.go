@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -52,13 +53,15 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 		next.Released = o.Release
 	}
 	if v.Err == "" {
-		next.Kernel, next.Words = v.Out, v.Words
+		next.Kernel, next.Words, next.StoppedOut = v.Out, v.Words, guard.RiskResult{}
 	}
 
 	d.Facts, d.Anomalies = f, f.anomalies
 	t := step{p: p, before: &s, next: &next, o: o, v: v, Decision: &d}
 	t.judge()
-	t.moveFallbackLimit()
+	if f.Fresh.OK && next.moveFallbackLimit(p) != nil {
+		t.raise(overflow("fallback_limit"))
+	}
 	t.requireExit()
 	t.act()
 

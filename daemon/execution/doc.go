@@ -1,6 +1,7 @@
 // Package execution submits, polls, cancels and reconciles an agent's orders, and submits the
 // fallback exit. It decides nothing: it carries out the open intent in core's state and records
-// what the venue reports. It knows nothing of ticks, so its methods may be called between them.
+// what the venue reports. It knows nothing of ticks. Between them, Execute runs core's execution
+// steps, which sell and manage the exchange stop: see step.go and stop.go.
 //
 // # Guarantees
 //

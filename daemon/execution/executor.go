@@ -14,13 +14,18 @@ import (
 
 // Deps is everything that an Executor may use. All fields are required.
 type Deps struct {
-	// State is the agent's state. The Executor changes it only by applying outcomes.
+	// State is the agent's state. The Executor changes it only by applying steps and outcomes.
 	State *core.State
 	// Commit makes an outcome record durable, and returns its sequence number. Its errors are
 	// passed on unchanged.
 	Commit func(*core.Outcome) (seq uint64, err error)
-	// Margin returns the time until the Lease expires.
+	// CommitStep does the same for a step record, and also returns the ID of its order.
+	CommitStep func(*core.Step) (seq uint64, orderID string, err error)
+	// CommitTook returns how long the last commit took. An order's life must allow for the next.
+	CommitTook func() time.Duration
+	// Margin returns the time until the Lease expires, and Lease classifies it.
 	Margin func() time.Duration
+	Lease  func() core.LeaseState
 
 	// Raise queues an anomaly for the next tick.
 	Raise func(code core.Code, detail string)
@@ -38,6 +43,7 @@ type Deps struct {
 type Executor struct {
 	Deps
 	startup  startupReconciliation
+	unlisted unlisted
 	outcomes map[string]bool // IDs of open intents that have an outcome record
 
 	lastOpen, lastFallback lastResponse
@@ -58,8 +64,10 @@ func (e *InconsistentError) Unwrap() error { return e.error }
 // Exposed reports whether a position is held or an order is open.
 func (e *Executor) Exposed() bool { return e.State.Position.Qty > 0 || e.State.Open != nil }
 
-// Resolved reports whether every order has a final status.
-func (e *Executor) Resolved() bool { return e.State.Open == nil && e.Reconciling() == "" }
+// Resolved reports whether every order has a final status, other than a working exchange stop.
+func (e *Executor) Resolved() bool {
+	return (e.State.Open == nil || e.State.Protected() && !e.StopUnlisted()) && e.Reconciling() == ""
+}
 
 // Submit submits the open intent, which must be durable, and records its outcome. observed is the
 // Clock's Boot time when the prices behind the intent were requested. The order gets its own
@@ -69,9 +77,9 @@ func (e *Executor) Submit(observed time.Duration) error {
 	defer cancel()
 	open := e.State.Open
 	e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
-		"forced", open.Forced, "why", string(open.Reason), "id", open.ID)
+		"trigger", open.Trigger.String(), "forced", open.Forced, "why", string(open.Reason), "id", open.ID)
 	if why := e.tooLate(open.Side, observed); why != "" {
-		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why}, submitted)
+		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why, Transient: true}, submitted)
 	}
 	return e.recordStatus(open, e.Venue.Do(ctx, venue.OrderOf(open)), submitted)
 }

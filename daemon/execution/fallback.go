@@ -3,6 +3,7 @@ package execution
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -17,7 +18,8 @@ import (
 // core/fallback.go for its terms.
 //
 // The exit is submitted only while the Lease is held and every earlier order is resolved. An open
-// order is cancelled first. Uniswap cannot cancel, so there a pending order blocks the exit. See
+// order is cancelled first. Uniswap cannot cancel, so there a pending order blocks the exit. An
+// exchange stop is kept in place of the exit, unless its cancel is recorded already. See
 // ExitWithoutLedger for the steps.
 //
 // The daemon halts in every case. The next process reconciles the exit with the venue before it
@@ -51,7 +53,9 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 	defer cancel()
 	if open := e.State.Open; open != nil && e.Reconciling() == "" {
 		id := open.ID
-		if why := e.cancelWithoutLedger(queryCtx, open); why != "" {
+		if why := e.cancelWithoutLedger(queryCtx, open); why != "" && e.State.Protected() {
+			return fmt.Sprintf("the position of %s is kept under its exchange stop %s at %s (%s)", e.State.Position.Qty, id, open.Trigger, why)
+		} else if why != "" {
 			return e.kept("order " + id + " may be live: " + why)
 		}
 		e.startup.resolved(id, e.State.Fallback)
@@ -106,11 +110,17 @@ func (e *Executor) kept(why string) string {
 }
 
 // cancelWithoutLedger cancels an open order and applies its outcome in memory only. It returns why
-// the order is still unresolved, or "".
+// the order is still unresolved, or "". An exchange stop is only queried: see queryOpen.
 func (e *Executor) cancelWithoutLedger(ctx context.Context, open *core.Intent) (why string) {
-	status, _ := e.interpret(open, e.Venue.Cancel(ctx, venue.OrderOf(open)), queried)
-	if !status.Result.Final() || status.Result == core.NotFound && e.mayStillArrive(open) {
-		return fmt.Sprintf("%s %s", status.Result, status.Reason)
+	var status venue.OrderStatus
+	if open.Trigger > 0 {
+		status = e.queryOpen(ctx)
+	} else {
+		status = e.Venue.Cancel(ctx, venue.OrderOf(open))
+	}
+	status, changed := e.interpret(open, status, queried)
+	if !status.Result.Final() || !changed {
+		return strings.TrimSpace(fmt.Sprintf("%s %s", status.Result, status.Reason))
 	}
 	next, err := e.complete(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), status)
 	if err != nil {

@@ -53,14 +53,19 @@ type startupReconciliation struct {
 	// is complete. known holds the order IDs that the ledger has since then.
 	since int64
 	known []string
+	// listUntil is the Unix time in milliseconds until which the list may still gain an order.
+	listUntil int64
+	// unrecorded is the start of the ID of an order that requires a halt: see Unrecorded.
+	unrecorded string
 	// why is the last error from listing the venue's orders.
 	why string
 }
 
 // Reconcile begins startup reconciliation, which Poll then advances. A graceful shutdown leaves
 // nothing to reconcile, unless a buy is open: an even earlier process may have sold its fills. If a
-// torn tail was truncated, the disk may have lost acknowledged writes. All orders since the last
-// outcome are then listed, if the venue supports that.
+// torn tail was truncated, the disk may have lost acknowledged writes, and a restored ledger lacks
+// all that followed its backup. All orders since the last outcome are then listed, if the venue
+// supports that.
 func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
 	s := &e.startup
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
@@ -73,8 +78,11 @@ func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
 	} else if buying {
 		s.intent = r.State.Open.ID
 	}
-	if _, lists := e.Venue.(venue.OrderLister); lists && (torn || r.TornSince) {
+	if _, lists := e.Venue.(venue.OrderLister); lists && (torn || r.Incomplete) {
 		s.since, s.known = r.SettledMS+1, r.OrderIDs
+		if e.Params.StopOffsetBps > 0 || r.State.Stop() != nil {
+			s.listUntil = max(s.until, e.Clock.Wall().Add(listLag).UnixMilli())
+		}
 	}
 }
 
@@ -118,11 +126,8 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
 		r.fallback = &status
 	}
-	if open := e.State.Open; open != nil {
-		order := venue.OrderOf(open)
-		order.Resend = e.Margin() > 0
-		status := e.Venue.Query(ctx, order)
-		r.open = &status
+	if e.State.Open != nil {
+		r.open = new(e.queryOpen(ctx))
 	}
 	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 {
 		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
@@ -135,6 +140,9 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
 	r.Account = e.Venue.Account(ctx)
+	if e.State.Stop() != nil && r.open.Result == core.Pending && r.Account.Err == "" && r.Account.Base < e.State.Position.Qty {
+		r.open = new(e.queryOpen(ctx)) // the stop may have filled between the two requests
+	}
 	r.verification = e.verify(ctx)
 	return r
 }
@@ -212,8 +220,8 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 }
 
 // compareOrders checks the venue's order list against the ledger. An order that the ledger lacks
-// starts a manual quarantine. Its ID is the venue's own text, so too little of it is quoted to hold
-// a credential.
+// starts a manual quarantine, or with an exchange stop requires a halt. Its ID is the venue's own
+// text, so too little of it is quoted to hold a credential.
 func (e *Executor) compareOrders(r *Reply) {
 	s := &e.startup
 	if r.ordersErr != nil {
@@ -221,12 +229,18 @@ func (e *Executor) compareOrders(r *Reply) {
 		return
 	}
 	for _, id := range r.orders {
-		if !slices.Contains(s.known, id) {
+		switch {
+		case slices.Contains(s.known, id):
+		case s.listUntil != 0:
+			s.unrecorded = fmt.Sprintf("%.8q", id)
+		default:
 			e.Raise(core.OrderUnrecorded,
-				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after its torn tail was truncated", id))
+				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after a restore or a torn tail", id))
 		}
 	}
-	s.since, s.known, s.why = 0, nil, ""
+	if s.why = "an order may not be listed yet"; s.unrecorded == "" && e.Clock.Wall().UnixMilli() >= s.listUntil {
+		s.since, s.known, s.why = 0, nil, ""
+	}
 }
 
 // call is the kind of request that a venue responded to.
@@ -241,6 +255,8 @@ const (
 // record. "Not found" is final only after the order's expiry, because it may still be in flight. In
 // response to the submission itself, "not found" is Ambiguous and not a rejection.
 func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call) (venue.OrderStatus, bool) {
+	stop := open.Trigger > 0
+	gone := !stop || e.stopGone(open, status.Result)
 	switch status.Result {
 	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
 	case core.NotFound:
@@ -248,7 +264,7 @@ func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call
 			status.Result, status.Reason = core.Ambiguous, "the venue cannot find the order that was just submitted: "+status.Reason
 			break
 		}
-		if e.mayStillArrive(open) {
+		if e.mayStillArrive(open) || !gone {
 			return status, false
 		}
 	default:
@@ -256,6 +272,9 @@ func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call
 		status.Result = core.Ambiguous
 	}
 	known := e.outcomes[open.ID] && open.Ambiguous == (status.Result == core.Ambiguous)
+	if open.Stop.State == core.StopWorking { // a failed query does not change that
+		known = true
+	}
 	return status, status.Result.Final() || len(status.Fills) > 0 || !known
 }
 
@@ -287,6 +306,9 @@ func (e *Executor) complete(out *core.Outcome, o venue.Order, status venue.Order
 		status.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
 	}
 	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = status.Result, status.Fills, status.Gas, status.Reason, status.Replay
+	if out.Stop = o.Trigger > 0; out.Stop {
+		out.WouldTrigger, out.Transient = status.WouldTrigger, status.Transient
+	}
 	next, err := core.ApplyOutcome(*e.State, out)
 	if err != nil {
 		return next, err

@@ -16,6 +16,25 @@ func Tick(t *core.Tick) string {
 	return fmt.Sprintf("tick %d: %s; %s", t.Tick, describeTarget(t), result(t))
 }
 
+// Step explains an execution step in one sentence. It uses only the step's record.
+func Step(s *core.Step) string {
+	text := fmt.Sprintf("after tick %d: ", s.Tick)
+	if s.Began {
+		text += fmt.Sprintf("the stop check found the price at %s; ", amount(s.Price))
+	}
+	switch a := s.Act; {
+	case a != nil && a.Trigger > 0:
+		return text + fmt.Sprintf("ordered an exchange stop for %s at %s", amount(a.Qty), amount(a.Trigger))
+	case a != nil:
+		return text + fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), Reason(a.Reason))
+	case s.Cancel != "" && s.Exit == "":
+		return text + "cancelling the exchange stop, whose terms are out of date"
+	case s.Cancel != "":
+		return text + "cancelling a live order before the exit: " + Reason(s.Exit)
+	}
+	return text + fmt.Sprintf("an exit of %s is pending (%s), but no order can be submitted yet", amount(s.Position), Reason(s.Exit))
+}
+
 // describeTarget describes the target of the strategy or the built-in signal.
 func describeTarget(t *core.Tick) string {
 	got, pushed := t.Obs.Proposal, t.Obs.Pushed

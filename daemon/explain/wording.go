@@ -78,12 +78,22 @@ var reasons = map[reason.Code]wording{
 	reason.VerdictMissing: {"no verdict", "The engine did not return the outputs of every spec."},
 	reason.KernelFault:    {"broken invariant", "The kernel broke an invariant."},
 	reason.KernelFlat:     {"late fill", "The buy was filled after the kernel had already exited."},
+	reason.ExchangeStop:   {"exchange stop", "The stop order at the exchange was filled, or would have triggered at once."},
+	reason.NoExchangeStop: {"exchange stop rejected", "The venue did not accept the stop order, so the position is not held."},
 	reason.LedgerFailed:   {"ledger failure", "The ledger is unwritable, so the fallback exit is submitted."},
 	reason.RealizedProfit: {"realized profit", "A share of the trade's realized PnL is burned."},
 
 	reason.NoPosition: {"there is no position", "There is nothing to sell, and no profit to compute."},
 	reason.LeaseLost:  {"the Lease is lost", "Only the leader may submit orders."},
 	reason.NoBalance:  {"the account holds nothing to sell", "The coins are missing, or reserved by another order."},
+	reason.StopKept: {
+		"the Lease is about to expire, so the exchange stop is kept",
+		"The daemon might lose the Lease between the cancel and the sell. Only a flatten command overrides this.",
+	},
+	reason.StopFirst: {
+		"the exchange stop is placed again first",
+		"The last sell left a remainder, which is protected before the next try.",
+	},
 	reason.NothingToBurn: {
 		"the burn was cancelled, because the trade left no profit to burn",
 		"The burn's share of the realized PnL is 0 or less.",
@@ -181,6 +191,7 @@ var anomalies = map[core.Code]wording{
 	core.SettlementMismatch:     {"{reason}", "a fill does not match its order"},
 	core.ReplayAlert:            {"{reason}", "the venue saw an order or reported a fill twice"},
 	core.PositionMismatch:       {"{reason}", "an order was filled late or not at all"},
+	core.StopRejected:           {"stop for {qty} at {price}: {detail}", "the venue rejected the exchange stop"},
 	core.BalanceLow: {
 		"the account holds {found}, but the position is {qty}",
 		"the account holds less than the agent bought",

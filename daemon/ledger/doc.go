@@ -18,7 +18,7 @@
 //	v      format version, 1
 //	seq    position in the ledger, from 0, without gaps
 //	prev   leaf hash of record seq-1 in lowercase hexadecimal; 64 zeros for record 0
-//	kind   boot, tick, outcome, command, snapshot or shutdown; record 0 is a boot
+//	kind   boot, tick, step, outcome, command, snapshot or shutdown; record 0 is a boot
 //	ms     Unix time in milliseconds by the writer's clock, which may step back
 //	epoch  the writer's fencing epoch; it never decreases from one record to the next
 //

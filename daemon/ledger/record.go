@@ -29,6 +29,7 @@ const (
 	// KindTick holds one tick: facts, verdicts, decision and intent. It is written before an order
 	// is submitted.
 	KindTick     Kind = "tick"
+	KindStep     Kind = "step"     // a decision between ticks, with its intent
 	KindOutcome  Kind = "outcome"  // an order's status and fills
 	KindCommand  Kind = "command"  // a command from the user or the operator
 	KindSnapshot Kind = "snapshot" // the whole state of the core
@@ -36,7 +37,7 @@ const (
 )
 
 // kinds lists every kind. Decoding compares bytes with these, so it allocates no strings.
-var kinds = [...]Kind{KindTick, KindOutcome, KindSnapshot, KindCommand, KindBoot, KindShutdown}
+var kinds = [...]Kind{KindTick, KindOutcome, KindStep, KindSnapshot, KindCommand, KindBoot, KindShutdown}
 
 // kindOf returns the kind with this name, or "" if there is none.
 func kindOf(name []byte) Kind {
@@ -48,7 +49,7 @@ func kindOf(name []byte) Kind {
 	return ""
 }
 
-const kindList = "boot, tick, outcome, command, snapshot or shutdown"
+const kindList = "boot, tick, step, outcome, command, snapshot or shutdown"
 
 // Hash is a SHA-256 hash: a record's leaf hash or a tree's root. The zero Hash means "none".
 type Hash [32]byte

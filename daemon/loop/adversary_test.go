@@ -111,7 +111,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 				r.Disk.FailAt = rapid.IntRange(1, 3).Draw(rt, "fails at commit")
 			}
 			r.Clock.Advance(time.Duration(rapid.SampledFrom([]int{250, 1000, 1000, 1000, 3000}).Draw(rt, "ms")) * time.Millisecond)
-			err := r.Loop.Step(context.Background())
+			err := r.Loop.Tick(context.Background())
 			if r.Disk.FailAt == 0 || r.Disk.Commits < r.Disk.FailAt {
 				r.Must(err)
 			} else if !ledgerFailed(err) {
@@ -121,7 +121,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 			m.Held()
 			if err != nil {
 				sent := len(m.Sent)
-				if err := r.Loop.Step(context.Background()); err == nil || len(m.Sent) > sent+1 {
+				if err := r.Loop.Tick(context.Background()); err == nil || len(m.Sent) > sent+1 {
 					rt.Fatalf("it went on without a ledger: %v %+v", err, m.Sent[sent:])
 				}
 				r.Crash()

@@ -117,7 +117,7 @@ func oneDay(b *testing.B, trades []trade, beat time.Duration, plain bool) *agent
 	ticks := int(24*time.Hour/beat) - 10
 	for range ticks {
 		r.Clock.Advance(beat)
-		r.Must(r.Loop.Step(context.Background()))
+		r.Must(r.Loop.Tick(context.Background()))
 	}
 	r.Crash()
 	return r

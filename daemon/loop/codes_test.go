@@ -244,7 +244,7 @@ func (l *lab) answers(a venue.OrderStatus) {
 }
 
 func TestEveryCodeHasItsFault(t *testing.T) {
-	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true} // in tests of their own
+	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true} // in tests of their own
 	known[core.OrderUnrecorded], known[core.ResolutionContradicted] = true, true
 	for _, f := range slices.Concat(faults, orderFaults) {
 		known[f.code] = true

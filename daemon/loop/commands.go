@@ -269,5 +269,6 @@ func (l *Loop) requestsWait() bool {
 // starts immediately.
 func (l *Loop) commandsWait() bool {
 	c := l.Leadership.Commands()
-	return l.requestsWait() || c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && c.Acknowledge != l.state.Released
+	return l.requestsWait() || l.Executor.Unrecorded() != "" ||
+		c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && c.Acknowledge != l.state.Released
 }

@@ -66,6 +66,20 @@ func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
 	return receipt.Seq, err
 }
 
+// commitStep commits a step record for the Executor.
+func (l *Loop) commitStep(step *core.Step) (seq uint64, orderID string, err error) {
+	receipt, err := l.commit(ledger.KindStep, l.Clock.Wall().UnixMilli(), step)
+	if err != nil {
+		return 0, "", err
+	}
+	l.due.step = step
+	if step.Began {
+		l.Log.Info("the stop check began an exit", "why", string(step.Exit), "price", step.Price.String())
+	}
+	l.Leadership.Progress() // several steps may follow each other, each with its own deadline
+	return receipt.Seq, core.OrderID(receipt.Leaf), nil
+}
+
 // commitShutdown commits the last record of a run.
 func (l *Loop) commitShutdown(reason string) error {
 	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{

@@ -7,6 +7,8 @@
 //	l, err := loop.New(ctx, parts, recovered)     // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
+// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see between.go.
+//
 // # Guarantees
 //
 // The ledger is a write-ahead log: an intent is durable before its order is submitted, and the

@@ -13,6 +13,8 @@ type Status struct {
 	State *core.State
 	// Boot is the current boot record.
 	Boot *core.Boot
+	// Step is the last execution step since the last tick, or nil. Its quotes are not valid.
+	Step *core.Step
 	// Flatten is set while the operator's command to flatten is in force.
 	Flatten bool
 	// Unresolved is the order whose final status is awaited, or nil. Reconciling is set until
@@ -45,7 +47,7 @@ type Metrics interface {
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
-	s := Status{State: &l.state, Boot: &l.boot, Flatten: l.flatten, DiskLow: l.diskLow}
+	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}

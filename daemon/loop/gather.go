@@ -30,7 +30,10 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err
 	}
-	obs.Reconciling = l.Executor.Reconciling()
+	if err := l.haltIfUnrecorded(obs.MS); err != nil {
+		return err
+	}
+	obs.Reconciling, obs.StopUnlisted = l.Executor.Reconciling(), l.Executor.StopUnlisted()
 	obs.Reconciled = l.reconciling && obs.Reconciling == ""
 	l.reconciling = obs.Reconciling != ""
 	if err := l.checkPosition(obs); err != nil {

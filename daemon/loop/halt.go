@@ -1,9 +1,11 @@
 package loop
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/execution"
 )
 
@@ -47,6 +49,9 @@ const (
 	HaltVenueFailed      HaltReason = "VenueFailed"
 	HaltVenueUnreachable HaltReason = "VenueUnreachable"
 
+	// HaltOrphanedStop: at a ledger's first boot, a stop order already rests in the market.
+	HaltOrphanedStop HaltReason = "OrphanedStop"
+
 	// A record could not be written.
 	HaltCommitFailed   HaltReason = "CommitFailed"
 	HaltLedgerPoisoned HaltReason = "LedgerPoisoned"
@@ -88,4 +93,33 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 	}
 	l.Log.Error(err, "the ledger failed", "then", result)
 	return &HaltError{halt.Reason, fmt.Errorf("%w; %s", halt.Err, result)}
+}
+
+// checkNoStop returns a *HaltError if a new ledger would begin under another agent's stop order,
+// which could sell the coins that this one buys.
+func (l *Loop) checkNoStop(ctx context.Context) error {
+	switch id, err := l.Executor.OrphanedStop(ctx); {
+	case err != nil:
+		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's open orders: %w", err)}
+	case id != "":
+		return &HaltError{HaltOrphanedStop, fmt.Errorf("the market has an open stop order whose ID begins with %s, which this new ledger "+
+			"did not place: cancel it at the exchange", id)}
+	}
+	return nil
+}
+
+// haltIfUnrecorded records a halt if the venue has an order that the ledger lacks.
+func (l *Loop) haltIfUnrecorded(ms int64) error {
+	id := l.Executor.Unrecorded()
+	if id == "" {
+		return nil
+	}
+	l.requests.halt = fmt.Sprintf("the venue has an order whose ID begins with %s, which the ledger lacks after a restore or a torn tail. "+
+		"Cancel the agent's open orders at the exchange, and make sure that the account holds the ledger's position of %s for it", id,
+		l.state.Position.Qty)
+	err := l.command(ms, &core.Command{Flatten: l.flatten, Halt: l.requests.halt, Unrecorded: true})
+	if err == nil {
+		l.Executor.ForgetUnrecorded()
+	}
+	return err
 }

@@ -38,8 +38,8 @@ type Ledger interface {
 	Prune(ctx context.Context, o ledger.PruneOptions) (ledger.Pruned, error)
 }
 
-// Parts holds the loop's dependencies. All are required except Strategy, Bars, Inbox, WatchDisk,
-// OnTick, OnIdle, Metrics and Local.
+// Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Inbox,
+// WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
@@ -47,6 +47,9 @@ type Parts struct {
 	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
 	// in milliseconds.
 	Gather func(ctx context.Context, tick uint64, ms int64) []guard.Quote
+	// Check is Gather between ticks. It does not poll the sources that resting marks, and must not
+	// change what Gather returns later. It is nil if the sources have no prices between ticks.
+	Check func(ctx context.Context, ms int64, resting []bool) []guard.Quote
 	// Strategy is the user's strategy; nil for the built-in signal.
 	Strategy Strategy
 	// Bars holds price history from the ledger for the strategy's first request; nil if there is
@@ -66,7 +69,8 @@ type Parts struct {
 	// ledgers can be regenerated.
 	WatchDisk bool
 	// OnTick is called at the end of every tick. OnIdle is called between the ticks of Run, at each
-	// heartbeat and whenever the operator's commands change. Both run on the loop's goroutine.
+	// heartbeat, after an order and whenever the operator's commands change. Both run on the loop's
+	// goroutine.
 	OnTick  func(*TickEvent)
 	OnIdle  func(Status)
 	Metrics Metrics
@@ -93,6 +97,7 @@ type Loop struct {
 	facts    core.Facts
 	decision core.Decision
 
+	due      schedule
 	requests requests
 	ended    error // why the loop stopped
 
@@ -143,6 +148,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	}
 	l.Executor = execution.New(execution.Deps{
 		State: &l.state, Commit: l.commitOutcome, Margin: func() time.Duration { return l.Leadership.Margin() },
+		CommitStep: l.commitStep, CommitTook: func() time.Duration { return l.commitTook }, Lease: l.leaseState,
 		Raise: l.raise, OnOutcome: l.countOrder, Venue: v, Params: &l.boot.Params, Tick: &p.Config.Tick, Clock: &l.Clock, Log: p.Log,
 	})
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.Config.Tick.Deadline)
@@ -162,6 +168,9 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	if err := l.takeRequests(p.Clock.Wall().UnixMilli()); err != nil {
 		return nil, err
 	}
+	if err := l.haltIfUnrecorded(p.Clock.Wall().UnixMilli()); err != nil {
+		return nil, err
+	}
 	if l.state.Halted != "" {
 		return l, l.haltManually(ctx, l.state.Halted)
 	}
@@ -177,6 +186,11 @@ func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	l.boot.Baseline = l.Executor.Venue.Account(ctx)
 	if first && l.boot.Baseline.Err != "" {
 		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's balances: %s", l.boot.Baseline.Err)}
+	}
+	if first {
+		if err := l.checkNoStop(ctx); err != nil {
+			return err
+		}
 	}
 	return l.commitBoot(l.Clock.Wall().UnixMilli())
 }

@@ -18,10 +18,6 @@ const (
 	// maxEngineWait is how long ticks may be skipped while the engine restarts. The liveness probe
 	// fails after a minute without a tick.
 	maxEngineWait = 30 * time.Second
-	// pollPause is the initial delay for polling the venue between ticks. It grows by a factor of
-	// 1.5 up to maxPollPause, to respect the exchanges' rate limits.
-	pollPause    = time.Second
-	maxPollPause = 30 * time.Second
 )
 
 // Run ticks until ctx is done, then shuts down gracefully. The position is kept, unless the
@@ -40,11 +36,10 @@ func (l *Loop) Run(ctx context.Context) error {
 		if err := l.Leadership.Err(); err != nil {
 			return l.leaseLost(err)
 		}
-		if err := l.Step(ctx); err != nil {
+		if err := l.Tick(ctx); err != nil {
 			return err
 		}
-		pause := pollPause
-		poll, atRisk := time.After(pause), l.leaseAtRisk()
+		atRisk := l.leaseAtRisk()
 		for waiting := true; waiting; {
 			select {
 			case <-ctx.Done():
@@ -58,32 +53,23 @@ func (l *Loop) Run(ctx context.Context) error {
 				l.heartbeat() // the operator may be waiting for confirmation of reduce-only mode
 				waiting = l.Leadership.Err() == nil && !l.commandsWait()
 			case <-atRisk:
-				waiting = !l.Executor.Exposed() || l.leaseState() == core.LeaseHeld
+				waiting = !l.Executor.Exposed() || l.state.Protected() || l.leaseState() == core.LeaseHeld
 				atRisk = l.leaseAtRisk()
-			case <-poll:
-				exitWaits, err := l.pollBetweenTicks(ctx)
-				if err != nil {
+			case <-l.whenDue():
+				if err := l.Between(ctx); err != nil {
 					return err
 				}
-				waiting = !exitWaits
-				pause = min(pause+pause/2, maxPollPause)
-				poll = time.After(pause)
 			}
 		}
 	}
 }
 
-// pollBetweenTicks polls unresolved orders. It reports whether all are now resolved and an exit was
-// waiting for that, in which case the next tick must start immediately.
-func (l *Loop) pollBetweenTicks(ctx context.Context) (exitWaits bool, err error) {
-	if l.Executor.Resolved() || l.Leadership.Err() != nil {
-		return false, nil
+// whenDue returns a channel that fires when Between has work, or nil if it has none.
+func (l *Loop) whenDue() <-chan time.Time {
+	if at, ok := l.Due(); ok {
+		return time.After(at - l.Clock.Boot())
 	}
-	ctx, cancel := l.Clock.WithTimeout(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
-	defer cancel()
-	l.ended = l.exitIfLedgerFailed(asHalt(l.Executor.Poll(ctx))) //nolint:contextcheck // an order has a deadline of its own
-	exitWaits = l.Executor.Resolved() && l.state.Position.Qty > 0 && (l.state.Exit != "" || l.decision.Denied != "")
-	return exitWaits, l.ended
+	return nil
 }
 
 // waitsForEngine reports whether to skip a tick that would only fail because an engine process is
@@ -116,6 +102,9 @@ func (l *Loop) stop(ctx context.Context) error {
 	if err := l.sellIfDeleted(ctx); err != nil {
 		return err
 	}
+	if err := l.exitIfLedgerFailed(asHalt(l.Executor.Protect(ctx))); err != nil { //nolint:contextcheck // an order has a deadline of its own
+		return err
+	}
 	return l.shutdown(ctx, "asked to stop")
 }
 
@@ -132,7 +121,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 	}
 	l.Log.Info("the resource is deleted: selling the position before the daemon exits", "position", l.state.Position.Qty.String())
 	for l.Leadership.Margin() > 0 {
-		if err := l.Step(ctx); err != nil {
+		if err := l.Tick(ctx); err != nil {
 			return err
 		}
 		if !l.Executor.Exposed() {
@@ -149,7 +138,7 @@ func (l *Loop) sellIfDeleted(ctx context.Context) error {
 // end is called once for the reason in the shutdown record.
 func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) error {
 	for ctx.Err() == nil && beat() {
-		if err := l.Step(ctx); err != nil {
+		if err := l.Tick(ctx); err != nil {
 			return err
 		}
 	}
@@ -159,9 +148,9 @@ func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) e
 	return l.shutdown(ctx, end())
 }
 
-// Step runs one tick, and submits the fallback exit if a ledger write fails. Errors are sticky:
+// Tick runs one tick, and submits the fallback exit if a ledger write fails. Errors are sticky:
 // later calls return the same error without ticking.
-func (l *Loop) Step(ctx context.Context) error {
+func (l *Loop) Tick(ctx context.Context) error {
 	if l.ended == nil {
 		l.ended = l.exitIfLedgerFailed(l.tick(ctx)) //nolint:contextcheck // an order has a deadline of its own
 	}

@@ -74,12 +74,17 @@ func (l *Loop) tick(ctx context.Context) error {
 	if err != nil {
 		return asHalt(err)
 	}
+	took := l.Clock.Boot() - begun
 
+	// Steps follow at once: the exchange stop after a buy, or the sell after a cancel.
+	if err := l.afterTick(obs, decision, begun); err != nil { //nolint:contextcheck // each has a deadline of its own
+		return err
+	}
 	l.confirmFlatten()
 	if err := l.snapshot(); err != nil {
 		return err
 	}
 	l.expectPushed(obs)
-	l.emit(obs, decision, &verdicts, l.Clock.Boot()-begun)
+	l.emit(obs, decision, &verdicts, took)
 	return nil
 }

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"context"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
 )
@@ -57,4 +58,36 @@ func poll(ctx context.Context, source Source, tick uint64, nowMS int64) (q Quote
 		q = Quote{Received: q.Received, Err: (&remote.Failure{Code: remote.Price, Detail: "expected above 0, found " + q.Price.String()}).Error()}
 	}
 	return q
+}
+
+// Check is Gather for a stop check between ticks. It does not poll the sources that resting marks,
+// and leaves the volume of a recording to the next tick.
+func Check(ctx context.Context, sources []Source, resting []bool, nowMS int64) []Quote {
+	sources = slices.Clone(sources)
+	for i, source := range sources {
+		if r, ok := source.(*recorded); ok {
+			sources[i] = &recorded{name: r.name, series: r.series, shiftMS: r.shiftMS, last: unplayed}
+		}
+		if resting[i] {
+			sources[i] = rester{source}
+		}
+	}
+	return Gather(ctx, sources, 0, nowMS)
+}
+
+// rester stands in for a source that is not polled.
+type rester struct{ Source }
+
+func (rester) Poll(context.Context, uint64, int64) Quote {
+	return Quote{Err: string(remote.Breaker) + ": not polled again before the next tick"}
+}
+
+// SteppedByTick reports whether a source's price depends on the tick's number. Such a source has no
+// price between ticks.
+func SteppedByTick(source Source) bool {
+	switch source.(type) {
+	case stepped, *simulated:
+		return true
+	}
+	return false
 }

@@ -17,7 +17,7 @@ import (
 // guards' own type, so that nothing is lost in conversion.
 type Quote = guard.Quote
 
-// Source is one source of the price. One goroutine at a time polls it, once a tick.
+// Source is one source of the price. One goroutine at a time polls it, at ticks and stop checks.
 type Source interface {
 	// Name returns the configured name.
 	Name() string

@@ -8,9 +8,11 @@ package replay
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -75,12 +77,14 @@ type Replayer struct {
 	// Stopped is true if the last record is a shutdown with no startup reconciliation outstanding.
 	Stopped bool
 
-	// OrderIDs are the client order IDs since the last outcome, including that outcome's own.
+	// OrderIDs are the client order IDs of the latest orders, and of the fallback exit.
 	OrderIDs []string
-	// SettledMS is the time of the last outcome, in Unix milliseconds.
+	// SettledMS is the Unix time in milliseconds up to which the ledger has every order: that of the
+	// last outcome before it became incomplete.
 	SettledMS int64
-	// TornSince is true if a torn tail was truncated since the last graceful shutdown.
-	TornSince bool
+	// Incomplete is true if the ledger may lack orders: a torn tail was truncated or the ledger was
+	// restored from a backup, and startup reconciliation is not known to have ended since.
+	Incomplete bool
 
 	specs *engine.Set
 }
@@ -96,9 +100,12 @@ func (r *Replayer) Apply(rec *ledger.Record) error {
 		return r.boot(rec)
 	case ledger.KindTick:
 		return r.tick(rec)
+	case ledger.KindStep:
+		return r.step(rec)
 	case ledger.KindOutcome:
 		return r.outcome(rec)
 	case ledger.KindSnapshot:
+		r.Incomplete = false // none is written during startup reconciliation
 		return compare(rec, core.Snapshot{Boot: r.BootSeq, State: r.State})
 	case ledger.KindShutdown:
 		var end core.Shutdown
@@ -106,13 +113,17 @@ func (r *Replayer) Apply(rec *ledger.Record) error {
 			return err
 		}
 		r.Stopped = end.Reconciling == ""
-		r.TornSince = r.TornSince && !r.Stopped
+		r.Incomplete = r.Incomplete && !r.Stopped
 	case ledger.KindCommand:
-		var c core.Command
+		var c struct {
+			core.Command
+			Restore json.RawMessage `json:"restore"` // see ledger.Restored
+		}
 		if err := decode(rec, &c); err != nil {
 			return err
 		}
-		r.State = core.ApplyCommand(r.State, &c)
+		r.State = core.ApplyCommand(r.State, &c.Command)
+		r.Incomplete = r.Incomplete && !c.Unrecorded || c.Restore != nil
 	}
 	return nil
 }
@@ -122,8 +133,8 @@ func (r *Replayer) boot(rec *ledger.Record) error {
 	if err != nil {
 		return err
 	}
-	r.State = core.ApplyBoot(r.State, boot)
-	r.TornSince = r.TornSince || boot.Torn > 0
+	r.State, r.SettledMS = core.ApplyBoot(r.State, boot), cmp.Or(r.SettledMS, rec.UnixMilli-1)
+	r.Incomplete = r.Incomplete || boot.Torn > 0
 	return r.specs.Restore(r.State.Words)
 }
 
@@ -180,9 +191,48 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 	}
 	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), &t
 	if t.Act != nil {
-		r.OrderIDs = append(r.OrderIDs, r.State.Open.ID)
+		r.noteOrder(r.State.Open.ID)
 	}
 	return nil
+}
+
+func (r *Replayer) step(rec *ledger.Record) error {
+	var s core.Step
+	if err := decode(rec, &s); err != nil {
+		return err
+	}
+	if s.Obs == nil {
+		return &DivergedError{rec.Seq, "obs", "an observation", "none"}
+	}
+	for _, reading := range []core.Reading{s.Obs.First, s.Obs.Reading} {
+		if got, want := len(reading.Quotes), len(r.Boot.Params.Freshness.MaxAgeMS); got != 0 && got != want {
+			return &DivergedError{rec.Seq, "quotes of a reading", strconv.Itoa(want), strconv.Itoa(got)}
+		}
+	}
+	next, step := core.Execute(&r.Boot.Params, r.State, s.Obs)
+	if step.Idle() {
+		return &DivergedError{rec.Seq, "step", "no record, because the step does nothing", "one"}
+	}
+	if err := compare(rec, step); err != nil {
+		return err
+	}
+	if r.State = next.Named(rec.Seq, core.OrderID(rec.Leaf)); step.Act != nil {
+		r.noteOrder(r.State.Open.ID)
+	}
+	return nil
+}
+
+// keptOrderIDs bounds OrderIDs. It covers the orders that a venue whose clock is ahead of ours may
+// date after the last outcome.
+const keptOrderIDs = 32
+
+func (r *Replayer) noteOrder(id string) {
+	if !slices.Contains(r.OrderIDs, id) {
+		r.OrderIDs = append(r.OrderIDs, id)
+	}
+	if !r.Incomplete {
+		r.OrderIDs = r.OrderIDs[max(0, len(r.OrderIDs)-keptOrderIDs):]
+	}
 }
 
 // outcome replays an outcome record. Its fallback exit is recomputed only if the record has one.
@@ -195,7 +245,7 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 	if err != nil {
 		return &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}
 	}
-	r.OrderIDs = append(r.OrderIDs[:0], out.ID)
+	r.noteOrder(out.ID)
 	if out.Fallback != nil {
 		out.Fallback, err = core.AuthorizeExit(&r.Boot.Params, &r.State, &next, &out, out.Fallback.ResendToken)
 		if err != nil {
@@ -204,9 +254,11 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 		if err := compare(rec, out); err != nil {
 			return err
 		}
-		r.OrderIDs = append(r.OrderIDs, out.Fallback.ID)
+		r.noteOrder(out.Fallback.ID)
 	}
-	r.State, r.SettledMS = next.Authorized(rec.Seq), rec.UnixMilli
+	if r.State = next.Authorized(rec.Seq); !r.Incomplete {
+		r.SettledMS = rec.UnixMilli
+	}
 	return nil
 }
 
@@ -288,10 +340,10 @@ func (r *Replayer) restore(dir string, at *ledger.Record) error {
 		}
 		r.State, r.SettledMS = whole.State, at.UnixMilli
 		if open := r.State.Open; open != nil {
-			r.OrderIDs = append(r.OrderIDs, open.ID)
+			r.noteOrder(open.ID)
 		}
 		if exit := r.State.Fallback; exit != nil {
-			r.OrderIDs = append(r.OrderIDs, exit.ID)
+			r.noteOrder(exit.ID)
 		}
 		return r.specs.Restore(r.State.Words)
 	}

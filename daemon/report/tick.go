@@ -135,7 +135,7 @@ func (r *Reporter) Publish(status loop.Status) {
 		if pnl, err := status.State.PnL(&status.Boot.Params); err == nil && pnl.DailyLimit > 0 {
 			s.DailyLossLimit = pnl.DailyLimit.String()
 		}
-		s.Why, s.Solver, s.Detail = explain.Tick(t), r.last.breakEven, t
+		s.Why, s.Solver, s.Detail = r.why(status), r.last.breakEven, t
 		for _, a := range t.Anomalies {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
 		}
@@ -160,7 +160,8 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		Tick: int64(s.Tick), Healthy: r.last.healthy && !s.Quarantine.Manual, OracleFresh: r.last.fresh,
 		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
 		Ledger:     LedgerHead(r.ledger),
-		OpenIntent: s.Open != nil || status.Reconciling, Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
+		OpenIntent: s.Open != nil && !s.Protected() || status.Reconciling, ExchangeStop: ExchangeStop(&status.Boot.Params, s),
+		Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
 	}
 	if u := status.Unresolved; u != nil {
 		out.UnresolvedOrder = &v1alpha1.UnresolvedOrder{
@@ -174,13 +175,34 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		out.Capital, out.MaxLossPerDay = s.Capital.String(), pnl.MaxLoss.String()
 		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
-	out.Decision = clip(explain.Tick(r.last.record))
+	out.Decision = clip(r.why(status))
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
 		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(explain.Anomaly(a))}
 	}
 	out.FreshSources = clip(freshSources(r.last.sources))
 	return out
+}
+
+// why explains the last tick, and the last step after it.
+func (r *Reporter) why(status loop.Status) string {
+	if status.Step == nil {
+		return explain.Tick(r.last.record)
+	}
+	return explain.Tick(r.last.record) + "; " + explain.Step(status.Step)
+}
+
+// ExchangeStop returns the report of the exchange stop, or nil if none is configured or open.
+func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
+	switch stop := s.Stop(); {
+	case stop != nil:
+		return &v1alpha1.ExchangeStopReport{
+			State: v1alpha1.ExchangeStopState(stop.Stop.State), Trigger: stop.Trigger.String(), Quantity: stop.Qty.String(), OrderID: stop.ID,
+		}
+	case p.StopOffsetBps > 0:
+		return &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
+	}
+	return nil
 }
 
 // freshSources lists the fresh sources, followed by each stale one with its reason.

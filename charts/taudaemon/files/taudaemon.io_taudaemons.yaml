@@ -2375,6 +2375,33 @@ spec:
                     maximum: 5000
                     minimum: 0
                     type: integer
+                  exchangeStop:
+                    description: |-
+                      exchangeStop keeps a stop order for the position at the exchange, which sells even while no
+                      daemon runs. It needs stopLossBps or trailingStopBps, and is not available on Uniswap. If
+                      absent, there is none.
+                    properties:
+                      offsetBps:
+                        default: 100
+                        description: |-
+                          offsetBps is how far its trigger is below the daemon's highest stop, in basis points. The order
+                          relies on one exchange's last trade and has no limit, so the daemon's stop should come first. It
+                          follows a trailing stop whenever it can rise by this much. Default: 100.
+                        format: int32
+                        maximum: 5000
+                        minimum: 1
+                        type: integer
+                    type: object
+                  exitFloorBps:
+                    default: 1500
+                    description: |-
+                      exitFloorBps bounds an exit while there is no quorum of prices. Each try then lowers the limit by
+                      emergencySlippageBps, and at least by 100, until it is this many basis points below the last
+                      good price. At emergencySlippageBps or less, the limit does not fall. Default: 1500.
+                    format: int32
+                    maximum: 9000
+                    minimum: 0
+                    type: integer
                   maxDailyLossBps:
                     description: |-
                       maxDailyLossBps is how far equity may fall below its value at the start of the UTC day, in basis
@@ -2425,6 +2452,22 @@ spec:
                     maximum: 1000000
                     minimum: 1
                     type: integer
+                  stopCheckInterval:
+                    default: 10s
+                    description: |-
+                      stopCheckInterval is how often prices are read between ticks while a position is held. Two
+                      readings in a row, 1s apart, that breach a stop, the take-profit or a loss limit sell the
+                      position. 0s checks, and retries a missed sell, only at ticks. Simulated sources, and replayed
+                      ones that advance by tick, have no prices between ticks. Default: 10s.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be 0s, or from 1s to 1h
+                      rule: duration(self) == duration('0s') || duration(self) >=
+                        duration('1s') && duration(self) <= duration('1h')
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   stopLossBps:
                     description: |-
                       stopLossBps sells when the price is this many basis points below the entry price. If absent,
@@ -3172,6 +3215,14 @@ spec:
                 <= (has(self.tick.deadline) ? duration(self.tick.deadline) : duration(has(self.venue.uniswapV2)
                 || has(self.engine.tau) && self.engine.tau.protocol == ''File'' &&
                 self.engine.tau.runs == ''All'' ? ''30s'' : ''5s''))'
+            - fieldPath: .risk.exchangeStop
+              message: needs risk.stopLossBps or risk.trailingStopBps, below which
+                it rests
+              rule: '!has(self.risk.exchangeStop) || has(self.risk.stopLossBps) ||
+                has(self.risk.trailingStopBps)'
+            - fieldPath: .risk.exchangeStop
+              message: must not be set with venue.uniswapV2, which has no stop orders
+              rule: '!has(self.risk.exchangeStop) || !has(self.venue.uniswapV2)'
             - fieldPath: .economics.burnShareBps
               message: must be 0 with venue.kraken, where nothing can be burned
               rule: '!has(self.venue.kraken) || self.economics.burnShareBps == 0'

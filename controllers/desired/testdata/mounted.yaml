@@ -59,9 +59,11 @@ spec:
   risk:
     cooldownTicks: 0
     emergencySlippageBps: 200
+    exitFloorBps: 1500
     maxDrawdownBps: 200
     maxPositionQuantity: "25"
     maxPositionTicks: 12
+    stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
     every: 1

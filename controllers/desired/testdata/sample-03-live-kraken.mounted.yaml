@@ -37,10 +37,12 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    exitFloorBps: 1500
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.02"
     maxPositionTicks: 12
+    stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
     every: 1

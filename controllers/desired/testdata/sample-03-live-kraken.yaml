@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 69f7497f138f6ec9fbbb822ce84da4eadc16dbc67d9be159ce56d27ee794ff5e
+    taudaemon.io/template-digest: 46b855204ce34dfca2238e1fa995cab9c2b69542ce3ba3619a1287aa380a2efb
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-a3664a178a
+      name: eth-usd-taud-57570febc7
     name: config
   - name: data
     persistentVolumeClaim:

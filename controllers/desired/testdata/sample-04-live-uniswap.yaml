@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 092253ec1a885324851305ddad32006a86ba7431ba7724a1338d64ed438f898f
+    taudaemon.io/template-digest: a2d436dff5159a0d08863fe4cebf9d66dbc0b06f9787d1e68100a14dc134080b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-8093a7b8c7
+      name: eth-usdc-taud-d1a80fb375
     name: config
   - name: data
     persistentVolumeClaim:

@@ -37,10 +37,12 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    exitFloorBps: 1500
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionTicks: 1000000
     maxTradesPerDay: 6
+    stopCheckInterval: 10s
     stopLossBps: 300
   strategy:
     container:

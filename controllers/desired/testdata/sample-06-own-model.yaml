@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 2816d08da077a25df8df8ed46ceb78b0bb74a29e26f91517b7e243681860f183
+    taudaemon.io/template-digest: c57b7e1467e5f8407ab78bc40813822a9f24ac2220a493e747870cf257b1e8e9
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-56a3656fd5
+      name: eth-model-taud-22f597a34b
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 733f8a44fab79dd85c3e49754b1a7750e250cf557caf6bb799f0ccd8e946c845
+    taudaemon.io/template-digest: 043cadf08359add40826a30315df5d43711fd3bb86505b3da1bb7bcd48eed96f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -132,7 +132,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-c29dd15a96
+      name: eth-alerts-taud-bdd6af31f3
     name: config
   - name: data
     persistentVolumeClaim:

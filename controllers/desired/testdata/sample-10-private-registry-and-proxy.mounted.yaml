@@ -37,9 +37,11 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    exitFloorBps: 1500
     maxDrawdownBps: 200
     maxPositionQuantity: "0.1"
     maxPositionTicks: 12
+    stopCheckInterval: 10s
   strategy:
     every: 1
     signal:

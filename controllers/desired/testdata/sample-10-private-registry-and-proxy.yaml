@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 4fa14f3ebae5f8745e7a64392834e140e203f638025db83a47d306a71bfddafc
+    taudaemon.io/template-digest: 25599f8d3be470bf7db5ca27cbe35fe486363e4011708ac043f2e4f90cb9645d
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -133,7 +133,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-a0b9bb94af
+      name: eth-usd-taud-ea691c7844
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 58f24a1eac498649697ae35ccb5da51c0d367bd5cf72bce757124406997cfc15
+    taudaemon.io/template-digest: 1d1b0d9d56a5af4c97c263f71198eccb4b129b884ce2413a54b6dd5dce376c10
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -136,7 +136,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-bdf5f59276
+      name: eth-usd-taud-e3a8b90e46
     name: config
   - name: data
     persistentVolumeClaim:

@@ -96,6 +96,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"held", fmt.Sprintf("%sfor at most %d ticks, which take %v", largest, c.Params.Risk.MaxPositionTicks,
 			time.Duration(c.Params.Risk.MaxPositionTicks)*c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
+		{"stop check", stopCheck(s)},
 		{"burned", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
@@ -144,6 +145,22 @@ func stops(r *guard.RiskLimits) string {
 		}
 	}
 	return "sell at " + strings.Join(all, "; ")
+}
+
+// stopCheck describes what guards a position between ticks.
+func stopCheck(s *agent.Setup) string {
+	tick := &s.Config.Tick
+	text := fmt.Sprintf("every %v", tick.StopCheck)
+	switch {
+	case slices.ContainsFunc(s.Sources, oracle.SteppedByTick):
+		text = "only at ticks, because the sources advance by tick"
+	case tick.StopCheck == 0 || tick.StopCheck >= tick.Interval:
+		text = "only at ticks"
+	}
+	if offset := s.Config.Params.StopOffsetBps; offset > 0 {
+		return text + "; an exchange stop rests " + percent(offset) + " below the highest stop"
+	}
+	return text + "; nothing sells while taud is down, without risk.exchangeStop"
 }
 
 // percent formats basis points, such as 50 as "0.5 %".

@@ -107,6 +107,11 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 		p.line("capital %s; PnL today %s", explain.Amount(r.Capital), explain.Amount(r.Position.PnLToday))
 		p.line("today can cost at most %s; %s", explain.Amount(r.MaxLossPerDay), explain.Gap(r.Position.Value))
 	}
+	if stop := r.ExchangeStop; stop.Open() {
+		p.line("exchange stop %s for %s at %s: %s", stop.OrderID, stop.Quantity, stop.Trigger, stop.State)
+	} else if stop != nil && r.Position.Quantity != "0" {
+		p.line("the position has no exchange stop")
+	}
 	if q := &r.Quarantine; q.Active {
 		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {

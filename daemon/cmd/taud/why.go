@@ -23,6 +23,7 @@ func whyCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "why", Short: "Explain a tick: its signal, and its order or the reason for none", Args: cobra.NoArgs,
 		Long: "Explain a tick in one sentence: its signal, and its order or the reason for none." +
+			"\nEach step between it and the next tick follows on a line of its own." +
 			"\nIt reads only the ledger, and can run while the daemon is running.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if dir == "" {
@@ -32,12 +33,18 @@ func whyCommand() *cobra.Command {
 				}
 				dir = m.LedgerDir
 			}
-			found, err := findTick(dir, tick)
+			rec, err := findTick(dir, tick)
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(c.OutOrStdout(), explain.Tick(found))
-			return err
+			var found core.Tick
+			if err := json.Unmarshal(rec.Body(), &found); err != nil {
+				return fmt.Errorf("record %d: %w", rec.Seq, err)
+			}
+			if _, err := fmt.Fprintln(c.OutOrStdout(), explain.Tick(&found)); err != nil {
+				return err
+			}
+			return explainSteps(c.OutOrStdout(), dir, rec.Seq+1)
 		},
 	}
 	a.addTo(c)
@@ -46,8 +53,28 @@ func whyCommand() *cobra.Command {
 	return c
 }
 
+// explainSteps explains the steps from record from to the next tick.
+func explainSteps(w io.Writer, dir string, from uint64) error {
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil || rec.Kind == ledger.KindTick {
+			return err
+		}
+		if rec.Kind != ledger.KindStep {
+			continue
+		}
+		var s core.Step
+		if err := json.Unmarshal(rec.Body(), &s); err != nil {
+			return fmt.Errorf("record %d: %w", rec.Seq, err)
+		}
+		if _, err := fmt.Fprintln(w, explain.Step(&s)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // findTick returns the record of a tick, or of the last one if tick is 0.
-func findTick(dir string, tick uint64) (*core.Tick, error) {
+func findTick(dir string, tick uint64) (*ledger.Record, error) {
 	from := uint64(0)
 	if tick == 0 {
 		var err error
@@ -75,7 +102,7 @@ func findTick(dir string, tick uint64) (*core.Tick, error) {
 }
 
 // scanTick looks for a tick, or for the last one if tick is 0, from record from on.
-func scanTick(dir string, from, tick uint64) (*core.Tick, error) {
+func scanTick(dir string, from, tick uint64) (*ledger.Record, error) {
 	begins := fmt.Appendf(nil, `{"tick":%d,`, tick)
 	var found *ledger.Record
 	for rec, err := range ledger.Scan(dir, from) {
@@ -89,14 +116,7 @@ func scanTick(dir string, from, tick uint64) (*core.Tick, error) {
 			break
 		}
 	}
-	if found == nil {
-		return nil, nil
-	}
-	t := new(core.Tick)
-	if err := json.Unmarshal(found.Body(), t); err != nil {
-		return nil, fmt.Errorf("record %d: %w", found.Seq, err)
-	}
-	return t, nil
+	return found, nil
 }
 
 // stderrLog returns a log that writes to w.

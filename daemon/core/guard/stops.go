@@ -42,3 +42,16 @@ func Stop(l StopLimits, entry, high, price fixed.Value) (reason.Code, error) {
 	}
 	return "", nil
 }
+
+// HighestStop returns the price at which the first of the stop-loss and the trailing stop is hit, or
+// 0 if neither is set. entry and high are as for Stop.
+func HighestStop(l StopLimits, entry, high fixed.Value) (price fixed.Value) {
+	if l.LossBps > 0 {
+		price, _ = LimitBelow(entry, l.LossBps) // a fraction of a price cannot overflow
+	}
+	if l.TrailingBps > 0 {
+		trailing, _ := LimitBelow(max(high, entry), l.TrailingBps)
+		price = max(price, trailing)
+	}
+	return price
+}

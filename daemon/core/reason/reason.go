@@ -56,15 +56,19 @@ const (
 	VerdictMissing Code = "VerdictMissing"
 	KernelFault    Code = "KernelFault"
 	KernelFlat     Code = "KernelFlat"
+	ExchangeStop   Code = "ExchangeStop"
+	NoExchangeStop Code = "NoExchangeStop"
 	LedgerFailed   Code = "LedgerFailed"
 	RealizedProfit Code = "RealizedProfit"
 )
 
-// Why a sell or a burn is denied, besides OrderUnresolved.
+// Why a sell or a burn is denied, besides OrderUnresolved and Reconciling.
 const (
 	NoPosition    Code = "NoPosition"
 	LeaseLost     Code = "LeaseLost"
 	NoBalance     Code = "NoBalance"
+	StopKept      Code = "StopKept"
+	StopFirst     Code = "StopFirst"
 	NothingToBurn Code = "NothingToBurn"
 )
 

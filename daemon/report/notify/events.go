@@ -23,7 +23,7 @@ type Notifier struct {
 	send         func(Notification)
 	close        func(time.Duration) (arrived bool)
 	agent        string
-	last         core.State      // at the end of the last tick, or before the first one
+	last         core.State      // as last seen
 	pendingTicks int             // consecutive ticks that ended with an exit pending
 	halt         loop.HaltReason // the halt that this run has notified of
 	// haltFile holds the reason of the halt that an earlier run notified of. The first tick removes
@@ -61,7 +61,22 @@ func (n *Notifier) Tick(e *loop.TickEvent) {
 		n.ticked = true
 		_ = os.Remove(n.haltFile) // it usually does not exist
 	}
-	before, now := n.last, e.State
+	now := e.State
+	n.Changed(now)
+	if n.pendingTicks++; now.Exit == "" {
+		n.pendingTicks = 0
+	}
+	if n.pendingTicks == lateExit {
+		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, explain.Reason(now.Exit))
+	}
+}
+
+// Changed sends notifications for what changed in the position and the quarantine.
+func (n *Notifier) Changed(now *core.State) {
+	if n == nil {
+		return
+	}
+	before := n.last
 	n.last = *now
 	switch held, had := now.Position.Qty, before.Position.Qty; {
 	case had == 0 && held > 0:
@@ -76,12 +91,6 @@ func (n *Notifier) Tick(e *loop.TickEvent) {
 		n.post("quarantined", "quarantined (%s), and buys nothing until it has been healthy for a while", q.Reason)
 	case !q.Active && before.Quarantine.Active:
 		n.post("released", "released from quarantine")
-	}
-	if n.pendingTicks++; now.Exit == "" {
-		n.pendingTicks = 0
-	}
-	if n.pendingTicks == lateExit {
-		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, explain.Reason(now.Exit))
 	}
 }
 

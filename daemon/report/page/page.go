@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
@@ -167,6 +169,11 @@ func (p *Page) take(r record) {
 			t.Obs.MS = r.ms
 			p.tick(t)
 		}
+	case ledger.KindStep:
+		var s core.Step
+		if json.Unmarshal(r.body, &s) == nil {
+			p.step(&s)
+		}
 	case ledger.KindOutcome:
 		var o core.Outcome
 		if json.Unmarshal(r.body, &o) == nil {
@@ -194,11 +201,23 @@ func (p *Page) tick(t *core.Tick) {
 	p.addActivity(activity{From: t.Tick, To: t.Tick, Kind: kind, Text: why(t)})
 }
 
+func (p *Page) step(s *core.Step) {
+	kind := "idle"
+	if s.Exit != "" {
+		kind = string(core.Sell)
+	}
+	_, text, _ := strings.Cut(explain.Step(s), ": ") // the page shows the tick's number itself
+	p.addActivity(activity{From: s.Tick, To: s.Tick, Kind: kind, Text: "between ticks: " + text})
+}
+
 func (p *Page) outcome(o *core.Outcome) {
 	if p.last == nil {
 		return
 	}
 	text := fmt.Sprintf("order to %s: %s", o.Side, o.Result)
+	if o.Stop {
+		text = fmt.Sprintf("exchange stop: %s", o.Result)
+	}
 	if o.Reason != "" {
 		text += ": " + o.Reason
 	}

@@ -121,11 +121,15 @@ quarantine:
 risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
+  exchangeStop:
+    offsetBps: 100
+  exitFloorBps: 1500
   maxDailyLossBps: 200
   maxDrawdownBps: 200
   maxPositionQuantity: "0.02"
   maxPositionTicks: 12
   maxTradesPerDay: 10
+  stopCheckInterval: 10s
   stopLossBps: 300
   takeProfitBps: 800
   tradingHours:

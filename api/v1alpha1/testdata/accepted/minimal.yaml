@@ -32,6 +32,8 @@ quarantine:
 risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
+  exitFloorBps: 1500
+  stopCheckInterval: 10s
 tick:
   interval: 1m
 updatePolicy: Automatic

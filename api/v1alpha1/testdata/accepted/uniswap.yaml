@@ -37,7 +37,9 @@ quarantine:
 risk:
   cooldownTicks: 8
   emergencySlippageBps: 200
+  exitFloorBps: 1500
   maxDailyLossBps: 200
+  stopCheckInterval: 10s
 strategy:
   every: 1
   history: 0

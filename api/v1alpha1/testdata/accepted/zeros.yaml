@@ -36,6 +36,8 @@ quarantine:
 risk:
   cooldownTicks: 0
   emergencySlippageBps: 0
+  exitFloorBps: 1500
+  stopCheckInterval: 10s
 strategy:
   every: 1
   history: 0

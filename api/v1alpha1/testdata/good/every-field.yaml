@@ -47,6 +47,9 @@ spec:
     stopLossBps: 300
     trailingStopBps: 500
     takeProfitBps: 800
+    stopCheckInterval: 10s
+    exchangeStop: {offsetBps: 100}
+    exitFloorBps: 1500
     cooldownTicks: 8
     emergencySlippageBps: 200
     tradingHours: {from: "07:00", to: "22:00", timeZone: Europe/Berlin, days: [Mon, Fri]}

@@ -74,6 +74,8 @@ type Agent struct {
 	Price func(tick uint64) string
 	// Sources, if set, replaces Price.
 	Sources func(ctx context.Context, tick uint64, ms int64) []guard.Quote
+	// Readings counts how often the sources were read between ticks: see Idle.
+	Readings int
 	// Strategy or Inbox replaces the built-in signal, and selects the long-hold kernel. Spec must
 	// configure a strategy too.
 	Strategy loop.Strategy
@@ -198,7 +200,7 @@ func (a *Agent) TryStart() error {
 	a.Must(err)
 	a.reporter = report.NewReporter(a.Server, leadership, led, &recovered.State, a.Log)
 	parts := loop.Parts{
-		Config: cfg, Specs: engines, Gather: a.gather, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local,
+		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local,
 		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot,
 		NewVenue: func(s *core.State, first bool) (venue.Venue, error) { return a.NewVenue(cfg, s, first) },
 		OnTick:   func(e *loop.TickEvent) { a.event = e; a.reporter.Tick(e) },
@@ -242,6 +244,37 @@ func (a *Agent) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote
 	return quotes
 }
 
+// check reads the sources between ticks, as of the last tick's number.
+func (a *Agent) check(ctx context.Context, ms int64, resting []bool) []guard.Quote {
+	a.Readings++
+	quotes := a.gather(ctx, a.State().Tick, ms)
+	for i := range quotes {
+		if resting[i] {
+			quotes[i] = guard.Quote{Source: quotes[i].Source, Err: "resting"}
+		}
+	}
+	return quotes
+}
+
+// Idle advances Clock by d without a tick, and runs what falls due between ticks.
+func (a *Agent) Idle(d time.Duration) {
+	a.T.Helper()
+	a.Must(a.TryIdle(d))
+}
+
+// TryIdle is Idle, but returns the error that stopped the loop.
+func (a *Agent) TryIdle(d time.Duration) error {
+	end := a.Clock.Elapsed() + d
+	for at, ok := a.Loop.Due(); ok && at <= end; at, ok = a.Loop.Due() {
+		a.Clock.Advance(max(at-a.Clock.Elapsed(), 0))
+		if err := a.Loop.Between(context.Background()); err != nil {
+			return err
+		}
+	}
+	a.Clock.Advance(max(end-a.Clock.Elapsed(), 0))
+	return nil
+}
+
 // Tick runs n ticks.
 func (a *Agent) Tick(n int) {
 	a.T.Helper()
@@ -252,7 +285,7 @@ func (a *Agent) Tick(n int) {
 func (a *Agent) TryTick(n int) error {
 	for range n {
 		a.Wait()
-		if err := a.Loop.Step(context.Background()); err != nil {
+		if err := a.Loop.Tick(context.Background()); err != nil {
 			return err
 		}
 	}
@@ -306,8 +339,11 @@ func (a *Agent) Holding() bool { return a.State().Position.Qty > 0 }
 // Flat reports whether the agent has neither a position nor an open order.
 func (a *Agent) Flat() bool { return !a.Holding() && a.State().Open == nil }
 
-// Resolved reports whether the final status of every order is known.
-func (a *Agent) Resolved() bool { return a.State().Open == nil && a.Loop.Executor.Reconciling() == "" }
+// Resolved reports whether every order has a final status, other than a working exchange stop.
+func (a *Agent) Resolved() bool { return a.Loop.Executor.Resolved() }
+
+// Protected reports whether an exchange stop is working.
+func (a *Agent) Protected() bool { return a.State().Protected() }
 
 // Acknowledge commands the release of the current incident, if there is one.
 func (a *Agent) Acknowledge() {

@@ -18,7 +18,8 @@
 // An [Agent] stands for a ledger folder and the processes that run on it, one after another. Start
 // reads the Agent's fields and recovers from the ledger, so most changes take effect at the next
 // Start. Price, Sources, Wait, BeforeOrder, Disk and Lease take effect at once. A tick runs on the
-// test's goroutine. Methods fail the test on an error, unless they return it.
+// test's goroutine. Nothing happens between ticks unless the test calls Idle. Methods fail the
+// test on an error, unless they return it.
 //
 // # Faults
 //

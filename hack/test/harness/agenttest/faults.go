@@ -61,8 +61,8 @@ func (l faultyLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []by
 		return ledger.Receipt{}, fmt.Errorf("%w: injected", ledger.ErrPoisoned)
 	}
 	receipt, err := l.Ledger.Commit(kind, ms, epoch, body)
-	if err == nil && kind == ledger.KindTick && a.BeforeOrder != nil {
-		var tick core.Tick
+	if err == nil && (kind == ledger.KindTick || kind == ledger.KindStep) && a.BeforeOrder != nil {
+		var tick struct{ Act *core.Action } // or a step
 		if a.Must(json.Unmarshal(body, &tick)); tick.Act != nil {
 			a.BeforeOrder(*tick.Act)
 		}

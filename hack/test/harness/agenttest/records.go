@@ -23,6 +23,9 @@ func (a *Agent) Records() (all []*ledger.Record) {
 // Ticks returns the bodies of the tick records.
 func (a *Agent) Ticks() []core.Tick { return bodies[core.Tick](a, ledger.KindTick) }
 
+// Steps returns the bodies of the step records.
+func (a *Agent) Steps() []core.Step { return bodies[core.Step](a, ledger.KindStep) }
+
 // Outcomes returns the bodies of the outcome records.
 func (a *Agent) Outcomes() []core.Outcome { return bodies[core.Outcome](a, ledger.KindOutcome) }
 
@@ -78,7 +81,7 @@ func (a *Agent) CheckReplay() {
 	ids := map[string]bool{}
 	for _, rec := range a.Records() {
 		a.Must(replayer.Apply(rec))
-		if open := replayer.State.Open; open != nil && rec.Kind == ledger.KindTick && open.Seq == rec.Seq {
+		if open := replayer.State.Open; open != nil && open.Seq == rec.Seq {
 			if ids[open.ID] {
 				a.T.Fatalf("two intents have the order ID %s", open.ID)
 			}

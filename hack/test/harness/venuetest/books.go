@@ -100,8 +100,14 @@ func bookedOrders(a *agenttest.Agent) (orders []Order, gas fixed.Value) {
 	}
 	for _, rec := range a.Records() {
 		var tick core.Tick
-		if rec.Kind == ledger.KindTick {
+		switch rec.Kind {
+		case ledger.KindTick:
 			a.Must(json.Unmarshal(rec.Body(), &tick))
+		case ledger.KindStep:
+			var step core.Step
+			a.Must(json.Unmarshal(rec.Body(), &step))
+			tick.Act = step.Act
+		default:
 		}
 		if tick.Act == nil {
 			continue

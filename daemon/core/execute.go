@@ -1,0 +1,171 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the complete rule for an execution step, which is a decision between ticks. A
+// step runs no spec, advances no tick counter and never buys. It may do the following:
+//
+//   - Begin an exit, if two consecutive readings, ConfirmMS apart, breach a stop or a loss limit.
+//     A reading is judged by the median of its quorum. One without a quorum is no anomaly.
+//   - Sell for a pending exit, with the emergency slippage.
+//   - Place or cancel the exchange stop: see stop.go.
+//
+// Only ticks raise the trailing high and peak equity. A step that does nothing leaves the state
+// unchanged and is not recorded.
+//
+// The specs learn of an exit that began between ticks at the next tick, as a breached risk limit:
+// see State.StoppedOut. The kernel sells at that tick, and the cooldown starts there. Nothing is
+// burned for such a trade.
+
+// ConfirmMS is the minimum time between the two readings that begin an exit, in milliseconds.
+const ConfirmMS = 1000
+
+// Reading holds the sources' quotes at one time.
+type Reading struct {
+	// MS is the Unix time in milliseconds at which the quotes were requested.
+	MS int64 `json:"ms"`
+	// Quotes has one quote for each source, in the configured order, or none.
+	Quotes []guard.Quote `json:"quotes"`
+}
+
+// IsZero reports whether no source was read.
+func (r Reading) IsZero() bool { return len(r.Quotes) == 0 }
+
+// StepObservation holds all nondeterministic inputs of an execution step.
+type StepObservation struct {
+	// Reading is the latest reading. First is the one before it, if that showed a breach.
+	First   Reading `json:"first,omitzero"`
+	Reading Reading `json:"reading,omitzero"`
+	// Account holds the balances; nil if they were not requested.
+	Account *Account `json:"account,omitempty"`
+	// Lease, Expires, Reconciling and Flatten are as in Observation.
+	Lease       LeaseState `json:"lease"`
+	Expires     int64      `json:"expires,omitempty"`
+	Reconciling string     `json:"reconciling,omitempty"`
+	Flatten     bool       `json:"flatten,omitempty"`
+	// NoSell and NoStop rule out a sell and a new exchange stop. They are set once such an order
+	// has been tried, because the next try must follow a pause.
+	NoSell bool `json:"no_sell,omitempty"`
+	NoStop bool `json:"no_stop,omitempty"`
+}
+
+// Step is the decision of an execution step, and the body of its record.
+type Step struct {
+	// Tick is the number of the last tick.
+	Tick uint64           `json:"tick"`
+	Obs  *StepObservation `json:"obs"`
+	// Price is the last good price after the step.
+	Price fixed.Value `json:"price"`
+	// Position is the quantity held. Exit is the reason for a pending exit, and Began is true if
+	// this step began it.
+	Position fixed.Value `json:"position"`
+	Exit     reason.Code `json:"exit,omitempty"`
+	Began    bool        `json:"began,omitempty"`
+	// Act is the intent. It is submitted once this record is durable. Cancel is an order's ID.
+	Act    *Action `json:"act,omitempty"`
+	Cancel string  `json:"cancel,omitempty"`
+}
+
+// Idle reports whether the step does nothing.
+func (d *Step) Idle() bool { return !d.Began && d.Act == nil && d.Cancel == "" }
+
+// NeedsStep reports whether a step could do anything without a new breach.
+func (s *State) NeedsStep(p *Params) bool {
+	return s.Exit != "" || s.Position.Qty > 0 && p.StopOffsetBps > 0 || s.Stop() != nil
+}
+
+// Check judges a reading as a tick would judge its prices. It returns the freshness result, and
+// whether the median breaches a stop or a loss limit of the position.
+func Check(p *Params, s *State, r Reading) (fresh guard.FreshnessResult, breach bool) {
+	fresh, risk := check(p, *s, r)
+	return fresh, risk.Reason != ""
+}
+
+// check is Check with the risk guard's result, which is zero unless there is a breach.
+func check(p *Params, s State, r Reading) (guard.FreshnessResult, guard.RiskResult) {
+	if r.IsZero() {
+		return guard.FreshnessResult{}, guard.RiskResult{}
+	}
+	s.Tick--         // the position does not age between ticks
+	s.LastMedian = 0 // a second reading confirms a jump, as a second tick would
+	s.StoppedOut = guard.RiskResult{}
+	f := Assess(p, &s, &Observation{MS: r.MS, Quotes: r.Quotes, Account: Account{Err: "not requested"}})
+	if s.Position.Qty == 0 || !f.Fresh.OK || f.Risk.OK {
+		return f.Fresh, guard.RiskResult{}
+	}
+	return f.Fresh, f.Risk
+}
+
+// Execute returns the state after an execution step, and its decision.
+func Execute(p *Params, s State, o *StepObservation) (State, Step) {
+	next, d := s, Step{Tick: s.Tick, Obs: o, Position: s.Position.Qty}
+	fresh, risk := check(p, s, o.Reading)
+	if s.Exit == "" && risk.Reason != "" && o.Reading.MS-o.First.MS >= ConfirmMS {
+		if _, first := check(p, s, o.First); first.Reason != "" {
+			next.stopOut(risk)
+			d.Began = true
+		}
+	}
+	// One reading is not enough to confirm a jump.
+	priced := fresh.OK && (d.Began || p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, fresh.Median).OK)
+	if priced && next.Exit != "" {
+		next.LastPrice = fresh.Median
+		_ = next.moveFallbackLimit(p) // on an overflow the old limit stays, and the next tick raises it
+	}
+
+	switch stop := next.Stop(); {
+	case stop != nil:
+		if next.cancelsStop(p, o) {
+			d.Cancel = next.cancelStop()
+		}
+	case next.Open != nil:
+		if d.Began && next.Open.Side == Buy {
+			d.Cancel = next.Open.ID
+		}
+	case next.Position.Qty == 0 || o.Reconciling != "" || o.Lease == LeaseLost:
+	case next.placesStop(p, o):
+		d.Act, next.Rearm = p.stopOrder(&next), false
+	case next.Exit != "" && !o.NoSell:
+		d.Act = next.sellBetweenTicks(p, o, priced, d.Began)
+	}
+	if d.Idle() {
+		return s, d
+	}
+	if d.Price, d.Exit = next.LastPrice, next.Exit; d.Act != nil {
+		if d.Act.Expires = o.Expires; o.Account != nil {
+			d.Act.ResendToken = o.Account.ResendToken
+		}
+		next.Open = &Intent{Action: *d.Act, Tick: s.Tick}
+		if d.Act.Trigger > 0 {
+			next.Open.Stop = StopStatus{State: StopPendingNew, Settings: p.stopSettings()}
+		}
+	}
+	return next, d
+}
+
+// stopOut makes an exit pending between ticks, unless one is pending already.
+func (s *State) stopOut(why guard.RiskResult) {
+	if s.Exit == "" {
+		s.Exit, s.StoppedOut = why.Reason, why
+	}
+}
+
+// sellBetweenTicks returns the sell for the pending exit, or nil if there is nothing to sell. Only
+// the first try of a take-profit has the normal slippage.
+func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bool) *Action {
+	c := sellCheck{Position: s.Position.Qty, Quantity: s.Position.Qty, LeaseNotLost: true}
+	if a := o.Account; a != nil {
+		c.Balance, c.BalanceKnown = a.Base, a.Err == ""
+	}
+	qty, why := planSell(c)
+	if why != "" {
+		return nil
+	}
+	a := s.sellOrder(p, qty, !began || s.Exit != reason.TakeProfit, priced, o.Reading)
+	a.Best = p.bestPrice(Sell, s.LastPrice)
+	return a
+}

@@ -1,0 +1,95 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the rules for an exchange stop whose requests may be lost or late. See
+// core/stop.go for when one is placed and cancelled.
+//
+//   - A working stop is queried at every tick. Any other is also polled between ticks.
+//   - A recorded cancel is repeated in place of each query, until the status is final.
+//   - "Not found" is final only after the request's deadline, and only twice, listLag apart.
+//   - After a failed ledger write, a working stop is kept, and no fallback exit is submitted.
+//   - If the ledger may lack orders, the venue's list is checked until the last of them would show.
+//     An order that the ledger lacks halts the daemon, because it may have sold the position.
+
+// listLag is how long an order that has just closed may be in none of the venue's lists.
+const listLag = 10 * time.Second
+
+// unlisted is an exchange stop that the venue could not find after its request's deadline.
+type unlisted struct {
+	id    string
+	since time.Duration // by Clock.Boot
+}
+
+// StopUnlisted reports whether the venue could not find the exchange stop when it last responded.
+func (e *Executor) StopUnlisted() bool {
+	return e.State.Open != nil && e.State.Open.ID == e.unlisted.id
+}
+
+// stopGone notes a response about the exchange stop, and reports whether "not found" is final.
+func (e *Executor) stopGone(stop *core.Intent, result core.Result) bool {
+	switch {
+	case result == core.Pending:
+		e.unlisted = unlisted{}
+	case result != core.NotFound || e.mayStillArrive(stop):
+	case e.unlisted.id != stop.ID:
+		e.unlisted = unlisted{stop.ID, e.Clock.Boot()}
+	default:
+		return e.Clock.Boot()-e.unlisted.since >= listLag
+	}
+	return false
+}
+
+// queryOpen returns the status of the open intent. It repeats a recorded cancel of the exchange stop.
+func (e *Executor) queryOpen(ctx context.Context) venue.OrderStatus {
+	order := venue.OrderOf(e.State.Open)
+	order.Resend = e.Margin() > 0
+	if order.Resend && e.State.Open.Stop.State == core.StopPendingCancel {
+		return e.Venue.Cancel(ctx, order)
+	}
+	return e.Venue.Query(ctx, order)
+}
+
+// Protect places a missing exchange stop before the daemon shuts down. It cancels none.
+func (e *Executor) Protect(ctx context.Context) error {
+	if e.Params.StopOffsetBps == 0 || e.State.Protected() {
+		return nil
+	}
+	ctx, cancel := e.Clock.WithTimeout(ctx, e.Tick.Deadline)
+	defer cancel()
+	if err := e.Poll(ctx); err != nil || e.State.Open != nil {
+		return err
+	}
+	_, err := e.Execute(core.StepObservation{NoSell: true}) //nolint:contextcheck // an order has a deadline of its own
+	return err
+}
+
+// OrphanedStop returns the start of the ID of a stop order that rests in the agent's market, or "".
+// It is for a new ledger, which has placed none. Without an exchange stop, it makes no request.
+func (e *Executor) OrphanedStop(ctx context.Context) (string, error) {
+	v, ok := e.Venue.(venue.StopOrders)
+	if !ok || e.Params.StopOffsetBps == 0 {
+		return "", nil
+	}
+	orders, err := v.OpenOrders(ctx)
+	for _, o := range orders {
+		if o.Stop {
+			return fmt.Sprintf("%.8q", o.ID), nil
+		}
+	}
+	return "", err
+}
+
+// Unrecorded returns the start of the ID of an order that the venue has and the ledger lacks, or
+// "". Startup reconciliation then waits for ForgetUnrecorded, so that no order is submitted.
+func (e *Executor) Unrecorded() string { return e.startup.unrecorded }
+
+// ForgetUnrecorded ends the comparison of orders. The caller must have recorded a halt.
+func (e *Executor) ForgetUnrecorded() { e.startup.unrecorded, e.startup.since = "", 0 }
