@@ -138,6 +138,7 @@ func troubles(o *outside) []trouble {
 			agent: "denied", cause: "the exchange loses the response to an order, and denies every query",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: DENYING, secretRef: {name: denied}}},
 			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}},
+			  economics: {capital: "100000"}, risk: {maxDailyLossBps: 9000},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonOrderUnresolved"},
 		},
