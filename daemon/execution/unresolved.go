@@ -168,13 +168,15 @@ type verification struct {
 }
 
 // verify queries one manually resolved order that the venue has not confirmed, each in turn. It
-// returns nil if no query is due. A pending exit takes priority. A stop is cancelled instead,
-// because the ledger no longer accounts for it if it still rests.
+// returns nil if no query is due. A stop is cancelled instead: if it still rests, the ledger does
+// not account for it, and it locks the coins. Other queries wait while an exit is pending.
 func (e *Executor) verify(ctx context.Context) *verification {
-	if len(e.State.Resolved) == 0 || e.State.Exit != "" || e.Clock.Boot() < e.verifyAt || e.Margin() <= 0 {
+	if len(e.State.Resolved) == 0 || e.Clock.Boot() < e.verifyAt || e.Margin() <= 0 {
 		return nil
 	}
-	waiting := slices.DeleteFunc(slices.Clone(e.State.Resolved), func(r core.ResolvedOrder) bool { return r.Verified })
+	waiting := slices.DeleteFunc(slices.Clone(e.State.Resolved), func(r core.ResolvedOrder) bool {
+		return r.Verified || e.State.Exit != "" && r.Action.Trigger == 0
+	})
 	if len(waiting) == 0 {
 		return nil
 	}

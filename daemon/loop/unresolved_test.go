@@ -205,6 +205,46 @@ func (s *alwaysLong) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 
 const withStrategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}"
 
+func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
+	begin := func(t *testing.T) (*denyingAgent, string) {
+		a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: {}}")
+		a.Strategy = &alwaysLong{}
+		a.Start()
+		a.Until("a working stop", 10, a.State().Protected)
+		if r := a.Report(v1alpha1.PhaseRunning); r.KnownQuantity() != "1" {
+			t.Fatalf("want a known position while the stop works, got %+v", r)
+		}
+		id := a.State().Open.ID
+		a.Tick(10)
+		a.request(stated(id, "0", "0"), false, "no order has an unknown status")
+		a.venue.denies = true
+		a.Tick(10)
+		if r := a.Report(v1alpha1.PhaseRunning); r.UnresolvedOrder == nil || r.UnresolvedOrder.ID != id || r.Quarantine.Active {
+			t.Fatalf("want the stop unresolved, without a quarantine, got %+v", r)
+		}
+		a.request(command.Request{Flatten: true}, false, "the position is unknown")
+		return a, id
+	}
+	t.Run("filled", func(t *testing.T) {
+		a, id := begin(t)
+		a.request(stated(id, "1", "80"), true, "the position is 0")
+		a.venue.denies = false
+		a.UntilAnomaly(core.ResolutionContradicted, 70)
+		if got := a.Market.Query(t.Context(), a.Market.Sent[1]); got.Result != core.Cancelled {
+			t.Errorf("want the stop, which still rested, to be cancelled, got %+v", got)
+		}
+		a.CheckReplay()
+	})
+	t.Run("cancelled at the exchange", func(t *testing.T) {
+		a, id := begin(t)
+		a.Market.Cancel(t.Context(), a.Market.Sent[1])
+		a.request(stated(id, "0", "0"), true, "not executed")
+		a.Until("the exit", 2, a.Flat)
+		a.Market.CheckBooks()
+		a.CheckReplay()
+	})
+}
+
 func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	for name, cause := range map[string]func(*agenttest.Agent){
 		"a stop":       func(a *agenttest.Agent) { a.Price = agenttest.At("97") },

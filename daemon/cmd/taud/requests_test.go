@@ -97,6 +97,11 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 
 	end := running(t, config, segment)
 	want("nothing to release", taud(t, "release", "--config", config), 1, "", "nothing to release: neither a halt nor an incident")
+	resolve := func(args ...string) *exec.Cmd {
+		return taud(t, append([]string{"resolve", "3f9c", "--config", config}, args...)...)
+	}
+	want("nothing to resolve", resolve("--quantity", "2", "--price", "100", "--fee", "0"), 1, "", "no order has an unknown status")
+	want("no outcome", resolve(), 2, "", "expected --not-executed or a --quantity above 0")
 	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0, "halted after tick ", "")
 	if code, out := end(); code != 0 || !strings.Contains(out, "halted manually") {
 		t.Fatalf("expected the daemon to end in order, found exit %d: %s", code, out)
