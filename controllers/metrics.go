@@ -20,7 +20,8 @@ var (
 	// The daemons export their own metrics. These expose what only the operator knows.
 	rejectedDesc = prometheus.NewDesc("taudaemon_ledger_rejected", "1 while the reported ledger head fails verification.",
 		[]string{"namespace", "name"}, nil)
-	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded", "1 while a position is open or unknown and no daemon is known to be ticking.",
+	unguardedDesc = prometheus.NewDesc("taudaemon_position_unguarded",
+		"1 while a position is open or unknown and no daemon is known to be ticking.",
 		[]string{"namespace", "name"}, nil)
 	stopMissingDesc = prometheus.NewDesc("taudaemon_exchange_stop_missing",
 		"1 while a position is open and its configured exchange stop was not working at the last report.", []string{"namespace", "name"}, nil)

@@ -254,8 +254,8 @@ func suspended(v view) (string, string, bool) {
 	return v1alpha1.ReasonSuspended, message, v.o.Stop.Why != "" && !v.p.Flattening
 }
 
-// flattenIncomplete: a stop with Flatten has ended without a daemon's confirmation. A new resource has
-// no Lease yet by which to tell.
+// flattenIncomplete: a stop with Flatten has ended without a daemon's confirmation. A new resource
+// has no Lease yet by which to tell.
 func flattenIncomplete(v view) (string, string, bool) {
 	why := v.o.MayHold()
 	if !v.o.Stop.Flatten || why == "" || v.o.Lease == nil && v.o.TauDaemon.Status.Position == nil {

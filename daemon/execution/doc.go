@@ -6,8 +6,9 @@
 // # Guarantees
 //
 // An order is submitted once, and never after the Lease has expired. If its status is unknown, the
-// venue is polled until it is known: see orders.go. The only order without its own intent record is
-// the fallback exit, which an earlier record authorized: see fallback.go.
+// venue is polled until it is known, or until the user states it: see orders.go and unresolved.go.
+// The only order without its own intent record is the fallback exit, which an earlier record
+// authorized: see fallback.go.
 //
 // # Limitations
 //

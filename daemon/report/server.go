@@ -54,7 +54,7 @@ type Server struct {
 // shutdownTime is how long Serve lets requests finish.
 const shutdownTime = 3 * time.Second
 
-// Listen binds the address. It fails for a malformed one. If the address is busy, Serve keeps trying.
+// Listen binds the address. It fails for a malformed one. If it is busy, Serve keeps trying.
 func Listen(o Options) (*Server, error) {
 	l, err := httpx.Listen(o.Listen, o.Log)
 	if err != nil {

@@ -37,7 +37,7 @@ type trouble struct {
 	begin func(*testing.T, *agent)
 }
 
-// troubles returns them all. FEED, EXCHANGE and DENYING in a spec are addresses of the outside world.
+// troubles returns them all. FEED, EXCHANGE and DENYING in a spec are addresses of the outside.
 func troubles(o *outside) []trouble {
 	return []trouble{
 		{
