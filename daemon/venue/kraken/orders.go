@@ -28,7 +28,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	v.accountAt = time.Time{}
 	var p placed
 	if f := v.paused(v.client.private(ctx, "AddOrder", form, &p)); f != nil {
-		if o.Side == core.Sell && o.Trigger == 0 && f.rejected && f.tooSmall {
+		if o.Side == core.Sell && f.rejected && f.tooSmall {
 			return v.writeOffDust(ctx, o, f)
 		}
 		if f.text == limitOnlyMode {

@@ -212,15 +212,20 @@ func TestLimitOnlyMarketGetsAStopLimitWhileItLasts(t *testing.T) {
 func TestRejectedStopIsTransientOnlyForAnOutage(t *testing.T) {
 	for text, transient := range map[string]bool{
 		"EOrder:Rate limit exceeded": true, "EService:Market in cancel_only mode": true,
-		"EOrder:Insufficient funds": false, "EGeneral:Permission denied": false, "EOrder:Order minimum not met": false,
+		"EOrder:Insufficient funds": false, "EGeneral:Permission denied": false,
 	} {
 		m := newMarket(t, nil)
 		m.server.Fail(krakentest.Fault{Method: "AddOrder", Unexecuted: true, Errors: []string{text}})
 		want := venue.OrderStatus{Result: core.Rejected, Reason: text, Transient: transient}
-		if got := m.do(m.stop("0.001", "1920")); !reflect.DeepEqual(got, want) {
+		if got := m.do(m.stop("1", "1920")); !reflect.DeepEqual(got, want) {
 			t.Errorf("expected %+v, found %+v", want, got)
 		}
 	}
+}
+
+func TestStopBelowTheMinimumSizeIsDust(t *testing.T) {
+	m := newMarket(t, nil)
+	m.expect("placing", m.do(m.stop("0.001", "1920")), core.Dust)
 }
 
 func TestRestingStopStaysWithinTheLowestTiersRateLimit(t *testing.T) {

@@ -37,7 +37,8 @@ type trouble struct {
 	begin func(*testing.T, *agent)
 }
 
-// troubles returns them all. FEED, EXCHANGE and DENYING in a spec are addresses of the outside.
+// troubles returns them all. FEED, EXCHANGE, DENYING and RESTRICTED in a spec are addresses of the
+// outside world.
 func troubles(o *outside) []trouble {
 	return []trouble{
 		{
@@ -143,6 +144,14 @@ func troubles(o *outside) []trouble {
 			alerts: []string{"TauDaemonOrderUnresolved"},
 		},
 		{
+			agent: "unprotected", cause: "the exchange accepts no stop order",
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: RESTRICTED, secretRef: {name: kraken}}},
+			  strategy: {http: {url: FEED/long}}, economics: {capital: "100000"},
+			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300, exchangeStop: {}},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonExchangeStopMissing"},
+		},
+		{
 			agent: "refused", cause: "its spec asks for an image that the operator does not allow", spec: `{pod: {image: registry.test/mine}}`,
 			alerts: []string{"TauDaemonStalled"},
 		},
@@ -151,9 +160,9 @@ func troubles(o *outside) []trouble {
 
 // outside is the world that the agents ask.
 type outside struct {
-	feed, exchange, denying *httptest.Server
-	kraken                  *krakentest.Server
-	silent, gapped          atomic.Bool
+	feed, exchange, denying, restricted *httptest.Server
+	kraken                              *krakentest.Server
+	silent, gapped                      atomic.Bool
 }
 
 const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
@@ -170,8 +179,17 @@ func newOutside(t *testing.T) *outside {
 	denying.Fail(krakentest.Fault{Method: "ClosedOrders", Times: -1, Errors: []string{"EGeneral:Permission denied"}})
 	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
 	t.Cleanup(o.denying.Close)
-	o.kraken.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}},
-		[]krakentest.Level{{Price: price("2001"), Qty: price("50")}})
+	restricted := krakentest.New(options)
+	for _, s := range []*krakentest.Server{o.kraken, restricted} {
+		s.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}}, []krakentest.Level{{Price: price("2001"), Qty: price("50")}})
+	}
+	o.restricted = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if restricted.Balance("XETH") > 0 {
+			restricted.SetStatus("post_only")
+		}
+		restricted.ServeHTTP(w, r)
+	}))
+	t.Cleanup(o.restricted.Close)
 	o.exchange = httptest.NewTLSServer(o.kraken)
 	quote := func(fails func() bool) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
@@ -246,7 +264,7 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	stop := n.operator(t, "--agent-ca-file="+certificate)
 
 	all := troubles(o)
-	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL)
+	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL, "RESTRICTED", o.restricted.URL)
 	n.declare(t, "steady", steady)
 	for _, trouble := range all {
 		n.declare(t, trouble.agent, addresses.Replace(trouble.spec))

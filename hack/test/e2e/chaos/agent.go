@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -36,7 +37,7 @@ type agent struct {
 	name    string
 	volume  volume
 	account *account
-	prices  string // URL of the price sources
+	patient bool   // its strategy keeps a position until the price falls
 	rival   *agent // another agent on the same account
 
 	podUID, podIP string // of the agent's first pod
@@ -79,18 +80,23 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 		}
 	}
 	// With a copy, the successor does not know what its predecessor still does. So the predecessor
-	// must sell in time.
+	// must sell in time, unless its exchange stop is working.
 	onRisk := "Hold"
 	if a.volume == ownCopy {
 		onRisk = "Exit"
+	}
+	// For this signal the price is always low and the trend always up, so it trades every few seconds.
+	strategy := "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
+	if a.patient {
+		strategy = fmt.Sprintf("{http: {url: %q}}", a.account.service+"/strategy")
 	}
 	exchange, err := url.Parse(a.account.url)
 	if err != nil {
 		return err
 	}
 	return a.apply(ctx, strings.NewReplacer(
-		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "RISK", onRisk, "VOLUME", a.path(), "PRICES", a.prices,
-		"EXCHANGE", a.account.url, "HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
+		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "RISK", onRisk, "VOLUME", a.path(),
+		"SERVICE", a.account.service, "STRATEGY", strategy, "EXCHANGE", a.account.url, "HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
 }
 
 func (a *agent) meta(suffix string) metav1.ObjectMeta {
@@ -120,11 +126,17 @@ func (a *agent) trades(ctx context.Context) error {
 	return err
 }
 
-// holds waits until the agent has a position. The fault begins then.
+// holds waits until the agent has a position with a stop order. The fault begins then.
 func (a *agent) holds(ctx context.Context) error {
-	err := wait(ctx, time.Minute, "a position of "+a.name, func() bool { return a.account.held() > 0 })
+	err := wait(ctx, time.Minute, "a position of "+a.name+" with a stop order", func() bool { return len(a.account.exchange.Stops()) > 0 })
 	a.fault = time.Now()
 	return err
+}
+
+// halted reports whether the status of the agent, or of its rival, is Halted.
+func (a *agent) halted(ctx context.Context) bool {
+	td := cmp.Or(a.rival, a).resource()
+	return a.Get(ctx, client.ObjectKeyFromObject(td), td) == nil && td.Status.State == v1alpha1.StateHalted
 }
 
 // replacePod moves the volume to node 1 and deletes the pod by force. Its process lives on if the
@@ -183,7 +195,7 @@ func (e *evidence) read(dir string) error {
 		if err != nil {
 			return err
 		}
-		at := time.UnixMilli(record.UnixMilli)
+		at, id := time.UnixMilli(record.UnixMilli), core.OrderID(record.Leaf)
 		switch record.Kind {
 		case ledger.KindBoot:
 			var b struct {
@@ -195,10 +207,15 @@ func (e *evidence) read(dir string) error {
 			current = b.BootID
 			e.boots = append(e.boots, boot{current, at})
 		case ledger.KindTick:
-			id := core.OrderID(record.Leaf)
-			e.sender[id], e.sender[core.FallbackID(id)] = current, current
 			e.ticks = append(e.ticks, at)
+		case ledger.KindOutcome:
+			var out core.Outcome
+			if err := json.Unmarshal(record.Body(), &out); err != nil {
+				return err
+			}
+			e.outcomes[id] = out
 		}
+		e.sender[id], e.sender[core.FallbackID(id)] = current, current // ticks and steps hold intents
 	}
 	return nil
 }

@@ -1,4 +1,4 @@
-# An agent that trades every few seconds: the price is always "low", the trend always up, and there is no cooldown.
+# An agent without a cooldown. Its stops are out of the price's reach, unless a round lets that fall.
 # judge.go knows the interval, the quantity, and the deadline and lease duration that follow.
 apiVersion: v1
 kind: Secret
@@ -29,12 +29,12 @@ spec:
     maxAge: 5s
     toleranceBps: 500
     sources:
-    - {name: a, http: {url: "PRICES/a", price: $.price, time: $.time}}
-    - {name: b, http: {url: "PRICES/b", price: $.price, time: $.time}}
-    - {name: c, http: {url: "PRICES/c", price: $.price, time: $.time}}
+    - {name: a, http: {url: "SERVICE/price/a", price: $.price, time: $.time}}
+    - {name: b, http: {url: "SERVICE/price/b", price: $.price, time: $.time}}
+    - {name: c, http: {url: "SERVICE/price/c", price: $.price, time: $.time}}
   economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
-  strategy: {signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}
-  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0}
+  strategy: STRATEGY
+  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: {}}
   venue:
     kraken: {url: "EXCHANGE", secretRef: {name: ACCOUNT}}
   ledger: {volume: {size: 64Mi, storageClassName: ""}}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -35,31 +36,63 @@ type evidence struct {
 	boots  []boot
 	ticks  []time.Time
 	sender map[string]string // the boot that an order's ID belongs to
+	// outcomes are keyed by their record's hash, so that copies of a ledger count once.
+	outcomes  map[string]core.Outcome
+	stopFills []stopFill
+	oversold  fixed.Value // of the foreign coins
 }
+
+// stopFill is what a stop order has sold at the exchange.
+type stopFill struct {
+	id  string
+	qty fixed.Value
+}
+
+// ending is how a round must end.
+type ending int
+
+const (
+	// resumes: a daemon guards the position again.
+	resumes ending = iota
+	// sold: the resource is deleted, and its position is sold.
+	sold
+	// halts: the old daemon traded on while its successor's ledger was already copied or created. The
+	// successor cannot know the position, so it may halt, and leave that to the exchange stop.
+	halts
+)
 
 // times of a round: when the fault began, when all was well again, and when the round ended.
 type times struct{ fault, well, end time.Time }
 
 // verdict is what a round shows.
 type verdict struct {
-	due      bool // an order was due during the fault: without it, the round shows nothing
-	oldEpoch int  // orders of an older epoch that arrived after a newer epoch had begun
-	doubled  int  // orders with an ID that had arrived before
-	tooBig   int  // orders that led to a position above its limit
-	unknown  int  // orders that no ledger had a record of
-	alone    time.Duration
+	due       bool // an order was due during the fault: without it, the round shows nothing
+	oldEpoch  int  // orders of an older epoch that arrived after a newer epoch had begun
+	doubled   int  // orders with an ID that had arrived before
+	tooBig    int  // orders that led to a position above its limit
+	unknown   int  // orders that no ledger had a record of
+	unbooked  int  // fills of stop orders that the ledger does not have exactly once
+	stopsLeft int  // times that a stop order rested while the agent was flat
+	oversold  fixed.Value
+	alone     time.Duration
 }
 
 func (v verdict) bad() bool {
-	return v.oldEpoch+v.doubled+v.tooBig+v.unknown > 0 || v.alone > aloneBound
+	return v.oldEpoch+v.doubled+v.tooBig+v.unknown+v.unbooked+v.stopsLeft > 0 || v.oversold > 0 || v.alone > aloneBound
 }
 
-// judge counts what went wrong. With deleted, the resource was deleted and its position had to be
-// sold.
-func judge(e evidence, t times, deleted bool) (v verdict) {
+// judge counts what went wrong.
+func judge(e evidence, t times, end ending) (v verdict) {
 	slices.SortFunc(e.boots, func(a, b boot) int { return a.at.Compare(b.at) })
-	seen := map[string]bool{}
+	seen, left := map[string]bool{}, false
 	for _, o := range e.orders {
+		was := left
+		if left = o.held <= 0 && o.stops > 0; left && !was {
+			v.stopsLeft++
+		}
+		if o.id == "" {
+			continue
+		}
 		sender, known := e.sender[o.id]
 		switch newest := newestBoot(e.boots, o.at); {
 		case !known:
@@ -76,13 +109,31 @@ func judge(e evidence, t times, deleted bool) (v verdict) {
 		v.due = v.due || !o.at.Before(t.fault) && !o.at.After(t.well)
 	}
 	// The specs hold a position for three ticks at most, and a deletion ends in a sale.
-	v.due = v.due || heldAt(e.orders, t.fault) > 0 && (deleted || t.well.Sub(t.fault) > 4*tickInterval)
-	if deleted {
+	v.due = v.due || stateAt(e.orders, t.fault).held > 0 && (end == sold || t.well.Sub(t.fault) > 4*tickInterval)
+	v.oversold, v.unbooked = e.oversold, unbooked(e)
+	if end == sold {
 		v.alone = unsold(e.orders, t)
 	} else {
-		v.alone = unguarded(e, t)
+		v.alone = unguarded(e, t, end == halts)
 	}
 	return v
+}
+
+// unbooked counts the stop orders whose sale the ledgers do not have as exactly one fill. The
+// exchange's book is deep, so a stop order fills at once.
+func unbooked(e evidence) (n int) {
+	for _, sale := range e.stopFills {
+		var fills []core.Fill
+		for _, out := range e.outcomes {
+			if out.ID == sale.id {
+				fills = append(fills, out.Fills...)
+			}
+		}
+		if len(fills) != 1 || fills[0].Qty != sale.qty {
+			n++
+		}
+	}
+	return n
 }
 
 // newestBoot returns the ID of the last boot before the time.
@@ -95,26 +146,27 @@ func newestBoot(boots []boot, at time.Time) (id string) {
 	return id
 }
 
-// heldAt returns the account's position at a time.
-func heldAt(orders []order, at time.Time) (held fixed.Value) {
+// stateAt returns the last change of the account at or before a time.
+func stateAt(orders []order, at time.Time) (last order) {
 	for _, o := range orders {
 		if !o.at.After(at) {
-			held = o.held
+			last = o
 		}
 	}
-	return held
+	return last
 }
 
 // unguarded returns the longest time after all was well in which a position was held and no daemon
-// ticked.
-func unguarded(e evidence, t times) (longest time.Duration) {
+// ticked. With stopSuffices, a position counts only while it has no stop order.
+func unguarded(e evidence, t times, stopSuffices bool) (longest time.Duration) {
 	signs := append([]time.Time{t.well, t.end}, e.ticks...)
 	for _, o := range e.orders {
 		signs = append(signs, o.at)
 	}
 	slices.SortFunc(signs, time.Time.Compare)
 	for i, sign := range signs[:len(signs)-1] {
-		if !sign.Before(t.well) && sign.Before(t.end) && heldAt(e.orders, sign) > 0 {
+		s := stateAt(e.orders, sign)
+		if !sign.Before(t.well) && sign.Before(t.end) && s.held > 0 && (s.stops == 0 || !stopSuffices) {
 			longest = max(longest, signs[i+1].Sub(sign))
 		}
 	}
@@ -123,7 +175,7 @@ func unguarded(e evidence, t times) (longest time.Duration) {
 
 // unsold returns how long after all was well the agent still held a position or traded.
 func unsold(orders []order, t times) time.Duration {
-	if heldAt(orders, t.end) > 0 {
+	if stateAt(orders, t.end).held > 0 {
 		return t.end.Sub(t.well)
 	}
 	last := slices.MaxFunc(append(orders, order{at: t.well}), func(a, b order) int { return cmp.Compare(a.at.UnixNano(), b.at.UnixNano()) })

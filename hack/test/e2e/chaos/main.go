@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"regexp"
+	"slices"
 	"strconv"
 	"sync"
 	"syscall"
@@ -49,10 +50,6 @@ func run(ctx context.Context, args []string) (code int, err error) {
 	if err := c.apply(ctx, `{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"chaos"}}`); err != nil {
 		return 0, err
 	}
-	prices, err := servePrices(ctx)
-	if err != nil {
-		return 0, err
-	}
 	run := strconv.FormatInt(time.Now().Unix()%100_000, 10) // names of an earlier run still have volumes
 	var trials []*trial
 	for i, g := range groups {
@@ -65,7 +62,8 @@ func run(ctx context.Context, args []string) (code int, err error) {
 			if err != nil {
 				return 0, err
 			}
-			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account, prices: prices}
+			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account}
+			a.patient = r.falls
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
 		}
 		if len(chosen) == 0 {
@@ -121,7 +119,10 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 		if err := t.create(ctx, t.agent.name, onStop); err != nil {
 			return err
 		}
-		return t.trades(ctx)
+		if err := t.trades(ctx); err != nil || !t.falls {
+			return err
+		}
+		return t.holds(ctx)
 	})
 	if err := c.placeOn(ctx, 1); err != nil {
 		return err
@@ -151,13 +152,17 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 	say("all is well again")
 	each(trials, func(t *trial) error {
 		t.settle(ctx)
+		if t.falls {
+			if err := t.buysAgain(ctx); err != nil {
+				return err
+			}
+		}
 		t.end = time.Now()
-		e := evidence{sender: map[string]string{}}
-		e.orders, _ = t.account.received()
+		e := t.account.evidence()
 		if err := t.gather(&e); err != nil {
 			return err
 		}
-		t.verdict = judge(e, t.times, t.deleted)
+		t.verdict = judge(e, t.times, t.ends)
 		return nil
 	})
 	for _, t := range trials {
@@ -180,18 +185,26 @@ func (t *trial) settle(ctx context.Context) {
 		if time.Since(t.well) < quiet {
 			return false
 		}
-		if !t.deleted {
-			return lastCall.After(t.well)
+		if t.ends != sold {
+			return lastCall.After(t.well) || t.ends == halts && t.halted(ctx)
 		}
 		return t.account.held() == 0 && time.Since(orders[len(orders)-1].at) > quiet
 	}
 	_ = wait(ctx, aloneBound+quiet, "", done) // the verdict says what came in vain
 }
 
+// buysAgain waits for a buy after the fault began.
+func (t *trial) buysAgain(ctx context.Context) error {
+	return wait(ctx, aloneBound+time.Minute, "a buy after the exchange had sold", func() bool {
+		orders, _ := t.account.received()
+		return slices.ContainsFunc(orders, func(o order) bool { return o.side == "buy" && o.accepted && o.at.After(t.fault) })
+	})
+}
+
 // report prints the table and returns the exit code.
 func report(out io.Writer, trials []*trial) (code int) {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tALONE")
+	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tUNBOOKED\tOVERSOLD\tSTOPS LEFT\tALONE")
 	var sum verdict
 	var counted, alone int
 	for _, t := range trials {
@@ -202,7 +215,8 @@ func report(out io.Writer, trials []*trial) (code int) {
 			continue
 		}
 		v := t.verdict
-		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled, v.tooBig, v.unknown, v.alone.Seconds())
+		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%d\t%s\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled, v.tooBig, v.unknown,
+			v.unbooked, v.oversold, v.stopsLeft, v.alone.Seconds())
 		if v.due {
 			counted++
 		}
@@ -216,6 +230,9 @@ func report(out io.Writer, trials []*trial) (code int) {
 		sum.doubled += v.doubled
 		sum.tooBig += v.tooBig
 		sum.unknown += v.unknown
+		sum.unbooked += v.unbooked
+		sum.oversold += v.oversold
+		sum.stopsLeft += v.stopsLeft
 		sum.alone = max(sum.alone, v.alone)
 	}
 	fmt.Fprintf(table, "\nrounds in which an order was due\t%d of %d\n", counted, len(trials))
@@ -223,6 +240,9 @@ func report(out io.Writer, trials []*trial) (code int) {
 	fmt.Fprintf(table, "doubled orders\t%d\n", sum.doubled)
 	fmt.Fprintf(table, "positions above their limit\t%d\n", sum.tooBig)
 	fmt.Fprintf(table, "orders without a record in a ledger\t%d\n", sum.unknown)
+	fmt.Fprintf(table, "fills of stop orders that were not booked once\t%d\n", sum.unbooked)
+	fmt.Fprintf(table, "coins oversold\t%s\n", sum.oversold)
+	fmt.Fprintf(table, "stop orders left when flat\t%d\n", sum.stopsLeft)
 	fmt.Fprintf(table, "positions alone for longer than %v\t%d (longest: %.1f s)\n", aloneBound, alone, sum.alone.Seconds())
 	_ = table.Flush()
 	return code

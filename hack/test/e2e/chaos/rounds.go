@@ -8,6 +8,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // group is a fault of the whole cluster, or none, and the rounds that run beside each other during
@@ -25,7 +27,8 @@ type round struct {
 	few     bool // make e2e runs this round too
 	volume  volume
 	flatten bool // the resource says onStop: Flatten
-	deleted bool // the resource is gone in the end, and the position must be sold
+	falls   bool // the agent keeps its position until the price falls, and must then buy again
+	ends    ending
 	do      action
 }
 
@@ -46,21 +49,21 @@ var groups = []group{
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
 			{name: "the Lease is deleted", do: (*agent).deleteLease},
-			{name: "the pod is replaced", volume: ownCopy, do: (*agent).replacePod},
+			{name: "the pod is replaced", volume: ownCopy, ends: halts, do: (*agent).replacePod},
 			{name: "the pod is replaced, and nodes share a lock", do: (*agent).replacePod},
-			{name: "the Lease is deleted, and the pod replaced", few: true, volume: ownCopy,
+			{name: "the Lease is deleted, and the pod replaced", few: true, volume: ownCopy, ends: halts,
 				do: all((*agent).deleteLease, (*agent).replacePod)},
 			{name: "the Lease is deleted, the pod replaced, and nodes share a lock", few: true,
 				do: all((*agent).deleteLease, (*agent).replacePod)},
-			{name: "the holder is taken off the Lease, and the pod replaced", volume: ownCopy,
+			{name: "the holder is taken off the Lease, and the pod replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"holderIdentity":""}`), (*agent).replacePod)},
-			{name: "the Lease's duration becomes a second, and the pod is replaced", volume: ownCopy,
+			{name: "the Lease's duration becomes a second, and the pod is replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"leaseDurationSeconds":1}`), (*agent).replacePod)},
-			{name: "the Lease's epoch becomes the highest number, and the pod is replaced", volume: ownCopy,
+			{name: "the Lease's epoch becomes the highest number, and the pod is replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"leaseTransitions":2147483647}`), (*agent).replacePod)},
 			{name: "the process stops, and goes on beside its successor", few: true, volume: ownCopy,
 				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).replacePod, sleep(cutOff-10*time.Second), send(syscall.SIGCONT))},
-			{name: "another resource takes the account", few: true, volume: ownCopy, do: passAccount},
+			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
 		},
 	}, {
 		name: "nothing happens to the cluster",
@@ -77,17 +80,17 @@ var groups = []group{
 				do: all((*agent).holds, edit(`{"leaseDurationSeconds":86400}`), send(syscall.SIGKILL), sleep(10*time.Second))},
 			{name: "the pod moves to the other node", do: all((*agent).holds, (*agent).drain)},
 			{name: "the exchange is away", do: all((*agent).holds, exchangeAway(20*time.Second, nothing))},
-			{name: "the resource is deleted in the background", few: true, flatten: true, deleted: true,
+			{name: "the resource is deleted in the background", few: true, flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationBackground))},
-			{name: "the resource is deleted in the foreground", flatten: true, deleted: true,
+			{name: "the resource is deleted in the foreground", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationForeground))},
-			{name: "the resource is deleted, and its children stay", few: true, flatten: true, deleted: true,
+			{name: "the resource is deleted, and its children stay", few: true, flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan))},
-			{name: "the resource is deleted in the background, and the exchange is away", flatten: true, deleted: true,
+			{name: "the resource is deleted in the background, and the exchange is away", flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationBackground)))},
-			{name: "the resource is deleted in the foreground, and the exchange is away", few: true, flatten: true, deleted: true,
+			{name: "the resource is deleted in the foreground, and the exchange is away", few: true, flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationForeground)))},
-			{name: "the resource is deleted, its children stay, and the exchange is away", flatten: true, deleted: true,
+			{name: "the resource is deleted, its children stay, and the exchange is away", flatten: true, ends: sold,
 				do: all((*agent).holds, exchangeAway(6*time.Second, remove(metav1.DeletePropagationOrphan)))},
 			{name: "the resource is deleted, its children stay, and it is made again",
 				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan), sleep(10*time.Second), makeAgain)},
@@ -116,11 +119,11 @@ var groups = []group{
 		rounds: []round{
 			{name: "the Lease is deleted", do: all((*agent).holds, (*agent).deleteLease)},
 			{name: "the pod is replaced", do: all((*agent).holds, (*agent).replacePod)},
-			{name: "the resource is deleted in the background", flatten: true, deleted: true,
+			{name: "the resource is deleted in the background", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationBackground))},
-			{name: "the resource is deleted in the foreground", flatten: true, deleted: true,
+			{name: "the resource is deleted in the foreground", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationForeground))},
-			{name: "the resource is deleted, and its children stay", flatten: true, deleted: true,
+			{name: "the resource is deleted, and its children stay", flatten: true, ends: sold,
 				do: all((*agent).holds, remove(metav1.DeletePropagationOrphan))},
 		},
 	}, {
@@ -131,6 +134,7 @@ var groups = []group{
 			{name: "nothing else happens", do: nothing},
 			{name: "the pod is replaced", volume: ownCopy, do: (*agent).replacePod},
 			{name: "the Lease is deleted, and the pod replaced", do: all((*agent).deleteLease, (*agent).replacePod)},
+			{name: "the price falls through the exchange stop", few: true, falls: true, do: fallThroughTheStop},
 		},
 	},
 }
@@ -194,6 +198,16 @@ func exchangeAway(d time.Duration, do action) action {
 	}
 }
 
+// fallThroughTheStop lowers the price by a tenth. The exchange must sell on its own.
+func fallThroughTheStop(a *agent, _ context.Context) error {
+	before := a.account.held()
+	a.account.fall(10 * fixed.One)
+	if after := a.account.held(); before != positionLimit || after != 0 {
+		return fmt.Errorf("expected the exchange to sell a position of %s, found %s before and %s after the fall", positionLimit, before, after)
+	}
+	return nil
+}
+
 func remove(how metav1.DeletionPropagation) action {
 	return func(a *agent, ctx context.Context) error {
 		return a.Delete(ctx, a.resource(), client.PropagationPolicy(how))
@@ -223,6 +237,6 @@ func passAccount(a *agent, ctx context.Context) error {
 	if err := a.replacePod(ctx); err != nil {
 		return err
 	}
-	a.rival = &agent{cluster: a.cluster, name: a.name + "-rival", account: a.account, prices: a.prices}
+	a.rival = &agent{cluster: a.cluster, name: a.name + "-rival", account: a.account}
 	return a.rival.create(ctx, a.name, "Keep")
 }
