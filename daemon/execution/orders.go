@@ -62,11 +62,11 @@ type startupReconciliation struct {
 }
 
 // Reconcile begins startup reconciliation, which Poll then advances. A graceful shutdown leaves
-// nothing to reconcile, unless a buy is open: an even earlier process may have sold its fills. If a
-// torn tail was truncated, the disk may have lost acknowledged writes, and a restored ledger lacks
-// all that followed its backup. All orders since the last outcome are then listed, if the venue
+// nothing to reconcile, unless a buy is open: an even earlier process may have sold its fills. With
+// incomplete, the ledger may lack orders, as one that was restored from a backup may: see
+// replay.Replayer.MayLackOrders. All orders since the last outcome are then listed, if the venue
 // supports that.
-func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
+func (e *Executor) Reconcile(r *replay.Replayer, incomplete bool) {
 	s := &e.startup
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if r.Stopped && !buying {
@@ -78,7 +78,7 @@ func (e *Executor) Reconcile(r *replay.Replayer, torn bool) {
 	} else if buying {
 		s.intent = r.State.Open.ID
 	}
-	if _, lists := e.Venue.(venue.OrderLister); lists && (torn || r.Incomplete) {
+	if _, lists := e.Venue.(venue.OrderLister); lists && (incomplete || r.Incomplete) {
 		s.since, s.known = r.SettledMS+1, r.OrderIDs
 		if e.Params.StopOffsetBps > 0 || r.State.Stop() != nil {
 			s.listUntil = max(s.until, e.Clock.Wall().Add(listLag).UnixMilli())
@@ -235,7 +235,7 @@ func (e *Executor) compareOrders(r *Reply) {
 			s.unrecorded = fmt.Sprintf("%.8q", id)
 		default:
 			e.Raise(core.OrderUnrecorded,
-				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after a restore or a torn tail", id))
+				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after a restore, a torn tail or a takeover", id))
 		}
 	}
 	if s.why = "an order may not be listed yet"; s.unrecorded == "" && e.Clock.Wall().UnixMilli() >= s.listUntil {

@@ -114,8 +114,8 @@ func (l *Loop) haltIfUnrecorded(ms int64) error {
 	if id == "" {
 		return nil
 	}
-	l.requests.halt = fmt.Sprintf("the venue has an order whose ID begins with %s, which the ledger lacks after a restore or a torn tail. "+
-		"Cancel the agent's open orders at the exchange, and make sure that the account holds the ledger's position of %s for it", id,
+	l.requests.halt = fmt.Sprintf("the venue has an order whose ID begins with %s, which the ledger lacks after a restore, "+
+		"a torn tail or a takeover. Cancel the agent's open orders at the exchange, and make sure that the account holds the ledger's position of %s for it", id,
 		l.state.Position.Qty)
 	err := l.command(ms, &core.Command{Flatten: l.flatten, Halt: l.requests.halt, Unrecorded: true})
 	if err == nil {

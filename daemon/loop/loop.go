@@ -156,7 +156,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	if err := l.writeBoot(ctx, first); err != nil {
 		return nil, err
 	}
-	l.Executor.Reconcile(recovered, p.Boot.Torn > 0)
+	l.Executor.Reconcile(recovered, recovered.MayLackOrders(&p.Boot))
 	if err := p.Specs.Restore(l.state.Words); err != nil {
 		return nil, &HaltError{HaltEngineState, err}
 	}

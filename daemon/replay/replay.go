@@ -82,22 +82,29 @@ type Replayer struct {
 	// SettledMS is the Unix time in milliseconds up to which the ledger has every order: that of the
 	// last outcome before it became incomplete.
 	SettledMS int64
-	// Incomplete is true if the ledger may lack orders: a torn tail was truncated or the ledger was
-	// restored from a backup, and startup reconciliation is not known to have ended since.
+	// Incomplete is true if the ledger may lack orders, and startup reconciliation is not known to
+	// have ended since. It was restored from a backup, or a boot found it so: see MayLackOrders.
 	Incomplete bool
 
 	specs *engine.Set
 }
 
+// MayLackOrders reports whether the process that boots with b cannot rely on the records before
+// that boot to have every order. It has truncated a torn tail, or it takes over from another pod
+// that did not shut down. That pod may have traded on after its volume was moved or cloned.
+func (r *Replayer) MayLackOrders(b *core.Boot) bool {
+	return b.Torn > 0 || r.Boot != nil && r.Boot.PodUID != b.PodUID && !r.Stopped
+}
+
 // Apply replays the next record. It returns a *DivergedError if the record does not match.
 func (r *Replayer) Apply(rec *ledger.Record) error {
-	r.Stopped = false
-	if r.Boot == nil && rec.Kind != ledger.KindBoot {
+	if rec.Kind == ledger.KindBoot {
+		return r.boot(rec)
+	}
+	if r.Stopped = false; r.Boot == nil {
 		return &DivergedError{rec.Seq, "kind", "boot", string(rec.Kind)}
 	}
 	switch rec.Kind {
-	case ledger.KindBoot:
-		return r.boot(rec)
 	case ledger.KindTick:
 		return r.tick(rec)
 	case ledger.KindStep:
@@ -129,12 +136,13 @@ func (r *Replayer) Apply(rec *ledger.Record) error {
 }
 
 func (r *Replayer) boot(rec *ledger.Record) error {
+	before := *r
 	boot, err := r.useBoot(rec)
 	if err != nil {
 		return err
 	}
 	r.State, r.SettledMS = core.ApplyBoot(r.State, boot), cmp.Or(r.SettledMS, rec.UnixMilli-1)
-	r.Incomplete = r.Incomplete || boot.Torn > 0
+	r.Stopped, r.Incomplete = false, r.Incomplete || before.MayLackOrders(boot)
 	return r.specs.Restore(r.State.Words)
 }
 

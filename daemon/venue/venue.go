@@ -56,8 +56,8 @@ type ResendTokens interface {
 	Next(o Order, s OrderStatus) string
 }
 
-// OrderLister is a venue that can list the orders of the account. It is queried after a torn tail
-// was truncated from the ledger.
+// OrderLister is a venue that can list the orders of the account. It is queried at startup if the
+// ledger may lack orders.
 type OrderLister interface {
 	// OrdersSince returns the client order IDs of the orders placed in the agent's market at or after
 	// a Unix time in milliseconds, in any order.

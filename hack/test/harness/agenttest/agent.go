@@ -59,6 +59,8 @@ type Agent struct {
 	Machine config.Machine
 	// Edit, if set, changes what a manifest cannot. Before it runs, SnapshotTicks is set to 10.
 	Edit func(*config.Config)
+	// PodUID is that of the next process.
+	PodUID string
 	// LedgerOptions default to syncing only when a segment is sealed.
 	LedgerOptions ledger.Options
 
@@ -188,7 +190,7 @@ func (a *Agent) TryStart() error {
 	if leadership == nil {
 		leadership = &a.Lease
 	}
-	boot := core.Boot{Version: "test", Name: "test", BootID: fmt.Sprint("boot", epoch), Mode: "paper", Market: cfg.Venue.Market()}
+	boot := core.Boot{Version: "test", Name: "test", PodUID: a.PodUID, BootID: fmt.Sprint("boot", epoch), Mode: "paper", Market: cfg.Venue.Market()}
 	if cfg.Venue.Live != nil {
 		boot.Mode = "live"
 	}

@@ -1,0 +1,91 @@
+package kraken
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+// startProtected starts an agent with an exchange stop at a constant price, on an account with
+// foreign coins. It returns once the first stop is working.
+func startProtected(t *testing.T) *trader {
+	d := newTrader(t, func(o *krakentest.Options) { o.Foreign, o.Balances["XETH"] = val("1"), 0 })
+	d.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}"
+	d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
+	d.PodUID = "first"
+	d.Start()
+	d.Until("a working stop", 10, func() bool { return d.State().Protected() })
+	return d
+}
+
+// checkFlat checks that the exchange holds only the foreign coins, and no stop order.
+func (d *trader) checkFlat() {
+	d.T.Helper()
+	if base, stops := d.server.Balance("XETH"), d.server.Stops(); base != val("1") || len(stops) > 0 || d.server.Oversold() != 0 {
+		d.T.Fatalf("expected the foreign coin and no stop order, found %s, %+v and %s oversold", base, stops, d.server.Oversold())
+	}
+}
+
+func TestEveryPositionGetsAStopAndEveryExitCancelsIt(t *testing.T) {
+	d := startProtected(t)
+	for range 30 {
+		if d.Tick(1); d.Holding() != (len(d.server.Stops()) == 1) {
+			t.Fatalf("tick %d: expected a stop order exactly while a position is held, found %+v", d.State().Tick, d.server.Stops())
+		}
+	}
+	d.Until("a flat position", 10, d.Flat)
+	d.checkFlat()
+	if orders, found := len(d.server.Orders()), d.Anomalies(0); orders < 9 || len(found) > 0 {
+		t.Errorf("expected three trades and no anomaly, found %d orders and %v", orders, found)
+	}
+}
+
+func TestFlattenSellsSoonAfterAnOutageHasLostTheCancel(t *testing.T) {
+	d := startProtected(t)
+	d.Wait = func() { d.Clock.Advance(time.Second) }
+	d.server.Fail(krakentest.Fault{Times: -1, Cut: true, Unexecuted: true})
+	d.Lease.Command.Flatten = true
+	d.Tick(2)
+	d.server.Heal()
+	d.Until("a flat position", 1, d.Flat)
+	d.checkFlat()
+}
+
+// The predecessor sells after its volume was copied. Its successor has the position in its ledger,
+// and the foreign coin would cover a second sale.
+func TestSuccessorOnAStaleCopyOfTheLedgerHalts(t *testing.T) {
+	d := startProtected(t)
+	stale := t.TempDir()
+	d.Must(os.CopyFS(stale, os.DirFS(d.Dir)))
+	d.Until("a flat position", 10, d.Flat)
+	d.Crash()
+
+	d.Dir, d.PodUID = stale, "second"
+	err := d.TryStart()
+	if err == nil {
+		err = d.TryTick(10)
+	}
+	d.checkFlat()
+	if err == nil || !strings.Contains(err.Error(), "which the ledger lacks") {
+		t.Errorf("expected a halt for an order that the ledger lacks, found %v", err)
+	}
+}
+
+func TestSuccessorOnTheWholeLedgerTradesOn(t *testing.T) {
+	d := startProtected(t)
+	for _, pod := range []string{"second", "third"} {
+		d.PodUID = pod
+		d.Restart()
+		d.Until("a flat position", 10, d.Flat)
+		d.checkFlat()
+		d.Until("another stop", 20, func() bool { return d.State().Protected() })
+	}
+	if q := d.State().Quarantine; q.Active {
+		t.Errorf("expected no quarantine, found %+v", q)
+	}
+}
