@@ -37,6 +37,8 @@ spec:
   risk:
     cooldownTicks: 8
     emergencySlippageBps: 200
+    exchangeStop:
+      offsetBps: 100
     exitFloorBps: 1500
     maxDailyLossBps: 200
     maxDrawdownBps: 1000

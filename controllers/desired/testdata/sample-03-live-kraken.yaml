@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 46b855204ce34dfca2238e1fa995cab9c2b69542ce3ba3619a1287aa380a2efb
+    taudaemon.io/template-digest: 49d5fc2a6ff71cc7deed776826a32a6b296d9398754abee1a714e84243f99565
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-57570febc7
+      name: eth-usd-taud-8fbbf368fb
     name: config
   - name: data
     persistentVolumeClaim:
