@@ -23,8 +23,8 @@ const (
 	// ConditionLedgerConsistent: the reported ledger head is signed by the pinned key and proven
 	// consistent with the last witnessed head.
 	ConditionLedgerConsistent = "LedgerConsistent"
-	// ConditionProtected: a stop order for the position is working at the exchange. It is present only
-	// with status.exchangeStop. While an order is open, its reason is that order's state.
+	// ConditionProtected: a stop order for the position is working at the exchange. It is present
+	// only with status.exchangeStop. While an order is open, its reason is that order's state.
 	ConditionProtected = "Protected"
 )
 

@@ -57,8 +57,8 @@ type Report struct {
 	Quarantine QuarantineReport `json:"quarantine"`
 	// position after the last tick.
 	Position PositionReport `json:"position"`
-	// exchangeStop is present while the daemon's configuration has spec.risk.exchangeStop, or a stop
-	// order of an earlier configuration is not final yet.
+	// exchangeStop is present while the daemon's configuration has spec.risk.exchangeStop, or a
+	// stop order of an earlier configuration is not final yet.
 	ExchangeStop *ExchangeStopReport `json:"exchangeStop,omitempty"`
 	// capital that the daemon runs with, and maxLossPerDay as in status.effective, in quote units.
 	// Both are absent until the daemon's first tick.
@@ -204,7 +204,8 @@ const (
 	// ExchangeStopNone means that there is no stop order. The agent is flat, is selling, or has not
 	// been able to place one.
 	ExchangeStopNone ExchangeStopState = "None"
-	// ExchangeStopPendingNew means that the order is recorded, and the exchange has not confirmed it.
+	// ExchangeStopPendingNew means that the order is recorded, and the exchange has not confirmed
+	// it.
 	ExchangeStopPendingNew ExchangeStopState = "PendingNew"
 	// ExchangeStopWorking means that the order rests at the exchange.
 	ExchangeStopWorking ExchangeStopState = "Working"

@@ -15,7 +15,8 @@ import (
 const reasonStopLeft = "ExchangeStopLeft"
 
 // protected returns the condition about the exchange stop that was last reported, which is not nil.
-// Without a running daemon it is Unknown, because the order may have been filled or cancelled since.
+// Without a running daemon it is Unknown, because the order may have been filled or cancelled
+// since.
 func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 	c := reported(v, v1alpha1.ConditionProtected, func(r *v1alpha1.Report) (bool, string, string) {
 		switch {
@@ -32,8 +33,8 @@ func protected(v view, stop *v1alpha1.ExchangeStopReport) metav1.Condition {
 	return c
 }
 
-// stopLeft returns the Event for a halt, suspension or deletion that leaves a live stop order at the
-// exchange. A paper stop ends with its process.
+// stopLeft returns the Event for a halt, suspension or deletion that leaves a live stop order at
+// the exchange. A paper stop ends with its process.
 func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 	cause := func(s *v1alpha1.TauDaemonStatus) string {
 		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionProtected)

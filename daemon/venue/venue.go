@@ -59,8 +59,8 @@ type ResendTokens interface {
 // OrderLister is a venue that can list the orders of the account. It is queried at startup if the
 // ledger may lack orders.
 type OrderLister interface {
-	// OrdersSince returns the client order IDs of the orders placed in the agent's market at or after
-	// a Unix time in milliseconds, in any order.
+	// OrdersSince returns the client order IDs of the orders placed in the agent's market at or
+	// after a Unix time in milliseconds, in any order.
 	OrdersSince(ctx context.Context, ms int64) ([]string, error)
 }
 
@@ -78,8 +78,8 @@ type OpenOrder struct {
 // Ambiguous. Cancel returns the status after the cancellation. The base balance of Account includes
 // the coins that our stop locks, once this process has submitted or queried that stop.
 type StopOrders interface {
-	// OpenOrders returns the account's open orders in the agent's market, including those that other
-	// clients placed, in any order.
+	// OpenOrders returns the account's open orders in the agent's market, including those that
+	// other clients placed, in any order.
 	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
@@ -91,7 +91,8 @@ type Simulator interface {
 }
 
 // Venue executes orders. It may also be an OrderLister or a Simulator, and have StopOrders or
-// ResendTokens. The loop never makes concurrent calls. Every call returns by its context's deadline.
+// ResendTokens. The loop never makes concurrent calls. Every call returns by its context's
+// deadline.
 type Venue interface {
 	// Name returns the kind of venue, such as "paper".
 	Name() string

@@ -37,8 +37,8 @@
 //
 // The exchange requires client order IDs to be unique among open orders only. It would execute a
 // closed order's ID again. Only the ledger prevents that, by ensuring that every intent is
-// submitted once. The exchange cannot burn, so a burn is rejected. The exchange accepts deadlines of
-// 2 to 60 s, and an order that expires sooner is not sent. The exchange rate-limits calls, so
+// submitted once. The exchange cannot burn, so a burn is rejected. The exchange accepts deadlines
+// of 2 to 60 s, and an order that expires sooner is not sent. The exchange rate-limits calls, so
 // balances are read at most every 4 s unless an order was sent since. While a stop order rests, its
 // status and the balances are each read at most every 8 s; a cancel always reads the status.
 //

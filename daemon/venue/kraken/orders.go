@@ -87,8 +87,8 @@ func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) ven
 	return f.answer()
 }
 
-// form returns the order as AddOrder parameters, without a deadline. An error means that it must not
-// be submitted.
+// form returns the order as AddOrder parameters, without a deadline. An error means that it must
+// not be submitted.
 func (v *Venue) form(o venue.Order) (url.Values, error) {
 	round := floorTo // for a buy's limit; a sell's is rounded up
 	switch {
@@ -191,8 +191,8 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 // search looks an order up by its client order ID, and also returns the exchange's ID if it finds
-// the order. It lists open orders first, so that an order that closes between the two calls is found
-// among the closed ones.
+// the order. It lists open orders first, so that an order that closes between the two calls is
+// found among the closed ones.
 func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status venue.OrderStatus) {
 	unknown := func(f *failure) (string, venue.OrderStatus) {
 		why := "the order status query failed: " + f.text
@@ -263,7 +263,8 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 // Cancel implements venue.Venue. It cancels the order, then queries its status regardless of the
-// response. An exit waits for the status of a stop order, so a rate-limit pause does not delay that.
+// response. An exit waits for the status of a stop order, so a rate-limit pause does not delay
+// that.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	v.accountAt, v.stop.restingAt = time.Time{}, time.Time{}
 	var c cancelled

@@ -11,8 +11,9 @@ import (
 )
 
 // settle returns the status of our order o, which the exchange describes as x. It returns fills
-// once the exchange has closed the order, and those of a stop order also while it is open. If x does
-// not match the order that we submitted, the result is ambiguous and needs manual investigation.
+// once the exchange has closed the order, and those of a stop order also while it is open. If x
+// does not match the order that we submitted, the result is ambiguous and needs manual
+// investigation.
 func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	unclear := func(format string, args ...any) venue.OrderStatus {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}

@@ -85,7 +85,8 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 	if a.volume == ownCopy {
 		onRisk = "Exit"
 	}
-	// For this signal the price is always low and the trend always up, so it trades every few seconds.
+	// For this signal the price is always low and the trend always up, so it trades every few
+	// seconds.
 	strategy := "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
 	if a.patient {
 		strategy = fmt.Sprintf("{http: {url: %q}}", a.account.service+"/strategy")

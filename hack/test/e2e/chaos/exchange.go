@@ -126,7 +126,8 @@ func (a *account) moveBook(now time.Time) {
 	a.note(order{at: now})
 }
 
-// note records o with the account's state, if it is an order or that state has changed. It needs mu.
+// note records o with the account's state, if it is an order or that state has changed. It needs
+// mu.
 func (a *account) note(o order) {
 	o.held, o.stops = a.held(), len(a.exchange.Stops())
 	var last order

@@ -56,8 +56,8 @@ const (
 	resumes ending = iota
 	// sold: the resource is deleted, and its position is sold.
 	sold
-	// halts: the old daemon traded on while its successor's ledger was already copied or created. The
-	// successor cannot know the position, so it may halt, and leave that to the exchange stop.
+	// halts: the old daemon traded on while its successor's ledger was already copied or created.
+	// The successor cannot know the position, so it may halt, and leave that to the exchange stop.
 	halts
 )
 

@@ -25,8 +25,8 @@ func recorded() evidence {
 	}
 }
 
-// stoppedOut is a round in which the exchange sold during the fault, and the ledger has that fill so
-// many times.
+// stoppedOut is a round in which the exchange sold during the fault, and the ledger has that fill
+// so many times.
 func stoppedOut(booked int) evidence {
 	e := recorded()
 	e.orders = append(e.orders[:1], order{at: at(6), id: "stop", side: "sell", accepted: true, held: 2 * fixed.One, stops: 1}, order{at: at(20)})
