@@ -93,10 +93,30 @@ func ReplaceSpecs(bundled map[string]string, own *corev1.ConfigMap) (map[string]
 		errs = append(errs, fmt.Errorf("expected all eight supporting specs or none, since they are proven together; missing: %s",
 			strings.Join(missing, ", ")))
 	}
-	if err := errors.Join(errs...); err != nil {
+	err := errors.Join(errs...)
+	if err == nil {
+		err = checkSize(set)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("spec.engine.specs: ConfigMap %s: %w", own.Name, err)
 	}
 	return set, nil
+}
+
+// checkSize checks that valid specs fit the ledger. Of the bundled kernels, the larger one counts.
+func checkSize(set map[string]string) error {
+	var texts []string
+	stateValues := 0
+	for file, text := range set {
+		if file == longHoldKernel {
+			continue
+		}
+		texts = append(texts, text)
+		if err := checkSpec(file, text, func(info tau.Info) error { stateValues += len(info.State); return nil }); err != nil {
+			return err
+		}
+	}
+	return contract.CheckSize(texts, stateValues)
 }
 
 func unknownKey(key string) error {

@@ -3,6 +3,7 @@ package desired_test
 import (
 	"fmt"
 	"maps"
+	"path"
 	"strings"
 	"testing"
 
@@ -163,9 +164,12 @@ func TestASpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
 		equations[i] = fmt.Sprintf("o%d[t]=o%d[t-4096]", i, i)
 	}
 	deep.WriteString("always " + strings.Join(equations, " && ") + ".\n")
+	kernel := specs.Bundled()[path.Base(specs.KernelV35)]
 	for want, text := range map[string]string{
 		"got 4096 times 1000":                    deep.String(),
 		"expected at most 65536 bytes, found 70": strings.Repeat("#", 70_000),
+		"at most 53248 bytes together":           kernel + "# " + strings.Repeat("&", 4000) + "\n",
+		"no more than 192 values together":       strings.Replace(kernel, "oholding[t-1]", "oholding[t-200]", 1),
 	} {
 		if _, err := desired.ReplaceSpecs(specs.Bundled(), own(map[string]string{"kernel.tau": text})); err == nil ||
 			!strings.Contains(err.Error(), want) {

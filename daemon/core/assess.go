@@ -124,7 +124,10 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if err != nil {
 		equity = f.peak // unknown equity is a GuardError, not a drawdown
 	} else {
-		f.dayStart = s.DayStart.at(o, equity, s.overdrawn())
+		f.dayStart = s.DayStart.at(o, equity)
+		if f.dayStart.Edited {
+			f.dayStart.carry(p, s.Cash, equity)
+		}
 	}
 	if s.Position.Qty > 0 {
 		f.TicksHeld = s.Tick + 1 - s.Position.EntryTick

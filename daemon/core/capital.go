@@ -30,11 +30,12 @@ func (s *State) fund(capital fixed.Value) {
 // can also dip below zero if a fee or gas exceeds its estimate, which is no reason to sell.
 func (s *State) overdrawn() bool { return s.CapitalLowered && s.Cash < 0 }
 
-// carry records what the day can cost if new settings close the position at once. Tighter settings
-// cannot undo what was lost, or bought, under the old ones.
-func (s *State) carry(p *Params) {
-	if pnl, err := s.PnL(p); err == nil && s.Tick > 0 {
-		s.DayStart.Carried = p.LossTerms().Exit(pnl.Exposure) - pnl.Today
+// carry records, at the first tick after an edit, what the day costs if the position is closed now.
+// Tighter settings cannot undo what was lost, or bought, under the old ones.
+func (d *DayStart) carry(p *Params, cash, equity fixed.Value) {
+	var m math
+	if carried := m.add(m.sub(d.Equity, equity), p.LossTerms().Exit(m.sub(equity, cash))); m.err == nil {
+		d.Carried, d.Edited = carried, false
 	}
 }
 

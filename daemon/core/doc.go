@@ -22,6 +22,9 @@
 //	stop.go        when the exchange stop is placed and cancelled
 //	quarantine.go  when a quarantine begins and ends
 //	fallback.go    the exit that is pre-authorized in case the ledger fails
+//	capital.go     what a change of capital does, and the most that a day can cost
+//	size.go        how much is bought
+//	bounds.go      why no input can overflow a record
 //	strategy.go    what a strategy's proposal can do
 //	outcome.go     how fills and other order outcomes are booked
 //

@@ -59,13 +59,18 @@ type Booked struct {
 	Fee      fixed.Value `json:"fee"`
 }
 
+// against returns the rounding that is worse for us: up for a buy, and down for a sell.
+func (s Side) against() fixed.Rounding {
+	if s == Buy {
+		return fixed.Ceil
+	}
+	return fixed.Floor
+}
+
 // with returns the totals with fills added.
 func (t Booked) with(side Side, fills []Fill) (Booked, error) {
-	rounding := fixed.Floor
-	if side == Buy {
-		rounding = fixed.Ceil
-	}
 	var m math
+	rounding := side.against()
 	for _, f := range fills {
 		t.Qty, t.Notional, t.Fee = m.add(t.Qty, f.Qty), m.add(t.Notional, m.mul(f.Qty, f.Price, rounding)), m.add(t.Fee, f.Fee)
 	}
@@ -189,7 +194,7 @@ func (s *State) book(a *Action, out *Outcome) error {
 func (s *State) flag(intent *Intent, out *Outcome) {
 	raise := func(a Anomaly) {
 		a.Args.Side = intent.Side
-		s.OutcomeAnomalies = append(s.OutcomeAnomalies, a)
+		s.OutcomeAnomalies = withAnomaly(s.OutcomeAnomalies, a)
 	}
 	order := Args{Qty: intent.Qty}
 	if out.Replay {

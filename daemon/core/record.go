@@ -82,7 +82,10 @@ func ApplyBoot(s State, b *Boot) State {
 	}
 	if s.Config != b.Config {
 		s.Signal = signal.State{}
-		s.carry(&b.Params)
+		s.DayStart.Edited = s.Tick > 0
+	}
+	if b.Params.Strategy.Kind == "" {
+		s.Strategy.Seen = nil // a snapshot has no room for both these and the signal's windows
 	}
 	s.Config, s.Specs = b.Config, specs
 	s.EverFresh = s.Position.Qty > 0

@@ -296,7 +296,7 @@ var (
 				EntryTick: counts.Draw(t, "entry tick"), High: amount.Draw(t, "high")},
 			Trades: core.Trades{Day: whole.Draw(t, "day"), Count: counts.Draw(t, "trades")},
 			DayStart: core.DayStart{Day: whole.Draw(t, "started"), Equity: amount.Draw(t, "start"), Last: amount.Draw(t, "last"),
-				Carried: amount.Draw(t, "carried")},
+				Carried: amount.Draw(t, "carried"), Edited: flag.Draw(t, "edited")},
 			Capital: amount.Draw(t, "capital"), CapitalLowered: flag.Draw(t, "lowered"),
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
 				Stopped: flag.Draw(t, "stopped"), Exiting: flag.Draw(t, "exiting")},

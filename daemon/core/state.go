@@ -78,7 +78,7 @@ type State struct {
 	// DayStart tracks the equity from which the daily loss is measured.
 	DayStart DayStart `json:"day_start,omitzero"`
 	// OutcomeAnomalies holds the anomalies found in outcomes since the last tick. The next tick
-	// raises them.
+	// raises them. Only the first of each code and reason is kept.
 	OutcomeAnomalies []Anomaly `json:"pending,omitempty"`
 	// Released is the incident named in the latest release, even if that release had no effect.
 	Released string `json:"acknowledged,omitempty"`
@@ -143,21 +143,19 @@ type DayStart struct {
 	Last fixed.Value `json:"last"`
 	// Carried is the most that the day can cost if the last change of settings closed the position.
 	Carried fixed.Value `json:"carried,omitzero"`
+	// Edited is true from a boot with new settings until the next tick, which sets Carried.
+	Edited bool `json:"edited,omitempty"`
 }
 
 // at returns d after a tick with the given equity. If the day changed only because of a clock step,
-// the higher baseline applies. overdrawn is true if a reduction of capital has yet to close the
-// position.
-func (d DayStart) at(o *Observation, equity fixed.Value, overdrawn bool) DayStart {
+// the higher baseline applies.
+func (d DayStart) at(o *Observation, equity fixed.Value) DayStart {
 	switch today := o.MS / dayMS; {
 	case d.Day == today:
 	case dayGoesOn(d.Day, o):
 		d.Day, d.Equity = today, max(d.Equity, d.Last)
 	default:
-		d.Day, d.Equity = today, d.Last
-		if !overdrawn {
-			d.Carried = 0
-		}
+		d.Day, d.Equity, d.Carried = today, d.Last, 0
 	}
 	d.Last = equity
 	return d

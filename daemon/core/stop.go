@@ -153,7 +153,7 @@ func (s *State) applyStop(stop *Intent, out *Outcome) {
 	case len(out.Fills) > 0, rejected && out.WouldTrigger:
 	case rejected:
 		why = reason.NoExchangeStop
-		s.OutcomeAnomalies = append(s.OutcomeAnomalies, Anomaly{
+		s.OutcomeAnomalies = withAnomaly(s.OutcomeAnomalies, Anomaly{
 			Code: StopRejected, Args: Args{Qty: stop.Qty, Price: stop.Trigger}, Detail: out.Reason,
 		})
 	case out.Result == Dust: // whether the coins can be sold at all is for a sell to find out

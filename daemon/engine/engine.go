@@ -90,6 +90,14 @@ func Embedded(set [contract.Count]core.Spec) (*Set, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
+	texts, stateValues := make([]string, len(set)), 0
+	for i, e := range engines {
+		texts[i] = set[i].Text
+		stateValues += len(e.Info().State)
+	}
+	if err := contract.CheckSize(texts, stateValues); err != nil {
+		return nil, err
+	}
 	return New(engines)
 }
 

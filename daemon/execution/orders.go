@@ -309,6 +309,7 @@ func (e *Executor) complete(out *core.Outcome, o venue.Order, status venue.Order
 	if out.Stop = o.Trigger > 0; out.Stop {
 		out.WouldTrigger, out.Transient = status.WouldTrigger, status.Transient
 	}
+	out.Clip()
 	next, err := core.ApplyOutcome(*e.State, out)
 	if err != nil {
 		return next, err

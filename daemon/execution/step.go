@@ -45,6 +45,7 @@ func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 	}
 	for {
 		o.Lease, o.Reconciling, o.Expires = e.Lease(), e.Reconciling(), e.Expires(e.OrderLife()+e.CommitTook())
+		o.Clip()
 		next, step := core.Execute(e.Params, *e.State, &o)
 		if step.Act == nil || step.Exit == "" || o.Account != nil {
 			return next, step

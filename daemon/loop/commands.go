@@ -43,7 +43,7 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 		return err
 	}
 	c := l.Leadership.Commands()
-	c.Flatten = c.Flatten || l.deleted
+	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
 	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
@@ -175,6 +175,7 @@ func (l *Loop) checkPosition(obs *core.Observation) error {
 
 // command commits a command record and applies it.
 func (l *Loop) command(ms int64, c *core.Command) error {
+	c.Clip()
 	if _, err := l.commit(ledger.KindCommand, ms, *c); err != nil {
 		return err
 	}
@@ -270,5 +271,5 @@ func (l *Loop) requestsWait() bool {
 func (l *Loop) commandsWait() bool {
 	c := l.Leadership.Commands()
 	return l.requestsWait() || l.Executor.Unrecorded() != "" ||
-		c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && c.Acknowledge != l.state.Released
+		c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && core.Clip(c.Acknowledge) != l.state.Released
 }

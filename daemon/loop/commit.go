@@ -82,8 +82,8 @@ func (l *Loop) commitStep(step *core.Step) (seq uint64, orderID string, err erro
 
 // commitShutdown commits the last record of a run.
 func (l *Loop) commitShutdown(reason string) error {
-	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), core.Shutdown{
-		Reason: reason, Position: l.state.Position.Qty, Reconciling: l.Executor.Reconciling(),
-	})
+	end := core.Shutdown{Reason: reason, Position: l.state.Position.Qty, Reconciling: l.Executor.Reconciling()}
+	end.Clip()
+	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), end)
 	return err
 }

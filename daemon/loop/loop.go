@@ -206,6 +206,7 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 func (l *Loop) commitBoot(ms int64) error {
 	info := l.Specs.Info()
 	l.boot.Engine, l.boot.Binary = strings.TrimSpace(info.Engine+" "+info.Version), info.BinaryDigest
+	l.boot.Clip()
 	receipt, err := l.commit(ledger.KindBoot, ms, l.boot)
 	if err != nil {
 		return err

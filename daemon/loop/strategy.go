@@ -46,6 +46,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
 	defer cancel()
 	p := l.Strategy.Ask(ctx, &q)
+	p.Clip()
 	obs.Proposal = &p
 	facts.Propose(&l.boot.Params, &l.state, obs)
 }

@@ -27,6 +27,7 @@ func (l *Loop) tick(ctx context.Context) error {
 		return l.haltManually(ctx, l.requests.halt)
 	}
 	l.takePushed(obs)
+	obs.Clip()
 	if l.Specs.Adopt() {
 		if err := l.engineStarted(obs); err != nil {
 			return err
@@ -43,6 +44,7 @@ func (l *Loop) tick(ctx context.Context) error {
 	// 5. Run the kernel, which decides to buy, hold or sell.
 	// 6. Check the kernel with the monitor specs. The prover shares these four: see core.Consult.
 	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
+	verdicts.Clip()
 
 	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
 	// that no earlier step consumes it. It is extended by the duration of the last commit, to allow

@@ -28,10 +28,10 @@ import (
 )
 
 const (
-	// maxQueued is the maximum number of proposals queued for the next tick.
-	maxQueued = 16
+	// maxQueued is the maximum number of proposals queued for the next tick, besides one flat.
+	maxQueued = core.MaxPushed - 1
 	// maxPushed bounds the body of a pushed proposal, in bytes, and maxID its ID.
-	maxPushed, maxID = 16 << 10, 100
+	maxPushed, maxID = 16 << 10, core.MaxProposalID
 	// sendTime is how long a sender may take for a request.
 	sendTime = 5 * time.Second
 )

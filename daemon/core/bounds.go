@@ -1,0 +1,153 @@
+package core
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the bounds that make every record fit the ledger's limit of 65,535 bytes. A record
+// that does not fit halts the daemon, so no strategy, source, venue or user may be able to cause one.
+//
+// The shell calls an input's Clip method before core sees the input, so a replay sees the same
+// values. The state keeps only clipped text, digests and lists of bounded length. The size of the
+// specs is checked before they run: see contract.CheckSize.
+
+// The longest texts in a record, in bytes of JSON.
+const (
+	maxText = 512
+	// maxShortText is for texts of which a record has many.
+	maxShortText = 256
+	// maxEngineText leaves room for the diagnostics of the Tau binary.
+	maxEngineText = 1536
+)
+
+const (
+	// MaxPushed is the most proposals that one tick may hold. Their IDs have at most MaxProposalID
+	// bytes. The inbox enforces both, because it can tell the sender.
+	MaxPushed, MaxProposalID = 17, 100
+	// maxFills is the most fills in one outcome.
+	maxFills = 256
+	// maxDetails is the most events in one tick that keep their detail.
+	maxDetails = 4
+)
+
+// Clip returns text, cut off with an ellipsis if it is too long for a record.
+func Clip(text string) string { return clip(text, maxText) }
+
+// clip returns text, or its beginning and an ellipsis, in at most limit bytes of JSON. Clipping the
+// result again does not change it.
+func clip(text string, limit int) string {
+	const ellipsis, escaped = "…", len(`\u0000`)
+	if len(text)*escaped <= limit {
+		return text
+	}
+	size, end := 0, 0
+	for i, r := range text {
+		if size <= limit-len(ellipsis) {
+			end = i
+		}
+		switch {
+		case strings.ContainsRune("\"\\\n\r\t", r):
+			size += 2
+		case r < ' ' || strings.ContainsRune("<>&\u2028\u2029", r):
+			size += escaped
+		default:
+			size += utf8.RuneLen(r)
+		}
+		if size > limit {
+			return text[:end] + ellipsis
+		}
+	}
+	return text
+}
+
+// Clip bounds the observation's texts, and keeps one event of each code.
+func (o *Observation) Clip() {
+	clipQuotes(o.Quotes)
+	o.Account.Err, o.Reconciling, o.Release, o.Closed = Clip(o.Account.Err), Clip(o.Reconciling), Clip(o.Release), Clip(o.Closed)
+	for i := range o.Pushed {
+		o.Pushed[i].Clip()
+	}
+	if u := o.Unresolved; u != nil {
+		u.Err = Clip(u.Err)
+	}
+	var events []Anomaly
+	for _, a := range o.Events {
+		if a.Detail = Clip(a.Detail); len(events) >= maxDetails {
+			a.Detail = ""
+		}
+		events = withAnomaly(events, a)
+	}
+	o.Events = events
+}
+
+// Clip bounds the observation's texts.
+func (o *StepObservation) Clip() {
+	clipQuotes(o.First.Quotes)
+	clipQuotes(o.Reading.Quotes)
+	if o.Reconciling = Clip(o.Reconciling); o.Account != nil {
+		o.Account.Err = Clip(o.Account.Err)
+	}
+}
+
+func clipQuotes(quotes []guard.Quote) {
+	for i := range quotes {
+		quotes[i].Err = clip(quotes[i].Err, maxShortText)
+	}
+}
+
+// withAnomaly appends a, unless the list has an anomaly with the same code and reason.
+func withAnomaly(list []Anomaly, a Anomaly) []Anomaly {
+	if slices.ContainsFunc(list, func(b Anomaly) bool { return a.Code == b.Code && a.Reason == b.Reason }) {
+		return list
+	}
+	return append(list, a)
+}
+
+// Clip bounds the proposal's texts.
+func (p *Proposal) Clip() { p.Why, p.Missing = Clip(p.Why), Clip(p.Missing) }
+
+// Clip bounds the reason for a missing verdict.
+func (v *Verdicts) Clip() { v.Err = clip(v.Err, maxEngineText) }
+
+// Clip bounds the command's texts.
+func (c *Command) Clip() { c.Incident, c.Halt = Clip(c.Incident), Clip(c.Halt) }
+
+// Clip bounds the shutdown's texts.
+func (s *Shutdown) Clip() { s.Reason, s.Reconciling = Clip(s.Reason), Clip(s.Reconciling) }
+
+// Clip bounds the texts that come from the environment, the venue and the Tau binary.
+func (b *Boot) Clip() {
+	for _, text := range []*string{&b.Version, &b.Name, &b.PodUID, &b.Engine, &b.Kept, &b.Baseline.Err} {
+		*text = Clip(*text)
+	}
+}
+
+// Clip bounds the outcome's texts and the number of its fills. Surplus fills become one.
+func (out *Outcome) Clip() {
+	out.Reason = Clip(out.Reason)
+	if r := out.Resolution; r != nil {
+		r.By = clip(r.By, maxShortText/2)
+	}
+	if len(out.Fills) > maxFills {
+		out.Fills = append(slices.Clone(out.Fills[:maxFills-1]), merged(out.Side, out.Fills[maxFills-1:]))
+	}
+}
+
+// merged returns fills as one, at their average price rounded against us. If one of them is invalid
+// or their sum overflows, so is the result.
+func merged(side Side, fills []Fill) Fill {
+	total, err := Booked{}.with(side, fills)
+	if err != nil || slices.ContainsFunc(fills, func(f Fill) bool { return f.Qty <= 0 || f.Price < 0 || f.Fee < 0 }) {
+		return Fill{}
+	}
+	price, err := fixed.MulDiv(total.Notional, fixed.One, total.Qty, side.against())
+	if err != nil {
+		return Fill{}
+	}
+	return Fill{Qty: total.Qty, Price: price, Fee: total.Fee}
+}

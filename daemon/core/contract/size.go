@@ -1,0 +1,34 @@
+package contract
+
+import (
+	"encoding/json"
+	"fmt"
+)
+
+// The limits on the nine specs together. A boot record holds their texts and a snapshot their state,
+// and each must fit one ledger record.
+const (
+	// MaxTextBytes bounds the texts, as JSON strings.
+	MaxTextBytes = 52 << 10
+	// MaxStateValues bounds the number of earlier outputs that the specs look back at.
+	MaxStateValues = 192
+)
+
+// CheckSize returns an error if specs with these texts, and this many state values in all, are too
+// large for the ledger.
+func CheckSize(texts []string, stateValues int) error {
+	size := 0
+	for _, text := range texts {
+		encoded, _ := json.Marshal(text) // a string never fails
+		size += len(encoded)
+	}
+	switch {
+	case size > MaxTextBytes:
+		return fmt.Errorf("the nine specs must have at most %d bytes together, got %d, where each of <, > and & counts as six: "+
+			"shorten their comments", MaxTextBytes, size)
+	case stateValues > MaxStateValues:
+		return fmt.Errorf("the nine specs must look back at no more than %d values together, got %d: use a counter instead of a long "+
+			"look-back", MaxStateValues, stateValues)
+	}
+	return nil
+}
