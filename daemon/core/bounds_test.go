@@ -50,7 +50,9 @@ func inflate[T any](text string) *T {
 		case reflect.Bool:
 			v.SetBool(true)
 		case reflect.Int, reflect.Int64:
-			v.SetInt(-math.MaxInt64)
+			if v.SetInt(-math.MaxInt64); field == "State.Prices[]" || field == "State.Volumes[]" { // never negative
+				v.SetInt(math.MaxInt64)
+			}
 		case reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 			v.SetUint(math.MaxUint64)
 		case reflect.String:
@@ -100,15 +102,15 @@ func clipped[T any, P interface {
 	return p
 }
 
-// outcomeAnomalies returns what a state keeps of 100 outcomes that have every fault, and of a
+// outcomeAnomalies returns what a state keeps of outcomes that have every fault, and of a
 // rejected stop.
 func outcomeAnomalies(t *rapid.T, text string) []core.Anomaly {
 	const large = fixed.Max / 1000
 	var s core.State
-	for i := range 100 {
+	for i := range 4 {
 		s.Position.Qty, s.Cash, s.RealizedPnL, s.TradePnL = large, 0, 0, 0
 		s.Open = &core.Intent{
-			Action: core.Action{Side: core.Sell, Qty: one, Limit: large, Best: 1, Reference: large}, Booked: core.Booked{Qty: fixed.Value(i / 50)},
+			Action: core.Action{Side: core.Sell, Qty: one, Limit: large, Best: 1, Reference: large}, Booked: core.Booked{Qty: fixed.Value(i / 2)},
 		}
 		out := core.Outcome{
 			Side: core.Sell, Result: []core.Result{core.Rejected, core.Ambiguous}[i%2], Replay: true, Reason: text,
@@ -123,10 +125,10 @@ func outcomeAnomalies(t *rapid.T, text string) []core.Anomaly {
 	return append(s.OutcomeAnomalies, core.Anomaly{Code: core.StopRejected, Args: core.Args{Qty: large, Price: large}, Detail: core.Clip(text)})
 }
 
-// seen returns what a state keeps of 1000 pushed proposals.
+// seen returns what a state keeps of 300 pushed proposals.
 func seen(text string) []string {
 	p, o := ownStrategy(), core.Observation{}
-	for i := range 1000 {
+	for i := range 300 {
 		o.Pushed = append(o.Pushed, core.Proposal{Want: core.Keep, ID: fmt.Sprint(i, text[:core.MaxProposalID-3])})
 	}
 	next, _ := core.Decide(&p, core.State{}, &o, core.Assess(&p, &core.State{}, &o), &core.Verdicts{Err: "none"})

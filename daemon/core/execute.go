@@ -30,6 +30,9 @@ type Reading struct {
 	MS int64 `json:"ms"`
 	// Quotes has one quote for each source, in the configured order, or none.
 	Quotes []guard.Quote `json:"quotes"`
+	// Overnight is true if the next tick is due on a later UTC day than the last one. A loss since the
+	// last tick will count towards that day, so it is held to that day's limit too.
+	Overnight bool `json:"overnight,omitempty"`
 }
 
 // IsZero reports whether no source was read.
@@ -93,6 +96,9 @@ func check(p *Params, s State, r Reading) (guard.FreshnessResult, guard.RiskResu
 	s.Tick--         // the position does not age between ticks
 	s.LastMedian = 0 // a second reading confirms a jump, as a second tick would
 	s.StoppedOut = guard.RiskResult{}
+	if r.Overnight { // today's gain must not hide a loss that tomorrow starts with
+		s.DayStart.Equity = max(s.DayStart.Equity, s.DayStart.Last)
+	}
 	f := Assess(p, &s, &Observation{MS: r.MS, Quotes: r.Quotes, Account: Account{Err: "not requested"}})
 	if s.Position.Qty == 0 || !f.Fresh.OK || f.Risk.OK {
 		return f.Fresh, guard.RiskResult{}

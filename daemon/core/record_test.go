@@ -324,7 +324,8 @@ var (
 		return s
 	})
 	anyReading = rapid.Custom(func(t *rapid.T) core.Reading {
-		return core.Reading{MS: whole.Draw(t, "ms"), Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes")}
+		return core.Reading{MS: whole.Draw(t, "ms"), Quotes: rapid.SliceOfN(anyQuote, 0, 3).Draw(t, "quotes"),
+			Overnight: flag.Draw(t, "overnight")}
 	})
 	anyStep = rapid.Custom(func(t *rapid.T) core.Step {
 		return core.Step{

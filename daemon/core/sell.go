@@ -108,7 +108,7 @@ func (t *step) sell() {
 	}
 	if t.Denied = why; why == "" {
 		forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0
-		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{t.o.MS, t.o.Quotes})
+		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{MS: t.o.MS, Quotes: t.o.Quotes})
 	}
 }
 

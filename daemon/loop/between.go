@@ -128,7 +128,8 @@ func (l *Loop) checkStops(ctx context.Context, now time.Duration) error {
 		return nil
 	}
 	if first.IsZero() || reading.MS-first.MS < core.ConfirmMS { // the wall clock may have run slow
-		d.breach, d.checkAt = core.Reading{MS: reading.MS, Quotes: slices.Clone(reading.Quotes)}, now+confirmPause
+		reading.Quotes = slices.Clone(reading.Quotes)
+		d.breach, d.checkAt = reading, now+confirmPause
 		return nil
 	}
 	err := l.execute(core.StepObservation{First: first, Reading: reading})
@@ -140,7 +141,9 @@ func (l *Loop) checkStops(ctx context.Context, now time.Duration) error {
 func (l *Loop) read(ctx context.Context) (r core.Reading, breach bool) {
 	ctx, cancel := l.Clock.WithTimeout(ctx, min(readingTime, l.inputTime()))
 	defer cancel()
+	const day = 24 * time.Hour
 	r.MS = l.Clock.Wall().UnixMilli()
+	r.Overnight = l.lastWall.Add(l.Config.Tick.Interval).Truncate(day).After(l.lastWall)
 	r.Quotes = l.Check(ctx, r.MS, l.due.resting)
 	for i := range r.Quotes {
 		l.due.resting[i] = r.Quotes[i].Err != ""

@@ -11,7 +11,7 @@ const (
 	// MaxTextBytes bounds the texts, as JSON strings.
 	MaxTextBytes = 52 << 10
 	// MaxStateValues bounds the number of earlier outputs that the specs look back at.
-	MaxStateValues = 192
+	MaxStateValues = 128
 )
 
 // CheckSize returns an error if specs with these texts, and this many state values in all, are too
