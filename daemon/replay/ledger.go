@@ -29,7 +29,7 @@ type Result struct {
 // is not nil, it is called periodically with the bytes read so far and the total at the start.
 //
 // It returns a [*DivergedError] for a record that does not replay, a [*ledger.CorruptionError] for
-// corruption, and a [*RulesError] for a ledger with a different rules version.
+// corruption, and a [*RulesError] for an intact ledger with a different rules version.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
@@ -44,6 +44,12 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	}
 	for from := uint64(0); ; {
 		err := a.stretch(from, read)
+		if errors.As(err, new(*RulesError)) {
+			// A damaged boot record can look like one of another version: only later hashes cover it.
+			if _, damage := ledger.Verify(dir, ledger.VerifyOptions{}); damage != nil {
+				return a.result, damage
+			}
+		}
 		var gap *ledger.PrunedError
 		if !errors.As(err, &gap) {
 			if err == nil && a.result.Records == 0 {

@@ -67,6 +67,21 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 	}
 }
 
+func TestADamagedBootRecordIsNotTakenForOtherRules(t *testing.T) {
+	dir := t.TempDir()
+	files := ledgerFiles(t, olderLedger)
+	const segment = "00000000000000000000.log"
+	files[segment] = strings.Replace(files[segment], `"params"`, `"paramr"`, 1) // one bit
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if code, out, stderr := command(t, "replay", dir); code != 1 || strings.Contains(stderr, "rules version") {
+		t.Errorf("expected exit 1 for corruption, found exit %d, %s%s", code, out, stderr)
+	}
+}
+
 // TestAChangedPaperBalanceIsRefused: only a ledger's first boot takes the balance up, so a change
 // would have no effect.
 func TestAChangedPaperBalanceIsRefused(t *testing.T) {
