@@ -52,6 +52,18 @@ var (
 	rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural(), true, celconfig.PerCallLimit) })
 )
 
+// ruleText returns the source of all CEL rules.
+var ruleText = sync.OnceValue(func() string {
+	var text strings.Builder
+	(&schema.Visitor{Structural: func(s *schema.Structural) bool {
+		for _, r := range s.XValidations {
+			text.WriteString(r.Rule + "\n")
+		}
+		return false
+	}}).Visit(structural())
+	return text.String()
+})
+
 // must panics on an error in the embedded CRD, which no input can cause.
 func must(err error) {
 	if err != nil {
@@ -93,7 +105,9 @@ func validate(object map[string]any, p *agentspec.Problems) {
 	}
 	for _, e := range errs {
 		path := e.Field
-		if path == "<nil>" { // the only rule on the whole resource is about its name
+		if text, at, found := strings.Cut(e.Detail, " in spec."); path == "<nil>" && found { // an integer out of its type's range
+			path, e.Detail, e.BadValue = "spec."+at, strings.TrimPrefix(text, "Checked value "), nil
+		} else if path == "<nil>" { // the only rule on the whole resource is about its name
 			path = "metadata.name"
 		}
 		p.Add(path, "%s", message(e))

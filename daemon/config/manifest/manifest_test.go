@@ -89,6 +89,8 @@ var badFiles = map[string]string{
 	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must be object metadata with a name",
 	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters: " +
 		"the names of child objects are derived from it",
+	shortest + "  risk: {stopLossBps: 99999999999}": "a.yaml:6: spec.risk.stopLossBps: must be of type integer with format int32\n" +
+		"a.yaml:6: spec.risk.stopLossBps: should be less than or equal to 9999, got 99999999999",
 	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +
 		"two attempts to exit must fit into half of it",
 	shortest + "  tick: {interval: 1ms, foo: 2}\n  quarantine: {clearTicks: 0}": `a.yaml:6: spec.tick.foo: unknown field
@@ -118,7 +120,7 @@ func TestErrorsQuoteNoSecret(t *testing.T) {
 		"abcd464646464646464646464646464646464646464646464646464646464646", "kQH5HWabcdefghijklmnopqrstuvwxyz0123456789ABCDEFGHIJ==",
 		"kQH5HW/8p1uGOVjbgWA7FunAmGO8lsSUXNsu3eow76sz84Q18fWxnyRzBHCd3pd5nE9qa99HAZtuZuj6F1huXg==",
 	} {
-		for _, text := range []string{secret, secret + ": 1", shortest + "  strategy: {inbox: {secretRef: {name: " + secret + "}}}"} {
+		for _, text := range []string{secret, "*" + secret[:12], secret + ": 1", shortest + "  strategy: {inbox: {secretRef: {name: " + secret + "}}}"} {
 			if _, found := load(t, "key", text, config.Machine{}); found == "" || strings.Contains(found, secret[:6]) {
 				t.Errorf("expected an error without the secret, found %q", found)
 			}
@@ -169,18 +171,19 @@ func TestSettings(t *testing.T) {
 	m := config.Machine{Program: []string{"ema.py", "--fast={fast}"}}
 	c, problems := load(t, "a.yaml", text, m, []manifest.Setting{
 		{Key: "risk.stopLossBps", Value: "null"}, {Key: "spec.tick.interval", Value: "2s"}, {Key: "oracle.sources[0].maxAge", Value: "7s"},
-		{Key: "quarantine", Value: "{clearTicks: 4}"}, {Key: "strategy.history", Value: "9"}, {Key: "fast", Value: "12"},
+		{Key: "quarantine", Value: "{clearTicks: 4}"}, {Key: "strategy.history", Value: "010"}, {Key: "fast", Value: "12"},
 	}...)
 	if problems != "" {
 		t.Fatal(problems)
 	}
 	found := fmt.Sprint(c.Params.Risk.Stops.LossBps, c.Tick.Interval, c.Params.Freshness.MaxAgeMS, c.Params.ClearTicks, c.Strategy.History,
 		c.Strategy.Exec, m.Program)
-	if want := "0 2s [7000] 4 9 [ema.py --fast=12] [ema.py --fast={fast}]"; found != want {
+	if want := "0 2s [7000] 4 10 [ema.py --fast=12] [ema.py --fast={fast}]"; found != want {
 		t.Errorf("expected %s, found %s", want, found)
 	}
 	for s, want := range map[manifest.Setting]string{
 		{Key: "risk.stopLossBps", Value: "10000"}:       "a.yaml: spec.risk.stopLossBps: should be less than or equal to 9999, got 10000",
+		{Key: "risk.stopLossBps", Value: ""}:            "--set risk.stopLossBps: expected a value, or null",
 		{Key: "risk.stop_loss_bps", Value: "1"}:         `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; expected one of [cooldownTicks`,
 		{Key: "oracle.sources[1].name", Value: "b"}:     "expected an index into a list of length 1, found [1]",
 		{Key: "economics.tradeQuantity", Value: "1e3"}:  "must be a decimal number",
@@ -307,6 +310,19 @@ func TestEveryValueOfASearchIsValidated(t *testing.T) {
 		c, err := f.Config(grid.At(i)...)
 		if (err != nil) != (i >= 4) || err == nil && (c.Params.Risk.Stops.LossBps != int64(1+i/2) || c.Params.CooldownTicks != uint64(1+i%2)) {
 			t.Errorf("%v: expected these values, or an error for 10000; found %+v, %v", grid.At(i), c, err)
+		}
+	}
+}
+
+func TestARuleBetweenTwoVariedKeysIsCheckedForEveryCombination(t *testing.T) {
+	f, err := manifest.Read(write(t, "a.yaml", shortest), config.Machine{})
+	grid, gridErr := manifest.ParseGrid([]string{"market=ETH/USDT,ETH/USD", "oracle.exchanges=[Kraken],[Binance]"})
+	if err := errors.Join(err, gridErr); err != nil {
+		t.Fatal(err)
+	}
+	for i := range grid.Len() {
+		if _, err := f.Config(grid.At(i)...); (err != nil) != (i == 3) {
+			t.Errorf("%v: expected an error only for a USD market on Binance, found %v", grid.At(i), err)
 		}
 	}
 }

@@ -33,8 +33,8 @@ type File struct {
 
 	object map[string]any
 	origin agentspec.Origin
-	// accepted holds the settings that have passed the CRD's validation.
-	accepted map[Setting]bool
+	// accepted holds the groups of settings that have passed the CRD's validation: see groups.
+	accepted map[string]bool
 }
 
 // Load reads the file at path, and returns its configuration on machine m.
@@ -57,7 +57,7 @@ func Read(path string, m config.Machine) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{Machine: m, accepted: map[Setting]bool{}, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
+	f := &File{Machine: m, accepted: map[string]bool{}, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
 	if filepath.Ext(path) == ".toml" {
 		err = f.parseTOML(text, dir)
 	} else {
@@ -138,6 +138,9 @@ func (f *File) syntaxError(err error) error {
 	if _, err := fmt.Sscanf(e.Message, "line %d:", &e.Line); err == nil {
 		_, e.Message, _ = strings.Cut(e.Message, ": ")
 	}
+	if strings.HasPrefix(e.Message, "unknown anchor") { // its name may be a password that begins with *
+		e.Message = "an alias (*) refers to an unknown anchor"
+	}
 	e.Message = "invalid YAML: " + e.Message
 	return e
 }
@@ -189,8 +192,8 @@ func decode(n *yamlv3.Node) (value any, err error) {
 // joins one *agentspec.Error for each problem. It is not safe for concurrent use.
 //
 // The CRD's rules take about a millisecond to evaluate. So that a search does not pay that for
-// every combination, they are skipped if each setting has passed them in an earlier call. The
-// checks of package agentspec always run.
+// every combination, they are skipped if each independent group of settings has passed them in an
+// earlier call. The checks of package agentspec always run.
 func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	edited := *f
 	edited.object = runtime.DeepCopyJSON(f.object)
@@ -198,13 +201,14 @@ func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	if len(settings) > 0 {
 		edited.apply(settings, &problems)
 	}
-	isNew := len(settings) == 0 || slices.ContainsFunc(settings, func(s Setting) bool { return !f.accepted[s] })
+	all := groups(settings)
+	isNew := len(settings) == 0 || slices.ContainsFunc(all, func(group string) bool { return !f.accepted[group] })
 	td, err := edited.admit(isNew, problems)
 	if err != nil {
 		return nil, err
 	}
-	for _, s := range settings {
-		f.accepted[s] = true
+	for _, group := range all {
+		f.accepted[group] = true
 	}
 	return config.New(td, edited.Machine, edited.origin)
 }

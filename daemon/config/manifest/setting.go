@@ -49,6 +49,21 @@ func (f *File) apply(settings []Setting, p *agentspec.Problems) {
 	}
 }
 
+// groups partitions settings so that no rule of the CRD relates two groups, and returns a key for
+// each group. A number in a field that no rule names is a group of its own. The rest is one group.
+func groups(settings []Setting) (keys []string) {
+	var related []Setting
+	for _, s := range settings {
+		name, _, _ := strings.Cut(s.Key[strings.LastIndexByte(s.Key, '.')+1:], "[")
+		if _, err := fixed.Parse(s.Value); err == nil && !strings.Contains(ruleText(), "."+name) {
+			keys = append(keys, fmt.Sprintf("%q", s))
+		} else {
+			related = append(related, s)
+		}
+	}
+	return append(keys, fmt.Sprintf("%q", related))
+}
+
 // set returns parent with the value at path replaced. s is the schema of parent.
 func set(parent any, s *schema.Structural, path []string, value string) (_ any, err error) {
 	if len(path) == 0 {
@@ -83,9 +98,15 @@ func parseValue(s *schema.Structural, text string) (any, error) {
 	if s.Type == "string" && text != "null" {
 		return text, nil
 	}
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil { // YAML would read 050 as octal
+		return n, nil
+	}
 	var n yamlv3.Node
 	if err := yamlv3.Unmarshal([]byte(text), &n); err != nil {
 		return nil, err
+	}
+	if n.IsZero() { // a stray comma must not remove a limit
+		return nil, fmt.Errorf("expected a value, or null to remove the field, found %q", text)
 	}
 	return decode(&n)
 }
