@@ -189,7 +189,7 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 				t.Fatalf("expected the good request alone, found %+v", requests)
 			}
 			a, err := (&Submitted{path}).Wait(t.Context())
-			if err != nil || a.Done || !strings.HasPrefix(a.Text, "refused: ") || !strings.Contains(a.Text, c.want) {
+			if err != nil || a.Done || !strings.HasPrefix(a.Text, "denied: ") || !strings.Contains(a.Text, c.want) {
 				t.Fatalf("expected it refused with %q, found %+v, %v", c.want, a, err)
 			}
 			if names := left(t, dir); len(names) != 1 || names[0] != filepath.Base(good.Path()) {

@@ -96,7 +96,7 @@ func (i *Inbox) Pending() ([]Request, error) {
 			continue
 		}
 		if err != nil {
-			if err := i.Done(o, Response{Text: "refused: " + err.Error()}); err != nil {
+			if err := i.Done(o, Response{Text: "denied: " + err.Error()}); err != nil {
 				return nil, err
 			}
 			continue

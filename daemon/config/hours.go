@@ -23,7 +23,7 @@ type Hours struct {
 	Flatten bool
 }
 
-// Closed returns "" within the hours. Outside of them it says so, and when they begin again.
+// Closed returns "" within the hours. Outside of them it describes when they begin again.
 func (h *Hours) Closed(now time.Time) string {
 	now = now.In(h.Zone)
 	for day := -1; day <= 7; day++ { // yesterday's hours may last until today

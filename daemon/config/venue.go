@@ -48,7 +48,7 @@ type PaperVenue struct {
 	// Latency until an order is carried out, 0 to 10 min.
 	Latency time.Duration
 	// PartialBps, RejectBps and AmbiguousBps are the shares of orders that are filled in parts,
-	// rejected, answered ambiguously; 0 to 10000 each.
+	// rejected, or left with an unknown status; 0 to 10000 each.
 	PartialBps, RejectBps, AmbiguousBps int64
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
-// KrakenHost is where the exchange's keys may go if their owner says nothing else.
+// KrakenHost is where the exchange's keys may be sent if their Secret has no allowed-hosts.
 const KrakenHost = "api.kraken.com"
 
 func newKraken(k *v1alpha1.KrakenVenue, market v1alpha1.Market, m *Machine) *KrakenVenue {

@@ -76,7 +76,7 @@ type Next struct {
 func NewInbox(listen string, token credential.File, dataDir string, interval time.Duration, log logr.Logger) (*Inbox, error) {
 	l, err := new(net.ListenConfig).Listen(context.Background(), "tcp", listen)
 	if err != nil {
-		return nil, fmt.Errorf("strategy.inbox.listen: expected an available address, such as \":8081\", found %q: %w", listen, err)
+		return nil, fmt.Errorf("--inbox-listen: expected an available address, such as \":8081\", found %q: %w", listen, err)
 	}
 	i := &Inbox{token: token, kept: filepath.Join(dataDir, "pushed-flat.json"), interval: interval, listener: l, log: log}
 	i.server = &http.Server{

@@ -121,7 +121,7 @@ func (w *webhook) post(ctx context.Context, body []byte) error {
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(body))
 	if err != nil {
-		return backoff.Permanent(errors.New("notify.url: expected a URL, found another text"))
+		return backoff.Permanent(errors.New("--notify-url: expected a URL, found another text"))
 	}
 	request.Header = header.Reveal()
 	request.Header.Set("Content-Type", "application/json")

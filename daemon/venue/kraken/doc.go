@@ -32,7 +32,7 @@
 //
 // The exchange requires client order IDs to be unique among open orders only. It would execute a
 // closed order's ID again. Only the ledger prevents that, by ensuring that every intent is
-// submitted once. The exchange cannot burn, so a burn is Refused. The dead man's switch cancels
+// submitted once. The exchange cannot burn, so a burn is Rejected. The dead man's switch cancels
 // every order of the account, not only ours. The exchange accepts deadlines of 2 to 60 s, and an
 // order that expires sooner is not sent. The exchange rate-limits calls, so balances are read at
 // most every 4 s unless an order was sent since.

@@ -31,7 +31,7 @@ type failure struct {
 // Error implements error.
 func (f *failure) Error() string { return f.text }
 
-// answer converts the failure to an order status. The order is Refused only if the request was
+// answer converts the failure to an order status. The order is Rejected only if the request was
 // never sent, or if the exchange stated definitively that it did nothing.
 func (f *failure) answer() venue.OrderStatus {
 	switch {
