@@ -114,7 +114,7 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 		t.Fatal(err)
 	}
 	for l.Status().State.Position.Qty == 0 {
-		if err := l.Step(t.Context()); err != nil {
+		if err := l.Tick(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 	}
