@@ -460,6 +460,24 @@ func TestAPodThatWaitsForAMistypedStorageClassNamesTheWayOut(t *testing.T) {
 	}
 }
 
+func TestMaxLossPerDayComesFromTheCapitalUntilADaemonReportsIt(t *testing.T) {
+	s := plantest.New(t)
+	s.TD.Spec.Economics.Capital, s.TD.Spec.Risk.MaxDailyLossBps = "1000", new(int32(300))
+	report := s.Report
+	report.MaxLossPerDay = "27.5"
+	for _, step := range []struct {
+		report *v1alpha1.Report
+		want   string
+	}{{nil, "30"}, {report, "27.5"}, {nil, "27.5"}} {
+		s.Report = step.report
+		o := s.Observed()
+		s.TD.Status = *Compute(o, plan.Decide(o), Result{})
+		if e := s.TD.Status.Effective; e == nil || e.MaxLossPerDay != step.want || e.Economics.Capital != "1000" {
+			t.Fatalf("expected a maximum loss of %s and a capital of 1000, found %+v", step.want, e)
+		}
+	}
+}
+
 // forged returns a ledger of the scene's origin and key, with other records from number 5 on.
 func forged() *witnesstest.Book {
 	b := plantest.LedgerBook().Cut(5)

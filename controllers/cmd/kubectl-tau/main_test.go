@@ -34,7 +34,9 @@ func quarantined() *v1alpha1.TauDaemon {
 	td.Status = v1alpha1.TauDaemonStatus{
 		ObservedGeneration: 7, State: v1alpha1.StateQuarantined, Mode: v1alpha1.ModeLive, Tick: 4711,
 		Decision: "tick 4711: the strategy wanted long; nothing was bought: quarantined",
-		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, RealizedPnL: "3.1", Burned: "0"},
+		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, RealizedPnL: "3.1", Burned: "0",
+			Value: "60.123456789", PnLToday: "-4.2"},
+		Effective: &v1alpha1.EffectiveStatus{Economics: v1alpha1.EffectiveEconomics{Capital: "1000"}, MaxLossPerDay: "50"},
 		Quarantine: &v1alpha1.QuarantineStatus{Incident: "q4709", Reason: "RiskHalted", Release: v1alpha1.ReleaseManual,
 			SinceTick: 4709},
 		Ledger: &v1alpha1.LedgerReport{Size: 9423, Head: "11a275302db9a0f1"},
@@ -88,6 +90,9 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
   position       0.02 since tick 4702, cost 61.4
   realized PnL   3.1, after all costs; burned 0
+  PnL today      -4.2
+  capital        1,000
+  max loss       50 a day; a price gap can add up to the position's value, 60.1235
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
                  kubectl tau release eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator

@@ -110,6 +110,12 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		spec                 string
 		args, says, warnings []string
 	}{
+		"a share of the capital": {
+			"economics: {capital: '1000', tradeQuantity: null, tradeShareBps: 5000, feeBpsBuy: 40, feeBpsSell: 40, slippageBpsLimit: 20}\n" +
+				"risk: {maxDailyLossBps: 200}", nil,
+			[]string{"capital      1,000", "a day        costs at most 50; a price gap or downtime can add the whole position, up to 500",
+				"a buy        spends 50 % of equity", "held         for at most"}, []string{"all prices are simulated"},
+		},
 		"the defaults": {"", nil, []string{
 			"orders       paper trading", "a buy        is 1, worth 99.8", "strategy     the built-in signal", "burned       nothing",
 			"stops        sell at 2 % below the highest equity",

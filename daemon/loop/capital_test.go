@@ -1,0 +1,38 @@
+package loop_test
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// TestAPaperAgentFollowsAChangeOfCapital lowers it so far that the paper account is overdrawn.
+func TestAPaperAgentFollowsAChangeOfCapital(t *testing.T) {
+	a := agenttest.New(t, "economics: {tradeQuantity: null, tradeShareBps: 10000, feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}",
+		"risk: {maxDailyLossBps: 200}")
+	expect := func(capital, maxLoss, exposure, today string) {
+		t.Helper()
+		r := a.Report(v1alpha1.PhaseRunning)
+		if got, want := [4]string{r.Capital, r.MaxLossPerDay, r.Position.Value, r.Position.PnLToday},
+			[4]string{capital, maxLoss, exposure, today}; got != want {
+			t.Fatalf("expected capital, maximum loss, exposure and today's PnL of %q, found %q", want, got)
+		}
+	}
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	expect("1000", "40", "1000", "0")
+
+	a.Stop()
+	a.Spec += "economics: {capital: '400'}\n"
+	a.Price = agenttest.At("99.9")
+	a.Start()
+	a.Tick(1)
+	if exit := a.LastTick().Act; exit == nil || exit.Reason != reason.CapitalExceeded || !a.Flat() {
+		t.Fatalf("expected a sell for %s, found %+v and %+v", reason.CapitalExceeded, exit, a.Outcomes())
+	}
+	expect("400", "20.98", "0", "-1") // the loss, and 2 % of the position that was sold
+	a.Stop()
+	a.CheckReplay()
+}
