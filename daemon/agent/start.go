@@ -362,7 +362,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			d.notifier.Tick(e)
 			d.reporter.Tick(e)
 		},
-		NewVenue: func(s *core.State, _ bool) (venue.Venue, error) {
+		NewVenue: func(s *core.State) (venue.Venue, error) {
 			if live, err := newLiveVenue(c); live != nil || err != nil {
 				return live, err
 			}

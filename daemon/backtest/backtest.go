@@ -153,7 +153,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 			book.tick(e.Obs, e.Decision, e.State)
 			user.look(e.State, e.Obs.MS)
 		},
-		NewVenue: func(*core.State, bool) (venue.Venue, error) { return book.over(paperVenue(c, f)), nil },
+		NewVenue: func(*core.State) (venue.Venue, error) { return book.over(paperVenue(c, f)), nil },
 		Boot:     core.Boot{Version: o.Version, Name: c.Name, BootID: "backtest", Mode: string(c.Mode), Specs: o.Specs},
 	}, recovered)
 	if err != nil {

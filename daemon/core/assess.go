@@ -25,9 +25,9 @@ type Facts struct {
 	// Echo is true while the failure echo is on. EchoLeft is then the number of ticks remaining.
 	Echo     bool   `json:"echo,omitempty"`
 	EchoLeft uint64 `json:"echo_left,omitempty"`
-	// BuyQty is the quantity that a buy would have at this tick: see size.go. BelowMinimum is true if
-	// the venue accepts no order that small. Affordable is true if both cash and the account can pay
-	// for it at its limit price.
+	// BuyQty is the quantity that a buy would have at this tick: see size.go. BelowMinimum is true
+	// if the venue accepts no order that small. Affordable is true if both cash and the account can
+	// pay for it at its limit price.
 	BuyQty       fixed.Value `json:"buy_qty,omitzero"`
 	BelowMinimum bool        `json:"below_minimum,omitempty"`
 	Affordable   bool        `json:"affordable"`

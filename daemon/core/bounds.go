@@ -9,8 +9,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// This file holds the bounds that make every record fit the ledger's limit of 65,535 bytes. A record
-// that does not fit halts the daemon, so no strategy, source, venue or user may be able to cause one.
+// This file holds the bounds that make every record fit the ledger's limit of 65,535 bytes. A
+// record that does not fit halts the daemon, so no strategy, source, venue or user may be able to
+// cause one.
 //
 // The shell calls an input's Clip method before core sees the input, so a replay sees the same
 // values. The state keeps only clipped text, digests and lists of bounded length. The size of the

@@ -19,12 +19,13 @@ import (
 // recordRoom is the ledger's limit on a record, less its header.
 const recordRoom = 65_535 - 200
 
-// maxSources is the most exchanges and sources that the CRD allows, and maxWindow its longest window.
+// maxSources is the most exchanges and sources that the CRD allows, and maxWindow its longest
+// window.
 const maxSources, maxWindow = 4 + 16, 1024
 
 // ownLengths has the strings and lists that the daemon makes itself or that validation bounds, with
-// their greatest length: of a string in bytes of JSON. Anything else is taken to be unbounded input,
-// so a new field fails the test until it is clipped or listed here.
+// their greatest length: of a string in bytes of JSON. Anything else is taken to be unbounded
+// input, so a new field fails the test until it is clipped or listed here.
 var ownLengths = map[string]int{
 	"Quote.Source": 32, "Observation.Quotes": maxSources, "Reading.Quotes": maxSources,
 	"FreshnessLimits.MaxAgeMS": maxSources, "Params.HeldMaxAgeMS": maxSources, "StrategyParams.Kind": 5,

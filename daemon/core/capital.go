@@ -10,8 +10,8 @@ import (
 // limit.
 //
 // A change of capital moves cash, peak equity and the day's start by the same amount. So it neither
-// resets a loss nor counts as one, though the same loss is a larger share of a smaller capital. If a
-// reduction leaves cash below zero, the position is sold.
+// resets a loss nor counts as one, though the same loss is a larger share of a smaller capital. If
+// a reduction leaves cash below zero, the position is sold.
 
 // CashWith returns the cash that the state has after a boot with this capital.
 func (s *State) CashWith(capital fixed.Value) fixed.Value { return s.Cash + capital - s.Capital }
@@ -48,8 +48,8 @@ func (p *Params) LossTerms() maxloss.Terms {
 	}
 }
 
-// PnL is the agent's result at the last good price, in quote units. It includes unrealized gains and
-// losses and all costs. Burns and changes of capital do not count.
+// PnL is the agent's result at the last good price, in quote units. It includes unrealized gains
+// and losses and all costs. Burns and changes of capital do not count.
 type PnL struct {
 	// Total is since the start of the ledger. Today is since the start of the last tick's UTC day.
 	Total, Today fixed.Value

@@ -30,8 +30,8 @@ type Reading struct {
 	MS int64 `json:"ms"`
 	// Quotes has one quote for each source, in the configured order, or none.
 	Quotes []guard.Quote `json:"quotes"`
-	// Overnight is true if the next tick is due on a later UTC day than the last one. A loss since the
-	// last tick will count towards that day, so it is held to that day's limit too.
+	// Overnight is true if the next tick is due on a later UTC day than the last one. A loss since
+	// the last tick will count towards that day, so it is held to that day's limit too.
 	Overnight bool `json:"overnight,omitempty"`
 }
 

@@ -95,8 +95,8 @@ type Outcome struct {
 	Replay bool `json:"replay,omitempty"`
 	// Resolution is set if the user stated this outcome, and not the venue: see resolve.go.
 	Resolution *Resolution `json:"resolution,omitempty"`
-	// Stop is true for an exchange stop. If that was rejected, WouldTrigger is true if it would have
-	// triggered at once, and Transient is true if the cause is an outage or a rate limit.
+	// Stop is true for an exchange stop. If that was rejected, WouldTrigger is true if it would
+	// have triggered at once, and Transient is true if the cause is an outage or a rate limit.
 	Stop         bool `json:"stop,omitempty"`
 	WouldTrigger bool `json:"would_trigger,omitempty"`
 	Transient    bool `json:"transient,omitempty"`
@@ -324,9 +324,9 @@ func (s *State) gas(side Side, gas fixed.Value) error {
 	return m.err
 }
 
-// burned books a burn. The amount is not a trading loss, so it is also deducted from peak equity and
-// from today's and tomorrow's baseline for the daily loss limit. Its gas is a loss like any other:
-// otherwise many small burns could drain the capital without reaching a limit.
+// burned books a burn. The amount is not a trading loss, so it is also deducted from peak equity
+// and from today's and tomorrow's baseline for the daily loss limit. Its gas is a loss like any
+// other: otherwise many small burns could drain the capital without reaching a limit.
 func (s *State) burned(amount, gas fixed.Value) error {
 	var m math
 	s.Burned = m.add(s.Burned, amount)

@@ -11,11 +11,12 @@ import (
 // This file holds the complete rule for the size of a buy:
 //
 //  1. A full entry is Params.TradeQty. With Params.TradeShareBps, it is what that share of equity
-//     pays for, including fee, slippage and gas, up to the account's balance and the position limit.
+//     pays for, including fee, slippage and gas, up to the account's balance and the position
+//     limit.
 //  2. The size in a strategy's proposal scales it.
 //  3. The result is rounded down to the venue's step.
-//  4. Nothing is bought if the result is below the venue's minimum, or if cash or the account cannot
-//     pay for it.
+//  4. Nothing is bought if the result is below the venue's minimum, or if cash or the account
+//     cannot pay for it.
 
 // Lot holds the venue's rules for the quantity of a buy. A zero means no such rule.
 type Lot struct {

@@ -127,8 +127,8 @@ func (s *StrategyState) applyResponse(p *Params, got *Proposal) (want Want, why 
 }
 
 // choose applies the proposals pushed since the last tick, oldest first, and returns the one that
-// takes effect. Flat takes precedence; otherwise the newest wins. Duplicate IDs are ignored, and the
-// result is nil if there is nothing else.
+// takes effect. Flat takes precedence; otherwise the newest wins. Duplicate IDs are ignored, and
+// the result is nil if there is nothing else.
 func (s *StrategyState) choose(pushed []Proposal) (winner *Proposal) {
 	s.Silent = 0
 	s.Seen = slices.Clone(s.Seen) // do not mutate the previous state

@@ -57,9 +57,9 @@ type Parts struct {
 	Bars *strategy.Bars
 	// Inbox receives the proposals of a strategy that pushes. It replaces Strategy.
 	Inbox *strategy.Inbox
-	// NewVenue creates the venue. s holds the position and cash according to the ledger. first is
-	// true if the ledger has no boot record yet, in which case the cash in s is 0.
-	NewVenue func(s *core.State, first bool) (venue.Venue, error)
+	// NewVenue creates the venue. s holds the position and cash according to the ledger, before
+	// this boot applies its capital.
+	NewVenue func(s *core.State) (venue.Venue, error)
 	Ledger   Ledger
 	// Unrecorded skips encoding record bodies, for a Ledger that only counts records. It speeds up
 	// parameter searches, whose records are never read.
@@ -142,7 +142,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 		l.boot = *recovered.Boot
 		return l, manualHaltError(why)
 	}
-	v, err := p.NewVenue(&l.state, first)
+	v, err := p.NewVenue(&l.state)
 	if err != nil {
 		return nil, &HaltError{HaltVenueFailed, err}
 	}

@@ -35,13 +35,13 @@ const (
 	daysPerLife = 50
 )
 
-// TestNoDayLosesMoreThanItsBound runs the loop on random markets, with hostile strategies, restarts,
-// deposits, withdrawals and edits. No day may lose more than maxLossPerDay plus its gaps.
+// TestNoDayLosesMoreThanItsBound runs the loop on random markets, with hostile strategies,
+// restarts, deposits, withdrawals and edits. No day may lose more than maxLossPerDay plus its gaps.
 //
 // Losses, bounds and gaps are computed from the venue's fills and the market's prices, in floating
-// point and without the daemon's code. A day runs from the last tick before it to its own last tick.
-// Every other market is calm: its daemon always runs, and no slot's move and slippage together exceed
-// the emergency slippage. A calm market gets no allowance for gaps.
+// point and without the daemon's code. A day runs from the last tick before it to its own last
+// tick. Every other market is calm: its daemon always runs, and no slot's move and slippage
+// together exceed the emergency slippage. A calm market gets no allowance for gaps.
 func TestNoDayLosesMoreThanItsBound(t *testing.T) {
 	lives := 400
 	if testing.Short() {
@@ -245,7 +245,7 @@ func (l *life) boot() {
 		Config: new(l.config), Specs: l.engines, Strategy: l, Ledger: l, Unrecorded: true, Leadership: &l.lease, Log: logr.Discard(),
 		Gather:   func(_ context.Context, _ uint64, ms int64) []guard.Quote { return l.quotes(ms) },
 		Check:    func(_ context.Context, ms int64, _ []bool) []guard.Quote { return l.quotes(ms) },
-		NewVenue: func(*core.State, bool) (venue.Venue, error) { return l, nil },
+		NewVenue: func(*core.State) (venue.Venue, error) { return l, nil },
 		Boot:     core.Boot{Specs: l.set},
 		Clock: loop.Clock{
 			Wall: func() time.Time { return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(l.now) },
@@ -345,7 +345,8 @@ func (l *life) judge(loss float64) {
 	}
 }
 
-// Ask is a strategy that wants to lose: it holds forever, churns, acts at random, or buys into falls.
+// Ask is a strategy that wants to lose: it holds forever, churns, acts at random, or buys into
+// falls.
 func (l *life) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	long := []bool{!l.one(10) || q.Position != nil, q.Position == nil, l.one(2), l.drift < 0}[l.temper]
 	switch {

@@ -1,6 +1,6 @@
 // Package maxloss computes the most that one UTC day can cost an agent: its loss limit, plus one
-// last round trip with all of its equity. It is a package of its own because the operator shows that
-// number too, and links no trading code.
+// last round trip with all of its equity. It is a package of its own because the operator shows
+// that number too, and links no trading code.
 //
 // The number assumes a running daemon, true fees, and an exit within the emergency slippage of the
 // price at the limit. A price gap can add up to the value of the position.

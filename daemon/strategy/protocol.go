@@ -206,9 +206,9 @@ func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
 	return core.Proposal{Want: a.Want, Size: size, Why: shorten(a.Why)}, nil
 }
 
-// parseSize returns the size of a proposal, or 0 if it has none. value is a JSON number, or a string
-// as in a form. Digits after the ninth decimal are dropped. Only a long has a size, so a bad one never
-// blocks an exit.
+// parseSize returns the size of a proposal, or 0 if it has none. value is a JSON number, or a
+// string as in a form. Digits after the ninth decimal are dropped. Only a long has a size, so a bad
+// one never blocks an exit.
 func parseSize(want core.Want, value any) (fixed.Value, error) {
 	if want != core.Long || value == nil {
 		return 0, nil

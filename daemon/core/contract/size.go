@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// The limits on the nine specs together. A boot record holds their texts and a snapshot their state,
-// and each must fit one ledger record.
+// The limits on the nine specs together. A boot record holds their texts and a snapshot their
+// state, and each must fit one ledger record.
 const (
 	// MaxTextBytes bounds the texts, as JSON strings.
 	MaxTextBytes = 52 << 10

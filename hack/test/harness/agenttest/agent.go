@@ -87,7 +87,7 @@ type Agent struct {
 
 	// NewVenue creates a process's venue. The default is a paper venue with the ledger's balances,
 	// which forgets its orders with the process. See also UseVenue.
-	NewVenue func(c *config.Config, s *core.State, first bool) (venue.Venue, error)
+	NewVenue func(c *config.Config, s *core.State) (venue.Venue, error)
 	// Market is the venue that UseMarket created.
 	Market *Market
 	// BeforeOrder, if set, runs when an intent is durable, before its order is submitted.
@@ -129,7 +129,7 @@ func New(t testing.TB, spec ...string) *Agent {
 	return a
 }
 
-func newPaper(c *config.Config, s *core.State, _ bool) (venue.Venue, error) {
+func newPaper(c *config.Config, s *core.State) (venue.Venue, error) {
 	cash, costs := s.CashWith(c.Params.Capital), &c.Params.Costs
 	return paper.New(paper.Config{FeeBpsBuy: costs.FeeBpsBuy, FeeBpsSell: costs.FeeBpsSell}, s.Position.Qty, cash), nil
 }
@@ -147,7 +147,7 @@ func Wave(tick uint64) string {
 
 // UseVenue makes v the venue of every later process.
 func (a *Agent) UseVenue(v venue.Venue) {
-	a.NewVenue = func(*config.Config, *core.State, bool) (venue.Venue, error) { return v, nil }
+	a.NewVenue = func(*config.Config, *core.State) (venue.Venue, error) { return v, nil }
 }
 
 // Must fails the test if err is not nil.
@@ -204,7 +204,7 @@ func (a *Agent) TryStart() error {
 	parts := loop.Parts{
 		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local,
 		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot,
-		NewVenue: func(s *core.State, first bool) (venue.Venue, error) { return a.NewVenue(cfg, s, first) },
+		NewVenue: func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
 		OnTick:   func(e *loop.TickEvent) { a.event = e; a.reporter.Tick(e) },
 		OnIdle:   a.reporter.Publish, Metrics: a.Server.Metrics(),
 	}

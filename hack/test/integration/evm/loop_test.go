@@ -50,7 +50,7 @@ func newTrader(c *chain) *trader {
 	wall := func() time.Time { return time.Unix(int64(c.head().Time), 0) }
 	a.Spec, a.Wait = agentConfig, func() {}
 	a.Time = loop.Clock{Wall: wall, Boot: func() time.Duration { return time.Duration(wall().UnixNano()) }}
-	a.NewVenue = func(*config.Config, *core.State, bool) (venue.Venue, error) {
+	a.NewVenue = func(*config.Config, *core.State) (venue.Venue, error) {
 		s := c.settings()
 		if a.change != nil {
 			a.change(&s)
