@@ -365,7 +365,7 @@ type RetentionCommand struct {
 	Root   string `json:"root,omitempty"`
 }
 
-// Witnessed tells a daemon which head the operator witnessed last, as JSON in the annotation
+// Witnessed gives a daemon the head that the operator witnessed last, as JSON in the annotation
 // AnnotationWitnessed of its Lease. It is present only while the daemon needs it: on a Lease
 // without a report, and while the reported head is not accepted. Otherwise the daemon proves
 // consistency with the head in its previous report, which the operator has already witnessed, so

@@ -139,21 +139,21 @@ func RejectionText(r *v1alpha1.RejectedHead) string {
 // must extend.
 func (o *Observed) unknownToDaemon() v1alpha1.Witnessed {
 	w := &o.HeadState
-	var told v1alpha1.Witnessed
+	var witnessed v1alpha1.Witnessed
 	if w.Before == nil {
-		return told
+		return witnessed
 	}
 	if accept := Command(o.TauDaemon, v1alpha1.AnnotationAcceptLedger); accept != w.Before.Origin {
-		told.AcceptOrigin = accept
+		witnessed.AcceptOrigin = accept
 	}
 	reported := o.Lease != nil && o.Lease.Annotations[v1alpha1.AnnotationReport] != ""
 	if !reported || w.Unproven() || w.Rejected != nil {
-		told = headOf(w.Before, told.AcceptOrigin)
+		witnessed = headOf(w.Before, witnessed.AcceptOrigin)
 	}
-	if next := w.Accepted(); next != nil && told.AcceptOrigin == next.Origin {
-		told.AcceptOrigin = ""
+	if next := w.Accepted(); next != nil && witnessed.AcceptOrigin == next.Origin {
+		witnessed.AcceptOrigin = ""
 	}
-	return told
+	return witnessed
 }
 
 func headOf(k *v1alpha1.LedgerReport, accept string) v1alpha1.Witnessed {

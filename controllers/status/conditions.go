@@ -255,7 +255,7 @@ func suspended(v view) (string, string, bool) {
 }
 
 // flattenIncomplete: a stop with Flatten has ended without a daemon's confirmation. A new resource
-// has no Lease yet by which to tell.
+// has no Lease yet that would show it.
 func flattenIncomplete(v view) (string, string, bool) {
 	why := v.o.MayHold()
 	if !v.o.Stop.Flatten || why == "" || v.o.Lease == nil && v.o.TauDaemon.Status.Position == nil {

@@ -27,7 +27,7 @@ type book struct {
 	buys     int
 	sells    int
 	rejected int
-	answers  StrategyStats // of the strategy
+	strategy StrategyStats
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -66,22 +66,22 @@ type listening struct {
 
 // Do forwards an order and books the response.
 func (l *listening) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookAnswer(o, l.Venue.Do(ctx, o))
+	return l.bookStatus(o, l.Venue.Do(ctx, o))
 }
 
 // Query forwards a status query and books the response.
 func (l *listening) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookAnswer(o, l.Venue.Query(ctx, o))
+	return l.bookStatus(o, l.Venue.Query(ctx, o))
 }
 
 // Cancel forwards a cancellation and books the response.
 func (l *listening) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookAnswer(o, l.Venue.Cancel(ctx, o))
+	return l.bookStatus(o, l.Venue.Cancel(ctx, o))
 }
 
-// bookAnswer books a response that has fills or a terminal status. "Not found" ends an order only
+// bookStatus books a response that has fills or a terminal status. "Not found" ends an order only
 // after its expiry, and then it never arrived.
-func (l *listening) bookAnswer(o venue.Order, a venue.OrderStatus) venue.OrderStatus {
+func (l *listening) bookStatus(o venue.Order, a venue.OrderStatus) venue.OrderStatus {
 	if len(a.Fills) > 0 || a.Result.Final() && a.Result != core.NotFound {
 		l.book.done = append(l.book.done, done{o.Action, a, o.Booked.Qty > 0})
 	}
@@ -95,7 +95,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 		b.fresh++
 	}
 	if o.Proposal != nil {
-		b.answers.take(o.Proposal)
+		b.strategy.take(o.Proposal)
 	}
 	if s.Position.Qty > 0 {
 		b.held++
@@ -225,8 +225,8 @@ func (b *book) summary(d *Data) (*Summary, error) {
 		Burned: b.last.Burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
 		OpenQty: b.last.Position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
 	}
-	if b.answers.Requests > 0 {
-		s.Strategy = &b.answers
+	if b.strategy.Requests > 0 {
+		s.Strategy = &b.strategy
 	}
 	s.PnL.Costs = b.costs
 	for _, t := range b.trades {

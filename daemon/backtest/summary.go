@@ -39,7 +39,7 @@ type Summary struct {
 	// Burned is the burned part of the realized profit.
 	Burned fixed.Value `json:"burned"`
 	// EquityStart and EquityEnd are the equity before and after the run. EquityEnd = EquityStart +
-	// net - Burned, unless a note says otherwise.
+	// net - Burned, except where a note explains a difference.
 	EquityStart fixed.Value `json:"equity_start"`
 	EquityEnd   fixed.Value `json:"equity_end"`
 	// OpenQty is the position at the end, in base units. It is marked at the last price, without

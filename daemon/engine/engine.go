@@ -177,9 +177,9 @@ func (s *Set) Monitor(id contract.ID, in []uint64) (contract.Bits, error) {
 	if s.tables[id] == nil {
 		return s.monitor(id, in)
 	}
-	a, err := s.recall(int(id), rowOf(in), func() (answer, error) {
+	a, err := s.recall(int(id), rowOf(in), func() (result, error) {
 		out, err := s.monitor(id, in)
-		return answer{bits: out}, err
+		return result{bits: out}, err
 	})
 	return a.bits, err
 }
@@ -197,9 +197,9 @@ func (s *Set) Kernel(in contract.KernelInputs) (contract.KernelOutputs, error) {
 	if s.tables[contract.Kernel] == nil {
 		return s.askKernel(in)
 	}
-	a, err := s.recall(int(contract.Kernel), in.Row(), func() (answer, error) {
+	a, err := s.recall(int(contract.Kernel), in.Row(), func() (result, error) {
 		out, err := s.askKernel(in)
-		return answer{kernel: out}, err
+		return result{kernel: out}, err
 	})
 	return a.kernel, err
 }

@@ -37,11 +37,11 @@ type table struct {
 // place is a state of a spec.
 type place struct {
 	words   []uint64 // never changed, because states and records share them
-	answers map[uint64]answer
+	results map[uint64]result
 }
 
-// answer is the result of a step: a spec's outputs and its next state.
-type answer struct {
+// result is what a step returns: a spec's outputs and its next state.
+type result struct {
 	bits   contract.Bits          // of a supporting spec
 	kernel contract.KernelOutputs // of the kernel
 	next   *place
@@ -52,27 +52,27 @@ func (t *table) move(words []uint64) {
 	key := fmt.Sprint(words)
 	t.at = t.places[key]
 	if t.at == nil {
-		t.at = &place{words: words, answers: map[uint64]answer{}}
+		t.at = &place{words: words, results: map[uint64]result{}}
 		t.places[key] = t.at
 	}
 }
 
-// recall returns the result of spec i for a row of inputs, calling ask on a cache miss.
-func (s *Set) recall(i int, row uint64, ask func() (answer, error)) (answer, error) {
+// recall returns the result of spec i for a row of inputs, calling step on a cache miss.
+func (s *Set) recall(i int, row uint64, step func() (result, error)) (result, error) {
 	t := s.tables[i]
-	a, known := t.at.answers[row]
+	a, known := t.at.results[row]
 	if !known {
 		from := t.at
 		err := s.engines[i].Restore(from.words)
 		if err == nil {
-			a, err = ask()
+			a, err = step()
 		}
 		if err != nil {
 			return a, err
 		}
 		t.move(s.engines[i].Snapshot())
 		a.next = t.at
-		from.answers[row] = a
+		from.results[row] = a
 	}
 	t.at, s.stepped[i] = a.next, true
 	return a, nil

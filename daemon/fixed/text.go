@@ -14,9 +14,9 @@ var (
 	ErrPrecision = errors.New("more than 9 digits after the point")
 )
 
-// refuse returns why a text is not a Value. The error wraps reason and never quotes the text, which
+// invalid returns why a text is no Value. The error wraps reason and never quotes the text, which
 // may come from a server or from the wrong file.
-func refuse(reason error) (Value, error) {
+func invalid(reason error) (Value, error) {
 	return 0, fmt.Errorf("expected a decimal number with at most 9 digits after the point: %w", reason)
 }
 
@@ -27,14 +27,14 @@ func refuse(reason error) (Value, error) {
 func Parse(text string) (Value, error) {
 	n, ok := split(text)
 	if !ok || n.hasExponent {
-		return refuse(ErrSyntax)
+		return invalid(ErrSyntax)
 	}
 	if len(n.fraction) > Digits {
-		return refuse(ErrPrecision)
+		return invalid(ErrPrecision)
 	}
 	v, err := n.value(false)
 	if err != nil {
-		return refuse(err)
+		return invalid(err)
 	}
 	return v, nil
 }
@@ -64,11 +64,11 @@ func ParseTruncate(text string) (Value, error) {
 func parseJSON(text string, truncate bool) (Value, error) {
 	n, ok := split(text)
 	if !ok || (len(n.whole) > 1 && n.whole[0] == '0') {
-		return refuse(ErrSyntax)
+		return invalid(ErrSyntax)
 	}
 	v, err := n.value(truncate)
 	if err != nil {
-		return refuse(err)
+		return invalid(err)
 	}
 	return v, nil
 }

@@ -101,7 +101,7 @@ func (h *Held) Err() error {
 // The garbage collector may also delete the daemon's Role before the Lease. So it also counts as a
 // deletion if the API server's last response before ctx is done denies access.
 func (h *Held) Deleted(ctx context.Context) bool {
-	refused := false
+	rejected := false
 	for {
 		requestCtx, cancel := context.WithTimeout(ctx, 2*time.Second)
 		l, err := h.o.API.Get(requestCtx)
@@ -113,13 +113,13 @@ func (h *Held) Deleted(ctx context.Context) bool {
 			return true
 		}
 		if err == nil {
-			refused = false
+			rejected = false
 		} else if apierrors.IsForbidden(err) || apierrors.IsUnauthorized(err) {
-			refused = true
+			rejected = true
 		}
 		select {
 		case <-ctx.Done():
-			return refused
+			return rejected
 		case <-time.After(pollInterval / 4):
 		}
 	}

@@ -135,7 +135,7 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 	r := agenttest.New(t)
 	withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
-		"TAU_DOUBLE_FAULT", string(double.WrongAnswer)+"@3", "TAU_DOUBLE_ONCE", "../once")
+		"TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3", "TAU_DOUBLE_ONCE", "../once")
 	r.Start()
 	r.Tick(4)
 	if q := r.State().Quarantine; q.Reason != core.EngineDisagreement || !q.Manual || r.State().Position.Qty != 0 {

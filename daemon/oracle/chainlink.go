@@ -53,7 +53,7 @@ func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 	began := time.Now()
 	round, decimals := evm.ContractCall(s.feed, latestRoundData), evm.ContractCall(s.feed, evm.Decimals)
 	head, failure := s.node.read(ctx, round, decimals)
-	q := answered(nowMS, began, 0)
+	q := timedQuote(nowMS, began, 0)
 	if failure != nil {
 		return q, failure
 	}
@@ -62,7 +62,7 @@ func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 		return q, callFailure(err)
 	}
 	if known := s.decimals.Load(); known >= 0 && known != int64(d) {
-		return q, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a feed of %d decimals, found %d", known, d), Answered: true}
+		return q, &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf("expected a feed of %d decimals, found %d", known, d), Responded: true}
 	}
 	values, err := round.Values()
 	if err != nil {
@@ -76,7 +76,7 @@ func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 		return q, remote.Failed(remote.Price, err)
 	}
 	if q.Price == 0 {
-		return q, &remote.Failure{Code: remote.Price, Detail: "expected at least 0.000000001, found less", Answered: true}
+		return q, &remote.Failure{Code: remote.Price, Detail: "expected at least 0.000000001, found less", Responded: true}
 	}
 	s.decimals.Store(int64(d))
 	q.Published = updatedAt.Int64() * 1000
@@ -87,7 +87,7 @@ func (s *chainlink) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 // answered in the same round, and was updated by the newest block.
 func checkRound(roundID, answer, updatedAt, answeredIn *big.Int, newest uint64) *remote.Failure {
 	invalid := func(code remote.Code, format string, args ...any) *remote.Failure {
-		return &remote.Failure{Code: code, Detail: fmt.Sprintf(format, args...), Answered: true}
+		return &remote.Failure{Code: code, Detail: fmt.Sprintf(format, args...), Responded: true}
 	}
 	switch {
 	case answer.Sign() <= 0:

@@ -11,20 +11,20 @@ import (
 // at the latest when ctx is done. A source that has not responded by then has the reason
 // "deadline", and its late response is dropped.
 func Gather(ctx context.Context, sources []Source, tick uint64, nowMS int64) []Quote {
-	type answer struct {
+	type result struct {
 		index int
 		quote Quote
 	}
 	// The channel is buffered for all sources, so that a late goroutine can exit without a reader.
-	answers := make(chan answer, len(sources))
+	results := make(chan result, len(sources))
 	quotes := make([]Quote, len(sources))
 	for i, source := range sources {
 		quotes[i] = Quote{Source: source.Name(), Err: string(remote.Deadline)}
-		go func() { answers <- answer{i, poll(ctx, source, tick, nowMS)} }()
+		go func() { results <- result{i, poll(ctx, source, tick, nowMS)} }()
 	}
 	for range sources {
 		select {
-		case a := <-answers:
+		case a := <-results:
 			quotes[a.index] = a.quote
 			continue
 		case <-ctx.Done():
@@ -32,7 +32,7 @@ func Gather(ctx context.Context, sources []Source, tick uint64, nowMS int64) []Q
 		// A response that arrived at the same time as the deadline still counts.
 		for {
 			select {
-			case a := <-answers:
+			case a := <-results:
 				quotes[a.index] = a.quote
 				continue
 			default:

@@ -57,16 +57,16 @@ func (s *httpSource) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fai
 	}
 	began := time.Now()
 	body, serverMS, failure := remote.Get(ctx, s.client, url.Reveal(), header.Reveal())
-	q := answered(nowMS, began, serverMS)
+	q := timedQuote(nowMS, began, serverMS)
 	if failure != nil {
 		return q, failure
 	}
 	return s.read(q, body)
 }
 
-// answered returns a quote for a response that has just arrived, with only its times set. Latency
+// timedQuote returns a quote for a response that has just arrived, with only its times set. Latency
 // is measured on the monotonic clock, so a wall clock step does not affect it.
-func answered(nowMS int64, began time.Time, serverMS int64) Quote {
+func timedQuote(nowMS int64, began time.Time, serverMS int64) Quote {
 	q := Quote{Received: nowMS + time.Since(began).Milliseconds(), Server: serverMS}
 	if serverMS != 0 {
 		q.Asked = nowMS

@@ -71,7 +71,7 @@ func (p *pyth) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Failure) 
 	}
 	began := time.Now()
 	body, serverMS, failure := remote.Get(ctx, p.client, p.url, header)
-	q := answered(nowMS, began, serverMS)
+	q := timedQuote(nowMS, began, serverMS)
 	if failure != nil {
 		return q, failure
 	}
@@ -101,7 +101,7 @@ func (p *pyth) Listen(ctx context.Context, onQuote func(Quote, *remote.Failure))
 		quiet.Reset(quietFor)
 		q, failure := p.read(Quote{}, data)
 		onQuote(q, failure)
-		if failure != nil && !failure.Answered {
+		if failure != nil && !failure.Responded {
 			return failure // not the data that was requested: reconnect
 		}
 		return nil
@@ -151,15 +151,15 @@ func (p *pyth) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	if len(u.Parsed) != 1 {
 		return q, remote.Failed(remote.JSON, fmt.Errorf("expected one parsed price, found %d", len(u.Parsed)))
 	}
-	said := u.Parsed[0]
-	if id := strings.ToLower(strings.TrimPrefix(said.ID, "0x")); id != p.feed {
+	update := u.Parsed[0]
+	if id := strings.ToLower(strings.TrimPrefix(update.ID, "0x")); id != p.feed {
 		return q, remote.Failed(remote.Price, fmt.Errorf("expected feed %s, found another one", p.feed))
 	}
-	price, confidence, failure := p.price(said.Price.Price, said.Price.Conf, said.Price.Expo.String())
+	price, confidence, failure := p.price(update.Price.Price, update.Price.Conf, update.Price.Expo.String())
 	if failure != nil {
 		return q, failure
 	}
-	published, ok := moment.Parse(said.Price.PublishTime.String())
+	published, ok := moment.Parse(update.Price.PublishTime.String())
 	if !ok {
 		return q, remote.Failed(remote.Time, errors.New("publish_time must be in Unix seconds"))
 	}
@@ -193,7 +193,7 @@ func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f 
 		return price, confidence, nil
 	}
 	f = remote.Failed(remote.Confidence, fmt.Errorf("expected at most %d bps of %s, found %s", p.maxBps, price, confidence))
-	f.Answered = true
+	f.Responded = true
 	return 0, 0, f
 }
 

@@ -58,11 +58,11 @@ func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 	began := time.Now()
 	t, failure := s.loadTokens(ctx)
 	if failure != nil {
-		return answered(nowMS, began, 0), failure
+		return timedQuote(nowMS, began, 0), failure
 	}
 	reserves := evm.ContractCall(s.pair, evm.GetReserves)
 	head, failure := s.node.read(ctx, reserves)
-	q := answered(nowMS, began, 0)
+	q := timedQuote(nowMS, began, 0)
 	if failure != nil {
 		return q, failure
 	}
@@ -86,7 +86,7 @@ func (s *uniswapV2) Fetch(ctx context.Context, nowMS int64) (Quote, *remote.Fail
 // price returns the price of a unit of base, rounded down.
 func (t *tokens) price(base, quote *big.Int, minReserve fixed.Value) (fixed.Value, *remote.Failure) {
 	invalid := func(format string, args ...any) *remote.Failure {
-		return &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf(format, args...), Answered: true}
+		return &remote.Failure{Code: remote.Price, Detail: fmt.Sprintf(format, args...), Responded: true}
 	}
 	least, err := evm.ToUnits(minReserve, t.quote, fixed.Ceil)
 	if err != nil {

@@ -63,11 +63,11 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	if response.StatusCode != http.StatusOK {
 		return missing("expected status 200, found %d", response.StatusCode)
 	}
-	answer, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
+	content, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
 	if err != nil {
 		return missing("no complete response within %v", s.timeout)
 	}
-	p, err := ParseProposal(answer, q.Tick)
+	p, err := ParseProposal(content, q.Tick)
 	if err != nil {
 		return missing("%v", err)
 	}

@@ -130,7 +130,7 @@ type reply struct {
 
 // ServeHTTP accepts one proposal.
 func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	status, answer := i.receive(w, r)
+	status, response := i.receive(w, r)
 	w.Header().Set("Content-Type", "application/json")
 	switch status {
 	case http.StatusUnauthorized:
@@ -143,7 +143,7 @@ func (i *Inbox) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(status)
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
-	_ = e.Encode(answer) // the sender may be gone
+	_ = e.Encode(response) // the sender may be gone
 }
 
 func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ reply) {
@@ -195,12 +195,12 @@ func (i *Inbox) authorized(r *http.Request) (bool, error) {
 func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	answer := reply{Tick: i.next.Tick, ID: p.ID}
+	response := reply{Tick: i.next.Tick, ID: p.ID}
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
-		answer.Message = "ignored: duplicate id"
-		return http.StatusAccepted, answer
+		response.Message = "ignored: duplicate id"
+		return http.StatusAccepted, response
 	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):
 		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("too many proposals: at most %d between two ticks", maxQueued)}
 	}
@@ -211,8 +211,8 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 		}
 	}
 	i.waiting = append(i.waiting, a)
-	answer.Message = i.next.predict(p.Want, leaves)
-	return http.StatusAccepted, answer
+	response.Message = i.next.predict(p.Want, leaves)
+	return http.StatusAccepted, response
 }
 
 // predict returns what the next tick will do with a signal. leaves is true if a flat is already

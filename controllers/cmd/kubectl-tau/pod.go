@@ -67,15 +67,15 @@ func whyCommand(p *plugin) *cobra.Command {
 
 // whyAt prints the explanation of a tick from the agent's ledger.
 func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
-	var said strings.Builder
-	err := p.run(c.Context(), name, &said, c.ErrOrStderr(), "why", "--tick", strconv.FormatUint(tick, 10))
+	var text strings.Builder
+	err := p.run(c.Context(), name, &text, c.ErrOrStderr(), "why", "--tick", strconv.FormatUint(tick, 10))
 	if err != nil {
 		return err
 	}
 	if p.output == formatJSON {
-		return writeJSON(c.OutOrStdout(), explanation{Name: name, Tick: tick, Why: strings.TrimSpace(said.String())})
+		return writeJSON(c.OutOrStdout(), explanation{Name: name, Tick: tick, Why: strings.TrimSpace(text.String())})
 	}
-	_, err = io.WriteString(c.OutOrStdout(), said.String())
+	_, err = io.WriteString(c.OutOrStdout(), text.String())
 	return err
 }
 

@@ -197,10 +197,10 @@ func get(ctx context.Context, url string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err
 	}
-	defer answer.Body.Close()
-	return io.ReadAll(io.LimitReader(answer.Body, 16<<20))
+	defer response.Body.Close()
+	return io.ReadAll(io.LimitReader(response.Body, 16<<20))
 }

@@ -154,11 +154,11 @@ func requestCommands(p *plugin) []*cobra.Command {
 				if err := p.request(c.Context(), args[0], r, patience); err != nil {
 					return err
 				}
-				said := r.meaning
+				result := r.meaning
 				if patience == 0 {
-					said = "command submitted"
+					result = "command submitted"
 				}
-				_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], said)
+				_, err = fmt.Fprintf(c.OutOrStdout(), "%s: %s.\n", args[0], result)
 				return err
 			},
 		}

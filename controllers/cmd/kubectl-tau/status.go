@@ -170,11 +170,11 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	}
 	// A daemon that is not reporting shows up in several conditions. The last ones, such as Stalled
 	// and Ready, are the most informative.
-	said := map[string]bool{}
+	shown := map[string]bool{}
 	for _, c := range slices.Backward(s.Conditions) {
-		if wrong(c) && !said[c.Message] {
+		if wrong(c) && !shown[c.Message] {
 			p.printf("  %-14s %s: %s\n", c.Type, c.Reason, c.Message)
-			said[c.Message] = true
+			shown[c.Message] = true
 		}
 	}
 	return p.err

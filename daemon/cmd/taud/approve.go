@@ -49,8 +49,8 @@ func approveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			say := func(line string) { fmt.Fprintln(c.OutOrStdout(), line) }
-			return v.Approve(c.Context(), baseAmount, quoteAmount, say)
+			progress := func(line string) { fmt.Fprintln(c.OutOrStdout(), line) }
+			return v.Approve(c.Context(), baseAmount, quoteAmount, progress)
 		},
 	}
 	a.addTo(c, inputFlags)

@@ -59,9 +59,9 @@ func backtestCommand() *cobra.Command {
 	return c
 }
 
-// backtestAnswer bounds the wait for a strategy's response in a backtest. A strategy that needs
+// backtestTimeout bounds the wait for a strategy's response in a backtest. A strategy that needs
 // longer is considered hung.
-const backtestAnswer = 30 * time.Second
+const backtestTimeout = 30 * time.Second
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
 	grid, err := manifest.ParseGrid(f.sets)
@@ -157,7 +157,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 // clock a slow response is never late, so a slow machine does not change the result. For the same
 // reason a program that exited is restarted immediately.
 func backtestStrategy(c *config.Config, warn io.Writer) agent.Strategy {
-	s := agent.NewStrategy(c, backtestAnswer, stderrLog(warn))
+	s := agent.NewStrategy(c, backtestTimeout, stderrLog(warn))
 	if program, ok := s.(*strategy.Exec); ok {
 		program.Pause = 0
 	}

@@ -42,9 +42,9 @@ func checkCommand() *cobra.Command {
 				fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
 			}
 			p := &printer{w: c.OutOrStdout()}
-			p.line("%s is good", a.file)
+			p.line("%s is valid", a.file)
 			for _, line := range meaning(c.Context(), s) {
-				p.line("%-12s %s", line[0], line[1])
+				p.line("%-15s %s", line[0], line[1])
 			}
 			return p.err
 		},
@@ -76,32 +76,32 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	case "inbox":
 		strategy = "proposals that are pushed to " + asked.Inbox.Listen
 	}
-	burned := "nothing"
+	burned := "none"
 	if share := c.Params.BurnShareBps; share > 0 {
 		burned = percent(share) + " of the profit of each trade; that can't be undone"
 	}
-	largest := ""
+	largest := "none besides the order size"
 	if limit := c.Params.Risk.MaxPositionQty; limit < fixed.Max {
-		largest = "at most " + limit.String() + ", "
+		largest = limit.String()
 	}
 	lines := [][2]string{
 		{"orders", orders},
 		{"prices", fmt.Sprintf("%s; %d must agree", strings.Join(sources, ", "), c.Params.Freshness.MinQuorum)},
-		{"a tick", "every " + c.Tick.Interval.String()},
+		{"tick interval", c.Tick.Interval.String()},
 		{"strategy", strategy},
 		{"capital", explain.Amount(c.Params.Capital.String())},
-		{"a day", worstDay(ctx, s)},
-		{"a buy", buyInWords(ctx, s)},
-		{"a round trip", roundTrip(c)},
-		{"held", fmt.Sprintf("%sfor at most %d ticks, which take %v", largest, c.Params.Risk.MaxPositionTicks,
-			time.Duration(c.Params.Risk.MaxPositionTicks)*c.Tick.Interval)},
+		{"max daily loss", worstDay(ctx, s)},
+		{"order size", orderSize(ctx, s)},
+		{"round trip", roundTrip(c)},
+		{"position limit", largest},
+		{"holding period", holdingPeriod(c.Params.Risk.MaxPositionTicks, c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
-		{"burned", burned},
+		{"burn", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
 	if c.Hours != nil {
-		lines = append(lines, [2]string{"hours", "buys only from " + c.Hours.String()})
+		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
 	}
 	for _, each := range c.Credentials() {
 		if !each.Inbound {
@@ -115,7 +115,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 // worstDay describes the most that the first day can cost, and what a price gap can add.
 func worstDay(ctx context.Context, s *agent.Setup) string {
 	p := &s.Config.Params
-	text := "costs at most " + explain.Amount(p.LossTerms().PerDay(p.Capital).String())
+	text := explain.Amount(p.LossTerms().PerDay(p.Capital).String())
 	if p.Risk.MaxDailyLossBps == 0 {
 		text += ", unless you release the drawdown limit"
 	}
@@ -125,7 +125,16 @@ func worstDay(ctx context.Context, s *agent.Setup) string {
 	} else if worth, source := buyWorth(ctx, s); source != "" {
 		exposure = min(worth, exposure)
 	}
-	return text + "; a price gap or downtime can add the whole position, up to " + explain.Amount(exposure.String())
+	return text + "; a price gap or downtime can add the whole position, up to " + explain.Amount(exposure.String()) + " at entry"
+}
+
+// holdingPeriod describes the longest time that a position is held.
+func holdingPeriod(ticks uint64, interval time.Duration) string {
+	text := "at most " + explain.Ticks(ticks) + ", or "
+	if days := float64(ticks) * interval.Hours() / 24; days >= 2 { // a Duration could overflow
+		return text + fmt.Sprintf("about %.0f days", days)
+	}
+	return text + (time.Duration(ticks) * interval).String()
 }
 
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
@@ -166,17 +175,17 @@ func stopCheck(s *agent.Setup) string {
 // percent formats basis points, such as 50 as "0.5 %".
 func percent(bps int64) string { return fixed.Value(bps*(fixed.Scale/100)).String() + " %" }
 
-// buyInWords describes one buy, and its notional if a price is known here.
-func buyInWords(ctx context.Context, s *agent.Setup) string {
-	text := "is " + s.Config.Params.TradeQty.String()
+// orderSize describes one buy, and its notional if a price is known here.
+func orderSize(ctx context.Context, s *agent.Setup) string {
+	text := s.Config.Params.TradeQty.String()
 	if share := s.Config.Params.TradeShareBps; share > 0 {
-		text = "spends " + percent(share) + " of equity"
+		text = percent(share) + " of equity"
 	}
 	if k, ok := s.Config.Venue.Live.(*config.KrakenVenue); ok {
 		text += " on " + k.Pair
 	}
 	if worth, source := buyWorth(ctx, s); source != "" {
-		text += fmt.Sprintf(", worth %s at the first price of %s", worth, source)
+		text += fmt.Sprintf(", worth %s at the first price of %s", explain.Amount(worth.String()), source)
 	}
 	return text
 }
@@ -214,9 +223,9 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	}
 	switch worth, source := buyWorth(ctx, s); {
 	case tiny || source != "" && worth < leastWorth:
-		all = append(all, fmt.Sprintf("spec.economics.%s: a buy %s, which is below the minimum of any exchange", field, buyInWords(ctx, s)))
+		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange: %s", field, orderSize(ctx, s)))
 	case worth > c.Params.Capital:
-		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy, which %s", c.Params.Capital, buyInWords(ctx, s)))
+		all = append(all, fmt.Sprintf("spec.economics.capital: %s does not pay for a buy of %s", c.Params.Capital, orderSize(ctx, s)))
 	}
 	if own := c.Strategy.Exec; len(own) > 0 {
 		if _, err := exec.LookPath(own[0]); err != nil {

@@ -89,11 +89,11 @@ func TestCheckSaysWhatARoundTripCostsAndWarnsOfATargetBelowIt(t *testing.T) {
 		warning    bool
 	}{
 		"the mission's costs, and the default target of 100 bps": {"",
-			"a round trip costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end\n", false},
+			"round trip      costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end\n", false},
 		"with gas": {`economics: {gasUnitCost: "0.5"}`,
-			"a round trip costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end; and gas of 0.5 an order\n", false},
-		"a target below it": {"strategy: {signal: {targetBps: 80}}", "a round trip costs 80.33 bps", true},
-		"a target above it": {"strategy: {signal: {targetBps: 81}}", "a round trip costs 80.33 bps", false},
+			"round trip      costs 80.33 bps of the price: fees 30 and 30, slippage up to 10 at either end; and gas of 0.5 an order\n", false},
+		"a target below it": {"strategy: {signal: {targetBps: 80}}", "round trip      costs 80.33 bps", true},
+		"a target above it": {"strategy: {signal: {targetBps: 81}}", "round trip      costs 80.33 bps", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := command(t, "check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml"))
@@ -117,16 +117,22 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 				"a buy        spends 50 % of equity", "held         for at most"}, []string{"all prices are simulated"},
 		},
 		"the defaults": {"", nil, []string{
-			"orders       paper trading", "a buy        is 1, worth 99.8", "strategy     the built-in signal", "burned       nothing",
-			"stops        sell at 2 % below the highest equity",
+			"agent.yaml is valid", "orders          paper trading", "order size      1, worth 99.8", "strategy        the built-in signal",
+			"burn            none", "position limit  1\n", "unless you release the drawdown limit",
+			"stops           sell at 2 % below the highest equity",
 		}, nil},
-		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"a buy        is 0.000000001, worth 0.00000009"},
-			[]string{"spec.economics.tradeQuantity: a buy is 0.000000001", "below the minimum of any exchange"}},
-		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burned       10.5 % of the profit"}, nil},
+		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"order size      0.000000001, worth 0.00000009"},
+			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
+		"a daily limit": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
+			`{economics: {capital: "1000", gasUnitCost: "0.5"}, risk: {maxDailyLossBps: 200}}`, nil,
+			[]string{"capital         1,000\n", "max daily loss  48; a price gap or downtime can add the whole position, up to 99.8497 at entry\n"}, nil},
+		"a holding period beyond the range of a Duration": {"{tick: {interval: 24h}, risk: {maxPositionTicks: 1000000}}", nil,
+			[]string{"holding period  at most 1000000 ticks, or about 1000000 days\n"}, nil},
+		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
 		"a strategy whose program is missing": {"risk: {stopLossBps: 250}", []string{"--", "no-such-program", "x"},
-			[]string{"strategy     the program no-such-program x", "stops        sell at 2.5 % below the entry price; 10 % below the highest equity"},
+			[]string{"strategy        the program no-such-program x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
 			[]string{"the strategy's program was not found", "install it"}},
-		"a container": {"strategy: {container: {image: model}}", nil, []string{"strategy     the container model"},
+		"a container": {"strategy: {container: {image: model}}", nil, []string{"strategy        the container model"},
 			[]string{"only a pod starts the container"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -132,7 +132,7 @@ func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Reque
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
-	answer, err := given.Wait(ctx)
+	response, err := given.Wait(ctx)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
 		return fmt.Errorf("no response within %v: no daemon is ticking on %s, or it is halted for another reason; the request is queued "+
@@ -140,15 +140,15 @@ func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Reque
 			f.wait, m.DataDir, given.Path())
 	case err != nil:
 		return err
-	case !answer.Done:
-		err = wrongError{errors.New(answer.Text)}
+	case !response.Done:
+		err = wrongError{errors.New(response.Text)}
 		if !f.json {
 			return err
 		}
 	}
 	if f.json {
-		return errors.Join(err, json.NewEncoder(out).Encode(answer))
+		return errors.Join(err, json.NewEncoder(out).Encode(response))
 	}
-	_, err = fmt.Fprintln(out, answer.Text)
+	_, err = fmt.Fprintln(out, response.Text)
 	return err
 }

@@ -49,22 +49,22 @@ func specCheckCommand() *cobra.Command {
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, files []string) error {
 			var list []checkedSpec
-			refused := 0
+			invalid := 0
 			for _, f := range files {
 				s, err := checkSpec(f)
 				if err != nil {
 					return err
 				}
 				if !s.Good {
-					refused++
+					invalid++
 				}
 				list = append(list, s)
 			}
 			if err := printChecked(c.OutOrStdout(), list, asJSON); err != nil {
 				return err
 			}
-			if refused > 0 {
-				return wrongError{fmt.Errorf("%d of %d specs are invalid", refused, len(files))}
+			if invalid > 0 {
+				return wrongError{fmt.Errorf("%d of %d specs are invalid", invalid, len(files))}
 			}
 			return nil
 		},

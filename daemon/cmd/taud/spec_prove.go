@@ -81,7 +81,7 @@ func specProveCommand() *cobra.Command {
 				wrong = append(wrong, "refuted: "+strings.Join(refuted, ", "))
 			}
 			if report.Vacuous != "" {
-				wrong = append(wrong, "vacuous: "+report.Vacuous+", so the proof says nothing about trading")
+				wrong = append(wrong, "vacuous: "+report.Vacuous+", so the proof shows nothing about trading")
 			}
 			if len(wrong) > 0 {
 				return wrongError{errors.New(strings.Join(wrong, "; "))}

@@ -66,15 +66,15 @@ func askStatus(ctx context.Context, addr string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := http.DefaultClient.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("no daemon at --listen: %w", err)
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("no daemon at --listen: the server there responded with %s", answer.Status)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("no daemon at --listen: the server there responded with %s", response.Status)
 	}
-	return io.ReadAll(io.LimitReader(answer.Body, 1<<20))
+	return io.ReadAll(io.LimitReader(response.Body, 1<<20))
 }
 
 func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {

@@ -66,7 +66,7 @@ func Open(ctx context.Context, client *http.Client, address string, header http.
 	serverMS := serverClock(response.Header)
 	if response.StatusCode != http.StatusOK {
 		_ = response.Body.Close()
-		return nil, serverMS, refused(response)
+		return nil, serverMS, statusFailure(response)
 	}
 	return response, serverMS, nil
 }
@@ -83,8 +83,8 @@ func serverClock(h http.Header) int64 {
 	return date.UnixMilli()
 }
 
-// refused returns the failure for a status other than 200.
-func refused(r *http.Response) *Failure {
+// statusFailure returns the failure for a status other than 200.
+func statusFailure(r *http.Response) *Failure {
 	f := &Failure{Code: Status, Detail: fmt.Sprintf("expected 200, found %d", r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
 	wait, asked := retryAfter(r.Header)

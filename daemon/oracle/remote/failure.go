@@ -39,7 +39,7 @@ const (
 )
 
 // Failure is why a source has no price.
-type Failure struct { //nolint:errname // remote.Failure says it
+type Failure struct { //nolint:errname // callers read remote.Failure
 	Code Code
 	// Detail is a human-readable explanation. It has no URL and no credentials, and may be empty.
 	Detail string
@@ -47,9 +47,9 @@ type Failure struct { //nolint:errname // remote.Failure says it
 	Passing bool
 	// After is the delay that the server requested, or 0 if it gave none.
 	After time.Duration
-	// Answered means that the source is healthy, but its response is unusable. The breaker does not
+	// Responded means that the source is healthy, but its response is unusable. The breaker does not
 	// count it.
-	Answered bool
+	Responded bool
 }
 
 // Error returns code and detail. It never contains the text of an error that may hold a URL.

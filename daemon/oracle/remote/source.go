@@ -58,7 +58,7 @@ func New(a Fetcher) *Source {
 		ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= TripAfter },
 		IsSuccessful: func(err error) bool {
 			var f *Failure
-			return err == nil || errors.As(err, &f) && f.Answered
+			return err == nil || errors.As(err, &f) && f.Responded
 		},
 	})}
 }

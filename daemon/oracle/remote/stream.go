@@ -41,17 +41,17 @@ type Stream struct {
 	stop     context.CancelFunc
 	ended    chan struct{}
 
-	mu       sync.Mutex
-	answered chan struct{} // closed at the first quote or failure
-	quote    guard.Quote
-	failure  *Failure
-	arrived  time.Time // by Go's monotonic clock
-	received bool      // something arrived on this connection
+	mu        sync.Mutex
+	responded chan struct{} // closed at the first quote or failure
+	quote     guard.Quote
+	failure   *Failure
+	arrived   time.Time // by Go's monotonic clock
+	received  bool      // something arrived on this connection
 }
 
 // NewStream returns a source that uses l.
 func NewStream(l Listener) *Stream {
-	return &Stream{listener: l, jitter: jitter, answered: make(chan struct{}), ended: make(chan struct{})}
+	return &Stream{listener: l, jitter: jitter, responded: make(chan struct{}), ended: make(chan struct{})}
 }
 
 // Name returns the name of the listener.
@@ -61,7 +61,7 @@ func (s *Stream) Name() string { return s.listener.Name() }
 func (s *Stream) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	s.start.Do(s.run)
 	select {
-	case <-s.answered:
+	case <-s.responded:
 	case <-ctx.Done():
 		return guard.Quote{Source: s.Name(), Received: nowMS, Err: string(Deadline)}
 	}
@@ -134,9 +134,9 @@ func (s *Stream) setQuote(q guard.Quote, f *Failure, received bool) {
 	defer s.mu.Unlock()
 	s.quote, s.failure, s.arrived, s.received = q, f, time.Now(), received
 	select {
-	case <-s.answered:
+	case <-s.responded:
 	default:
-		close(s.answered)
+		close(s.responded)
 	}
 }
 

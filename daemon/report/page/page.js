@@ -1,5 +1,5 @@
 
-// The page shows what the events say. Every text is set as text, never as HTML.
+// The page shows the content of the events. Every text is set as text, never as HTML.
 (() => {
   const at = id => document.getElementById(id), pictures = charts(at("charts"));
   const make = (name, text, of = "") => Object.assign(document.createElement(name), { textContent: text, className: of });

@@ -44,14 +44,14 @@ function charts(box) {
     }
   }
 
-  function frame(chart, height, says) {
+  function frame(chart, height, description) {
     const width = chart.clientWidth;
     chart.querySelector("svg")?.remove();
     const svg = document.createElementNS(svgNS, "svg");
     svg.setAttribute("viewBox", `0 0 ${width} ${height}`);
     svg.setAttribute("height", height);
     svg.setAttribute("role", "img");
-    svg.setAttribute("aria-label", says);
+    svg.setAttribute("aria-label", description);
     chart.prepend(svg);
     return { svg, width, x: tick => gutter + (run.last > run.first ? (tick - run.first) / (run.last - run.first) : .5) * (width - gutter) };
   }

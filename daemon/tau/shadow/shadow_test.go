@@ -102,12 +102,12 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 		t.Run(string(protocol), func(t *testing.T) {
 			t.Setenv("TAU_DOUBLE_ONCE", "../once")
 			if protocol == process.ProtocolSession {
-				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongAnswer)+"@4")
+				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@4")
 			}
 			e, model, rng := both(t, specs.KernelV35, protocol), embedded(t, specs.KernelV35), rand.New(rand.NewPCG(3, 4))
 			ticks(t, e, model, rng, 4)
 			if protocol == process.ProtocolFile {
-				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongAnswer)+"@0")
+				t.Setenv("TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@0")
 			}
 			before := e.Snapshot()
 			// On stale prices the kernel's state is always 0. So the wrong answer is 1.

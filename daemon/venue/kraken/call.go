@@ -19,10 +19,10 @@ import (
 )
 
 const (
-	// maxAnswerBytes bounds a response before it is decoded. The longest, 50 closed orders, has
+	// maxResponseBytes bounds a response before it is decoded. The longest, 50 closed orders, has
 	// about 50 KiB.
-	maxAnswerBytes = 256 << 10
-	connectTimeout = 5 * time.Second
+	maxResponseBytes = 256 << 10
+	connectTimeout   = 5 * time.Second
 	// requestTimeout is for a caller whose context has no deadline.
 	requestTimeout = 30 * time.Second
 	// idleTimeout is how long an idle connection may be reused. If the exchange closed it during a
@@ -118,12 +118,12 @@ func (c *client) send(request *http.Request, into any) *failure {
 		return &failure{sent: true, limited: response.StatusCode == http.StatusTooManyRequests, text: fmt.Sprintf("expected status 200, found %d",
 			response.StatusCode)}
 	}
-	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswerBytes+1))
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
 	if err != nil {
 		return &failure{sent: true, text: "the response was truncated: " + reason(err)}
 	}
-	if len(body) > maxAnswerBytes {
-		return &failure{sent: true, text: fmt.Sprintf("the response exceeds %d bytes", maxAnswerBytes)}
+	if len(body) > maxResponseBytes {
+		return &failure{sent: true, text: fmt.Sprintf("the response exceeds %d bytes", maxResponseBytes)}
 	}
 	return decode(body, into)
 }

@@ -33,9 +33,9 @@ type failure struct {
 // Error implements error.
 func (f *failure) Error() string { return f.text }
 
-// answer converts the failure to an order status. The order is Rejected only if the request was
+// orderStatus converts the failure to a status. The order is Rejected only if the request was
 // never sent, or if the exchange stated definitively that it did nothing.
-func (f *failure) answer() venue.OrderStatus {
+func (f *failure) orderStatus() venue.OrderStatus {
 	switch {
 	case !f.sent:
 		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text, Transient: true}

@@ -25,7 +25,7 @@ func FuzzAnswer(f *testing.F) {
 	f.Fuzz(func(t *testing.T, body []byte) {
 		var list closedOrders
 		if failed := decode(body, &list); failed != nil {
-			a := failed.answer()
+			a := failed.orderStatus()
 			if a.Result.Final() != failed.rejected || a.Reason == "" || a.Fills != nil {
 				t.Fatalf("%q: found %+v", body, a)
 			}

@@ -273,7 +273,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 			"expected one exchange order ID (txid), found 0", false},
 		"a result of another form": {krakentest.Fault{Body: `{"error":[],"result":{"txid":"O"}}`}, core.Ambiguous,
 			"the result does not have the documented format", false},
-		"an endless answer": {krakentest.Fault{Body: `{"error":[],"pad":"` + strings.Repeat("x", maxAnswerBytes) + `"}`},
+		"an endless answer": {krakentest.Fault{Body: `{"error":[],"pad":"` + strings.Repeat("x", maxResponseBytes) + `"}`},
 			core.Ambiguous, "the response exceeds", false},
 		"the engine is away": {krakentest.Fault{Errors: []string{"EService:Unavailable"}}, core.Ambiguous, "EService:Unavailable",
 			false},

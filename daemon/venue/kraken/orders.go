@@ -34,7 +34,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 		if f.text == limitOnlyMode {
 			v.pair.Status = limitOnly // the next stop order has a limit
 		}
-		return v.track(o, "", f.answer())
+		return v.track(o, "", f.orderStatus())
 	}
 	if len(p.TxIDs) != 1 || p.TxIDs[0] == "" {
 		return v.track(o, "", venue.OrderStatus{Result: core.Ambiguous,
@@ -79,12 +79,12 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.O
 // dust only if the pair's metadata agrees. That is fetched again, because the minimum may change.
 func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) venue.OrderStatus {
 	if err := v.fetchPair(ctx); err != nil {
-		return f.answer()
+		return f.orderStatus()
 	}
 	if why := v.pair.tooSmall(o.Qty, o.Reference); why != "" {
 		return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s is left as dust: %s", o.Qty, why)}
 	}
-	return f.answer()
+	return f.orderStatus()
 }
 
 // form returns the order as AddOrder parameters, without a deadline. An error means that it must

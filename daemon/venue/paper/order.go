@@ -36,8 +36,8 @@ const never = math.MaxInt64
 // resting reports whether o is a stop order that the venue has accepted and not yet triggered.
 func (o *order) resting() bool { return o.due == never }
 
-// answer returns the state of the order, with the fills that the daemon has not booked yet.
-func (o *order) answer(booked core.Booked) venue.OrderStatus {
+// orderStatus returns the state of the order, with the fills that the daemon has not booked yet.
+func (o *order) orderStatus(booked core.Booked) venue.OrderStatus {
 	a := venue.OrderStatus{Result: o.result, Reason: o.reason, WouldTrigger: o.wouldTrigger}
 	a.Transient = o.result == core.Rejected && o.Trigger > 0 && o.scenario.rejected // it simulates an outage
 	if booked.Qty == 0 {

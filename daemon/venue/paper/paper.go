@@ -74,7 +74,7 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if f.ambiguous {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 	}
-	return known.answer(o.Booked)
+	return known.orderStatus(o.Booked)
 }
 
 // drawnFrom returns what an order's fate is drawn from: its ID. In a recorded market it is the
@@ -103,7 +103,7 @@ func (v *Venue) Query(_ context.Context, o venue.Order) venue.OrderStatus {
 	case now < known.silent:
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 	default:
-		return known.answer(o.Booked)
+		return known.orderStatus(o.Booked)
 	}
 }
 

@@ -36,7 +36,7 @@ const (
 	ExtraLater   Fault = "extra-later"  // writes a second line to the last output, 20 ms after the row
 	Missing      Fault = "missing"      // writes no line to the first output
 	WrongMirror  Fault = "wrong-mirror" // shows another value in the last mirror
-	WrongAnswer  Fault = "wrong-answer" // shows another value in the first output that is not a mirror
+	WrongOutput  Fault = "wrong-output" // shows another value in the first output that is not a mirror
 	ExitAfter    Fault = "exit-after"   // writes the row, then ends with exit code 0
 	OrphanedKill Fault = "orphan"       // starts a process that would live longer, then hangs
 	Chatter      Fault = "chatter"      // prints a megabyte of text, then writes the row
@@ -45,7 +45,7 @@ const (
 )
 
 // The faults of a start and of a tick, for tests that try all of them. Package process cannot
-// detect WrongAnswer and must ignore Chatter, so both are left out.
+// detect WrongOutput and must ignore Chatter, so both are left out.
 var (
 	StartFaults = []Fault{NeverStart, Unsat, Crash, WrongInitial, NoInitial}
 	TickFaults  = []Fault{

@@ -72,7 +72,7 @@ func (r *runner) faultyRow(tick int, row []uint64) (done bool, err error) {
 				text[o] = strconv.FormatUint(r.info.Outputs[o].Max()-row[o], 10) + "\n"
 			}
 		}
-	case r.fires(WrongAnswer):
+	case r.fires(WrongOutput):
 		for o := range row {
 			if _, ok := r.mirrors[o]; !ok {
 				text[o] = strconv.FormatUint(r.info.Outputs[o].Max()-row[o], 10) + "\n"

@@ -64,9 +64,9 @@ func (r *record) fill(row, recorded []uint64) {
 	}
 }
 
-// answer replaces an evaluated row by the recorded one. The inputs must be the recorded ones. A run
+// substitute replaces an evaluated row by the recorded one, whose inputs must be the same. A run
 // without look-back may begin with a tick of zeros. That tick was not recorded and is evaluated.
-func (r *record) answer(in, out []uint64) error {
+func (r *record) substitute(in, out []uint64) error {
 	if r.k == 0 && !r.warmedUp {
 		r.warmedUp = true
 		return nil

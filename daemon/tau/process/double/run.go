@@ -214,7 +214,7 @@ func (r *runner) tick(tick int) error {
 		return err
 	}
 	if r.record != nil {
-		if err := r.record.answer(in, out); err != nil {
+		if err := r.record.substitute(in, out); err != nil {
 			return err
 		}
 	}

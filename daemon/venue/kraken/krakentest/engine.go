@@ -111,8 +111,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	}, nil
 }
 
-// accept adds an order to the account. It is open and in the server's pair, unless it says
-// otherwise.
+// accept adds an order to the account. It is open and in the server's pair by default.
 func (s *Server) accept(o *Order) {
 	o.TxID, o.Opened = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1), s.options.Now()
 	o.Status, o.Pair, o.Type = cmp.Or(o.Status, "open"), cmp.Or(o.Pair, s.options.Pair), cmp.Or(o.Type, "limit")

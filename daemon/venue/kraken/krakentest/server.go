@@ -270,14 +270,14 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if fault != nil && fault.Before != nil {
 		fault.Before()
 	}
-	var answer any
+	var result any
 	var errs []string
 	if fault == nil || !fault.Unexecuted {
 		s.mu.Lock()
 		if scope == "public" {
-			answer, errs = s.public(method, r.URL.Query())
+			result, errs = s.public(method, r.URL.Query())
 		} else {
-			answer, errs = s.private(method, r, string(body))
+			result, errs = s.private(method, r, string(body))
 		}
 		s.mu.Unlock()
 	}
@@ -295,7 +295,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case fault != nil && fault.Errors != nil:
 		write(w, nil, fault.Errors)
 	default:
-		write(w, answer, errs)
+		write(w, result, errs)
 	}
 }
 
@@ -361,7 +361,7 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 }
 
 // private authenticates a private call and dispatches it.
-func (s *Server) private(method string, r *http.Request, body string) (answer any, errs []string) {
+func (s *Server) private(method string, r *http.Request, body string) (result any, errs []string) {
 	form, err := url.ParseQuery(body)
 	if err != nil {
 		return nil, []string{"EGeneral:Invalid arguments"}
