@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,11 +15,14 @@ import (
 	"strings"
 	"testing"
 
+	authenticationv1 "k8s.io/api/authentication/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/streaming/pkg/httpstream/wsstream"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -197,5 +201,36 @@ func TestAProofComesFromTheLedgerInThePod(t *testing.T) {
 	expected := "/taud ledger prove " + desired.LedgerDir + "/paper 42"
 	if out, err := execute(t, *p, "ledger", "prove", "eth", "42"); err != nil || out != expected {
 		t.Errorf("expected the output of %q, found %q, %v", expected, out, err)
+	}
+}
+
+func TestResolveSendsACompleteStatementWithTheUsersName(t *testing.T) {
+	p := withPod(t, quarantined(), func(command string) string { return command })
+	var denied error
+	p.client = interceptor.NewClient(p.client.(client.WithWatch), interceptor.Funcs{
+		Create: func(_ context.Context, _ client.WithWatch, o client.Object, _ ...client.CreateOption) error {
+			o.(*authenticationv1.SelfSubjectReview).Status.UserInfo.Username = "alice"
+			return denied
+		},
+	})
+	const taud = "/taud resolve --wait=2m --by=alice "
+	for _, c := range []struct {
+		args, sent, problem string
+		denied              error
+	}{
+		{args: "eth 3f9c --not-executed", sent: taud + "--not-executed=true -- 3f9c"},
+		{args: "eth 3f9c --fee 0.2 --price 3070 --quantity 0.02", sent: taud + "--quantity=0.02 --price=3070 --fee=0.2 -- 3f9c"},
+		{args: "--not-executed -- eth --by=bob", sent: taud + "--not-executed=true -- --by=bob"},
+		{args: "eth 3f9c", problem: "[not-executed quantity] is required"},
+		{args: "eth 3f9c --quantity 0.02", problem: "missing [fee price]"},
+		{args: "eth 3f9c --not-executed --quantity 1 --price 1 --fee 0", problem: "were all set"},
+		{args: "btc 3f9c --not-executed", problem: "btc"},
+		{args: "eth 3f9c --not-executed", denied: errors.New("forbidden"), problem: "your user name for the ledger: forbidden"},
+	} {
+		denied = c.denied
+		out, err := execute(t, *p, strings.Fields("resolve "+c.args)...)
+		if out != c.sent || (err != nil) != (c.problem != "") || err != nil && !strings.Contains(err.Error(), c.problem) {
+			t.Errorf("%s: expected the command %q and the error %q, found %q and %v", c.args, c.sent, c.problem, out, err)
+		}
 	}
 }
