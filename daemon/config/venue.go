@@ -15,6 +15,8 @@ type Venue struct {
 	Paper PaperVenue
 	// Live is the venue that trades with real money, or nil on paper.
 	Live LiveVenue
+
+	symbol v1alpha1.Market // spec.market
 }
 
 // LiveVenue is a venue that trades with real money, such as a *KrakenVenue.
@@ -28,12 +30,16 @@ type LiveVenue interface {
 	credentials(p *core.Params) []Credential
 }
 
-// Market names the account that holds a ledger's position, and what is traded. It is "" on paper.
+// Market names the account that holds a ledger's position, and what is traded. It is "" on paper
+// without spec.market.
 func (v Venue) Market() string {
-	if v.Live == nil {
-		return ""
+	switch {
+	case v.Live != nil:
+		return v.Live.market()
+	case v.symbol != "":
+		return "paper " + string(v.symbol)
 	}
-	return v.Live.market()
+	return ""
 }
 
 // PaperVenue is the simulated venue inside the daemon.
@@ -52,7 +58,7 @@ type PaperVenue struct {
 // newVenue returns the venue of a spec. Each live venue has a file venue_NAME.go and a case here.
 func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	p := &s.Venue.Paper
-	v := Venue{Kind: "paper", Paper: PaperVenue{
+	v := Venue{Kind: "paper", symbol: s.Market, Paper: PaperVenue{
 		SlippageBps: int64(p.SlippageBps), Seed: p.Seed, Latency: duration(p.Latency),
 		PartialBps: int64(p.PartialBps), RejectBps: int64(p.RejectBps), AmbiguousBps: int64(p.AmbiguousBps),
 	}}

@@ -63,7 +63,9 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 // TestTheNameOfAMarketNeverChanges: ledgers hold this name. With another, their daemons would halt.
 func TestTheNameOfAMarketNeverChanges(t *testing.T) {
 	for spec, expected := range map[string]string{
-		onKraken: "kraken https://api.kraken.com ETHUSD",
+		configtest.Simulated:                     "",
+		configtest.Simulated + "market: ETH/USD": "paper ETH/USD", // or another coin's price would value the position
+		onKraken:                                 "kraken https://api.kraken.com ETHUSD",
 		onUniswap: "uniswap_v2 chain 1 account 0xaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa " +
 			"0x2222222222222222222222222222222222222222/0x3333333333333333333333333333333333333333",
 	} {

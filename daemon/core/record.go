@@ -35,8 +35,8 @@ type Boot struct {
 	LeaseMS int64 `json:"lease_ms,omitzero"`
 	// Mode is paper or live.
 	Mode string `json:"mode"`
-	// Market identifies where the position is held; empty for paper trading. A ledger covers one
-	// market.
+	// Market identifies where the position is held; empty on paper without spec.market. A ledger
+	// covers one market.
 	Market string `json:"market,omitempty"`
 	// Config is the digest of the configuration file. Params is the part that affects decisions.
 	Config string `json:"config"`
