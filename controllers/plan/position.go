@@ -64,7 +64,7 @@ func (o *Observed) leaseTakenAfter(epoch int64) bool {
 // Position returns the position to show in status. before is the one shown so far, or nil.
 //
 // Without a current report, a quantity above 0 stays as last reported. A 0 becomes unknown, unless
-// the last daemon proved it.
+// the last daemon proved it. If the quantity is unknown, so are its value and today's PnL.
 func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionReport {
 	p, last := before.DeepCopy(), o.ReportState.Last
 	var shown string
@@ -82,6 +82,9 @@ func (o *Observed) Position(before *v1alpha1.PositionReport) *v1alpha1.PositionR
 	}
 	if p.LastKnownQuantity = ""; shown != p.Quantity {
 		p.Quantity, p.LastKnownQuantity = shown, p.Quantity
+		if p.Value != "" {
+			p.Value, p.PnLToday = shown, shown
+		}
 	}
 	return p
 }

@@ -63,6 +63,28 @@ func TestAPositionIsZeroOnlyIfADaemonConfirmsIt(t *testing.T) {
 	}
 }
 
+func TestTheColumnsOfMoneyAreRoundedOrUnknown(t *testing.T) {
+	for name, c := range map[string]struct {
+		given func(*scene)
+		want  string // the position's value, today's PnL and the maximum loss
+	}{
+		"ticking":             {func(*scene) {}, "0 -2.68923 46.8736"},
+		"an unresolved order": {func(s *scene) { s.Report.OpenIntent = true }, "unknown unknown 46.8736"},
+		"a stale report":      {func(s *scene) { s.Now = s.Now.Add(time.Hour) }, "unknown unknown 46.8736"},
+	} {
+		s := plantest.New(t)
+		s.Report.Position.Value, s.Report.Position.PnLToday, s.Report.MaxLossPerDay = "0", "-2.689234993", "46.873605955"
+		o := s.Observed()
+		s.TD.Status = *Compute(o, plan.Decide(o), Result{})
+		c.given(s)
+		o = s.Observed()
+		status := Compute(o, plan.Decide(o), Result{})
+		if got := status.Position.Value + " " + status.Position.PnLToday + " " + status.Effective.MaxLossPerDay; got != c.want {
+			t.Errorf("%s: want %q, got %q", name, c.want, got)
+		}
+	}
+}
+
 func TestAQuarantineThatWaitsForAReleaseIsNotHealthy(t *testing.T) {
 	s := plantest.New(t)
 	s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "q5", Reason: "RiskHalted", Release: v1alpha1.ReleaseManual}

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // shortHeadDigits is how many digits of the ledger's head the column HEAD shows.
@@ -42,6 +43,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	if s.Position = o.Position(s.Position); s.Position == nil || s.Position.Quantity != v1alpha1.QuantityUnknown {
 		s.UnresolvedOrder = nil
 	}
+	roundColumns(s)
 	if head := o.HeadState.Accepted(); head != nil {
 		s.Ledger = head.DeepCopy()
 		s.Ledger.ShortHead = head.Head[:min(shortHeadDigits, len(head.Head))]
@@ -55,6 +57,22 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	s.State = state
 	setConditions(s, all, o)
 	return s
+}
+
+// roundColumns rounds the estimates that kubectl get shows. Booked amounts stay exact.
+func roundColumns(s *v1alpha1.TauDaemonStatus) {
+	round := func(decimal *string) {
+		if v, err := fixed.Parse(*decimal); err == nil {
+			*decimal = v.Rounded().String()
+		}
+	}
+	if p := s.Position; p != nil {
+		round(&p.Value)
+		round(&p.PnLToday)
+	}
+	if e := s.Effective; e != nil {
+		round(&e.MaxLossPerDay)
+	}
 }
 
 // effective returns status.effective for a spec that is applied. Once the ledger has ticks, only the

@@ -85,7 +85,7 @@ func Amount(decimal string) string {
 
 // Gap returns what a price gap can add to a day's maximum loss. exposure is the position's value.
 func Gap(exposure string) string {
-	if exposure == "" || exposure == "0" {
+	if v, err := fixed.Parse(exposure); err != nil || v == 0 {
 		return "a price gap can add up to the value of a position"
 	}
 	return "a price gap can add up to the position's value, " + Amount(exposure)
@@ -219,16 +219,12 @@ func minimum(l *core.Lot, qty fixed.Value) string {
 // amount formats v with thousands separators, rounded to six significant digits but at least to
 // cents: 9,598.22, 100.803 or 0.000123457.
 func amount(v fixed.Value) string {
+	v = v.Rounded()
 	sign, n := "", uint64(v)
 	if v < 0 {
 		sign, n = "-", -n
 	}
 	const scale = uint64(fixed.Scale)
-	unit := uint64(1)
-	for n/unit >= 1_000_000 && unit < scale/100 {
-		unit *= 10
-	}
-	n = (n + unit/2) / unit * unit
 	whole := strconv.FormatUint(n/scale, 10)
 	for i := len(whole) - 3; i > 0; i -= 3 {
 		whole = whole[:i] + "," + whole[i:]

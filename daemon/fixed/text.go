@@ -207,3 +207,16 @@ func (v Value) append(b []byte) []byte {
 	b[point] = '.'
 	return b
 }
+
+// Rounded returns v for display: rounded to six significant digits, but with at least two decimals.
+func (v Value) Rounded() Value {
+	unit := Value(1)
+	for (v/unit >= 1_000_000 || v/unit <= -1_000_000) && unit < One/100 {
+		unit *= 10
+	}
+	rest := v % unit
+	if away := 2 * rest / unit * unit; (v-rest+away < 0) == (v < 0) { // unless that overflows
+		return v - rest + away
+	}
+	return v - rest
+}

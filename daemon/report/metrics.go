@@ -235,11 +235,11 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	}
 	if r.Position.Quantity != "0" || r.KnownQuantity() == "0" { // the alerts need a held position even if it is uncertain
 		decimal(positionDesc, r.Position.Quantity)
+		decimal(exposureDesc, r.Position.Value)
 	}
 	decimal(realizedPnLDesc, r.Position.RealizedPnL)
 	decimal(equityDesc, st.Equity)
 	decimal(capitalDesc, r.Capital)
-	decimal(exposureDesc, r.Position.Value)
 	decimal(pnlTodayDesc, r.Position.PnLToday)
 	decimal(dailyLimitDesc, st.DailyLossLimit)
 	decimal(maxLossDesc, r.MaxLossPerDay)

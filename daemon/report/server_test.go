@@ -203,6 +203,21 @@ func TestListenNamesWhatIsWrong(t *testing.T) {
 	}
 }
 
+func TestAnUnknownPositionIsNotExportedAsZero(t *testing.T) {
+	s := start(t)
+	for _, unresolved := range []bool{false, true} {
+		n := running(5)
+		n.Report.Position, n.Report.OpenIntent = v1alpha1.PositionReport{Quantity: "0", Value: "0"}, unresolved
+		s.Set(n)
+		_, body := get(t, s, "/metrics")
+		for _, sample := range []string{"\ntaud_position_base 0\n", "\ntaud_position_quote 0\n"} {
+			if strings.Contains(body, sample) == unresolved {
+				t.Errorf("an order is unresolved: %t; expected %q only without one", unresolved, sample)
+			}
+		}
+	}
+}
+
 func TestMetricsGolden(t *testing.T) {
 	s := start(t)
 	s.SetFence(&fence{margin: 20 * time.Second})

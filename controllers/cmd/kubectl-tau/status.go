@@ -130,7 +130,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	case "0":
 		p.printf("  position       flat\n")
 	default:
-		p.printf("  position       %s since tick %d, cost %s\n", position.Quantity, position.EntryTick, orNone(position.Cost))
+		p.printf("  position       %s since tick %d, cost %s\n", position.Quantity, position.EntryTick, orNone(explain.Amount(position.Cost)))
 	}
 	if stop := s.ExchangeStop; stop.Open() {
 		p.printf("  exchange stop  %s: sells %s at %s, order %s\n", stop.State, stop.Quantity, stop.Trigger, stop.OrderID)
@@ -143,7 +143,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("  exit pending   the sell is retried at every tick until the position is flat\n")
 	}
 	if position.RealizedPnL != "" {
-		p.printf("  realized PnL   %s, after all costs; burned %s\n", position.RealizedPnL, orNone(position.Burned))
+		p.printf("  realized PnL   %s, after all costs; burned %s\n", explain.Amount(position.RealizedPnL), orNone(explain.Amount(position.Burned)))
 	}
 	if position.PnLToday != "" {
 		p.printf("  PnL today      %s\n", explain.Amount(position.PnLToday))

@@ -113,8 +113,8 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"a share of the capital": {
 			"economics: {capital: '1000', tradeQuantity: null, tradeShareBps: 5000, feeBpsBuy: 40, feeBpsSell: 40, slippageBpsLimit: 20}\n" +
 				"risk: {maxDailyLossBps: 200}", nil,
-			[]string{"capital      1,000", "a day        costs at most 50; a price gap or downtime can add the whole position, up to 500",
-				"a buy        spends 50 % of equity", "held         for at most"}, []string{"all prices are simulated"},
+			[]string{"capital         1,000", "max daily loss  50; a price gap or downtime can add the whole position, up to 500",
+				"order size      50 % of equity", "position limit  none"}, []string{"all prices are simulated"},
 		},
 		"the defaults": {"", nil, []string{
 			"agent.yaml is valid", "orders          paper trading", "order size      1, worth 99.8", "strategy        the built-in signal",
@@ -123,10 +123,10 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		}, nil},
 		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"order size      0.000000001, worth 0.00000009"},
 			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
-		"a daily limit": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
-			`{economics: {capital: "1000", gasUnitCost: "0.5"}, risk: {maxDailyLossBps: 200}}`, nil,
-			[]string{"capital         1,000\n", "max daily loss  48; a price gap or downtime can add the whole position, up to 99.8497 at entry\n"}, nil},
-		"a holding period beyond the range of a Duration": {"{tick: {interval: 24h}, risk: {maxPositionTicks: 1000000}}", nil,
+		"a quantity and gas": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
+			"economics: {capital: '1000', gasUnitCost: '0.5'}\nrisk: {maxDailyLossBps: 200}", nil,
+			[]string{"capital         1,000\n", "max daily loss  48; a price gap or downtime can add the whole position, up to 99.8"}, nil},
+		"a holding period beyond the range of a Duration": {"tick: {interval: 24h}\nrisk: {maxPositionTicks: 1000000}", nil,
 			[]string{"holding period  at most 1000000 ticks, or about 1000000 days\n"}, nil},
 		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},
 		"a strategy whose program is missing": {"risk: {stopLossBps: 250}", []string{"--", "no-such-program", "x"},

@@ -95,8 +95,8 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 		return wrongError{fmt.Errorf("the daemon at --listen, %s, uses a different ledger than this configuration: give each "+
 			"daemon its own address", f.Machine.Listen)}
 	}
-	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, s.Equity)
-	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), r.Position.RealizedPnL, r.Position.Burned)
+	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
+	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Amount(r.Position.Burned))
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
 	}

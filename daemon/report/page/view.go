@@ -181,14 +181,18 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	if t.Position > 0 {
 		position.Small = fmt.Sprintf("if sold now: %s after all costs", signed(f.Profit.Profit))
 	}
-	if r != nil && r.Position.Quantity != "" && r.KnownQuantity() == v1alpha1.QuantityUnknown {
+	switch {
+	case r == nil || r.Position.Quantity == "":
+	case r.KnownQuantity() == v1alpha1.QuantityUnknown:
 		position.Value, position.Small = v1alpha1.QuantityUnknown, r.Position.Quantity+" without the unresolved order"
+	case r.Position.Quantity != position.Value: // a tick's record precedes its fills, and a stop between ticks
+		position.Value, position.Small = r.Position.Quantity, "changed since the last tick"
 	}
-	equity := fact{Name: "Equity", Value: f.Equity.String(), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
+	equity := fact{Name: "Equity", Value: explain.Amount(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.RealizedPnL != "" {
-		all = append(all, fact{Name: "Realized PnL", Value: r.Position.RealizedPnL, Small: "burned: " + r.Position.Burned})
+		all = append(all, fact{Name: "Realized PnL", Value: explain.Amount(r.Position.RealizedPnL), Small: "burned: " + explain.Amount(r.Position.Burned)})
 	}
 	if r != nil && r.MaxLossPerDay != "" {
 		all = append(all, fact{Name: "PnL today", Value: explain.Amount(r.Position.PnLToday), Small: "capital: " + explain.Amount(r.Capital)},
@@ -199,9 +203,9 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 
 func signed(v fixed.Value) string {
 	if v > 0 {
-		return "+" + v.String()
+		return "+" + explain.Amount(v.String())
 	}
-	return v.String()
+	return explain.Amount(v.String())
 }
 
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
