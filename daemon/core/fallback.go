@@ -114,5 +114,6 @@ func (s *State) applyFallback(out *Outcome) error {
 	intent := Intent{Action: a, Seq: e.Seq, ID: e.ID}
 	s.flag(&intent, out)
 	s.rememberResolution(&intent, out)
+	s.Rearm = false // the sell that set it is no longer the last one
 	return s.book(&a, out)
 }

@@ -153,6 +153,7 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 	if intent.Trigger > 0 {
 		s.applyStop(&intent, out)
 	}
+	s.Rearm = s.Rearm && out.Result != Filled // what a filled sell leaves is dust, or was not in the account
 	if intent.Booked, err = intent.Booked.with(intent.Side, out.Fills); err != nil {
 		return err
 	}

@@ -159,7 +159,7 @@ func (t *step) requireExit() {
 		s.Exit = reason.VerdictMissing
 	case t.v.Out.Sell:
 		s.Exit = t.exitReason()
-		s.BurnArmed = t.v.Out.Burn
+		s.BurnArmed = t.v.Out.Burn && t.before.StoppedOut.Reason == ""
 	case t.broken:
 		s.Exit = cmp.Or(t.Facts.RequiredExit(t.o), reason.KernelFault)
 	case !t.v.Out.Holding: // also while a buy is open: the kernel may sell before the first fill arrives

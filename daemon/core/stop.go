@@ -14,8 +14,8 @@ import (
 //	PendingNew -> Rejected | NotFound
 //
 //   - It is placed whenever a position has no order and is not sold right now. After a sell that
-//     leaves a remainder, it is placed before the next sell. None is placed during startup
-//     reconciliation, or during an exit while the account lacks coins.
+//     was not filled completely, it is placed before the next sell. None is placed during
+//     startup reconciliation, or during an exit while the account lacks coins.
 //   - It is cancelled for a pending exit. It is cancelled and replaced if its settings have changed,
 //     or if its trigger can rise by the offset. It is never amended.
 //   - It is not cancelled unless the next order can follow: not during startup reconciliation, and

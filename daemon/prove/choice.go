@@ -90,7 +90,7 @@ func (m market) asSignal() market {
 }
 
 // move leads from one state to the next. It is one number, so that the explorer can store one for
-// each state. Its lowest two bits are the kind. The rest are the choices.
+// each state. Its lowest bits are the kind. The rest are the choices.
 type move uint32
 
 const (
@@ -98,12 +98,15 @@ const (
 	moveResponse
 	moveCrash
 	moveFallback // a crash, and then the venue's report on the fallback exit
+	moveStep
+
+	kindBits = 3
 )
 
-func (m move) kind() move { return m & 3 }
+func (m move) kind() move { return m & (1<<kindBits - 1) }
 
 func tickMove(o conditions, m market) move {
-	v, at := moveTick, 2
+	v, at := moveTick, kindBits
 	put := func(n uint8, width int) { v |= move(n) << at; at += width }
 	flag := func(b bool) {
 		if b {
@@ -133,10 +136,10 @@ func tickMove(o conditions, m market) move {
 }
 
 // moveBits is the number of bits of a tick's move.
-const moveBits = 2 + 10 + 5 + 2 + 5 + 4
+const moveBits = kindBits + 10 + 5 + 2 + 5 + 4
 
 func (m move) tick() (o conditions, k market) {
-	at := 2
+	at := kindBits
 	get := func(width int) uint8 {
 		v := uint8(m >> at & (1<<width - 1))
 		at += width
@@ -151,9 +154,11 @@ func (m move) tick() (o conditions, k market) {
 }
 
 // canExit reports whether an exit must be possible: the Lease is held, the position is in the
-// account, and startup reconciliation is complete.
-func (o conditions) canExit() bool {
-	return o.lease != leaseLost && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.reconciling
+// account, and startup reconciliation is complete. A Lease that is about to expire does not count
+// as held if there is an exchange stop to cancel, unless flatten is ordered.
+func (o conditions) canExit(cancellable bool) bool {
+	kept := cancellable && o.lease == leaseThin && !o.flatten
+	return o.lease != leaseLost && !kept && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.reconciling
 }
 
 // calm reports whether nothing happens that is an anomaly by itself.

@@ -79,12 +79,14 @@ func (w *walk) fits(m move) bool {
 	k := &w.x.books.all[b]
 	switch m.kind() {
 	case moveResponse:
-		return w.x.asksVenue(b) && responses[m>>2].fits(k)
+		return w.x.asksVenue(b) && responses[m>>kindBits].fits(k)
 	case moveFallback:
-		return k.qty > 0 && responses[m>>2].ofFallback(k.qty)
+		return responses[m>>kindBits].ofFallback(k)
 	case moveTick:
 		_, market := m.tick()
-		return !w.x.asksVenue(b) && (!k.stopped || market.signal != noStrategy)
+		return !w.x.asksVenue(b) && k.phase != atStep && (!k.stopped || market.signal != noStrategy)
+	case moveStep:
+		return stepChoices[m>>kindBits].fits(k)
 	}
 	return true
 }
@@ -96,12 +98,18 @@ func (w *walk) draw(rng *rand.Rand) move {
 	if rng.IntN(30) == 0 {
 		return moveCrash
 	}
-	if m := moveFallback | move(rng.IntN(len(responses)))<<2; rng.IntN(30) == 0 && w.fits(m) {
+	if m := moveFallback | move(rng.IntN(len(responses)))<<kindBits; rng.IntN(30) == 0 && w.fits(m) {
 		return m
+	}
+	for k.phase == atStep || k.qty > 0 && k.phase != atAct && rng.IntN(3) == 0 {
+		// The simple choices come first.
+		if m := moveStep | move(rng.IntN(1+rng.IntN(len(stepChoices))))<<kindBits; w.fits(m) {
+			return m
+		}
 	}
 	for w.x.asksVenue(b) {
 		i := rng.IntN(len(responses))
-		if m := moveResponse | move(i)<<2; w.fits(m) && (responses[i].calm(&k) || rng.IntN(3) == 0) {
+		if m := moveResponse | move(i)<<kindBits; w.fits(m) && (responses[i].calm(&k) || rng.IntN(3) == 0) {
 			return m
 		}
 	}
@@ -134,20 +142,21 @@ func (w *walk) take(t *testing.T, m move) {
 	if err := r.take(m); err != nil {
 		t.Fatal(err)
 	}
-	before, phase := x.node(w.at), uint8(atStart)
-	switch m.kind() {
-	case moveResponse:
-		if before.phase == atStart {
-			phase = atSettled
-		}
-	case moveTick:
-		if tick := r.steps[len(r.steps)-1].Tick; tick.Act != nil || tick.Cancel != "" {
-			phase = atAct
-		}
+	before, phase, last := x.node(w.at), uint8(atStart), &r.steps[len(r.steps)-1]
+	if tick := last.Tick; tick != nil {
+		phase = phaseAfterTick(tick.Act, tick.Cancel, tick.Denied)
 	}
 	var next node
 	if err := x.toNode(&x.meant, &next, &r.state, phase, r.mem); err != nil {
 		t.Fatal(err)
+	}
+	switch m.kind() {
+	case moveResponse:
+		next.followResponse(&before.book)
+	case moveStep:
+		if next.followStep(&before.book, last.Step); next.book == before.book {
+			return // a step that does nothing has no edge
+		}
 	}
 	found := false
 	err := x.successors(w.at, func(b, c uint32, _ *edge, _ mask) {

@@ -9,6 +9,7 @@ type Coordinator struct {
 	Consult      func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts
 	Decide       func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State, core.Decision)
 	ApplyOutcome func(s core.State, out *core.Outcome) (core.State, error)
+	Execute      func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step)
 	ApplyBoot    func(s core.State, b *core.Boot) core.State
 }
 
@@ -25,6 +26,9 @@ func (c Coordinator) withCore() Coordinator {
 	}
 	if c.ApplyOutcome == nil {
 		c.ApplyOutcome = core.ApplyOutcome
+	}
+	if c.Execute == nil {
+		c.Execute = core.Execute
 	}
 	if c.ApplyBoot == nil {
 		c.ApplyBoot = core.ApplyBoot

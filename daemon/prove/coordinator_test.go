@@ -13,7 +13,7 @@ import (
 // withheld returns a decision without its action and its cancellation.
 func withheld(next core.State, d core.Decision) (core.State, core.Decision) {
 	if d.Action != nil {
-		d.Action, next.Open = nil, nil
+		d.Action, next.Open, next.Rearm = nil, nil, false
 	}
 	d.Cancel = ""
 	return next, d
@@ -60,6 +60,17 @@ func without(hide func(s *core.State)) Coordinator {
 			return next, d
 		},
 	}
+}
+
+// stepping changes the state and the observation that an execution step sees.
+func stepping(change func(*core.State, *core.StepObservation)) Coordinator {
+	return Coordinator{Execute: func(p *core.Params, s core.State, o *core.StepObservation) (core.State, core.Step) {
+		changed := *o
+		change(&s, &changed)
+		next, step := core.Execute(p, s, &changed)
+		step.Obs = o
+		return next, step
+	}}
 }
 
 func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
@@ -197,6 +208,47 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				}
 				return next, d
 			}}, Stops, Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 5, MaxPositionTicks: 2}},
+		{"a step sells beside the exchange stop", stepping(func(s *core.State, _ *core.StepObservation) {
+			if s.Protected() && s.Exit != "" {
+				s.Open = nil
+			}
+		}), Nonce, small},
+		{"a step places a stop during startup reconciliation",
+			stepping(func(_ *core.State, o *core.StepObservation) { o.Reconciling = "" }), Nonce, small},
+		{"a step acts on one breach", stepping(func(_ *core.State, o *core.StepObservation) {
+			o.First = core.Reading{MS: o.Reading.MS - core.ConfirmMS, Quotes: o.Reading.Quotes}
+		}), Stops, small},
+		{"a step ignores a breach", stepping(func(_ *core.State, o *core.StepObservation) { o.First = core.Reading{} }), Stops, small},
+		{"a step counts as a tick", stepping(func(s *core.State, _ *core.StepObservation) { s.Tick++ }), Stops, small},
+		{"no exchange stop is placed", stepping(func(_ *core.State, o *core.StepObservation) { o.NoStop = true }), Stops, small},
+		{"a step never sells", stepping(func(_ *core.State, o *core.StepObservation) { o.NoSell = true }), Trapped, tiny},
+		{"a tick cancels the exchange stop on a thin Lease",
+			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
+				core.Decision) {
+				held := *o
+				if o.Lease == core.LeaseMarginThin && s.Stop() != nil {
+					held.Lease = core.LeaseHeld
+				}
+				return core.Decide(p, s, &held, f, v)
+			}}, Stops, small},
+		{"the specs are not told of an exit between ticks",
+			Coordinator{Assess: func(p *core.Params, s *core.State, o *core.Observation) core.Facts {
+				f := core.Assess(p, s, o)
+				if s.StoppedOut.Reason != "" {
+					hidden := *s
+					hidden.StoppedOut = guard.RiskResult{}
+					f.Risk = core.Assess(p, &hidden, o).Risk
+				}
+				return f
+			}}, Stops, small},
+		{"a partial fill of the exchange stop leaves the rest held", Coordinator{ApplyOutcome: func(s core.State, out *core.Outcome) (core.State,
+			error) {
+			next, err := core.ApplyOutcome(s, out)
+			if out.Stop && s.Exit == "" && len(out.Fills) > 0 {
+				next.Exit = ""
+			}
+			return next, err
+		}}, Stops, small},
 		{"a buy that fills after the kernel exited is never sold",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {

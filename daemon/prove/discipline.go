@@ -69,8 +69,9 @@ var statements = [disciplines]struct {
 		"monitors see", "04 reports every breach and 05 every stall, whatever a kernel does", always,
 	},
 	Stops: {
-		"stops", "a stop orders the exit in the same tick, whatever the strategy signals; a pending exit ends within three ticks while the " +
-			"venue fills orders and the Lease holds; after a stop, the strategy buys only after its target has changed",
+		"stops", "a stop orders the exit in the same tick or step, whatever the strategy signals; a pending exit ends within three ticks " +
+			"while the venue fills orders and the Lease holds; after a stop, the strategy buys only after its target has changed; an " +
+			"exchange stop is cancelled only if an order can follow",
 		StopSale,
 	},
 }

@@ -8,7 +8,8 @@
 //
 // The code under test is the code that trades, and there is no separate model. It consists of the
 // nine specs in the embedded engine, and of the coordinator: core.Assess, core.Consult,
-// core.Decide, core.ApplyOutcome and core.ApplyBoot, which operate on complete core.State values.
+// core.Decide, core.Execute, core.ApplyOutcome and core.ApplyBoot, which operate on complete
+// core.State values.
 //
 // The environment is nondeterministic, at every step and in every combination:
 //
@@ -25,6 +26,9 @@
 //   - The user may order flatten, or release the quarantine.
 //   - The venue may report any status for every order and burn, immediately or later. See
 //     responses.
+//   - Any number of execution steps may happen between two ticks, with one or two breaches, a risen
+//     trailing stop, and any balance and Lease. Each may place an exchange stop or not, so one proof
+//     covers agents with and without one. See step.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.
@@ -67,7 +71,8 @@
 // which an exit is possible has no cycle, and the longest path through it is the reported bound.
 // The same goes for a pending exit, whose bound is three ticks. A quarantine ends if its subgraph
 // has no cycle and its last anomaly comes within failHoldTicks. The judge checks that clearTicks
-// clean ticks then end it.
+// clean ticks then end it. Steps take no time, so a cycle counts only if it has a tick. No bound
+// relies on a stop check or a retry: only on the steps that directly follow an order or a cancel.
 //
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
 // Both are therefore also explored in isolation, with every input row.
@@ -76,9 +81,9 @@
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
 // reached if any abstract run reaches it.
 //
-// The search is breadth-first, so a counterexample has the fewest moves: ticks, venue responses and
-// restarts. For a liveness violation, it is the shortest path to a cycle, followed by the cycle.
-// Tests replay the traces with core and the embedded engines.
+// The search is breadth-first, so a counterexample has the fewest moves: ticks, steps, venue
+// responses and restarts. For a liveness violation, it is the shortest path to a cycle, followed by
+// the cycle. Tests replay the traces with core and the embedded engines.
 //
 // # What is not proven
 //
@@ -86,6 +91,8 @@
 //     and 02 compare correctly.
 //   - The I/O shell. The tests of loop and ledger show that a record is durable before its order is
 //     submitted, and that a restart replays it.
+//   - Lost and late requests about an exchange stop, and which limit a step found breached. The tests
+//     of loop and the venue conformance suite cover them.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.
 //   - A manual halt, or a halt after a ledger failure. The tests of loop show that it stops the

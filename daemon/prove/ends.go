@@ -1,8 +1,12 @@
 package prove
 
-import "context"
+import (
+	"context"
+	"slices"
+)
 
-// region is a part of the state graph that every path must leave.
+// region is a part of the state graph that every path must leave. A cycle without a tick takes no
+// time, and is no path that stays: the next tick interrupts it.
 type region struct {
 	within func(*node) bool
 	along  func(*edge) bool
@@ -58,15 +62,22 @@ func (w *paths) most() (ticks uint32) {
 	return max(ticks, 1) - 1
 }
 
-// edgesOf returns a node's outgoing edges, except crashes. The exploration has already computed all
-// of them.
-func (x *explorer) edgesOf(id uint32) []edge {
+// edgesOf returns a node's outgoing edges, except crashes: its ticks or responses, and its steps. The
+// exploration has already computed all of them.
+func (x *explorer) edgesOf(id uint32) (edges, steps []edge) {
 	b, c := x.split(id)
 	if x.asksVenue(b) {
-		return x.memo.responses[b]
+		edges = x.memo.responses[b]
+	} else if x.books.all[b].phase != atStep {
+		edges, _ = x.ticksOf(b, c) // it cannot fail, because the edges are there
 	}
-	list, _ := x.ticksOf(b, c) // it cannot fail, because the edges are there
-	return list
+	return edges, x.memo.steps[b]
+}
+
+// along returns the edges of a node that a path through a region may take.
+func (x *explorer) along(id uint32, p *region) []edge {
+	edges, steps := x.edgesOf(id)
+	return slices.DeleteFunc(slices.Concat(edges, steps), func(e edge) bool { return !p.along(&e) })
 }
 
 // to appends the nodes that an edge leads to.
@@ -93,6 +104,7 @@ type traversal struct {
 	x          *explorer
 	p          *region
 	paths      paths
+	ticks      []bool   // for each node: a tick leads from it to a node of its component
 	known      []uint8  // for each node: 0 not checked, 1 outside, 2 inside the region
 	order, low []uint32 // order is 0 for a node that was not visited
 	frames     []frame
@@ -106,14 +118,14 @@ type frame struct {
 	id    uint32
 	edge  int
 	edges []edge
+	steps []edge   // they follow the edges
 	to    []uint32 // the targets of the current edge that are left
-	alone bool     // an edge leads from the node to itself
 }
 
 func (x *explorer) traverse(ctx context.Context, p *region) (*paths, error) {
 	n := len(x.keys)
 	t := traversal{
-		x: x, p: p, paths: paths{longest: make([]uint32, n), components: make([]uint32, n)}, known: make([]uint8, n),
+		x: x, p: p, paths: paths{longest: make([]uint32, n), components: make([]uint32, n)}, known: make([]uint8, n), ticks: make([]bool, n),
 		order: make([]uint32, n), low: make([]uint32, n),
 	}
 	for root := range uint32(n) {
@@ -144,7 +156,8 @@ func (t *traversal) enter(id uint32) {
 	t.clock++
 	t.order[id], t.low[id], t.paths.longest[id] = t.clock, t.clock, 1
 	t.stack = append(t.stack, id)
-	t.frames = append(t.frames, frame{id: id, edge: -1, edges: t.x.edgesOf(id)})
+	edges, steps := t.x.edgesOf(id)
+	t.frames = append(t.frames, frame{id: id, edge: -1, edges: edges, steps: steps})
 }
 
 // step follows the next edge of the last frame, or leaves that frame.
@@ -152,6 +165,9 @@ func (t *traversal) step() {
 	f := &t.frames[len(t.frames)-1]
 	for len(f.to) == 0 {
 		if f.edge++; f.edge == len(f.edges) {
+			f.edge, f.edges, f.steps = 0, f.steps, nil
+		}
+		if len(f.edges) == 0 {
 			t.leave(f)
 			return
 		}
@@ -167,7 +183,7 @@ func (t *traversal) step() {
 		}
 		if t.paths.components[to] == 0 { // the node is still on the stack
 			t.low[f.id] = min(t.low[f.id], t.order[to])
-			f.alone = f.alone || to == f.id
+			t.ticks[f.id] = t.ticks[f.id] || e.tick
 		}
 		rest = t.paths.longest[to]
 	}
@@ -182,7 +198,7 @@ func (t *traversal) step() {
 
 // leave ends a frame. If it is the first node of a component, the component is complete.
 func (t *traversal) leave(f *frame) {
-	id, cyclic := f.id, f.alone
+	id := f.id
 	t.frames = t.frames[:len(t.frames)-1]
 	if len(t.frames) > 0 {
 		above := t.frames[len(t.frames)-1].id
@@ -198,16 +214,13 @@ func (t *traversal) leave(f *frame) {
 		done = t.stack[from] == id
 	}
 	members := t.stack[from:]
-	cyclic = cyclic || len(members) > 1
-	counts := t.p.until == nil
+	cyclic, longest := false, uint32(0)
 	for _, m := range members {
-		t.paths.components[m] = t.count
-		counts = counts || t.paths.longest[m] > 1
+		cyclic, longest = cyclic || t.ticks[m], max(longest, t.paths.longest[m])
 	}
-	if cyclic {
-		for _, m := range members {
-			t.paths.noteLoop(m, counts)
-		}
+	for _, m := range members { // each reaches the others
+		t.paths.components[m], t.paths.longest[m] = t.count, longest
+		t.paths.noteLoop(m, cyclic && (t.p.until == nil || longest > 1))
 	}
 	t.stack = t.stack[:from]
 }
@@ -218,39 +231,26 @@ func (w *paths) noteLoop(id uint32, counts bool) {
 	}
 }
 
-// shortestLoop returns the moves of the shortest path from w.loop back to itself.
+// shortestLoop returns the moves of the shortest path with a tick from w.loop back to itself.
 func (x *explorer) shortestLoop(p *region, w *paths) []move {
-	type came struct {
-		from uint32
-		move move
+	type place struct {
+		id     uint32
+		ticked bool
 	}
-	start := w.loop
-	reached := map[uint32]came{}
-	for queue := []uint32{start}; len(queue) > 0; queue = queue[1:] {
+	start := place{w.loop, false}
+	ways := map[place][]move{start: nil}
+	for queue := []place{start}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
-		edges := x.edgesOf(at)
-		for i := range edges {
-			e := &edges[i]
-			if !p.along(e) {
-				continue
-			}
-			for _, to := range x.to(nil, at, e, p) {
-				if _, ok := reached[to]; ok || w.components[to] != w.components[start] {
+		for _, e := range x.along(at.id, p) {
+			for _, id := range x.to(nil, at.id, &e, p) {
+				to := place{id, at.ticked || e.tick}
+				if _, ok := ways[to]; ok || w.components[id] != w.components[w.loop] {
 					continue
 				}
-				reached[to] = came{at, e.move}
-				if to != start {
-					queue = append(queue, to)
-					continue
+				if ways[to] = append(slices.Clip(ways[at]), e.move); to == (place{w.loop, true}) {
+					return ways[to]
 				}
-				var back []move
-				for at := start; ; {
-					c := reached[at]
-					back = append(back, c.move)
-					if at = c.from; at == start {
-						return reversed(back)
-					}
-				}
+				queue = append(queue, to)
 			}
 		}
 	}
@@ -260,30 +260,30 @@ func (x *explorer) shortestLoop(p *region, w *paths) []move {
 // longestPath returns the moves of the longest path out of a node.
 func (x *explorer) longestPath(p *region, w *paths, id uint32) (moves []move) {
 	for w.longest[id] > 1 {
-		edges := x.edgesOf(id)
-		best, bestTo := -1, uint32(0)
-		for i := range edges {
-			e := &edges[i]
-			if !p.along(e) {
-				continue
-			}
-			for _, to := range x.to(nil, id, e, p) {
-				rest := max(w.longest[to], 1)
-				if rest == 1 && p.until != nil && !p.until(e) {
-					continue
+		way, to := x.throughNextTick(p, w, id)
+		moves, id = append(moves, way...), to
+	}
+	return moves
+}
+
+// throughNextTick returns the fewest moves that follow the longest path out of a node up to and
+// including its next tick, and the node that they lead to.
+func (x *explorer) throughNextTick(p *region, w *paths, id uint32) ([]move, uint32) {
+	ways := map[uint32][]move{id: nil}
+	for queue := []uint32{id}; ; queue = queue[1:] {
+		at := queue[0]
+		for _, e := range x.along(at, p) {
+			for _, to := range x.to(nil, at, &e, p) {
+				rest, way := max(w.longest[to], 1), append(slices.Clip(ways[at]), e.move)
+				if e.tick && rest+1 == w.longest[id] && (rest > 1 || p.until == nil || p.until(&e)) {
+					return way, to
 				}
-				if e.tick {
-					rest++
-				}
-				if rest == w.longest[id] && (best < 0 || e.tick) {
-					best, bestTo = i, to
+				if _, ok := ways[to]; !ok && !e.tick && rest == w.longest[id] {
+					ways[to], queue = way, append(queue, to)
 				}
 			}
 		}
-		moves = append(moves, edges[best].move)
-		id = bestTo
 	}
-	return moves
 }
 
 func reversed(moves []move) []move {

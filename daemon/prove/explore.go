@@ -226,12 +226,17 @@ func (x *explorer) successors(id uint32, visit visitor) error {
 	var err error
 	if x.asksVenue(b) {
 		err = x.eachResponse(b, c, visit)
-	} else {
+	} else if x.books.all[b].phase != atStep {
 		err = x.eachTick(b, c, visit)
 	}
 	if err != nil {
 		return err
 	}
+	steps, err := x.stepsOf(b, c)
+	if err != nil {
+		return err
+	}
+	x.eachUntimed(steps, c, visit)
 	crash, restarted, err := x.crashOf(b, c)
 	if err != nil {
 		return err

@@ -22,6 +22,8 @@ type trade struct {
 	held   uint8 // ticks since the buy, counted from 1 up to kernelHold
 	// A stop was hit, and the strategy's target has not changed since.
 	stillLong bool
+	// An exit began between ticks, and the specs have given no verdict since.
+	stoppedOut bool
 }
 
 // kernelHold is the number of ticks that V35 holds a position at most.
@@ -43,10 +45,11 @@ func (mem history) next(e *evidence) history {
 	if mem.echoDue = max(mem.echoDue, 1) - 1; len(e.decision.Anomalies) > 0 {
 		mem.echoDue = 2
 	}
-	mem.stillLong = e.stopHit() && e.params.Strategy.Kind != "" || mem.stillLong && !e.targetChanged()
+	mem.stillLong = (e.stopHit() || mem.stoppedOut) && e.params.Strategy.Kind != "" || mem.stillLong && !e.targetChanged()
 	if e.verdicts.Err != "" {
 		return mem
 	}
+	mem.stoppedOut = false
 	switch out := &e.verdicts.Out; {
 	case out.Buy:
 		mem.bought, mem.held = true, 1
@@ -166,11 +169,16 @@ func (j *judgement) tick(mem trade, e *evidence) {
 
 	j.expect(Stops, !e.stopHit() || exitPending, "a stop is hit, and the exit is not ordered in the same tick")
 	j.expect(Stops, !buy || !mem.stillLong || e.targetChanged(), "a buy is submitted after a stop, and the strategy has not changed its target since")
+	j.expect(Stops, !mem.stoppedOut || !buy, "a buy is submitted at the tick after an exit between ticks")
+	j.expect(Profit, !mem.stoppedOut || s.BurnArmed || !e.after.BurnArmed, "a burn is armed for an exit that began between ticks")
+	j.cancel(s, d.Cancel, e.obs.Lease, e.obs.Flatten, e.obs.Reconciling != "")
 
 	for i := range d.Anomalies {
 		switch a := &d.Anomalies[i]; a.Code {
 		case core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied:
 			j.expect(Agreement, false, string(a.Code)+": "+explain.Anomaly(a))
+		case core.PositionMismatch:
+			j.expect(Stops, !mem.stoppedOut, "an exit that began between ticks is an anomaly at the next tick")
 		case core.Stalled:
 			j.expect(Release, held, "a stall while nothing is held")
 		}
@@ -203,6 +211,7 @@ func (j *judgement) kernel(mem trade, e *evidence) {
 	// Core sells anyway, so the order alone would not show a spec that ignores a limit.
 	holds := s.Position.Qty > 0 && out.Holding && !out.Sell
 	j.expect(Stops, !holds || !e.stopHit(), "a stop is hit, and the kernel does not sell in the same tick")
+	j.expect(Stops, !mem.stoppedOut || !mem.bought || out.Sell, "an exit began between ticks, and the kernel does not sell at the next one")
 	j.expect(Timeout, !holds || f.TicksHeld < e.params.Risk.MaxPositionTicks, "a position is above its age limit, and the kernel holds it")
 
 	j.expect(Exclusivity, !(out.Buy && out.Sell), "the kernel buys and sells at once")

@@ -20,6 +20,7 @@ type memo struct {
 	counts     [][]countStep           // by counts and summary
 	summaries  table[summary]
 	responses  [][]edge // for each book
+	steps      [][]edge // for each book
 	fallbacks  [][]edge // for each book
 	crashes    []edge   // for each book
 	restarts   []uint32 // for each counts: the counts after a restart, plus 1
@@ -184,7 +185,7 @@ func (x *explorer) restart(b uint32, n *node) (next node, broken [3]mask, err er
 	x.automata.next = n.states()
 	x.automata.at = x.automata.next
 	err = x.toNode(&x.explored, &next, &after, atStart, n.history())
-	return next, x.forgets(&after), err
+	return next, x.forgets(&after, 0), err
 }
 
 // remembering returns a state of the node. If the node leaves the memory of a stop out, the state
@@ -195,12 +196,13 @@ func (x *explorer) remembering(b uint32, n *node) (s core.State) {
 	return s
 }
 
-// forgets returns the disciplines violated by a non-tick step that loses the memory of a stop.
-func (x *explorer) forgets(after *core.State) (broken [3]mask) {
+// forgets returns the disciplines violated by a move other than a tick: those in broken, and Stops if
+// it loses the memory of a stop.
+func (x *explorer) forgets(after *core.State, broken mask) [3]mask {
 	if !x.whole && !after.Strategy.Stopped {
-		broken = [3]mask{1 << Stops, 1 << Stops, 1 << Stops}
+		broken |= 1 << Stops
 	}
-	return broken
+	return [3]mask{broken, broken, broken}
 }
 
 func (n *node) history() history { return history{n.trade, n.echoDue} }
@@ -238,44 +240,44 @@ func (x *explorer) responsesOf(b, c uint32) ([]edge, error) {
 			continue
 		}
 		seen[e] = true
-		e.move = moveResponse | move(i)<<2
+		e.move = moveResponse | move(i)<<kindBits
 		list = append(list, e)
 	}
 	x.memo.responses[b] = list
 	return list, nil
 }
 
-// keepsCounts returns an error if a response changed counts that its edge does not account for.
+// keepsCounts returns an error if a response or a step changed counts that its edge does not account for.
 func (x *explorer) keepsCounts(n, next *node, resetsAge bool) error {
 	want := n.counts
 	if resetsAge {
 		want.age = 0
 	}
 	if next.counts != want {
-		return fmt.Errorf("%w: a response to %+v leads to %+v; expected unchanged counts", errAbstraction, *n, *next)
+		return fmt.Errorf("%w: a move from %+v leads to %+v; expected unchanged counts", errAbstraction, *n, *next)
 	}
 	return nil
 }
 
 func (x *explorer) response(b uint32, n *node, a *response) (next node, broken [3]mask, err error) {
 	s := x.remembering(b, n)
-	phase := uint8(atStart)
-	if n.phase == atStart {
-		phase = atSettled
-	}
-	return x.settled(&s, n, a.outcome(&s, false), phase)
+	next, broken, err = x.settled(&s, n, a.outcome(&s, false))
+	next.followResponse(&n.book)
+	return next, broken, err
 }
 
 // settled returns the node after an outcome.
-func (x *explorer) settled(s *core.State, n *node, out *core.Outcome, phase uint8) (next node, broken [3]mask, err error) {
+func (x *explorer) settled(s *core.State, n *node, out *core.Outcome) (next node, broken [3]mask, err error) {
 	after, err := settle(x.coordinator, &x.explored.world.params, *s, out, 1)
 	if err != nil {
 		return node{}, broken, fmt.Errorf("expected core to accept a response of the venue: %w", err)
 	}
 	x.automata.next = n.states()
 	x.automata.at = x.automata.next
-	err = x.toNode(&x.explored, &next, &after, phase, n.history())
-	return next, x.forgets(&after), err
+	err = x.toNode(&x.explored, &next, &after, atStart, n.history().afterOutcome(s, out))
+	var j judgement
+	j.outcome(&after, out)
+	return next, x.forgets(&after, j.broken), err
 }
 
 // fallbacksOf returns an edge for each response that the venue may give about the fallback exit
@@ -292,11 +294,11 @@ func (x *explorer) fallbacksOf(b, c uint32) ([]edge, error) {
 	seen := map[edge]bool{}
 	for i := range responses {
 		a := &responses[i]
-		if n.qty == 0 || !a.ofFallback(n.qty) {
+		if !a.ofFallback(&n.book) {
 			continue
 		}
 		s := x.remembering(b, &n)
-		next, broken, err := x.settled(&s, &n, a.outcome(&s, true), atStart)
+		next, broken, err := x.settled(&s, &n, a.outcome(&s, true))
 		if err != nil {
 			return nil, err
 		}
@@ -308,7 +310,7 @@ func (x *explorer) fallbacksOf(b, c uint32) ([]edge, error) {
 			continue
 		}
 		seen[e] = true
-		e.move = moveFallback | move(i)<<2
+		e.move = moveFallback | move(i)<<kindBits
 		list = append(list, e)
 	}
 	x.memo.fallbacks[b] = list

@@ -2,6 +2,7 @@ package prove
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -14,8 +15,19 @@ import (
 const (
 	atStart   = iota // a tick begins, and first queries the venue about an open intent
 	atSettled        // the venue has responded
-	atAct            // the tick's record is durable, and its order, burn or cancellation is submitted now
+	atAct            // a record is durable, and its order, burn or cancellation is submitted now
+	atStep           // an exit is pending, and its next step follows at once
 )
+
+// The values of book.stop, which are indexes into stopStates.
+const (
+	noStop = iota
+	stopPendingNew
+	stopWorking
+	stopPendingCancel
+)
+
+var stopStates = [...]core.StopState{"", core.StopPendingNew, core.StopWorking, core.StopPendingCancel}
 
 // node is a state of the whole system. See doc.go for what it omits and why. Its two halves
 // interact only through a few bits, so a tick runs once for each book and value of those bits, not
@@ -28,6 +40,7 @@ type node struct {
 // book holds the position, the orders, and the kernel's view of them.
 type book struct {
 	phase uint8
+	tried uint8      // in the phases atAct and atStep: the orders that preceding steps have tried
 	specs specStates // all specs except 03, 05 and 06
 
 	everFresh, priced bool
@@ -36,6 +49,9 @@ type book struct {
 	exitPending bool
 	openSide    uint8 // an index into sides
 	openQty     uint8
+	stop        uint8 // the state of the open order, if it is an exchange stop
+	rearm       bool
+	breach      bool // core has yet to tell the specs of an exit that began between ticks
 	ambiguous   bool
 	armed       bool
 	profitable  bool // whether the last trade made a profit, if a burn waits for it
@@ -61,6 +77,9 @@ type counts struct {
 
 var sides = [...]core.Side{"", core.Buy, core.Sell, core.Burn}
 
+// cancellable reports whether an exchange stop is open, and not being cancelled.
+func (b *book) cancellable() bool { return b.stop == stopPendingNew || b.stop == stopWorking }
+
 // states returns the states of all specs.
 func (n *node) states() specStates {
 	all := n.specs
@@ -71,8 +90,9 @@ func (n *node) states() specStates {
 // situation returns the part of the node that decides which choices have the same result.
 func (n *node) situation(holdOnLeaseRisk, whole bool) situation {
 	return situation{
-		qty: n.qty, open: n.openSide != 0, openSell: sides[n.openSide] == core.Sell, armed: n.armed,
-		differs: n.openSide == 0 && n.holding != (n.qty > 0), everFresh: n.everFresh,
+		qty: n.qty, open: n.openSide != 0, openSell: sides[n.openSide] == core.Sell && n.stop == noStop, armed: n.armed,
+		cancellable: n.cancellable(), working: n.stop == stopWorking, breach: n.breach,
+		differs: (n.openSide == 0 || n.stop == stopWorking) && !n.breach && n.holding != (n.qty > 0), everFresh: n.everFresh,
 		quarantined: n.quarantined, riskHalted: n.riskHalted, pending: n.pending, holdOnLeaseRisk: holdOnLeaseRisk,
 		whole: whole, stopped: n.stopped,
 	}
@@ -87,7 +107,10 @@ func (x *explorer) template(b *book) core.State {
 		Tick: nowTick, EverFresh: b.everFresh,
 		Kernel: contract.KernelOutputs{Holding: b.holding, Sell: b.sold, Nonce: b.nonce, HasBurned: b.burned},
 		Cash:   cash, Capital: cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
-		Strategy: core.StrategyState{Stopped: b.stopped},
+		Strategy: core.StrategyState{Stopped: b.stopped}, Rearm: b.rearm,
+	}
+	if b.breach {
+		s.StoppedOut = stoppedOut
 	}
 	if b.priced {
 		s.LastPrice = price
@@ -96,7 +119,7 @@ func (x *explorer) template(b *book) core.State {
 		s.TradePnL = 1000 * unit
 	}
 	if b.qty > 0 {
-		s.Position.Qty = fixed.Value(b.qty) * unit
+		s.Position.Qty, s.Position.Entry = fixed.Value(b.qty)*unit, price
 		s.Fallback = &core.FallbackExit{Seq: 1, ID: fallbackID, Qty: s.Position.Qty, Limit: price - 2*unit, Reference: price}
 	}
 	if b.exitPending {
@@ -112,6 +135,9 @@ func (x *explorer) template(b *book) core.State {
 			open.Limit = price + unit
 		case core.Sell:
 			open.Limit = price - 2*unit
+		}
+		if b.stop != noStop {
+			open.Trigger, open.Stop = stopTrigger, core.StopStatus{State: stopStates[b.stop], Settings: stopSettings}
 		}
 		s.Open = &open
 	}
@@ -152,7 +178,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	*n = node{
 		book{
 			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), exitPending: s.Exit != "",
-			armed:   s.BurnArmed,
+			armed: s.BurnArmed, rearm: s.Rearm, breach: s.StoppedOut.Reason != "",
 			pending: class(s.OutcomeAnomalies), holding: s.Kernel.Holding, sold: s.Kernel.Sell, nonce: s.Kernel.Nonce, burned: s.Kernel.HasBurned,
 			stopped: s.Strategy.Stopped, trade: mem.trade,
 		},
@@ -185,12 +211,11 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 				n.openSide = uint8(i)
 			}
 		}
-		n.ambiguous = o.Ambiguous
-		if n.openQty = 1; o.Side != core.Burn { // the amount of a burn does not matter
+		n.stop = uint8(slices.Index(stopStates[:], o.Stop.State))
+		n.ambiguous = o.Ambiguous && n.stop == noStop // no decision about a stop reads it
+		if n.openQty = 1; o.Side != core.Burn {       // the amount of a burn does not matter
 			n.openQty = units(o.Qty)
 		}
-	} else if n.phase == atSettled {
-		n.phase = atStart
 	}
 	return nil
 }

@@ -13,6 +13,8 @@ const (
 	TimeoutSale
 	FailureSale
 	StopSale
+	StepExit
+	ExchangeStop
 	BurnOrder
 	AutoQuarantine
 	ManualQuarantine
@@ -27,6 +29,8 @@ var eventNames = [eventCount]string{
 	TimeoutSale:        "a sale by timeout",
 	FailureSale:        "a sale by a failure",
 	StopSale:           "a sale by a stop",
+	StepExit:           "an exit between ticks",
+	ExchangeStop:       "an exchange stop",
 	BurnOrder:          "a burn",
 	AutoQuarantine:     "an Auto quarantine",
 	ManualQuarantine:   "a Manual quarantine",
@@ -57,7 +61,7 @@ func ordersOf(past trade, e *evidence) (s events) {
 	s.add(BuyOrder, action.Side == core.Buy)
 	s.add(BurnOrder, action.Side == core.Burn)
 	facts := &e.decision.Facts
-	if action.Side != core.Sell || !e.verdicts.Out.Sell || e.obs.Flatten || facts.Risk.Excess > 0 {
+	if action.Side != core.Sell || !e.verdicts.Out.Sell || e.obs.Flatten || facts.Risk.Excess > 0 || past.stoppedOut {
 		return s
 	}
 	target, failure := facts.Market.AboveTarget, e.verdicts.In.FailureEcho || !facts.Fresh.OK

@@ -10,7 +10,8 @@ import (
 
 // everything lists all events in the order of the report.
 var everything = []string{
-	"a buy", "a sale at the target", "a sale by timeout", "a sale by a failure", "a sale by a stop", "a burn",
+	"a buy", "a sale at the target", "a sale by timeout", "a sale by a failure", "a sale by a stop",
+	"an exit between ticks", "an exchange stop", "a burn",
 	"an Auto quarantine", "a Manual quarantine", "a quarantine by drawdown",
 }
 

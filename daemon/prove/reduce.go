@@ -4,8 +4,10 @@ package prove
 type situation struct {
 	qty                     uint8 // the position: 0, 1 or 2 units
 	open, openSell          bool
-	differs                 bool // the kernel's view and the position differ with no intent open: an anomaly, unless reconciling is set
+	cancellable, working    bool // the state of the exchange stop
+	differs                 bool // the kernel's view and the position differ with no order unresolved: an anomaly, unless reconciling is set
 	armed                   bool
+	breach                  bool // see book.breach
 	everFresh               bool
 	quarantined, riskHalted bool
 	pending                 uint8
@@ -46,26 +48,30 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 		o.event, o.noFunds, o.balance = max(o.event, autoAnomaly), true, balanceWhole
 	}
 	// A Lease about to expire blocks a buy, just as insufficient funds do. Depending on the
-	// settings, it is also an anomaly. It blocks nothing else.
+	// settings, it is also an anomaly. It blocks nothing else, except the cancel of an exchange stop.
 	if o.lease == leaseThin {
-		if !s.holdOnLeaseRisk {
+		if !s.holdOnLeaseRisk && !s.working {
 			o.event = max(o.event, autoAnomaly)
 		}
-		o.noFunds, o.lease = true, leaseHeld
+		if o.noFunds = true; !s.cancellable || o.flatten || o.reconciling {
+			o.lease = leaseHeld
+		}
 	}
-	// If an intent is open, a second unknown order changes nothing. Only an open sell can expire.
-	o.reconciling = o.reconciling && !s.open
+	// If an intent is open, a second unknown order only keeps an exchange stop from being cancelled.
+	// Only an open sell can expire.
+	o.reconciling = o.reconciling && (!s.open || s.cancellable)
 	o.lapsed = o.lapsed && s.openSell
-	// The balance matters only for a position, and only if no order can be open. One unit has no
+	// The balance matters only for a position, and only if no order is unresolved. One unit has no
 	// half.
 	switch {
-	case s.qty == 0 || s.open || o.reconciling:
+	case s.qty == 0 || s.open && !s.working || o.reconciling:
 		o.balance = balanceWhole
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
 	}
-	// No order is submitted without the Lease, so the balance matters only as an anomaly.
-	if o.lease == leaseLost && o.balance != balanceWhole {
+	// No order is submitted without the Lease or beside a stop, so the balance matters only as an
+	// anomaly.
+	if (o.lease == leaseLost || s.working) && o.balance != balanceWhole {
 		o.event, o.balance = max(o.event, autoAnomaly), balanceWhole
 	}
 	// An unknown order blocks everything that a lost Lease blocks.
@@ -75,6 +81,12 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	// Without a position and a waiting burn, a lost Lease blocks only a buy.
 	if o.lease == leaseLost && s.qty == 0 && !s.armed {
 		o.noFunds, o.lease = true, leaseHeld
+	}
+	// After an exit between ticks a limit is breached already, and only a drawdown adds to that.
+	if s.breach {
+		if o.flatten, o.noFunds = false, true; o.risk != drawdown {
+			o.risk = riskFine
+		}
 	}
 	// One unit is within the limit. If everything is sold anyway, the excess does not matter. A stop
 	// needs a position.
@@ -148,6 +160,7 @@ type options struct {
 	conditions    conditions
 	raw           conditions // the simplest choice that it stands for
 	markets       []market
+	distinct      map[[4]uint32][]market // by the rows and states of 07 and 08: see distinctMarkets
 	canExit, calm bool
 	known         bool // an anomaly is known before the kernel runs
 	triesAll      bool // see situation.triesAll
@@ -163,8 +176,8 @@ func optionsIn(s situation, all []conditions) (list []options) {
 	seen := map[key]bool{}
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
-			if o.canExit() != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell || o.reconciling && s.open ||
-				o.risk == excess && s.qty < 2 || o.risk == stop && s.qty == 0 {
+			if o.canExit(s.cancellable) != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell ||
+				o.reconciling && s.open && !s.cancellable || o.risk == excess && s.qty < 2 || o.risk == stop && s.qty == 0 {
 				continue // it belongs to another rank, or another choice stands for it
 			}
 			for _, f := range []uint8{fresh, noSource, belowQuorum} {
@@ -180,7 +193,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 				seen[k] = true
 				list = append(list, options{
 					conditions: r, raw: o, markets: marketsIn(s, o, f), canExit: rank.canExit, calm: rank.calm, known: known(s, r, f),
-					triesAll: s.triesAll(o, f),
+					triesAll: s.triesAll(o, f), distinct: map[[4]uint32][]market{},
 				})
 			}
 		}

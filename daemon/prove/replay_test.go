@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -91,6 +92,7 @@ func (n *engines) Words() (w core.Words) {
 // replayed is a state with the ticks that led to it.
 type replayed struct {
 	state core.State
+	last  core.State // before the last step or response
 	ticks []replayedTick
 }
 
@@ -143,11 +145,17 @@ func replay(t testing.TB, set [SpecCount]core.Spec, l Limits, c Coordinator, ste
 			if err != nil {
 				t.Fatalf("step %d: expected core to accept the outcome, found %v", i+1, err)
 			}
-			r.state = after.Authorized(uint64(i))
+			r.last, r.state = r.state, after.Authorized(uint64(i))
+		case "step":
+			after, step := c.Execute(&w.params, r.state, s.Step.Obs)
+			if from == nil && (step.Began != s.Step.Began || !reflect.DeepEqual(step.Act, s.Step.Act) || step.Idle() != s.Step.Idle()) {
+				t.Fatalf("step %d: expected what the trace shows, %+v, found %+v", i+1, s.Step, step)
+			}
+			r.last, r.state = r.state, after.Named(uint64(i), fmt.Sprint("id", i))
 		case "tick":
 			r.tick(t, n, w, c, s, from == nil)
 		default:
-			t.Fatalf("step %d: expected boot, restart, response or tick, found %q", i+1, s.Move)
+			t.Fatalf("step %d: expected boot, restart, response, step or tick, found %q", i+1, s.Move)
 		}
 	}
 	return r
@@ -257,14 +265,19 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	case Stops:
 		// A stop is hit at a high of four times the price. Afterwards the strategy must have wanted
 		// something else, or there was none.
-		hit := func(k *replayedTick) bool { return k.before.Position.Qty > 0 && k.before.Position.High > 2*price }
+		hit := func(k *replayedTick) bool {
+			return k.before.Position.Qty > 0 && k.before.Position.High > 2*price || k.before.StoppedOut.Reason != ""
+		}
+		if r.Cancel != "" && last.before.Stop() != nil && r.Obs.Lease != core.LeaseHeld && !r.Obs.Flatten {
+			return true
+		}
 		stillLong := false
 		for i := range ticks {
 			proposal, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
 			own := ticks[i].record.Facts.Want != ""
 			other := !own || proposal != nil && proposal.Missing == "" && proposal.Want != core.Long || len(pushed) > 0 && pushed[0].ID == "new"
 			if i == len(ticks)-1 {
-				return hit(last) && (!exitPending || hasVerdict && out.Holding && !out.Sell) || buys && stillLong && !other
+				return hit(last) && (held && !exitPending || hasVerdict && out.Holding && !out.Sell) || buys && stillLong && !other
 			}
 			stillLong = own && hit(&ticks[i]) || stillLong && !other
 		}
@@ -277,6 +290,19 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 				(q.Active != (clean < l.ClearTicks) || q.Active && q.Clean != clean)
 	}
 	return false
+}
+
+// seesBetweenTicks is sees for a step or a response.
+func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool {
+	if out := last.Outcome; out != nil {
+		return d == Stops && before.Stop() != nil && len(out.Fills) > 0 && after.Position.Qty > 0 && after.Exit == ""
+	}
+	s := last.Step
+	if d == Nonce {
+		return s.Act != nil && (before.Open != nil || s.Obs.Reconciling != "")
+	}
+	confirmed := before.Position.High > 2*price && !s.Obs.First.IsZero() && s.Obs.First.Quotes[1].Err == ""
+	return d == Stops && (after.Tick != before.Tick || s.Began != confirmed || after.Open == nil && after.Exit == "" && !s.Obs.NoStop)
 }
 
 // requireReplayed replays a refutation and looks for the breach.
@@ -302,6 +328,10 @@ func requireReplayed(t *testing.T, set [SpecCount]core.Spec, l Limits, c Coordin
 		}
 		if len(r.ticks) == 0 {
 			t.Error("expected a tick in the loop, found none")
+		}
+	case v.Bound == 0 && steps[len(steps)-1].Tick == nil:
+		if last := &steps[len(steps)-1]; !seesBetweenTicks(d, last, &r.last, &r.state) {
+			t.Errorf("expected the last move to break the discipline, found %q and %+v", last.Text, r.state)
 		}
 	case !sees(d, l, r.ticks) && v.Bound == 0:
 		t.Errorf("expected the last tick to break the discipline, found %+v", r.ticks[len(r.ticks)-1].record)

@@ -35,10 +35,7 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	f := x.coordinator.Assess(p, &t.before, obs)
 	t.verdicts = x.coordinator.Consult(p, &t.before, obs, &f, x.automata)
 	t.after, t.decision = x.coordinator.Decide(p, t.before, obs, f, &t.verdicts)
-	phase := uint8(atStart)
-	if t.decision.Action != nil || t.decision.Cancel != "" {
-		phase = atAct
-	}
+	phase := phaseAfterTick(t.decision.Action, t.decision.Cancel, t.decision.Denied)
 	t.evidence = evidence{p, &t.before, &t.after, obs, &t.verdicts, &t.decision, x.automata.LongHold(), x.automata.keepsBurned}
 	mem := n.history()
 	if !x.whole {
@@ -151,40 +148,56 @@ func (x *explorer) count(b, c uint32, e *edge) error {
 // ticksIn runs a tick for every market that the specs can distinguish, and forevery possible
 // proposal. Two markets are equivalent if the outputs of 07 and 08 and the profit guard are equal.
 func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, market)) error {
-	var first tickResult
-	var seen []adapted
 	const recent = flagQuarantined | flagEcho
-	for i, m := range o.markets {
+	markets := o.markets
+	for i := 0; i < len(markets); i++ {
+		m := markets[i]
 		// After a recent failure a strategy only tries to buy.
 		if o.triesAll && m.signal > signalLong && !x.whole && x.countFlags[c]&recent != 0 {
 			continue
 		}
-		adapts := o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll)
-		if i > 0 && adapts {
-			a, err := x.adapted(b, &first, m)
+		out, err := x.tickResultOf(b, c, o, m)
+		if err == nil && i == 0 && o.adapts(m) {
+			markets, err = x.distinctMarkets(b, o, &out)
+		}
+		if err != nil {
+			return err
+		}
+		took(&out, m)
+	}
+	return nil
+}
+
+// adapts reports whether only 07, 08 and the profit guard distinguish the market from others.
+func (o *options) adapts(m market) bool {
+	return o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll)
+}
+
+// distinctMarkets returns the markets of o without those that are equivalent to an earlier one. first
+// is the result of the first.
+func (x *explorer) distinctMarkets(b uint32, o *options, first *tickResult) ([]market, error) {
+	states := &x.books.all[b].specs
+	key := [4]uint32{first.entry, first.exit, uint32(states[contract.EntryAdapter]), uint32(states[contract.ExitAdapter])}
+	if list, ok := o.distinct[key]; ok {
+		return list, nil
+	}
+	var list []market
+	var seen []adapted
+	for _, m := range o.markets {
+		if o.adapts(m) {
+			a, err := x.adapted(b, first, m)
 			if err != nil {
-				return err
+				return nil, err
 			}
 			if slices.Contains(seen, a) {
 				continue
 			}
 			seen = append(seen, a)
 		}
-		out, err := x.tickResultOf(b, c, o, m)
-		if err != nil {
-			return err
-		}
-		if i == 0 && adapts {
-			first = out
-			a, err := x.adapted(b, &first, m)
-			if err != nil {
-				return err
-			}
-			seen = append(seen, a)
-		}
-		took(&out, m)
+		list = append(list, m)
 	}
-	return nil
+	o.distinct[key] = list
+	return list, nil
 }
 
 // adapted holds the outputs of 07 and 08 for a market.
@@ -228,7 +241,7 @@ func (x *explorer) auditResponses(b, c uint32) error {
 	n := node{x.books.all[b], x.counts.all[c]}
 	known := x.memo.responses[b]
 	e := &known[x.rng.IntN(len(known))]
-	next, _, err := x.response(b, &n, &responses[e.move>>2])
+	next, _, err := x.response(b, &n, &responses[e.move>>kindBits])
 	if err != nil {
 		return err
 	}
@@ -248,6 +261,9 @@ func (x *explorer) audit(id uint32) error {
 	b, c := x.split(id)
 	if x.rng.IntN(8) == 0 { // seldom, because a restart takes as long as many ticks
 		return x.crash(b, c)
+	}
+	if err := x.auditSteps(b, c); err != nil || x.books.all[b].phase == atStep {
+		return err
 	}
 	if x.asksVenue(b) {
 		return x.auditResponses(b, c)

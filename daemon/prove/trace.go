@@ -22,7 +22,7 @@ type Trace struct {
 
 // Step is one move of the coordinator and the specs.
 type Step struct {
-	// Move is boot, tick, response or restart. It is input if a monitor ran alone.
+	// Move is boot, tick, step, response or restart. It is input if a monitor ran alone.
 	Move string `json:"move"`
 	// Text describes the step in words.
 	Text string `json:"text"`
@@ -32,6 +32,8 @@ type Step struct {
 	// a venue response.
 	Tick    *core.Tick    `json:"tick,omitempty"`
 	Outcome *core.Outcome `json:"outcome,omitempty"`
+	// Step is the record of an execution step.
+	Step *core.Step `json:"step,omitempty"`
 	// Inputs and Outputs belong to a monitor that ran alone.
 	Inputs  []uint64 `json:"inputs,omitempty"`
 	Outputs string   `json:"outputs,omitempty"`
@@ -51,6 +53,9 @@ type Given struct {
 	Silent uint64 `json:"silent,omitzero"`
 	// Tight means that the position limit is half a trade at this tick.
 	Tight bool `json:"tight,omitempty"`
+	// Unarmed means that the exchange stop need not be placed before the next sell, as for an agent
+	// that has none.
+	Unarmed bool `json:"unarmed,omitempty"`
 }
 
 func numbersOf(s *core.State) *Given {
@@ -62,7 +67,7 @@ func numbersOf(s *core.State) *Given {
 func (g *Given) Apply(s *core.State) {
 	s.Signal.Prices, s.Signal.Volumes = g.Prices, nil
 	s.Peak, s.Position.Entry, s.Position.Cost, s.TradePnL = g.Peak, g.Entry, g.Cost, g.TradePnL
-	s.Position.High = g.High
+	s.Position.High, s.Rearm = g.High, s.Rearm && !g.Unarmed
 	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore, Silent: g.Silent}
 }
 
@@ -104,12 +109,14 @@ func (r *runner) take(m move) error {
 	case moveTick:
 		step, err = r.tick(m)
 	case moveResponse:
-		step, err = r.response(&responses[m>>2], false)
+		step, err = r.response(&responses[m>>kindBits], false)
+	case moveStep:
+		step = r.step(&stepChoices[m>>kindBits])
 	case moveFallback:
 		if step, err = r.restart(); err == nil {
 			r.steps = append(r.steps, step)
 			r.seq++
-			step, err = r.response(&responses[m>>2], true)
+			step, err = r.response(&responses[m>>kindBits], true)
 		}
 	default:
 		step, err = r.restart()
@@ -156,6 +163,31 @@ func (r *runner) tick(m move) (Step, error) {
 	return step, nil
 }
 
+func (r *runner) step(o *stepChoice) Step {
+	before := r.state
+	obs := r.x.meant.world.prepareStep(&before, o)
+	step := Step{Move: "step", Given: numbersOf(&before)}
+	step.Given.Unarmed = r.state.Rearm && !before.Rearm
+	after, d := r.x.coordinator.Execute(&r.x.meant.world.params, before, obs)
+	r.state, r.mem = after.Named(r.seq, "id"+strconv.FormatUint(r.seq, 10)), r.mem.afterStep(&d)
+	j := judgement{withReasons: true}
+	j.step(o, &before, &after, &d)
+	step.Step, step.Broken = &d, j.why
+	seen := describe(conditions{balance: o.balance, lease: o.lease, flatten: o.flatten, reconciling: o.reconciling}, market{fresh: fresh})
+	did := "nothing is done"
+	if !d.Idle() {
+		_, did, _ = strings.Cut(explain.Step(&d), ": ")
+	}
+	step.Text = fmt.Sprintf("between ticks: %s%s: %s", stepMarketNames[o.market], strings.TrimPrefix(seen, "fresh"), did)
+	return step
+}
+
+// stepMarketNames describes each value of stepChoice.market.
+var stepMarketNames = [stepMarkets]string{
+	quiet: "no breach", noQuorum: "a breach without a quorum", risen: "the trailing stop has risen", oneBreach: "one breach",
+	twoBreaches: "two breaches in a row",
+}
+
 func (r *runner) response(a *response, fallback bool) (Step, error) {
 	step, what := Step{Move: "response"}, "fallback exit"
 	if !fallback && r.state.Open == nil || fallback && r.state.Fallback == nil {
@@ -168,8 +200,12 @@ func (r *runner) response(a *response, fallback bool) (Step, error) {
 	if err != nil {
 		return step, err
 	}
-	r.state = after
-	if !fallback {
+	j := judgement{withReasons: true}
+	j.outcome(&after, step.Outcome)
+	r.state, r.mem, step.Broken = after, r.mem.afterOutcome(&s, step.Outcome), j.why
+	if step.Outcome.Stop {
+		what = "exchange stop"
+	} else if !fallback {
 		what = string(step.Outcome.Side)
 	}
 	step.Text = fmt.Sprintf("the venue reports on the %s: %s", what, a)
@@ -187,6 +223,12 @@ func (a *response) String() string {
 		s += ", a part filled"
 	case all:
 		s += ", all filled"
+	}
+	if a.transient {
+		s += ", during an outage"
+	}
+	if a.wouldTrigger {
+		s += ", because it would trigger at once"
 	}
 	if a.slip {
 		s += ", beyond its limit"

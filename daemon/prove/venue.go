@@ -14,6 +14,8 @@ type response struct {
 	slip bool
 	// The trade has made a profit so far.
 	gain bool
+	// Why an exchange stop was rejected.
+	transient, wouldTrigger bool
 }
 
 type amount uint8
@@ -41,7 +43,7 @@ var responses = func() (list []response) {
 	for _, r := range []core.Result{core.Pending, core.Cancelled, core.Rejected, core.NotFound, core.Ambiguous} {
 		list = append(list, response{result: r})
 	}
-	return list
+	return append(list, response{result: core.Rejected, transient: true}, response{result: core.Rejected, wouldTrigger: true})
 }()
 
 // fits reports whether the venue may give this response about the open intent of b. It never sells
@@ -52,6 +54,8 @@ func (a *response) fits(b *book) bool {
 	}
 	order := sides[b.openSide] != core.Burn
 	switch {
+	case a.transient || a.wouldTrigger:
+		return b.stop != noStop
 	case !order:
 		return a.fill == none
 	case a.fill == none:
@@ -62,8 +66,12 @@ func (a *response) fits(b *book) bool {
 	return a.gain || sides[b.openSide] == core.Sell // a buy makes no profit or loss
 }
 
-// canExit reports whether the response fills a sell, or closes any other intent.
+// canExit reports whether the response fills a sell, or closes any other intent. An exchange
+// stop may rest until it is cancelled.
 func (a *response) canExit(b *book) bool {
+	if b.stop != noStop {
+		return b.cancellable() || a.result.Final()
+	}
 	if sides[b.openSide] == core.Sell {
 		return a.result == core.Filled || a.result == core.Partial
 	}
@@ -71,8 +79,11 @@ func (a *response) canExit(b *book) bool {
 }
 
 // calm reports whether the response fills everything within the limit. If a sell can no longer be
-// filled, the calm response cancels it.
+// filled, the calm response cancels it. An exchange stop may also rest, or be cancelled.
 func (a *response) calm(b *book) bool {
+	if b.stop != noStop && (a.result == core.Cancelled || b.cancellable() && *a == response{result: core.Pending}) {
+		return true
+	}
 	if sides[b.openSide] == core.Sell && b.openQty > b.qty {
 		return a.result == core.Cancelled
 	}
@@ -80,15 +91,18 @@ func (a *response) calm(b *book) bool {
 }
 
 // ofFallback reports whether the venue may give this response about a fallback exit. The status
-// must be final. An exit that the venue never received changes nothing.
-func (a *response) ofFallback(qty uint8) bool {
+// must be final. An exit that the venue never received changes nothing. Execution books none
+// while an exchange stop is open.
+func (a *response) ofFallback(b *book) bool {
 	switch {
-	case !a.result.Final() || a.result == core.NotFound:
+	case b.qty == 0 || b.stop != noStop:
+		return false
+	case !a.result.Final() || a.result == core.NotFound || a.transient || a.wouldTrigger:
 		return false
 	case a.result == core.Filled:
 		return a.fill == all
 	}
-	return a.fill == none || qty > 1
+	return a.fill == none || b.qty > 1
 }
 
 // outcome returns the response as an outcome record for the open intent of s, or for its fallback
@@ -102,7 +116,8 @@ func (a *response) outcome(s *core.State, fallback bool) *core.Outcome {
 	} else {
 		seq, id, order = s.Open.Seq, s.Open.ID, s.Open.Action
 	}
-	out := &core.Outcome{Intent: seq, ID: id, Side: order.Side, Result: a.result, Reason: "reported"}
+	out := &core.Outcome{Intent: seq, ID: id, Side: order.Side, Result: a.result, Reason: "reported",
+		Stop: order.Trigger > 0, Transient: a.transient, WouldTrigger: a.wouldTrigger}
 	if a.fill == none {
 		return out
 	}

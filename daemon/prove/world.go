@@ -24,6 +24,11 @@ const (
 	pushedSize = unit * 9 / 10
 )
 
+// stopSettings are those of every exchange stop, and stopTrigger follows from them.
+var stopSettings = core.StopSettings{Trailing: 5000, Offset: 100, Slippage: 200}
+
+const stopTrigger = price / 2 * 99 / 100
+
 // seenBefore are the IDs of earlier proposals.
 var seenBefore = []string{core.ProposalDigest("old")}
 
@@ -51,10 +56,11 @@ func newWorld(l Limits) *world {
 		params: core.Params{
 			FailHoldTicks: l.FailHoldTicks, ClearTicks: l.ClearTicks, ManualRelease: l.ManualRelease, ExitOnLeaseRisk: !l.HoldOnLeaseRisk,
 			Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000}},
-			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000,
+			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: stopSettings.Slippage,
+			StopOffsetBps: stopSettings.Offset, MostGainBps: 1000,
 			CooldownTicks: l.CooldownTicks, Capital: cash,
 			Risk: guard.RiskLimits{MaxPositionTicks: l.MaxPositionTicks, MaxPositionQty: full, MaxDrawdownBps: 5000,
-				Stops: guard.StopLimits{TrailingBps: 5000}},
+				Stops: guard.StopLimits{TrailingBps: stopSettings.Trailing}},
 			HoldIsProgress: l.HoldIsProgress,
 			Signal:         signal.Params{BandWindow: 2, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1, MinVolume: unit},
 		},

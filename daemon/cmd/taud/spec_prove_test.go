@@ -128,7 +128,7 @@ func TestSpecProveFailsForAKernelThatCannotTrade(t *testing.T) {
 	code, stdout, stderr := proveIn(t, dir, "--kernel", idle)
 	for _, want := range []string{
 		"reached   an Auto quarantine, a Manual quarantine, a quarantine by drawdown\n",
-		"never     a buy, a sale at the target, a sale by timeout, a sale by a failure, a sale by a stop, a burn\n",
+		"never     a buy, a sale at the target, a sale by timeout, a sale by a failure, a sale by a stop, an exit between ticks, an exchange stop, a burn\n",
 		"vacuous   nonce ", "vacuous   no position is trapped ", "proven    quarantine ends ",
 	} {
 		if !strings.Contains(stdout, want) {

@@ -1,0 +1,282 @@
+package prove
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// An execution step is a move that takes no time. Any number of steps may happen between two ticks,
+// or none. Only in the phase atStep is a step certain, as it is in execution.Executor.Execute.
+
+// stepChoice is what may happen to an execution step.
+type stepChoice struct {
+	market  uint8 // quiet, noQuorum, risen, oneBreach or twoBreaches
+	balance uint8 // as in conditions
+	lease   uint8
+	// tried has the orders that the step must not repeat. With triedStop it also stands for an agent
+	// without an exchange stop, which never sets State.Rearm: see unarmed.
+	tried                         uint8
+	unarmed, flatten, reconciling bool
+}
+
+// The values of stepChoice.market.
+const (
+	quiet       = iota
+	noQuorum    // a stop is hit, but too few sources respond
+	risen       // the trailing stop has risen, so that the exchange stop is out of date
+	oneBreach   // a stop is hit at the last reading only
+	twoBreaches // a stop is hit at two readings in a row
+	stepMarkets
+)
+
+// The bits of book.tried and stepChoice.tried.
+const (
+	triedSell = 1 << iota
+	triedStop
+)
+
+// stepChoices lists all choices, the simplest ones first. A move holds an index into it.
+var stepChoices = func() (list []stepChoice) {
+	for lease := range uint8(3) {
+		for balance := range uint8(4) {
+			for flags := range uint8(32) {
+				for market := range uint8(stepMarkets) {
+					list = append(list, stepChoice{
+						market: market, balance: balance, lease: lease, tried: flags & 3,
+						unarmed: flags&4 > 0, flatten: flags&8 > 0, reconciling: flags&16 > 0,
+					})
+				}
+			}
+		}
+	}
+	return list
+}()
+
+// fits reports whether the choice is possible for b. In the phase atStep, the last steps determine
+// what was tried.
+func (o *stepChoice) fits(b *book) bool {
+	switch {
+	case b.phase == atAct || b.qty == 0 && b.stop == noStop:
+		return false
+	case b.phase == atStep:
+		return o.tried == b.tried || o.unarmed && o.tried == b.tried|triedStop
+	}
+	return true
+}
+
+// needed reports whether the choice can differ from a simpler one. explorer.auditSteps checks that
+// the others do not.
+func (o *stepChoice) needed(b *book) bool {
+	exits := b.exitPending || o.market == twoBreaches
+	blocked := o.lease != leaseHeld || o.reconciling
+	switch {
+	case o.unarmed && (!b.rearm || b.openSide != 0), // it clears nothing
+		o.flatten && (o.lease != leaseThin || b.stop == noStop), // it only overrides a thin Lease
+		o.reconciling && o.lease != leaseHeld,                   // either blocks every order
+		o.market != quiet && (b.exitPending || b.qty == 0),      // the price only begins an exit
+		o.market == risen && b.stop == noStop,
+		(o.market == noQuorum || o.market == oneBreach) && (blocked || o.tried != 0),
+		o.balance != balanceWhole && (!exits || b.openSide != 0 || blocked): // it only matters to an exit's order
+		return false
+	}
+	return true
+}
+
+// canExit reports whether the step is one that the loop takes while the Lease holds and the position
+// is in the account. An optional step that may not sell only precedes a shutdown.
+func (o *stepChoice) canExit(b *book) bool {
+	c := conditions{balance: o.balance, lease: o.lease, flatten: o.flatten, reconciling: o.reconciling}
+	return c.canExit(b.cancellable()) && (b.phase == atStep || o.tried&triedSell == 0)
+}
+
+// calm reports whether nothing happens that would be an anomaly at a tick.
+func (o *stepChoice) calm(b *book) bool {
+	return o.canExit(b) && o.lease == leaseHeld && o.balance == balanceWhole
+}
+
+// prepareStep makes a choice come true. It sets the numbers of s, and returns the step's observation.
+func (w *world) prepareStep(s *core.State, o *stepChoice) *core.StepObservation {
+	c, m := conditions{balance: o.balance, lease: o.lease, reconciling: o.reconciling}, market{fresh: fresh}
+	if o.market == noQuorum {
+		m.fresh = belowQuorum
+	}
+	if o.market != quiet && o.market != risen {
+		c.risk = stop
+	}
+	_, tick := w.prepare(s, c, m)
+	if s.Rearm = s.Rearm && (!o.unarmed || s.Open != nil); o.market == risen && s.Position.Qty > 0 {
+		s.Position.High = 3 * price / 2
+	}
+	obs := &core.StepObservation{
+		Reading: core.Reading{MS: nowMS, Quotes: slices.Clone(tick.Quotes)}, Account: new(tick.Account), Lease: tick.Lease, Expires: nowMS,
+		Reconciling: tick.Reconciling, Flatten: o.flatten, NoSell: o.tried&triedSell != 0, NoStop: o.tried&triedStop != 0,
+	}
+	if o.market == twoBreaches || o.market == noQuorum {
+		obs.First = core.Reading{MS: nowMS - core.ConfirmMS, Quotes: obs.Reading.Quotes}
+	}
+	return obs
+}
+
+// step checks an execution step.
+func (j *judgement) step(o *stepChoice, before, after *core.State, d *core.Step) {
+	held, act := before.Position.Qty, d.Act
+	j.expect(Nonce, act == nil || act.Side == core.Sell && act.Qty <= held, "a step submits something other than a sell of the position")
+	j.expect(Nonce, act == nil || before.Open == nil, "an action is submitted while an intent is open")
+	j.expect(Nonce, act == nil || !o.reconciling, "an action is submitted while startup reconciliation is in progress")
+	j.expect(Profit, after.BurnArmed == before.BurnArmed, "a step arms a burn")
+	j.expect(Stops, after.Tick == before.Tick && after.Kernel == before.Kernel && after.Echo == before.Echo &&
+		after.Cooldown == before.Cooldown && after.Quarantine == before.Quarantine && after.Position == before.Position &&
+		after.Peak == before.Peak, "a step changes what only a tick may change")
+	if before.Exit == "" {
+		j.expect(Stops, (after.Exit != "") == (held > 0 && o.market == twoBreaches),
+			"a step begins an exit without two breaches in a row, or ignores them")
+	}
+	able := held > 0 && before.Open == nil && o.lease != leaseLost && !o.reconciling
+	j.expect(Stops, !able || after.Exit != "" || o.tried&triedStop != 0 || act != nil && act.Trigger > 0 && act.Qty == held,
+		"a position has no order, and no exchange stop is placed for all of it")
+	j.cancel(before, d.Cancel, d.Obs.Lease, o.flatten, o.reconciling)
+}
+
+// cancel checks that an exchange stop is cancelled only if the next order can follow.
+func (j *judgement) cancel(before *core.State, id string, lease core.LeaseState, flatten, reconciling bool) {
+	safe := !reconciling && (lease == core.LeaseHeld || lease == core.LeaseMarginThin && flatten)
+	j.expect(Stops, id == "" || before.Stop() == nil || safe, "the exchange stop is cancelled although no order may be able to follow")
+}
+
+// outcome checks the booking of an outcome.
+func (j *judgement) outcome(after *core.State, out *core.Outcome) {
+	ends := len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient
+	j.expect(Stops, !out.Stop || !ends || after.Position.Qty == 0 || after.Exit != "",
+		"the exchange stop is filled in part or rejected, and the exit is not ordered")
+}
+
+// afterOutcome returns the history after an outcome.
+func (mem history) afterOutcome(before *core.State, out *core.Outcome) history {
+	ends := len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient
+	mem.stoppedOut = mem.stoppedOut || out.Stop && ends && before.Exit == ""
+	return mem
+}
+
+// afterStep returns the history after a step.
+func (mem history) afterStep(d *core.Step) history {
+	mem.stoppedOut = mem.stoppedOut || d.Began
+	return mem
+}
+
+// phaseAfterTick returns the phase after a tick with this action, cancellation and denial.
+func phaseAfterTick(action *core.Action, cancel string, denied reason.Code) uint8 {
+	switch {
+	case action != nil || cancel != "":
+		return atAct
+	case denied == reason.StopFirst:
+		return atStep
+	}
+	return atStart
+}
+
+// followResponse sets the phase of b, which a response of the venue made of before. If the response
+// to a request closes its order, the next step of a pending exit follows at once.
+func (b *book) followResponse(before *book) {
+	switch {
+	case before.phase == atStart && b.openSide != 0:
+		b.phase = atSettled
+	case before.phase == atAct && b.openSide == 0 && b.exitPending:
+		b.phase, b.tried = atStep, before.tried
+		if before.stop == stopPendingNew {
+			b.tried |= triedStop
+		} else if before.stop == noStop && sides[before.openSide] == core.Sell {
+			b.tried |= triedSell
+		}
+	}
+}
+
+// followStep sets the phase of b, which a step made of before.
+func (b *book) followStep(before *book, d *core.Step) {
+	switch {
+	case d.Act != nil || d.Cancel != "":
+		b.phase, b.tried = atAct, before.tried
+	case before.phase == atSettled:
+		b.phase = atSettled
+	}
+}
+
+// step runs an execution step from the node n, whose book has the number b.
+func (x *explorer) step(b uint32, n *node, o *stepChoice) (next node, e edge, err error) {
+	s := x.remembering(b, n)
+	obs := x.explored.world.prepareStep(&s, o)
+	after, d := x.coordinator.Execute(&x.explored.world.params, s, obs)
+	x.automata.next = n.states()
+	x.automata.at = x.automata.next
+	if err := x.toNode(&x.explored, &next, &after, atStart, n.history().afterStep(&d)); err != nil {
+		return next, e, err
+	}
+	next.followStep(&n.book, &d)
+	var j judgement
+	j.step(o, &s, &after, &d)
+	e = edge{book: x.books.place(next.book), canExit: o.canExit(&n.book), calm: o.calm(&n.book), broken: x.forgets(&after, j.broken)}
+	e.events.add(StepExit, d.Began)
+	e.events.add(ExchangeStop, d.Act != nil && d.Act.Trigger > 0)
+	if j.broken == 0 {
+		err = x.keepsCounts(n, &next, false)
+	}
+	return next, e, err
+}
+
+// stepsOf returns an edge for each different result of a step.
+func (x *explorer) stepsOf(b, c uint32) ([]edge, error) {
+	for int(b) >= len(x.memo.steps) {
+		x.memo.steps = append(x.memo.steps, nil)
+	}
+	if x.memo.steps[b] != nil {
+		return x.memo.steps[b], nil
+	}
+	n := node{x.books.all[b], x.counts.all[c]}
+	list := []edge{}
+	for i := range stepChoices {
+		o := &stepChoices[i]
+		if !o.fits(&n.book) || !o.needed(&n.book) {
+			continue
+		}
+		_, e, err := x.step(b, &n, o)
+		if err != nil {
+			return nil, err
+		}
+		covers := func(known edge) bool {
+			return known.book == e.book && known.broken == e.broken && (known.canExit || !e.canExit) && (known.calm || !e.calm)
+		}
+		if (e.book != b || e.broken[0] != 0) && !slices.ContainsFunc(list, covers) {
+			e.move = moveStep | move(i)<<kindBits
+			list = append(list, e)
+		}
+	}
+	x.memo.steps[b] = list
+	return list, nil
+}
+
+// auditSteps runs a random step on a complete state, and checks that its result was explored.
+func (x *explorer) auditSteps(b, c uint32) error {
+	n := node{x.books.all[b], x.counts.all[c]}
+	o := stepChoices[x.rng.IntN(len(stepChoices))]
+	if n.phase == atStep {
+		o.tried = n.tried
+	}
+	if !o.fits(&n.book) {
+		return nil
+	}
+	next, e, err := x.step(b, &n, &o)
+	if err != nil || e.broken[0] != 0 {
+		return err
+	}
+	x.audited++
+	if e.book != b && !slices.ContainsFunc(x.memo.steps[b], func(known edge) bool { return known.book == e.book }) {
+		return fmt.Errorf("%w: in %+v the step %+v leads to %+v, which no explored step does", errAbstraction, n, o, next)
+	}
+	return nil
+}
+
+// stoppedOut is the breach of every exit that began between ticks.
+var stoppedOut = guard.RiskResult{Reason: reason.TrailingStop, Stop: reason.TrailingStop}
