@@ -186,8 +186,7 @@ func (e *Executor) Apply(r *Reply) error {
 
 // applyFallbackStatus records the status of a fallback exit that a previous process may have
 // submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
-// buy is open, because the exit sold that buy's fills. It is also deferred until an exchange stop is
-// final, because that order came first.
+// buy is open, because the exit sold that buy's fills.
 func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 	exit, open := e.State.Fallback, e.State.Open
 	if exit == nil || open != nil && open.Side == core.Buy {
@@ -201,7 +200,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 	switch {
 	case status.Result == core.NotFound && e.Clock.Wall().UnixMilli() > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
-	case !status.Result.Final() || status.Result == core.NotFound || e.State.Stop() != nil:
+	case !status.Result.Final() || status.Result == core.NotFound:
 	case sold > int64(e.State.Position.Qty):
 		e.Raise(core.SettlementMismatch,
 			fmt.Sprintf("exit %s sold %s, but the ledger's position is %s", exit.ID, fixed.Value(sold), e.State.Position.Qty))

@@ -28,13 +28,13 @@ func TestTheReportSaysWhatAKernelNeverReaches(t *testing.T) {
 		{
 			name: "V35 that wants a low and a high price at once", kernel: specs.KernelV35,
 			changes: [2]string{"ostate[t-1]' & iprice[t]' &", "ostate[t-1]' & iprice[t]' & iprice[t] &"},
-			never:   everything[:6], vacuous: true,
+			never:   everything[:8], vacuous: true,
 			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
 		},
 		{
 			name: "long hold that enters only when its time is up", kernel: specs.KernelLongHold,
 			changes: [2]string{"& ihold_expired[t]' & ononce[t-1]'", "& ihold_expired[t] & ononce[t-1]'"},
-			never:   everything[:6], vacuous: true,
+			never:   everything[:8], vacuous: true,
 			trivial: []Discipline{Freshness, Profit, Echo, Nonce, Timeout, Exclusivity, Burned, Trapped, Agreement, Stops},
 		},
 		{

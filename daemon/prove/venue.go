@@ -91,11 +91,10 @@ func (a *response) calm(b *book) bool {
 }
 
 // ofFallback reports whether the venue may give this response about a fallback exit. The status
-// must be final. An exit that the venue never received changes nothing. Execution books none
-// while an exchange stop is open.
+// must be final. An exit that the venue never received changes nothing.
 func (a *response) ofFallback(b *book) bool {
 	switch {
-	case b.qty == 0 || b.stop != noStop:
+	case b.qty == 0:
 		return false
 	case !a.result.Final() || a.result == core.NotFound || a.transient || a.wouldTrigger:
 		return false

@@ -140,10 +140,12 @@ func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		d := newTrader(t, nil)
 		t.Cleanup(d.checkSecrets)
-		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
+		price := val("2000")
+		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(price, val("5"), ms) }
 		fail := func(f krakentest.Fault) func(core.Action) { return func(core.Action) { d.server.Fail(f) } }
 		return &venuetest.Venue{
 			Agent: d.Agent, Books: d.books, Heal: d.server.Heal,
+			Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); d.quote(price, val("5"), 0) },
 			Inject: map[venuetest.Fault]func(core.Action){
 				venuetest.LostReply:   fail(krakentest.Fault{Method: "AddOrder", Cut: true}),
 				venuetest.PartialFill: func(a core.Action) { d.quote(a.Reference, a.Qty/2, 0) },

@@ -19,6 +19,11 @@ func TestConformance(t *testing.T) {
 		a.UseVenue(r)
 		return &venuetest.Venue{
 			Agent: a, Books: r.books, Heal: func() { r.down, r.loseReply = false, false },
+			Move: func(bps int64) {
+				price := fixed.Value(bps) * fixed.One / 100
+				a.Price = agenttest.At(price.String())
+				r.SetPrice(price)
+			},
 			Inject: map[venuetest.Fault]func(core.Action){
 				venuetest.LostReply:   func(core.Action) { r.loseReply = true },
 				venuetest.PartialFill: func(core.Action) { r.Config().PartialBps = fixed.BpsScale },
@@ -73,8 +78,11 @@ func (r *remote) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 func (r *remote) books() venuetest.Books {
 	b := venuetest.Books{Base: r.Held(), Quote: r.Market.Account(context.Background()).Quote}
 	for _, sent := range r.Sent {
-		o := venuetest.Order{ID: sent.ID, Side: sent.Side}
-		for _, f := range r.Market.Query(context.Background(), sent).Fills {
+		o, status := venuetest.Order{ID: sent.ID, Side: sent.Side}, r.Market.Query(context.Background(), sent)
+		if sent.Trigger > 0 && status.Result == core.Pending {
+			b.Stops++
+		}
+		for _, f := range status.Fills {
 			o.Executed += f.Qty
 		}
 		b.Orders = append(b.Orders, o)
@@ -102,6 +110,7 @@ func TestConformanceRejectsBooksThatDiffer(t *testing.T) {
 		"an unknown order":  func(b *venuetest.Books) { b.Orders = append(b.Orders, venuetest.Order{ID: "other", Side: core.Buy}) },
 		"oversold":          func(b *venuetest.Books) { b.Orders[1].Executed++ },
 		"another position":  func(b *venuetest.Books) { b.Base++ },
+		"a stop order left": func(b *venuetest.Books) { b.Stops++ },
 		"other cash":        func(b *venuetest.Books) { b.Quote++ },
 	} {
 		books, failed := r.books(), &failures{TB: t}

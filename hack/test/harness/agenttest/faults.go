@@ -38,8 +38,8 @@ type Disk struct {
 	Kept bool
 	// Full reports free space below the stop threshold.
 	Full bool
-	// BeforeCommit, if set, runs before every commit.
-	BeforeCommit func()
+	// BeforeCommit and AfterCommit, if set, run before every commit and after every successful one.
+	BeforeCommit, AfterCommit func()
 }
 
 // faultyLedger is the ledger as the loop sees it.
@@ -61,6 +61,9 @@ func (l faultyLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []by
 		return ledger.Receipt{}, fmt.Errorf("%w: injected", ledger.ErrPoisoned)
 	}
 	receipt, err := l.Ledger.Commit(kind, ms, epoch, body)
+	if err == nil && d.AfterCommit != nil {
+		d.AfterCommit()
+	}
 	if err == nil && (kind == ledger.KindTick || kind == ledger.KindStep) && a.BeforeOrder != nil {
 		var tick struct{ Act *core.Action } // or a step
 		if a.Must(json.Unmarshal(body, &tick)); tick.Act != nil {

@@ -30,6 +30,8 @@ type Books struct {
 	Base, Quote fixed.Value
 	// Dust is the part of Base that the agent has written off as too small to sell.
 	Dust fixed.Value
+	// Stops counts the stop orders that rest at the venue.
+	Stops int
 	// NativeGas is set if gas is paid in a third asset. The ledger deducts it from cash regardless.
 	NativeGas bool
 }
@@ -37,7 +39,7 @@ type Books struct {
 // KrakenBooks returns the books of a fake Kraken that trades XETH for ZUSD. foreign is its XETH
 // balance before the agent started.
 func KrakenBooks(s *krakentest.Server, foreign fixed.Value) Books {
-	b := Books{Base: s.Balance("XETH") - foreign, Quote: s.Balance("ZUSD")}
+	b := Books{Base: s.Balance("XETH") - foreign, Quote: s.Balance("ZUSD"), Stops: len(s.Stops())}
 	for _, o := range s.Orders() {
 		b.Orders = append(b.Orders, Order{ID: o.ClientID, Side: core.Side(o.Side), Executed: o.Executed})
 	}
@@ -46,7 +48,7 @@ func KrakenBooks(s *krakentest.Server, foreign fixed.Value) Books {
 
 // Check fails the test unless the books agree with the ledger of a, which must have no open order:
 //
-//   - Every order at the venue belongs to an intent, and arrived once.
+//   - Every order at the venue belongs to an intent, and arrived once. No stop order is left.
 //   - Every intent has one final outcome, and the ledger booked exactly what was executed.
 //   - Nothing was bought on top of a position or during a quarantine, and nothing was oversold.
 //   - Position and cash equal the balances to the last unit, and the ledger replays to them.
@@ -72,6 +74,9 @@ func (b Books) Check(a *agenttest.Agent) {
 	}
 	if want, got := executions(b.Orders), executions(booked); !slices.Equal(got, want) {
 		t.Errorf("want the venue's executions %+v in the ledger, got %+v", want, got)
+	}
+	if b.Stops > 0 {
+		t.Errorf("want no stop order at the venue, got %d", b.Stops)
 	}
 	s, cash := a.State(), b.Quote
 	if b.NativeGas {
@@ -107,6 +112,11 @@ func bookedOrders(a *agenttest.Agent) (orders []Order, gas fixed.Value) {
 			var step core.Step
 			a.Must(json.Unmarshal(rec.Body(), &step))
 			tick.Act = step.Act
+		case ledger.KindOutcome: // a fallback exit has no intent of its own
+			var out core.Outcome
+			if a.Must(json.Unmarshal(rec.Body(), &out)); !slices.ContainsFunc(orders, func(o Order) bool { return o.ID == out.ID }) {
+				orders = append(orders, Order{ID: out.ID, Side: out.Side, Executed: filled[out.ID]})
+			}
 		default:
 		}
 		if tick.Act == nil {

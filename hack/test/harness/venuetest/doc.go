@@ -6,5 +6,6 @@
 // daemon/venue/paper/conformance_test.go is an example.
 //
 // To add a case, add a row to the table in suite.go. If it needs a new [Fault], every venue fails
-// until it either injects that fault or states why it cannot occur.
+// until it either injects that fault or states why it cannot occur. The cases of the exchange stop
+// are in stops.go. They end the process at every record of a trade.
 package venuetest

@@ -11,7 +11,7 @@ import (
 // Fault is a failure that a venue's fake can simulate.
 type Fault string
 
-// Faults. All but Outage affect one order.
+// Faults. All but Outage and StopTrigger affect one order.
 const (
 	// LostReply: the venue executes the order, and its response never arrives.
 	LostReply Fault = "lost reply"
@@ -21,6 +21,8 @@ const (
 	Rejection Fault = "rejection"
 	// Outage: every request fails until Heal.
 	Outage Fault = "outage"
+	// StopTrigger: the price falls through the trigger of an exchange stop. Venue.Move causes it.
+	StopTrigger Fault = "stop trigger"
 )
 
 // Venue adapts a venue and its fake to the suite.
@@ -34,6 +36,8 @@ type Venue struct {
 	Inject map[Fault]func(core.Action)
 	// Heal ends all faults.
 	Heal func()
+	// Move sets the price at the venue and of the sources, in basis points of the first price.
+	Move func(bps int64)
 }
 
 // patience is how many ticks a case waits for anything.
@@ -63,6 +67,12 @@ var buyAndSell = []core.Side{core.Buy, core.Sell}
 // Run runs every case as a subtest, each on a new venue from open. impossible gives the reason for
 // each fault that cannot occur at this venue; its cases are skipped.
 func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string) {
+	t.Run("exchange stop", func(t *testing.T) {
+		if why := impossible[StopTrigger]; why != "" {
+			t.Skip(why)
+		}
+		runStops(t, open)
+	})
 	for _, c := range cases {
 		for _, side := range c.sides {
 			t.Run(c.name+"/"+string(side), func(t *testing.T) {

@@ -124,7 +124,10 @@ func TestConformance(t *testing.T) {
 				venuetest.Outage:    func(core.Action) { p.on(cut) },
 			},
 		}
-	}, map[venuetest.Fault]string{venuetest.PartialFill: "a swap is atomic: it fills completely or reverts"})
+	}, map[venuetest.Fault]string{
+		venuetest.PartialFill: "a swap is atomic: it fills completely or reverts",
+		venuetest.StopTrigger: "a pool has no stop orders",
+	})
 }
 
 // settled checks at the end of a test that ledger and chain agree. Every intent was sent at most

@@ -1,0 +1,179 @@
+package venuetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// stopSpec trails a position by 3 %, and by 4 % at the exchange.
+const stopSpec = `
+strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}
+tick: {interval: 20s}
+economics: {burnShareBps: 0}
+risk: {trailingStopBps: 300, exchangeStop: {}, stopCheckInterval: 5s, cooldownTicks: 5}
+`
+
+// buysOnce is a strategy that wants a position at its first tick.
+type buysOnce struct{}
+
+func (buysOnce) WantsHistory() bool { return false }
+
+func (buysOnce) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	if q.Tick == 1 {
+		return core.Proposal{Want: core.Long}
+	}
+	return core.Proposal{Want: core.Keep}
+}
+
+// runStops runs the cases of the exchange stop.
+func runStops(t *testing.T, open func(*testing.T) *Venue) {
+	start := func(t *testing.T) *Venue {
+		v := open(t)
+		if v.Move == nil {
+			t.Fatalf("the venue must set Move, or state why %q is impossible", StopTrigger)
+		}
+		v.Spec, v.Strategy = v.Spec+stopSpec, buysOnce{}
+		v.Start()
+		return v
+	}
+	t.Run("filled while no daemon runs", func(t *testing.T) { start(t).fillWhileDown() })
+	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
+	for _, end := range endings {
+		for _, fault := range interruptions {
+			t.Run(fault.name+"/"+end.name, func(t *testing.T) {
+				tier.Long(t)
+				t.Parallel()
+				for at, reached := end.from, true; reached; at++ {
+					for _, gap := range []bool{false, true} {
+						t.Run(fmt.Sprintf("record %d, gap %t", at, gap), func(t *testing.T) {
+							reached = false
+							v := start(t)
+							fault.arm(v, at)
+							if reached = v.interrupted(end.cause); !reached && at < 11 {
+								t.Fatalf("want a trade of at least 10 records, got %d", at-1)
+							}
+							v.recover(reached, gap)
+						})
+					}
+				}
+			})
+		}
+	}
+}
+
+// endings are the ways in which a protected position ends. Its highest price is 103 %. The
+// first nine records are the same for all, so only one interrupts them.
+var endings = []struct {
+	name  string
+	from  int
+	cause func(*Venue)
+}{
+	{"flatten", 1, func(v *Venue) { v.Lease.Command.Flatten = true }},
+	{"stop check", 10, func(v *Venue) { v.Move(9950) }},
+	{"trigger", 10, func(v *Venue) { v.Move(9700) }},
+}
+
+type crash struct{}
+
+// interruptions end the process at its nth record. Every request lies between two records, so the
+// first two cover a crash on either side of every request too.
+var interruptions = []struct {
+	name string
+	arm  func(v *Venue, n int)
+}{
+	{"crash before a record", func(v *Venue, n int) { v.Disk = agenttest.Disk{BeforeCommit: crashAt(n)} }},
+	{"crash after a record", func(v *Venue, n int) { v.Disk = agenttest.Disk{AfterCommit: crashAt(n)} }},
+	{"failed write", func(v *Venue, n int) { v.Disk = agenttest.Disk{FailAt: n} }},
+	{"failed sync", func(v *Venue, n int) { v.Disk = agenttest.Disk{FailAt: n, Kept: true} }},
+}
+
+func crashAt(n int) func() {
+	return func() {
+		if n--; n == 0 {
+			panic(crash{})
+		}
+	}
+}
+
+// interrupted buys, lets the stop trail and ends the position. It reports whether the process ended
+// before that.
+func (v *Venue) interrupted(end func(*Venue)) (ended bool) {
+	defer func() {
+		if p := recover(); p == (crash{}) {
+			ended = true
+		} else if p != nil {
+			panic(p)
+		}
+	}()
+	for _, next := range []func(*Venue){func(v *Venue) { v.Move(10_300) }, end, func(*Venue) {}} {
+		err := v.TryTick(1)
+		if err == nil {
+			next(v)
+			err = v.TryIdle(15 * time.Second)
+		}
+		if halt, ok := errors.AsType[*loop.HaltError](err); ok && halt.Reason == loop.HaltLedgerPoisoned {
+			return true
+		}
+		v.Must(err)
+	}
+	if !v.Flat() {
+		v.T.Fatalf("want the position sold, got %+v", v.State())
+	}
+	return false
+}
+
+// recover starts the next process, if one ended. With gap, the price first falls through every
+// trigger. A position must then be protected or sold, and a flatten must leave nothing behind.
+func (v *Venue) recover(ended, gap bool) {
+	if v.Disk = (agenttest.Disk{}); gap {
+		v.Move(9000)
+	}
+	if ended {
+		v.Wait()
+		v.Restart()
+	}
+	wait := v.Wait
+	v.Wait = func() { v.Idle(15 * time.Second); wait() }
+	v.Tick(1)
+	v.Until("a protected or flat position", 4, func() bool { return v.Resolved() && (v.Flat() || v.Protected()) })
+	v.Lease.Command.Flatten = true
+	v.Until("a flat position", 4, func() bool { return v.Resolved() && v.Flat() })
+	v.Books().Check(v.Agent)
+}
+
+// fillWhileDown: the next process books the one fill without an anomaly, and starts the cooldown.
+func (v *Venue) fillWhileDown() {
+	v.Until("a working stop", 1, v.Protected)
+	v.Crash()
+	v.Move(9500)
+	v.Wait()
+	v.checkExecuted(0, 2)
+	v.Start()
+	v.Tick(1)
+	if s, found := v.State(), v.Anomalies(0); !v.Flat() || len(found) > 0 || s.Quarantine.Active || s.Cooldown.Left != 5 {
+		v.T.Fatalf("want a flat position, no anomaly and a cooldown of 5 ticks, got %v and %+v", found, s)
+	}
+	v.Books().Check(v.Agent)
+}
+
+// loseStopReply: the stop is found, no second one is placed, and nothing is an anomaly.
+func (v *Venue) loseStopReply() {
+	v.OnNextOrder(core.Sell, v.Inject[LostReply])
+	v.Tick(1)
+	v.Heal()
+	v.Idle(15 * time.Second)
+	v.Tick(1)
+	if b, found := v.Books(), v.Anomalies(0); !v.Protected() || len(b.Orders) != 2 || b.Stops != 1 || len(found) > 0 {
+		v.T.Fatalf("want the buy, one working stop and no anomaly, got %+v, %+v and %v", b, v.State().Open, found)
+	}
+	v.recover(false, false)
+}
