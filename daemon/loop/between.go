@@ -90,7 +90,7 @@ func (l *Loop) between(ctx context.Context) (err error) {
 	d, now := &l.due, l.Clock.Boot()
 	if l.Leadership.Err() != nil || l.Leadership.Commands().Halt != "" { // the next tick ends the loop
 		d.checkAt, d.retryAt = now+firstPause, now+firstPause
-		return nil
+		return nil //nolint:nilerr // the next tick returns it
 	}
 	switch {
 	case l.retryWanted() && now >= d.retryAt:

@@ -265,7 +265,9 @@ func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Position = 7 * fixed.One })
 	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 1, Position: v1alpha1.PositionReport{Quantity: "0"}}})
-	a.until("/events", func(c *contents) bool { return strings.Contains(fmt.Sprint(c.Cards), "{Position 0 changed since the last tick}") })
+	a.until("/events", func(c *contents) bool {
+		return strings.Contains(fmt.Sprint(c.Cards), "{Position 0 changed since the last tick}")
+	})
 }
 
 func TestAQuarantineIsSaidInWords(t *testing.T) {

@@ -71,7 +71,7 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 	if err != nil {
 		t.Fatal(err)
 	}
-	if shown := fmt.Sprintf("%v %+v %#v %s %q", c, c, c, c, c); strings.Contains(shown, "KEY") ||
+	if shown := fmt.Sprintf("%v %+v %#v %s %q", c, c, c, any(c), any(c)); strings.Contains(shown, "KEY") ||
 		strings.Contains(shown, "secret") || strings.Contains(shown, "115 101") || strings.Contains(shown, "0x73, 0x65") {
 		t.Errorf("credentials print as %s", shown)
 	}
