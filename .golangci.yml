@@ -75,6 +75,8 @@ linters:
       - path: daemon/ledger/ # writes files, and names some by the time; floats are forbidden there all the same
         text: time\.
         linters: [forbidigo]
+      - text: admit->validate # the CRD's rules run in memory, within a cost budget
+        linters: [contextcheck]
       - path: daemon/prove/ # explores in memory
         linters: [contextcheck]
       - path: hack/test/model/fencing/ # the linter misses unexported methods behind a generic interface

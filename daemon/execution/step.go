@@ -10,8 +10,6 @@ import (
 // So a cancel, its final status and the next order follow each other without waiting for a tick.
 // It tries at most one sell and one new exchange stop. o holds the readings and the commands, and
 // Execute adds the rest. It reports whether it recorded a step.
-//
-//nolint:contextcheck // an order has a deadline of its own
 func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 	if o.First.IsZero() && !e.State.NeedsStep(e.Params) {
 		return false, nil

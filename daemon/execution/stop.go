@@ -67,7 +67,7 @@ func (e *Executor) Protect(ctx context.Context) error {
 	if err := e.Poll(ctx); err != nil || e.State.Open != nil {
 		return err
 	}
-	_, err := e.Execute(core.StepObservation{NoSell: true})
+	_, err := e.Execute(core.StepObservation{NoSell: true}) //nolint:contextcheck // an order has a deadline of its own
 	return err
 }
 

@@ -117,7 +117,7 @@ func (l *Loop) retry(ctx context.Context) error {
 	if l.state.Exit != "" && l.Check != nil {
 		o.Reading, _ = l.read(ctx)
 	}
-	return l.execute(o)
+	return l.execute(o) //nolint:contextcheck // an order has a deadline of its own
 }
 
 // checkStops reads the prices, and acts on the second breach in a row.
@@ -132,7 +132,7 @@ func (l *Loop) checkStops(ctx context.Context, now time.Duration) error {
 		d.breach, d.checkAt = reading, now+confirmPause
 		return nil
 	}
-	err := l.execute(core.StepObservation{First: first, Reading: reading})
+	err := l.execute(core.StepObservation{First: first, Reading: reading}) //nolint:contextcheck // an order has a deadline of its own
 	d.pause, d.retryAt = firstPause, l.Clock.Boot()+firstPause
 	return err
 }

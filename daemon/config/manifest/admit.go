@@ -84,8 +84,6 @@ func setDefaults(object map[string]any, p *agentspec.Problems) {
 }
 
 // validate does what an API server does before it stores a new resource.
-//
-//nolint:contextcheck // the rules run in memory, within a cost budget
 func validate(object map[string]any, p *agentspec.Problems) {
 	if want := v1alpha1.GroupVersion.String(); object["apiVersion"] != want {
 		p.Add("apiVersion", "must be %s", want)
