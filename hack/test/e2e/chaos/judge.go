@@ -108,7 +108,7 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		}
 		v.due = v.due || !o.at.Before(t.fault) && !o.at.After(t.well)
 	}
-	// The specs hold a position for three ticks at most, and a deletion ends in a sale.
+	// A position that is held through a long fault needs an order too, and a deletion ends in a sale.
 	v.due = v.due || stateAt(e.orders, t.fault).held > 0 && (end == sold || t.well.Sub(t.fault) > 4*tickInterval)
 	v.oversold, v.unbooked = e.oversold, unbooked(e)
 	if end == sold {

@@ -63,7 +63,7 @@ func run(ctx context.Context, args []string) (code int, err error) {
 				return 0, err
 			}
 			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account}
-			a.patient = r.falls
+			a.patient = r.patient
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
 		}
 		if len(chosen) == 0 {
@@ -119,7 +119,7 @@ func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 		if err := t.create(ctx, t.agent.name, onStop); err != nil {
 			return err
 		}
-		if err := t.trades(ctx); err != nil || !t.falls {
+		if err := t.trades(ctx); err != nil || !t.round.patient {
 			return err
 		}
 		return t.holds(ctx)

@@ -27,7 +27,8 @@ type round struct {
 	few     bool // make e2e runs this round too
 	volume  volume
 	flatten bool // the resource says onStop: Flatten
-	falls   bool // the agent keeps its position until the price falls, and must then buy again
+	patient bool // the agent keeps its position until the price falls, so it holds when the fault begins
+	falls   bool // the price falls, and the agent must then buy again
 	ends    ending
 	do      action
 }
@@ -131,10 +132,10 @@ var groups = []group{
 		begin: func(ctx context.Context, c *cluster) error { return c.power(ctx, false) },
 		end:   func(ctx context.Context, c *cluster) error { return c.power(ctx, true) },
 		rounds: []round{
-			{name: "nothing else happens", do: nothing},
-			{name: "the pod is replaced", volume: ownCopy, do: (*agent).replacePod},
-			{name: "the Lease is deleted, and the pod replaced", do: all((*agent).deleteLease, (*agent).replacePod)},
-			{name: "the price falls through the exchange stop", few: true, falls: true, do: fallThroughTheStop},
+			{name: "nothing else happens", patient: true, do: nothing},
+			{name: "the pod is replaced", patient: true, volume: ownCopy, do: (*agent).replacePod},
+			{name: "the Lease is deleted, and the pod replaced", patient: true, do: all((*agent).deleteLease, (*agent).replacePod)},
+			{name: "the price falls through the exchange stop", few: true, patient: true, falls: true, do: fallThroughTheStop},
 		},
 	},
 }
