@@ -103,7 +103,7 @@ var mayImport = map[string][]string{
 	"controllers": {"api/v1alpha1/...", "daemon/config/agentspec", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
 		"daemon/tau/lang"},
 	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/..."},
-	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec"},
+	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/fixed"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},

@@ -30,7 +30,7 @@ var sampleLines = map[string]int{
 	"05-dry-run-then-live/2-live.yaml":               12,
 	"06-own-model/agent.yaml":                        14,
 	"07-tradingview/agent.yaml":                      23,
-	"08-production-patch/prod":                       33, // as kustomize writes it
+	"08-production-patch/prod":                       34, // as kustomize writes it
 	"09-five-pairs":                                  65,
 	"10-private-registry-and-proxy/agent.yaml":       12,
 	"11-openshift/agent.yaml":                        7,

@@ -57,7 +57,7 @@ func Read(path string, m config.Machine) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{Machine: m, accepted: map[string]bool{}, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
+	f := &File{Machine: m, origin: agentspec.Origin{File: path, Lines: map[string]int{}}}
 	if filepath.Ext(path) == ".toml" {
 		err = f.parseTOML(text, dir)
 	} else {
@@ -206,6 +206,9 @@ func (f *File) Config(settings ...Setting) (*config.Config, error) {
 	td, err := edited.admit(isNew, problems)
 	if err != nil {
 		return nil, err
+	}
+	if f.accepted == nil {
+		f.accepted = map[string]bool{}
 	}
 	for _, group := range all {
 		f.accepted[group] = true
