@@ -79,7 +79,10 @@ func (e *Executor) Reconcile(r *replay.Replayer, incomplete bool) {
 		s.intent = r.State.Open.ID
 	}
 	if _, lists := e.Venue.(venue.OrderLister); lists && (incomplete || r.Incomplete) {
-		s.since, s.known = r.SettledMS+1, r.OrderIDs
+		s.since, s.known, s.why = r.SettledMS+1, slices.Clone(r.OrderIDs), "an order may not be listed yet"
+		if s.intent != "" { // the write that failed may be the only record of this ID
+			s.known = append(s.known, core.FallbackID(s.intent))
+		}
 		if e.Params.StopOffsetBps > 0 || r.State.Stop() != nil {
 			s.listUntil = max(s.until, e.Clock.Wall().Add(listLag).UnixMilli())
 		}
@@ -212,7 +215,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 		// this process does not submit it either.
 		e.startup.fallback = ""
 		if next := e.State.Fallback; next != nil {
-			e.startup.fallback = next.ID
+			e.startup.fallback, e.startup.known = next.ID, append(e.startup.known, next.ID)
 		}
 		return err
 	}

@@ -131,6 +131,9 @@ func (r *Replayer) Apply(rec *ledger.Record) error {
 		}
 		r.State = core.ApplyCommand(r.State, &c.Command)
 		r.Incomplete = r.Incomplete && !c.Unrecorded || c.Restore != nil
+		if c.Unrecorded { // the halt covers every order until now
+			r.SettledMS = rec.UnixMilli
+		}
 	}
 	return nil
 }
