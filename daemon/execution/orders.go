@@ -118,12 +118,14 @@ type Reply struct {
 
 	fallback, open *venue.OrderStatus // nil if not queried
 	verification   *verification      // nil if not queried
+	listed         bool               // orders or ordersErr is the response
 	orders         []string
 	ordersErr      error
 }
 
 // query queries every unresolved order: a fallback exit that may have been submitted, then the
-// open intent, then, after a torn tail, the list of all orders. It writes no record.
+// open intent, then the list of all orders if the ledger may lack one. That list is expensive, so it
+// is read only when it can gain no more orders. It writes no record.
 func (e *Executor) query(ctx context.Context) (r Reply) {
 	if e.startup.fallback != "" && e.State.Fallback != nil {
 		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
@@ -132,7 +134,8 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	if e.State.Open != nil {
 		r.open = new(e.queryOpen(ctx))
 	}
-	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 {
+	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 && e.Clock.Wall().UnixMilli() >= e.startup.listUntil {
+		r.listed = true
 		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
 	}
 	return r
@@ -181,7 +184,7 @@ func (e *Executor) Apply(r *Reply) error {
 	if exit := e.State.Fallback; exit == nil || exit.ID != s.fallback {
 		s.fallback = ""
 	}
-	if s.since != 0 {
+	if r.listed {
 		e.compareOrders(r)
 	}
 	return nil
@@ -241,7 +244,7 @@ func (e *Executor) compareOrders(r *Reply) {
 				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after a restore, a torn tail or a takeover", id))
 		}
 	}
-	if s.why = "an order may not be listed yet"; s.unrecorded == "" && e.Clock.Wall().UnixMilli() >= s.listUntil {
+	if s.unrecorded == "" {
 		s.since, s.known, s.why = 0, nil, ""
 	}
 }

@@ -16,7 +16,7 @@ import (
 //   - A recorded cancel is repeated in place of each query, until the status is final.
 //   - "Not found" is final only after the request's deadline, and only twice, listLag apart.
 //   - After a failed ledger write, a working stop is kept, and no fallback exit is submitted.
-//   - If the ledger may lack orders, the venue's list is checked until the last of them would show.
+//   - If the ledger may lack orders, the venue's list is checked once the last of them would show.
 //     An order that the ledger lacks halts the daemon, because it may have sold the position.
 
 // listLag is how long an order that has just closed may be in none of the venue's lists.

@@ -83,7 +83,7 @@ func (v *Venue) Account(ctx context.Context) core.Account {
 		return core.Account{Err: err.Error()}
 	}
 	now, maxAge := v.client.now(), balanceAge
-	if v.stop.id != "" {
+	if v.stop.locked > 0 {
 		maxAge = stopAge
 	}
 	if v.within(v.accountAt, maxAge) {

@@ -204,7 +204,11 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 	if err := v.checkRateLimit(); err != nil {
 		return "", inconclusive(o, err.Error())
 	}
-	if at := v.retryAt[o.ID]; v.client.now().Before(at) {
+	at := v.retryAt[o.ID]
+	if v.stop.id == o.ID && v.stop.searchAt.After(at) {
+		at = v.stop.searchAt
+	}
+	if v.client.now().Before(at) {
 		return "", inconclusive(o, "the exchange did not list the order; retrying at "+at.UTC().Format(time.TimeOnly))
 	}
 	delete(v.retryAt, o.ID)
@@ -255,7 +259,11 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 		from = o.Expires
 	}
 	if left := time.Duration(from-at)*time.Millisecond + listsLag; left > 0 {
-		v.retryAt[o.ID] = v.client.now().Add(min(left, missingPause))
+		pause := min(left, missingPause)
+		if o.Expires == 0 { // it was most likely never sent, and startup needs the calls
+			pause = left
+		}
+		v.retryAt[o.ID] = v.client.now().Add(pause)
 		return inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v",
 			left.Round(time.Second)))
 	}
@@ -269,13 +277,15 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	v.accountAt, v.stop.restingAt = time.Time{}, time.Time{}
 	var c cancelled
 	f := v.paused(v.client.private(ctx, "CancelOrder", url.Values{"cl_ord_id": {o.ID}}, &c))
+	delays := pollDelays[:1]
 	if f == nil {
 		delete(v.retryAt, o.ID) // the exchange has it
+		v.stop.searchAt, delays = time.Time{}, pollDelays
 	}
 	var status venue.OrderStatus
 	shown := false
 	if v.stop.id == o.ID && v.stop.txid != "" {
-		status, shown = v.poll(ctx, o, v.stop.txid, pollDelays)
+		status, shown = v.poll(ctx, o, v.stop.txid, delays)
 	}
 	txid := ""
 	if !shown {

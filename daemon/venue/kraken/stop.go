@@ -30,6 +30,9 @@ type openStop struct {
 	restingAt time.Time
 	// uncoveredAt is when the balance was first found to be below locked.
 	uncoveredAt time.Time
+	// searchAt is when to search the lists again for an order that was not found. A search costs
+	// three calls, and only one that is listsLag later can confirm the result.
+	searchAt time.Time
 }
 
 // setStop turns the parameters of a limit sell into those of a stop order. The trigger is rounded
@@ -62,10 +65,15 @@ func (v *Venue) track(o venue.Order, txid string, status venue.OrderStatus) venu
 	if status.Result.Final() || len(status.Fills) > 0 {
 		v.accountAt = time.Time{}
 	}
-	if status.Result.Final() {
-		if v.stop.id == o.ID {
-			v.stop = openStop{}
-		}
+	switch {
+	case !status.Result.Final():
+	case v.stop.id != o.ID:
+		return status
+	case status.Result == core.NotFound: // it may have just closed
+		v.stop = openStop{id: o.ID, txid: v.stop.txid, searchAt: v.client.now().Add(listsLag)}
+		return status
+	default:
+		v.stop = openStop{}
 		return status
 	}
 	if v.stop.id != o.ID {
