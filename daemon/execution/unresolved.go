@@ -146,6 +146,12 @@ func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error
 		return "nothing resolved: " + invalid.Error(), false, nil //nolint:nilerr // a denial is a response
 	}
 	err = e.record(out, venue.OrderOf(order), status)
+	if order.Trigger > 0 && err == nil && e.Margin() > 0 {
+		// If it still rests, it must not do so next to its replacement. verify repeats the cancel.
+		ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime()/2)
+		defer cancel()
+		e.Venue.Cancel(ctx, venue.OrderOf(order))
+	}
 	delete(e.outcomes, order.ID)
 	e.startup.resolved(order.ID, e.State.Fallback)
 	if exit := e.State.Fallback; exit == nil || exit.ID != e.startup.fallback {
