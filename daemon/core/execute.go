@@ -11,7 +11,7 @@ import (
 //
 //   - Begin an exit, if two consecutive readings, ConfirmMS apart, breach a stop or a loss limit.
 //     A reading is judged by the median of its quorum. One without a quorum is no anomaly.
-//   - Sell for a pending exit, with the emergency slippage.
+//   - Sell for a pending exit. A retry, and the exit for a breach, has the emergency slippage.
 //   - Place or cancel the exchange stop: see stop.go.
 //
 // Only ticks raise the trailing high and peak equity. A step that does nothing leaves the state
@@ -54,6 +54,9 @@ type StepObservation struct {
 	// has been tried, because the next try must follow a pause.
 	NoSell bool `json:"no_sell,omitempty"`
 	NoStop bool `json:"no_stop,omitempty"`
+	// Unforced is true if the sell would have had the normal slippage, and has only waited for the
+	// cancel of the exchange stop.
+	Unforced bool `json:"unforced,omitempty"`
 }
 
 // Step is the decision of an execution step, and the body of its record.
@@ -161,7 +164,7 @@ func (s *State) stopOut(why guard.RiskResult) {
 }
 
 // sellBetweenTicks returns the sell for the pending exit, or nil if there is nothing to sell. Only
-// the first try of a take-profit has the normal slippage.
+// the first try of a take-profit, or of a tick's unforced exit, has the normal slippage.
 func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bool) *Action {
 	c := sellCheck{Position: s.Position.Qty, Quantity: s.Position.Qty, LeaseNotLost: true}
 	if a := o.Account; a != nil {
@@ -171,7 +174,8 @@ func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bo
 	if why != "" {
 		return nil
 	}
-	a := s.sellOrder(p, qty, !began || s.Exit != reason.TakeProfit, priced, o.Reading)
+	unforced := priced && o.Unforced || began && s.Exit == reason.TakeProfit
+	a := s.sellOrder(p, qty, !unforced, priced, o.Reading)
 	a.Best = p.bestPrice(Sell, s.LastPrice)
 	return a
 }

@@ -89,13 +89,14 @@ type sellCheck struct {
 // work.
 func (t *step) sell() {
 	s, f := t.next, &t.Facts
+	forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0
 	switch open := s.Open; {
 	case open == nil || open.Stop.State == StopPendingCancel:
 	case open.Trigger > 0:
 		if t.Denied = keepsStop(t.o.Lease, t.o.Flatten, t.o.Reconciling); t.Denied != "" {
 			return
 		}
-		t.Cancel = s.cancelStop()
+		t.Cancel, t.Unforced = s.cancelStop(), !forced
 	case open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires:
 		t.Cancel = open.ID
 	}
@@ -107,7 +108,6 @@ func (t *step) sell() {
 		why = reason.StopFirst
 	}
 	if t.Denied = why; why == "" {
-		forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0
 		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{MS: t.o.MS, Quotes: t.o.Quotes})
 	}
 }

@@ -21,6 +21,8 @@ type Decision struct {
 	Action *Action
 	// Cancel is the ID of a live order that blocks a pending exit; empty for none.
 	Cancel string
+	// Unforced is true if Cancel is the exchange stop, and the sell that follows is not forced.
+	Unforced bool
 	// Denied is the reason why the kernel's buy, a pending exit or an armed burn is not submitted;
 	// empty if nothing was denied.
 	Denied reason.Code

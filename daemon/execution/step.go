@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // Execute runs execution steps until one does nothing or leaves an order open: see core.Execute.
@@ -29,6 +30,7 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 			o.NoStop, o.NoSell = o.NoStop || step.Act.Trigger > 0, o.NoSell || step.Act.Trigger == 0
 			err = e.Submit(e.Clock.Boot())
 		case step.Cancel != "":
+			o.Unforced = step.Began && step.Exit == reason.TakeProfit
 			err = e.Cancel()
 		}
 		if err != nil || e.State.Open != nil {

@@ -41,7 +41,9 @@ func (l *Loop) afterTick(obs *core.Observation, d *core.Decision, begun time.Dur
 	}
 	if l.state.Open == nil || d.Action == nil && d.Cancel == "" {
 		tried := d.Action != nil && d.Action.Side == core.Sell || d.Denied == reason.NoBalance
-		_, err = l.Executor.Execute(core.StepObservation{Reading: core.Reading{MS: obs.MS, Quotes: obs.Quotes}, Flatten: obs.Flatten, NoSell: tried})
+		_, err = l.Executor.Execute(core.StepObservation{
+			Reading: core.Reading{MS: obs.MS, Quotes: obs.Quotes}, Flatten: obs.Flatten, NoSell: tried, Unforced: d.Unforced,
+		})
 	}
 	l.due.retryAt = l.Clock.Boot() + firstPause
 	return asHalt(err)
