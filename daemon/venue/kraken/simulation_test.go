@@ -1,0 +1,389 @@
+package kraken
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/command"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+var seeds = flag.Uint64("seeds", 20, "number of random runs with an exchange stop")
+
+// holder is an agent that wants to be long at all times, on an account with foreign coins. It has a
+// trailing stop and an exchange stop.
+type holder struct {
+	*trader
+	want         core.Want
+	price, depth fixed.Value
+	stale        bool // the feed is down
+}
+
+func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
+	h := &holder{want: core.Long, price: val("2000"), depth: val("5")}
+	h.trader = newTrader(t, func(o *krakentest.Options) {
+		if o.Foreign, o.Balances["XETH"] = val("1"), 0; change != nil {
+			change(o)
+		}
+	})
+	h.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n" +
+		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: {}}\n"
+	h.Strategy, h.PodUID, h.Wait = h, "first", func() {}
+	h.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+		quotes := h.quote(h.price, h.depth, ms)
+		if h.stale {
+			return []guard.Quote{{Source: "feed", Err: "down"}}
+		}
+		return quotes
+	}
+	return h
+}
+
+func (*holder) WantsHistory() bool { return false }
+
+func (h *holder) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	if q.Position == nil && q.Tick%2 == 0 { // after a forced exit, only a new signal buys
+		return core.Proposal{Want: core.Flat}
+	}
+	return core.Proposal{Want: h.want}
+}
+
+// period runs a tick, and the 5 s until the next.
+func (h *holder) period() error {
+	if err := h.TryTick(1); err != nil {
+		return err
+	}
+	return h.TryIdle(5 * time.Second)
+}
+
+func (h *holder) run(periods int) {
+	h.T.Helper()
+	for range periods {
+		h.Must(h.period())
+	}
+}
+
+// move changes the price by bps, in whole cents.
+func (h *holder) move(bps int) {
+	const cent = fixed.One / 100
+	h.price = (h.price + h.price/fixed.BpsScale*fixed.Value(bps)) / cent * cent
+	h.quote(h.price, h.depth, 0)
+}
+
+// skipPollDelays saves waits that change nothing, because the exchange's clock is the test's.
+func skipPollDelays(t *testing.T) {
+	delays := pollDelays
+	pollDelays = make([]time.Duration, len(delays))
+	t.Cleanup(func() { pollDelays = delays })
+}
+
+func lowestTier(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 }
+
+// A rate-limit error quarantines the agent, which then sells its position.
+func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
+	replaced := func(f krakentest.Fault) func(*holder) {
+		return func(h *holder) { h.server.Fail(f); h.move(150) }
+	}
+	for name, event := range map[string]func(*holder){
+		"a crash":    func(h *holder) { h.Restart() },
+		"a rollout":  func(h *holder) { h.Stop(); h.PodUID = "second"; h.Start() },
+		"a takeover": func(h *holder) { h.PodUID = "second"; h.Restart() },
+		"a rally": func(h *holder) {
+			for range 4 {
+				h.move(150)
+				h.run(1)
+			}
+		},
+		"a stop's response is lost": replaced(krakentest.Fault{Method: "AddOrder", Cut: true}),
+		"a stop never arrives":      replaced(krakentest.Fault{Method: "AddOrder", Cut: true, Unexecuted: true}),
+		"a cancel never arrives":    replaced(krakentest.Fault{Method: "CancelOrder", Cut: true, Unexecuted: true}),
+		"the lists lag by 3 s":      func(h *holder) { h.server.Lag(3 * time.Second); h.move(150) },
+		"the user cancels the stop": func(h *holder) { h.server.Cancel(h.server.Stops()[0].TxID) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			skipPollDelays(t)
+			h := newHolder(t, lowestTier)
+			h.Start()
+			h.run(20)
+			event(h)
+			h.run(12)
+			if found := h.Anomalies(0); len(found) > 0 || !h.Protected() || len(h.server.Stops()) != 1 {
+				t.Errorf("expected a working stop and no anomaly, found %+v and %v after\n%s", h.server.Stops(), found,
+					strings.Join(h.server.Log(), "\n"))
+			}
+		})
+	}
+}
+
+// The fallback exit's ID is in no record, because the write that failed is the buy's outcome.
+func TestOwnFallbackExitIsNoUnrecordedOrder(t *testing.T) {
+	h := newHolder(t, nil)
+	h.Start()
+	h.OnNextOrder(core.Buy, func(core.Action) { h.Disk = agenttest.Disk{FailAt: 1} })
+	if err := h.TryTick(10); !ledgerFailed(err) {
+		t.Fatalf("expected the ledger to fail, found %v", err)
+	}
+	h.Crash()
+	h.TearTail()
+	h.Disk, h.want = agenttest.Disk{}, core.Flat
+	h.Start()
+	h.run(8)
+	if h.checkFlat(); !h.Flat() || !h.Resolved() || h.State().Quarantine.Manual {
+		t.Errorf("expected the exit to be booked, found %+v", h.State())
+	}
+}
+
+// The user has seen the order, and need not release a second halt for it.
+func TestUnrecordedOrderHaltsOnce(t *testing.T) {
+	h := newHolder(t, nil)
+	data := t.TempDir()
+	var err error
+	h.Local, err = command.Open(data)
+	h.Must(err)
+	h.Start()
+	h.run(5)
+	h.server.Place(krakentest.Order{ClientID: strings.Repeat("a", idLength), Side: "buy", Status: "canceled"})
+	h.Clock.Advance(time.Second)
+	h.PodUID = "second"
+	h.Restart()
+	for range 10 {
+		err = h.period()
+	}
+	if h.State().Halted == "" {
+		t.Fatalf("expected a halt, found %v", err)
+	}
+	h.Crash()
+	h.PodUID = "third"
+	_, err = command.Submit(data, command.Request{Release: true})
+	h.Must(err)
+	h.Start()
+	h.run(10)
+}
+
+func TestExchangeStopDoesNotWidenTheSlippageOfAnExit(t *testing.T) {
+	for name, cause := range map[string]func(*holder){
+		"the strategy":  func(h *holder) { h.want = core.Flat; h.Tick(1) },
+		"a take-profit": func(h *holder) { h.Tick(1); h.move(1000); h.Idle(3 * time.Second) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHolder(t, nil)
+			h.Spec += "risk: {takeProfitBps: 500}"
+			h.Start()
+			h.run(5)
+			cause(h)
+			orders, want := h.server.Orders(), h.price/1000*995
+			if sell := orders[len(orders)-1]; !h.Flat() || sell.Limit != want {
+				t.Errorf("expected a sell with a limit of %s, found %+v", want, sell)
+			}
+			h.CheckReplay()
+		})
+	}
+}
+
+// If the statement is wrong, two stops would rest, and the second could sell the foreign coins.
+func TestResolvedStopIsCancelledBeforeItIsReplaced(t *testing.T) {
+	h := newHolder(t, nil)
+	h.Start()
+	h.run(5)
+	for _, method := range []string{"QueryOrders", "OpenOrders"} {
+		h.server.Fail(krakentest.Fault{Method: method, Times: -1, Errors: []string{"EGeneral:Permission denied"}})
+	}
+	skipPollDelays(t)
+	h.run(3)
+	if text, done, err := h.Loop.Executor.Resolve(core.Resolution{ID: h.State().Open.ID, By: "user"}); !done {
+		t.Fatalf("expected a resolution, found %q and %v", text, err)
+	}
+	if stops := h.server.Stops(); len(stops) > 0 {
+		t.Errorf("expected no stop, found %+v", stops)
+	}
+}
+
+func ledgerFailed(err error) bool {
+	halt, ok := errors.AsType[*loop.HaltError](err)
+	return ok && halt.Reason == loop.HaltLedgerPoisoned
+}
+
+// simulation subjects a holder to random faults, and judges it by the exchange's books.
+type simulation struct {
+	*holder
+	*rand.Rand
+}
+
+type crash struct{}
+
+// try runs f, and starts another process if this one has crashed or its ledger has failed.
+func (s *simulation) try(f func() error) {
+	defer func() {
+		if p := recover(); p == (crash{}) {
+			s.restart()
+		} else if p != nil {
+			panic(p)
+		}
+	}()
+	if err := f(); ledgerFailed(err) {
+		s.restart()
+	} else if err != nil {
+		s.T.Fatalf("the agent halted: %v", err)
+	}
+}
+
+// restart ends the process. The market moves on, and the next process may have other settings.
+func (s *simulation) restart() {
+	s.Crash()
+	if s.Disk.FailAt > 0 && s.IntN(2) == 0 {
+		s.TearTail()
+	}
+	s.Disk, s.BeforeOrder, s.Lease.TimeLeft = agenttest.Disk{}, nil, time.Hour
+	s.Clock.Advance(time.Duration(s.IntN(20)) * time.Second)
+	s.move([]int{0, 0, 200, -600}[s.IntN(4)])
+	s.PodUID = fmt.Sprint("pod", s.IntN(2))
+	s.Spec += []string{"", "", "risk: {exchangeStop: null}\n", "risk: {exchangeStop: {offsetBps: 50}}\n",
+		"risk: {exchangeStop: {offsetBps: 100}}\n"}[s.IntN(5)]
+	s.Start()
+}
+
+// disturb causes one random event.
+func (s *simulation) disturb() {
+	method := []string{"AddOrder", "AddOrder", "CancelOrder", "QueryOrders", "OpenOrders", "BalanceEx"}[s.IntN(6)]
+	events := []func(){
+		func() { s.move(150) },
+		func() { s.move(250) },
+		func() { s.move(-350) },
+		func() { s.move(-700) },
+		func() { s.want = []core.Want{core.Long, core.Flat}[s.IntN(2)] },
+		func() { s.depth = val([]string{"5", "0.03", "0.099"}[s.IntN(3)]) },
+		func() { s.stale = !s.stale },
+		func() { s.server.Fail(krakentest.Fault{Method: method, Cut: true, Unexecuted: s.IntN(2) == 0}) },
+		func() { s.server.Fail(krakentest.Fault{Times: s.IntN(12), Cut: true, Unexecuted: true}) },
+		func() {
+			s.server.Fail(krakentest.Fault{Method: method, Errors: []string{"EAPI:Rate limit exceeded"}, Unexecuted: true})
+		},
+		func() { // the stop fills just before its cancel arrives
+			s.server.Fail(krakentest.Fault{Method: "CancelOrder", Before: func() { s.quote(s.price/10*9, s.depth, 0) }})
+		},
+		func() { s.server.Lag(time.Duration(s.IntN(9)) * time.Second) },
+		func() { s.server.SetStatus([]string{"online", "limit_only", "cancel_only"}[s.IntN(3)]) },
+		func() {
+			for _, stop := range s.server.Stops() {
+				s.server.Cancel(stop.TxID)
+			}
+		},
+		func() { s.Lease.TimeLeft = []time.Duration{0, 4 * time.Second, time.Hour}[s.IntN(3)] },
+		func() { s.Disk = agenttest.Disk{FailAt: 1 + s.IntN(6), Kept: s.IntN(2) == 0} },
+		func() { s.BeforeOrder = func(core.Action) { panic(crash{}) } },
+		func() {
+			left := s.IntN(6)
+			s.Disk.BeforeCommit = func() {
+				if left--; left < 0 {
+					panic(crash{})
+				}
+			}
+		},
+		s.restart,
+		func() {
+			s.try(func() error {
+				if err := s.Loop.Executor.Protect(context.Background()); err != nil {
+					return err
+				}
+				if err := s.Shutdown(); err != nil {
+					return err
+				}
+				panic(crash{})
+			})
+		},
+	}
+	events[s.IntN(len(events))]()
+}
+
+// step runs one period, and checks what must hold at all times.
+func (s *simulation) step() {
+	s.T.Helper()
+	calls, lost := len(s.server.Log()), s.Lease.TimeLeft == 0
+	pod := s.Loop
+	s.try(s.period)
+	for _, call := range s.server.Log()[calls:] {
+		if lost && pod == s.Loop && (strings.HasPrefix(call, "AddOrder") || strings.HasPrefix(call, "CancelOrder")) {
+			s.T.Fatalf("expected no order or cancel without the Lease, found %s", call)
+		}
+	}
+	stops := s.server.Stops()
+	if open := s.State().Open; s.server.Oversold() > 0 || len(stops) > 1 || len(stops) == 1 && (open == nil || open.ID != stops[0].ClientID) {
+		s.T.Fatalf("expected no stop but the open order %+v, found %+v and %s oversold", open, stops, s.server.Oversold())
+	}
+}
+
+// recover ends all faults, and checks that the agent agrees with the exchange two minutes later.
+func (s *simulation) recover() {
+	s.T.Helper()
+	s.server.Heal()
+	s.server.Lag(0)
+	s.server.SetStatus("online")
+	s.Disk, s.BeforeOrder, s.Lease.TimeLeft = agenttest.Disk{}, nil, time.Hour
+	s.want, s.depth, s.stale = core.Long, val("5"), false
+	for n := 0; !s.Holding() || !s.Resolved() || s.State().Exit != "" || s.State().Quarantine.Active || n < 3; n++ {
+		if s.step(); n == 24 {
+			s.T.Fatalf("expected a position again, found %+v, order %+v, reconciling %q and %v", s.State().Quarantine, s.State().Open,
+				s.Loop.Executor.Reconciling(), s.Anomalies(s.State().Tick-10))
+		}
+	}
+	dust := 0
+	for _, o := range s.Outcomes() {
+		if o.Result == core.Dust && !o.Stop {
+			dust++
+		}
+	}
+	state, stops := s.State(), s.server.Stops()
+	left := s.server.Balance("XETH") - val("1") - state.Position.Qty
+	if cash := s.server.Balance("ZUSD"); state.Cash != cash || left < 0 || left > fixed.Value(dust)*val("0.002") {
+		s.T.Fatalf("expected cash of %s and no coins but dust, found %s and %s", cash, state.Cash, left)
+	}
+	covered := slices.ContainsFunc(stops, func(o krakentest.Order) bool { return o.Volume == state.Position.Qty })
+	if wanted := s.Loop.Status().Boot.Params.StopOffsetBps > 0; covered != wanted || s.Protected() != wanted {
+		s.T.Fatalf("expected a stop for the position: %t, found %+v and %+v", wanted, stops, state.Open)
+	}
+}
+
+func TestRandomFaultsWithAnExchangeStop(t *testing.T) {
+	tier.Long(t)
+	skipPollDelays(t)
+	for seed := range *seeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			var limit func(*krakentest.Options)
+			if seed%3 == 0 {
+				limit = lowestTier
+			}
+			s := simulation{newHolder(t, limit), rand.New(rand.NewPCG(seed, 0))}
+			defer func() {
+				if t.Failed() {
+					t.Log(s.log.String()[max(0, s.log.Len()-5000):])
+				}
+			}()
+			s.Start()
+			for range 5 {
+				s.recover()
+				for range 6 {
+					for range s.IntN(4) {
+						s.disturb()
+					}
+					s.step()
+				}
+			}
+			s.recover()
+			s.CheckReplay()
+		})
+	}
+}
