@@ -335,6 +335,7 @@ var (
 				First: anyReading.Draw(t, "first"), Reading: anyReading.Draw(t, "reading"), Account: rapid.Ptr(anyAccount, true).Draw(t, "account"),
 				Lease: core.LeaseState(text.Draw(t, "lease")), Expires: whole.Draw(t, "expires"), Reconciling: text.Draw(t, "reconciling"),
 				Flatten: flag.Draw(t, "flatten"), NoSell: flag.Draw(t, "no sell"), NoStop: flag.Draw(t, "no stop"),
+				Unforced: flag.Draw(t, "unforced"),
 			},
 		}
 	})

@@ -19,8 +19,9 @@ type failure struct {
 	replay bool
 	// limited reports that the rate limit was exceeded.
 	limited bool
-	// restricted reports that the market accepts only some kinds of requests for now.
-	restricted bool
+	// transient reports that the market accepts only some kinds of requests for now, or that this one
+	// arrived too late.
+	transient bool
 	// gone reports that the order does not exist or is already closed.
 	gone bool
 	// tooSmall reports that the order is below the exchange's minimum size.
@@ -40,7 +41,7 @@ func (f *failure) orderStatus() venue.OrderStatus {
 	case !f.sent:
 		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text, Transient: true}
 	case f.rejected:
-		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Replay: f.replay, Transient: f.limited || f.restricted}
+		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Replay: f.replay, Transient: f.limited || f.transient}
 	}
 	return venue.OrderStatus{Result: core.Ambiguous, Reason: f.text, Replay: f.replay}
 }
@@ -52,7 +53,7 @@ var (
 	rejections = []string{
 		"EAPI:Bad request", "EAPI:Feature disabled", "EAPI:Invalid key", invalidNonce, "EAPI:Invalid signature", "EAPI:Permission denied",
 		"EAccount:Invalid permissions", "EAuth:Account temporary disabled", "EAuth:Account unconfirmed", "EAuth:", "EBM:limit exceeded",
-		"EGeneral:Invalid arguments:deadline", "EGeneral:Invalid arguments:volume", "EGeneral:Invalid arguments:price",
+		lateDeadline, "EGeneral:Invalid arguments:volume", "EGeneral:Invalid arguments:price",
 		"EGeneral:Invalid arguments", "EGeneral:Permission denied", "EGeneral:Unknown method",
 		"EOrder:Cannot open opposing position", "EOrder:Cannot open position", "EOrder:Cost minimum not met", "EOrder:Insufficient funds",
 		"EOrder:Insufficient margin", "EOrder:Invalid price", "EOrder:Margin allowance exceeded", "EOrder:Margin level too low",
@@ -81,6 +82,7 @@ var (
 
 const (
 	invalidNonce   = "EAPI:Invalid nonce"
+	lateDeadline   = "EGeneral:Invalid arguments:deadline" // as after a slow request
 	restrictedMode = "EService:Market in"
 	limitOnlyMode  = restrictedMode + " limit_only mode"
 )
@@ -105,7 +107,7 @@ func classify(list []string) *failure {
 		case begins(each, rejections) != "":
 			text = begins(each, rejections)
 			f.replay = f.replay || text == invalidNonce
-			f.restricted = f.restricted || strings.HasPrefix(text, restrictedMode)
+			f.transient = f.transient || strings.HasPrefix(text, restrictedMode) || text == lateDeadline
 			f.tooSmall = f.tooSmall || slices.Contains(minimums, text)
 		default:
 			f.rejected = false

@@ -30,15 +30,18 @@ type holder struct {
 	*trader
 	want         core.Want
 	price, depth fixed.Value
+	foreign      fixed.Value
+	interval     time.Duration
 	stale        bool // the feed is down
 }
 
 func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
-	h := &holder{want: core.Long, price: val("2000"), depth: val("5")}
+	h := &holder{want: core.Long, price: val("2000"), depth: val("5"), interval: 5 * time.Second}
 	h.trader = newTrader(t, func(o *krakentest.Options) {
 		if o.Foreign, o.Balances["XETH"] = val("1"), 0; change != nil {
 			change(o)
 		}
+		h.foreign = o.Foreign
 	})
 	h.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n" +
 		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: {}}\n"
@@ -62,12 +65,12 @@ func (h *holder) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	return core.Proposal{Want: h.want}
 }
 
-// period runs a tick, and the 5 s until the next.
+// period runs a tick, and the time until the next.
 func (h *holder) period() error {
 	if err := h.TryTick(1); err != nil {
 		return err
 	}
-	return h.TryIdle(5 * time.Second)
+	return h.TryIdle(h.interval)
 }
 
 func (h *holder) run(periods int) {
@@ -93,6 +96,39 @@ func skipPollDelays(t *testing.T) {
 
 func lowestTier(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 }
 
+// ownAccount leaves no foreign coins, which would hide a low balance.
+func ownAccount(o *krakentest.Options) { o.Foreign = 0 }
+
+func TestFilledStopIsNoAnomaly(t *testing.T) {
+	wick := func(h *holder) { h.quote(val("1900"), h.depth, 0) }
+	for name, event := range map[string]func(*holder){
+		"a wick":         wick,
+		"a gap":          func(h *holder) { h.move(-500) },
+		"during a crash": func(h *holder) { h.Crash(); wick(h); h.Clock.Advance(time.Minute); h.Start() },
+		"at a takeover":  func(h *holder) { h.Crash(); wick(h); h.PodUID = "second"; h.Start() },
+		"at its cancel": func(h *holder) {
+			h.server.Fail(krakentest.Fault{Method: "CancelOrder", Before: func() { wick(h) }})
+			h.move(150)
+		},
+	} {
+		for _, lag := range []time.Duration{0, 3 * time.Second, 9 * time.Second} {
+			t.Run(fmt.Sprint(name, " with a lag of ", lag), func(t *testing.T) {
+				skipPollDelays(t)
+				h := newHolder(t, func(o *krakentest.Options) { lowestTier(o); ownAccount(o) })
+				h.Spec += "risk: {cooldownTicks: 20}"
+				h.Start()
+				h.run(8)
+				h.server.Lag(lag)
+				event(h)
+				h.run(8)
+				if found := h.Anomalies(0); len(found) > 0 || !h.Flat() || h.State().Cash != h.server.Balance("ZUSD") {
+					t.Errorf("expected the fill to be booked without an anomaly, found %v after\n%s", found, strings.Join(h.server.Log(), "\n"))
+				}
+			})
+		}
+	}
+}
+
 // A rate-limit error quarantines the agent, which then sells its position.
 func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
 	replaced := func(f krakentest.Fault) func(*holder) {
@@ -110,6 +146,7 @@ func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
 		},
 		"a stop's response is lost": replaced(krakentest.Fault{Method: "AddOrder", Cut: true}),
 		"a stop never arrives":      replaced(krakentest.Fault{Method: "AddOrder", Cut: true, Unexecuted: true}),
+		"a stop arrives too late":   replaced(krakentest.Fault{Method: "AddOrder", Unexecuted: true, Errors: []string{lateDeadline}}),
 		"a cancel never arrives":    replaced(krakentest.Fault{Method: "CancelOrder", Cut: true, Unexecuted: true}),
 		"the lists lag by 3 s":      func(h *holder) { h.server.Lag(3 * time.Second); h.move(150) },
 		"the user cancels the stop": func(h *holder) { h.server.Cancel(h.server.Stops()[0].TxID) },
@@ -253,6 +290,7 @@ func (s *simulation) restart() {
 	s.PodUID = fmt.Sprint("pod", s.IntN(2))
 	s.Spec += []string{"", "", "risk: {exchangeStop: null}\n", "risk: {exchangeStop: {offsetBps: 50}}\n",
 		"risk: {exchangeStop: {offsetBps: 100}}\n"}[s.IntN(5)]
+	s.Spec += fmt.Sprintf("economics: {capital: %q}\n", []string{"1000", "1000", "700"}[s.IntN(3)])
 	s.Start()
 }
 
@@ -326,7 +364,7 @@ func (s *simulation) step() {
 	}
 }
 
-// recover ends all faults, and checks that the agent agrees with the exchange two minutes later.
+// recover ends all faults, and checks that the agent agrees with the exchange within 24 ticks.
 func (s *simulation) recover() {
 	s.T.Helper()
 	s.server.Heal()
@@ -347,8 +385,8 @@ func (s *simulation) recover() {
 		}
 	}
 	state, stops := s.State(), s.server.Stops()
-	left := s.server.Balance("XETH") - val("1") - state.Position.Qty
-	if cash := s.server.Balance("ZUSD"); state.Cash != cash || left < 0 || left > fixed.Value(dust)*val("0.002") {
+	left := s.server.Balance("XETH") - s.foreign - state.Position.Qty
+	if cash := s.server.Balance("ZUSD") - val("1000") + state.Capital; state.Cash != cash || left < 0 || left > fixed.Value(dust)*val("0.002") {
 		s.T.Fatalf("expected cash of %s and no coins but dust, found %s and %s", cash, state.Cash, left)
 	}
 	covered := slices.ContainsFunc(stops, func(o krakentest.Order) bool { return o.Volume == state.Position.Qty })
@@ -362,11 +400,11 @@ func TestRandomFaultsWithAnExchangeStop(t *testing.T) {
 	skipPollDelays(t)
 	for seed := range *seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			var limit func(*krakentest.Options)
-			if seed%3 == 0 {
-				limit = lowestTier
+			account := []func(*krakentest.Options){nil, lowestTier, ownAccount}[seed%3]
+			s := simulation{newHolder(t, account), rand.New(rand.NewPCG(seed, 0))}
+			if seed%4 == 0 {
+				s.Spec, s.interval = s.Spec+"tick: {interval: 40s}\n", 40*time.Second
 			}
-			s := simulation{newHolder(t, limit), rand.New(rand.NewPCG(seed, 0))}
 			defer func() {
 				if t.Failed() {
 					t.Log(s.log.String()[max(0, s.log.Len()-5000):])

@@ -67,7 +67,7 @@ func (v *Venue) track(o venue.Order, txid string, status venue.OrderStatus) venu
 	}
 	switch {
 	case !status.Result.Final():
-	case v.stop.id != o.ID:
+	case v.stop.id != o.ID && v.stop.id != "":
 		return status
 	case status.Result == core.NotFound: // it may have just closed
 		v.stop = openStop{id: o.ID, txid: v.stop.txid, searchAt: v.client.now().Add(listsLag)}
