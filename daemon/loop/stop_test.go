@@ -471,6 +471,10 @@ func TestALedgerThatLacksAnOrderHaltsUntilItIsReleased(t *testing.T) {
 			lose(g, backup)
 			for range 2 { // the halt lasts across a restart
 				err := g.TryStart()
+				if err == nil {
+					g.Idle(20 * time.Second) // the list is read once a late order would be in it
+					err = g.TryTick(1)
+				}
 				g.expect(haltReason(err) == loop.HaltOrdered && strings.Contains(err.Error(), "which the ledger lacks"), "a halt")
 				g.Crash()
 			}
