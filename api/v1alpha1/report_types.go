@@ -190,7 +190,7 @@ type PositionReport struct {
 	// burned since the ledger's start, in quote units.
 	// +optional
 	Burned string `json:"burned,omitempty"`
-	// exitPending: an exit is pending. The sell is retried at every tick until the position is
+	// exitPending: an exit is pending. The sell is retried, also between ticks, until the position is
 	// flat.
 	// +optional
 	ExitPending bool `json:"exitPending,omitempty"`

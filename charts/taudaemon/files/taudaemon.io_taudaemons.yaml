@@ -3555,7 +3555,7 @@ spec:
                     type: integer
                   exitPending:
                     description: |-
-                      exitPending: an exit is pending. The sell is retried at every tick until the position is
+                      exitPending: an exit is pending. The sell is retried, also between ticks, until the position is
                       flat.
                     type: boolean
                   lastKnownQuantity:

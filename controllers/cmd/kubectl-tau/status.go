@@ -140,7 +140,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("                 if that lasts, look it up at the exchange, then run kubectl tau resolve %s %s\n", td.Name, o.ID)
 	}
 	if position.ExitPending {
-		p.printf("  exit pending   the sell is retried at every tick until the position is flat\n")
+		p.printf("  exit pending   the sell is retried until the position is flat\n")
 	}
 	if position.RealizedPnL != "" {
 		p.printf("  realized PnL   %s, after all costs; burned %s\n", explain.Amount(position.RealizedPnL), orNone(explain.Amount(position.Burned)))

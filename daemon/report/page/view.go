@@ -160,7 +160,7 @@ func state(s *report.Status) (level, text string) {
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:
-		return "warn", "Exit pending: retrying the sell at every tick"
+		return "warn", "Exit pending: retrying the sell"
 	case r.Position.Quantity != "0":
 		return "good", "Trading: long " + r.Position.Quantity
 	}

@@ -22,7 +22,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had an exit pending for 5 minutes'
-        description: 'A stop, a timeout or a quarantine triggered the exit. The sell is retried at every tick.'
+        description: 'A stop, a timeout or a quarantine triggered the exit. The sell is retried until the position is flat.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonExitPending.md
     - alert: TauDaemonOrderUnresolved
       expr: 'taud_unresolved_order_age_seconds > 180'
