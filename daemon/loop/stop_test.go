@@ -104,6 +104,7 @@ func TestACancelIsRecordedAndRepeatedAndNothingIsSoldBeforeItIsFinal(t *testing.
 		g.respondWith(status, "cancel")
 		g.move("96.5")
 		g.expectRequests("cancel, cancel, cancel", g.idle(14*time.Second))
+		g.expectRequests("cancel, balance", g.tick)
 		g.Restart()
 		g.expect(g.stopState() == v1alpha1.ExchangeStopPendingCancel, "PendingCancel after a restart")
 		g.expectRequests("query, cancel, balance", g.tick) // the query is about the fallback exit

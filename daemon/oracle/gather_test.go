@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 )
 
 // fake answers after a delay, or with the context's end where it comes first (unless it is deaf to
@@ -146,5 +147,20 @@ func TestABadSourceStopsTheStart(t *testing.T) {
 				t.Errorf("expected %s, found %v", c.want, err)
 			}
 		})
+	}
+}
+
+func TestACheckSkipsRestingSourcesAndLeavesTheVolumeToTheTick(t *testing.T) {
+	rows := &series.Series{Rows: []series.Row{{MS: 1, Price: 1, Volume: 1}, {MS: 2, Price: 2, Volume: 10}, {MS: 3, Price: 3, Volume: 100}}}
+	sources := []Source{&recorded{name: "recording", series: rows, last: unplayed}, fake{name: "failed", panic: true}}
+	Gather(t.Context(), sources[:1], 1, 1)
+	if q := Check(t.Context(), sources, []bool{false, true}, 2); q[0].Price != 2 || !strings.Contains(q[1].Err, "not polled") {
+		t.Errorf("expected the second row and a source that is not polled, found %+v", q)
+	}
+	if q := Gather(t.Context(), sources[:1], 2, 3); q[0].Volume != 110 {
+		t.Errorf("expected the volume of both rows since the last tick, found %+v", q)
+	}
+	if SteppedByTick(sources[0]) || !SteppedByTick(stepped{}) || !SteppedByTick(&simulated{}) {
+		t.Error("expected only stepped and simulated sources to advance by tick")
 	}
 }

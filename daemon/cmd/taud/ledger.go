@@ -202,7 +202,7 @@ func showCommand() *cobra.Command {
 			return found(ledger.Show(c.OutOrStdout(), args[0], f))
 		},
 	}
-	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: boot, tick, outcome, command, snapshot, shutdown")
+	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: boot, tick, step, outcome, command, snapshot, shutdown")
 	c.Flags().Uint64Var(&f.From, "from", 0, "the first sequence number")
 	c.Flags().Uint64Var(&f.Limit, "limit", 0, "maximum number of records (0: all)")
 	c.Flags().Uint64Var(&f.FromTick, "from-tick", 0, "only records of this tick and later")

@@ -191,6 +191,13 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	equity := fact{Name: "Equity", Value: explain.Amount(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	all := []fact{price, position, equity}
+	if r != nil && r.ExchangeStop != nil {
+		stop := fact{Name: "Exchange stop", Value: "none"}
+		if s := r.ExchangeStop; s.Open() {
+			stop.Value, stop.Small = explain.Amount(s.Trigger), fmt.Sprintf("%s, for %s", s.State, s.Quantity)
+		}
+		all = append(all, stop)
+	}
 	if r != nil && r.Position.RealizedPnL != "" {
 		all = append(all, fact{Name: "Realized PnL", Value: explain.Amount(r.Position.RealizedPnL), Small: "burned: " + explain.Amount(r.Position.Burned)})
 	}
