@@ -37,6 +37,7 @@
 // move and clock skew are each an external anomaly with the bits of such a tick. Trading hours and
 // the daily trade limit block a buy just as insufficient funds do. A pushed flat stays in effect
 // until the position is closed, which is the same as a strategy proposing flat at every tick.
+// StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
 //
 // # Abstractions, and why they are sound
 //

@@ -12,12 +12,17 @@ import (
 // memo caches the coordinator's results. Each result is computed from a complete state. A key omits
 // what should not matter, and the audit checks that it does not.
 type memo struct {
-	canon      [2][]uint32             // for a stale or fresh tick and each book: its representative, plus 1
-	templates  []*core.State           // for each book
-	outcomes   []map[uint64]tickResult // for each book, by countFlags and move
-	ticks      map[uint64][]edge       // by representative, pending anomalies and countFlags
-	ownTicks   map[uint64][]edge       // by book and countFlags
-	counts     [][]countStep           // by counts and summary
+	canon     [2][]uint32               // for a stale or fresh tick and each book: its representative, plus 1
+	templates []*core.State             // for each book
+	results   []map[uint64][]tickResult // for each book, by markets, countFlags and conditions
+	effects   table[effect]
+	markets   table[string] // the lists of markets that options have
+	// edgeAt is tickEdges' scratch space: for each effect, without and with a release, the index of its
+	// edge plus 1.
+	edgeAt     [][2]int32
+	ticks      map[uint64][]edge // by representative, pending anomalies and countFlags
+	ownTicks   map[uint64][]edge // by book and countFlags
+	counts     [][]countStep     // by counts and summary
 	summaries  table[summary]
 	responses  [][]edge // for each book
 	steps      [][]edge // for each book
@@ -31,6 +36,7 @@ type memo struct {
 func newMemo() memo {
 	return memo{
 		ticks: map[uint64][]edge{}, ownTicks: map[uint64][]edge{}, summaries: newTable[summary](),
+		effects: newTable[effect](), markets: newTable[string](),
 		options: map[situation][]options{}, conditions: allConditions(),
 	}
 }
@@ -56,15 +62,19 @@ type countStep struct {
 	broken mask
 }
 
-// tickResult is the result of a tick, except for the counts.
-type tickResult struct {
+// effect is what a tick does, except to the counts.
+type effect struct {
 	book    uint32
 	summary summary
 	broken  [3]mask
 	ordered bool // an intent was opened; else an open one stays as it was
-	events  events
-	// The input rows of 07 and 08.
-	entry, exit uint32
+}
+
+// tickResult is the result of a tick in one market.
+type tickResult struct {
+	effect uint32 // its number in memo.effects
+	events events
+	market market
 }
 
 // summary is everything about a tick that can change the counts.
@@ -354,34 +364,39 @@ func (x *explorer) tickEdges(b, c uint32, pending uint8) (list []edge, err error
 	choices, ok := x.memo.options[situation]
 	if !ok {
 		choices = optionsIn(situation, x.memo.conditions)
+		for i := range choices {
+			o := &choices[i]
+			o.marketsID = x.memo.markets.place(o.marketsKey())
+		}
 		x.memo.options[situation] = choices
 	}
-	type way struct {
-		book, summary uint32
-		broken        [3]mask
-		ordered       bool
-	}
-	seen := map[way]int{}
+	var used []uint32
 	for i := range choices {
 		o := &choices[i]
-		err := x.ticksIn(b, c, o, func(out *tickResult, m market) {
-			s := out.summary
-			s.released = o.conditions.released
-			w := way{out.book, x.memo.summaries.place(s), out.broken, out.ordered}
-			if at, ok := seen[w]; ok { // the first edge is at least as calm, because the options are in that order
-				list[at].events |= out.events
-				return
-			}
-			seen[w] = len(list)
-			list = append(list, edge{
-				book: w.book, summary: w.summary, broken: w.broken, ordered: w.ordered, canExit: o.canExit, calm: o.calm, tick: true,
-				anomalous: s.class != noAnomaly,
-				move:      tickMove(o.raw, m), events: out.events,
-			})
-		})
+		results, err := x.resultsOf(b, c, o)
 		if err != nil {
 			return nil, err
 		}
+		for _, out := range results {
+			at := &x.memo.edgeAt[out.effect][0]
+			if o.conditions.released {
+				at = &x.memo.edgeAt[out.effect][1]
+			}
+			if *at > 0 { // the first edge is at least as calm, because the options are in that order
+				list[*at-1].events |= out.events
+				continue
+			}
+			e := x.memo.effects.all[out.effect]
+			e.summary.released = o.conditions.released
+			list = append(list, edge{
+				book: e.book, summary: x.memo.summaries.place(e.summary), broken: e.broken, ordered: e.ordered, canExit: o.canExit, calm: o.calm,
+				tick: true, anomalous: e.summary.class != noAnomaly, move: tickMove(o.raw, out.market), events: out.events,
+			})
+			*at, used = int32(len(list)), append(used, out.effect)
+		}
+	}
+	for _, id := range used {
+		x.memo.edgeAt[id] = [2]int32{}
 	}
 	return list, nil
 }

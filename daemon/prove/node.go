@@ -216,6 +216,9 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 		if n.openQty = 1; o.Side != core.Burn {       // the amount of a burn does not matter
 			n.openQty = units(o.Qty)
 		}
+		if o.Side == core.Sell { // nor does how far a sell exceeds the position, because it can't be filled
+			n.openQty = min(n.openQty, n.qty+1)
+		}
 	}
 	return nil
 }

@@ -1,5 +1,10 @@
 package prove
 
+import (
+	"encoding/binary"
+	"strconv"
+)
+
 // situation is the part of a state that decides which choices have the same result.
 type situation struct {
 	qty                     uint8 // the position: 0, 1 or 2 units
@@ -160,20 +165,26 @@ type options struct {
 	conditions    conditions
 	raw           conditions // the simplest choice that it stands for
 	markets       []market
+	marketsID     uint32                 // equal for options with equal markets and triesAll
 	distinct      map[[4]uint32][]market // by the rows and states of 07 and 08: see distinctMarkets
 	canExit, calm bool
 	known         bool // an anomaly is known before the kernel runs
 	triesAll      bool // see situation.triesAll
 }
 
+// marketsKey returns a text that identifies the option's markets and triesAll.
+func (o *options) marketsKey() string {
+	key := strconv.AppendBool(nil, o.triesAll)
+	for _, m := range o.markets {
+		key = binary.LittleEndian.AppendUint32(key, uint32(tickMove(conditions{}, m)))
+	}
+	return string(key)
+}
+
 // optionsIn returns the options of a situation. Each has the markets of one freshness. Calm choices
 // come first, then those that allow an exit. So an edge is marked as calm if any of its choices is.
 func optionsIn(s situation, all []conditions) (list []options) {
-	type key struct {
-		o     conditions
-		fresh uint8
-	}
-	seen := map[key]bool{}
+	seen := map[move]bool{}
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
 			if o.canExit(s.cancellable) != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell ||
@@ -186,7 +197,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 					continue
 				}
 				r, _ := reduce(s, o, plain)
-				k := key{r, f}
+				k := tickMove(r, plain)
 				if seen[k] {
 					continue
 				}

@@ -59,9 +59,12 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	return t, nil
 }
 
-// tickResultOf returns the result of a tick. It runs the tick only if no equal one was run before.
-func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, error) {
-	canon, r, choice := x.representative(b, m.fresh == fresh), x.countFlags[c], o.conditions
+// resultsOf returns the results of the ticks with an option's markets. It runs them only if no equal
+// ones were run before.
+func (x *explorer) resultsOf(b, c uint32, o *options) ([]tickResult, error) {
+	canon, r, choice := x.representative(b, o.markets[0].fresh == fresh), x.countFlags[c], o.conditions
+	// After a recent failure a strategy only tries to buy.
+	onlyBuys := o.triesAll && !x.whole && r&(flagQuarantined|flagEcho) != 0
 	if choice.released { // a released quarantine is over
 		r &^= flagQuarantined | flagRiskHalted
 		choice.released = false
@@ -77,15 +80,38 @@ func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, 
 	if choice.risk != drawdown { // only a drawdown depends on whether there was one before
 		r &^= flagRiskHalted
 	}
-	for int(canon) >= len(x.memo.outcomes) {
-		x.memo.outcomes = append(x.memo.outcomes, map[uint64]tickResult{})
+	for int(canon) >= len(x.memo.results) {
+		x.memo.results = append(x.memo.results, map[uint64][]tickResult{})
 	}
-	key := uint64(r)<<moveBits | uint64(tickMove(choice, m))
-	if out, ok := x.memo.outcomes[canon][key]; ok {
-		return out, nil
+	key := (uint64(o.marketsID)<<flagBits|uint64(r))<<moveBits | uint64(tickMove(choice, market{}))
+	if key <<= 1; onlyBuys {
+		key++
 	}
-	n := node{x.books.all[canon], x.counts.all[c]}
-	t, err := x.tick(&x.explored, canon, &n, o.conditions, m)
+	list, ok := x.memo.results[canon][key]
+	if ok {
+		return list, nil
+	}
+	n, markets := node{x.books.all[canon], x.counts.all[c]}, o.markets
+	for i := 0; i < len(markets); i++ {
+		if onlyBuys && markets[i].signal > signalLong {
+			continue
+		}
+		out, err := x.tickResultOf(canon, &n, o.conditions, markets[i])
+		if err == nil && i == 0 && o.adapts(markets[i]) {
+			markets, err = x.distinctMarkets(b, o)
+		}
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, out)
+	}
+	x.memo.results[canon][key] = list
+	return list, nil
+}
+
+// tickResultOf runs a tick, and returns its result.
+func (x *explorer) tickResultOf(b uint32, n *node, o conditions, m market) (tickResult, error) {
+	t, err := x.tick(&x.explored, b, n, o, m)
 	if err != nil {
 		return tickResult{}, err
 	}
@@ -95,11 +121,11 @@ func (x *explorer) tickResultOf(b, c uint32, o *options, m market) (tickResult, 
 				errAbstraction, contract.ID(id))
 		}
 	}
-	out := tickResult{
-		book: x.books.place(t.next.book), summary: x.summarise(t), broken: t.broken, ordered: t.decision.Action != nil, events: t.events,
-		entry: x.automata.asked[contract.EntryAdapter], exit: x.automata.asked[contract.ExitAdapter],
+	e := effect{book: x.books.place(t.next.book), summary: x.summarise(t), broken: t.broken, ordered: t.decision.Action != nil}
+	out := tickResult{effect: x.memo.effects.place(e), events: t.events, market: m}
+	if int(out.effect) == len(x.memo.edgeAt) {
+		x.memo.edgeAt = append(x.memo.edgeAt, [2]int32{})
 	}
-	x.memo.outcomes[canon][key] = out
 	return out, nil
 }
 
@@ -145,39 +171,17 @@ func (x *explorer) count(b, c uint32, e *edge) error {
 	return nil
 }
 
-// ticksIn runs a tick for every market that the specs can distinguish, and forevery possible
-// proposal. Two markets are equivalent if the outputs of 07 and 08 and the profit guard are equal.
-func (x *explorer) ticksIn(b, c uint32, o *options, took func(*tickResult, market)) error {
-	const recent = flagQuarantined | flagEcho
-	markets := o.markets
-	for i := 0; i < len(markets); i++ {
-		m := markets[i]
-		// After a recent failure a strategy only tries to buy.
-		if o.triesAll && m.signal > signalLong && !x.whole && x.countFlags[c]&recent != 0 {
-			continue
-		}
-		out, err := x.tickResultOf(b, c, o, m)
-		if err == nil && i == 0 && o.adapts(m) {
-			markets, err = x.distinctMarkets(b, o, &out)
-		}
-		if err != nil {
-			return err
-		}
-		took(&out, m)
-	}
-	return nil
-}
-
 // adapts reports whether only 07, 08 and the profit guard distinguish the market from others.
 func (o *options) adapts(m market) bool {
 	return o.conditions.verdict == verdictGiven && (m.signal == noStrategy || !o.triesAll)
 }
 
-// distinctMarkets returns the markets of o without those that are equivalent to an earlier one. first
-// is the result of the first.
-func (x *explorer) distinctMarkets(b uint32, o *options, first *tickResult) ([]market, error) {
-	states := &x.books.all[b].specs
-	key := [4]uint32{first.entry, first.exit, uint32(states[contract.EntryAdapter]), uint32(states[contract.ExitAdapter])}
+// distinctMarkets returns the markets of o without those that are equivalent to an earlier one, which
+// they are if the outputs of 07 and 08 and the profit guard are equal. The last tick must have run
+// with the first market.
+func (x *explorer) distinctMarkets(b uint32, o *options) ([]market, error) {
+	states, entry, exit := &x.books.all[b].specs, x.automata.asked[contract.EntryAdapter], x.automata.asked[contract.ExitAdapter]
+	key := [4]uint32{entry, exit, uint32(states[contract.EntryAdapter]), uint32(states[contract.ExitAdapter])}
 	if list, ok := o.distinct[key]; ok {
 		return list, nil
 	}
@@ -185,7 +189,7 @@ func (x *explorer) distinctMarkets(b uint32, o *options, first *tickResult) ([]m
 	var seen []adapted
 	for _, m := range o.markets {
 		if o.adapts(m) {
-			a, err := x.adapted(b, first, m)
+			a, err := x.adapted(b, entry, exit, m)
 			if err != nil {
 				return nil, err
 			}
@@ -206,19 +210,19 @@ type adapted struct {
 	profit      bool
 }
 
-// adapted runs 07 and 08 on another market, with everything else as in the first tick. The bit
+// adapted runs 07 and 08 on another market, with everything else as in the given rows. The bit
 // positions are those of contract.EntryInputs and contract.ExitInputs.
-func (x *explorer) adapted(b uint32, first *tickResult, m market) (a adapted, err error) {
+func (x *explorer) adapted(b, entry, exit uint32, m market) (a adapted, err error) {
 	states := &x.books.all[b].specs
 	m = m.asSignal()
-	row := first.entry
+	row := entry
 	row = with(row, 1, m.vol)
 	row = with(row, 3, m.up)
 	row = with(row, 4, m.below)
 	if a.entry, err = x.automata.peek(contract.EntryAdapter, states[contract.EntryAdapter], row); err != nil {
 		return a, err
 	}
-	row = first.exit
+	row = exit
 	row = with(row, 1, m.above)
 	row = with(row, 3, contract.Bits(a.entry.out).Has(2))
 	row = with(row, 4, m.profit)

@@ -56,6 +56,8 @@ func (a *response) fits(b *book) bool {
 	switch {
 	case a.transient || a.wouldTrigger:
 		return b.stop != noStop
+	case a.result == core.Rejected && b.stop != noStop:
+		return false // it equals wouldTrigger, followed by a tick with a manual anomaly
 	case !order:
 		return a.fill == none
 	case a.fill == none:

@@ -114,6 +114,10 @@ risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBp
 			t.Fatalf("expected no quarantine, found %+v at tick %d, %v", tick.Anomalies, tick.Tick, err)
 		}
 	}
+	if _, stdout, _ := command(t, "why", "--ledger", ledgerDir, "--tick", "1"); !strings.HasSuffix(stdout,
+		"\nafter tick 1: ordered an exchange stop for 1 at 1,920.6\n") {
+		t.Errorf("expected taud why to explain the step after the buy, found %q", stdout)
+	}
 	if code, stdout, stderr := command(t, "replay", ledgerDir); code != 0 {
 		t.Errorf("taud replay: exit %d: %s%s", code, stdout, stderr)
 	}
