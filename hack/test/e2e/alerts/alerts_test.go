@@ -145,7 +145,7 @@ func troubles(o *outside) []trouble {
 		},
 		{
 			agent: "unprotected", cause: "the exchange accepts no stop order",
-			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: RESTRICTED, secretRef: {name: kraken}}},
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: RESTRICTED, secretRef: {name: restricted}}},
 			  strategy: {http: {url: FEED/long}}, economics: {capital: "100000"},
 			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300, exchangeStop: {}},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
@@ -255,7 +255,7 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	n, o := newNode(t), newOutside(t)
 	certificate := filepath.Join(n.dir, "exchange.pem")
 	must(t, os.WriteFile(certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: o.exchange.Certificate().Raw}), 0o600))
-	for _, name := range []string{"kraken", "denied"} {
+	for _, name := range []string{"kraken", "denied", "restricted"} {
 		must(t, n.api.Create(t.Context(), &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name},
 			StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -201,12 +202,13 @@ func (d *trader) tradesAgain() {
 	d.Until("another trade", patience, func() bool { return len(d.exchange.Orders()) > before && d.settled() })
 }
 
-// wantQuarantine checks the reason of the first quarantine after tick n.
+// wantQuarantine checks that the first quarantine after tick n has code among its causes.
 func (d *trader) wantQuarantine(code core.Code, n uint64) {
 	d.T.Helper()
 	for _, tick := range d.Ticks() {
 		if q := tick.Quarantine; tick.Tick > n && q.Active {
-			if q.Reason != code || q.Manual != code.AlwaysManual() {
+			caused := slices.ContainsFunc(tick.Anomalies, func(a core.Anomaly) bool { return a.Code == code })
+			if !caused || q.Manual != code.AlwaysManual() {
 				d.T.Errorf("expected a quarantine for %s, manual %t, found %+v for %+v", code, code.AlwaysManual(), q, tick.Anomalies)
 			}
 			return
