@@ -52,9 +52,10 @@ var mayImport = map[string][]string{
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
 	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss"},
 	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
-	// The prover runs core and the specs against an environment of its own. Nothing that trades
-	// imports it.
-	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
+	// The prover runs core and the specs against an environment of its own. Nothing that decides
+	// imports it. The operator links proof, so that must not import core.
+	"daemon/proof":        {"daemon/core/contract", "specs"},
+	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/proof", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},

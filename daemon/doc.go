@@ -35,6 +35,7 @@
 //	report      HTTP status, metrics, the web page and notifications
 //	agent       the process lifecycle: recover, take the Lease, run, halt
 //	backtest    runs the loop on recorded market data
+//	proof       the request for a proof of a user's specs, and its result
 //	prove       model-checks every reachable state of core and the specs
 //	cmd/taud    flags and printing
 package daemon

@@ -120,6 +120,7 @@ type daemon struct {
 	reporter    *report.Reporter // nil until the loop is created
 	page        *page.Page
 	stopServer  func() // stops the server, and frees its address
+	stopProof   func() // ends the proof of the user's specs; nil if none was started
 	bootID      string
 	podUID      string
 	leadership  lease.Leadership
@@ -183,6 +184,9 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	d.log = newLog(os.Stdout, &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
+		if d.stopProof != nil {
+			d.stopProof()
+		}
 		if d.stopServer != nil {
 			d.stopServer()
 		}
@@ -353,7 +357,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
-		Metrics: d.server.Metrics(),
+		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver),
 		OnIdle: func(s loop.Status) {
 			d.notifier.Changed(s.State)
 			d.reporter.Publish(s)

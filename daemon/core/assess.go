@@ -146,6 +146,9 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if o.Closed != "" {
 		f.Risk.NoEntry = reason.OutsideTradingHours
 	}
+	if o.Unproven {
+		f.Risk.NoEntry = reason.SpecsNotProven
+	}
 	if o.ReduceOnly {
 		f.Risk.NoEntry = reason.ReduceOnly
 	}

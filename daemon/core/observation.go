@@ -83,6 +83,8 @@ type Observation struct {
 	Closed string `json:"closed,omitempty"`
 	// ReduceOnly blocks new entries. The strategy may still close the position.
 	ReduceOnly bool `json:"reduce_only,omitempty"`
+	// Unproven blocks new entries, because a Live agent runs a user's specs that are not proven.
+	Unproven bool `json:"unproven,omitempty"`
 	// Proposal is the strategy's response. It is nil if the strategy was not queried at this tick,
 	// and for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

@@ -39,11 +39,13 @@ type Ledger interface {
 }
 
 // Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Inbox,
-// WatchDisk, OnTick, OnIdle, Metrics and Local.
+// Unproven, WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
 	Specs *engine.Set
+	// Unproven reports whether Specs still lack a proof that buys require. It must not block.
+	Unproven func() bool
 	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
 	// in milliseconds.
 	Gather func(ctx context.Context, tick uint64, ms int64) []guard.Quote

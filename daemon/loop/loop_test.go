@@ -208,6 +208,20 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 	t.Error("after the rest: expected a buy within 10 ticks, found none")
 }
 
+func TestUnprovenSpecsDenyBuysAndNeverAnExit(t *testing.T) {
+	r, unproven := agenttest.New(t), true
+	r.Start()
+	r.Loop.Unproven = func() bool { return unproven }
+	r.Tick(10)
+	if rep := r.Report(v1alpha1.PhaseRunning); !r.Flat() || !strings.Contains(rep.Decision, "the specs are not proven") || rep.Anomaly != nil {
+		t.Fatalf("expected no position, and a decision with the reason, found %+v", rep)
+	}
+	unproven = false
+	r.Until("a buy", 10, r.Holding)
+	unproven, r.Lease.Command.Flatten = true, true
+	r.Until("the exit", 3, r.Flat)
+}
+
 // deaf fails the test when it is asked anything.
 type deaf struct {
 	venue.Venue

@@ -4,27 +4,11 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/proof"
 )
 
 // Limits are the settings that a proof is made for.
-type Limits struct {
-	// FailHoldTicks is how long a failure is reported after an anomaly: 2 to 63 ticks. ClearTicks
-	// is how many clean ticks end an Auto quarantine, at least 1.
-	FailHoldTicks uint64 `json:"fail_hold_ticks"`
-	ClearTicks    uint64 `json:"clear_ticks"`
-	// CooldownTicks is the pause after a sell: 0 to 1023 ticks. MaxPositionTicks is the longest
-	// time from a fill to the exit, at least 1 tick.
-	CooldownTicks    uint64 `json:"cooldown_ticks"`
-	MaxPositionTicks uint64 `json:"max_position_ticks"`
-	// ManualRelease means that every quarantine requires a manual release. HoldOnLeaseRisk means
-	// that a Lease about to expire is not an anomaly.
-	ManualRelease   bool `json:"manual_release,omitempty"`
-	HoldOnLeaseRisk bool `json:"hold_on_lease_risk,omitempty"`
-	// HoldIsProgress is the rule for 05 that applies with a user strategy. See core.Params.
-	HoldIsProgress bool `json:"hold_is_progress,omitempty"`
-	// Share means that a buy is sized as a share of equity.
-	Share bool `json:"share,omitempty"`
-}
+type Limits proof.Limits
 
 // The ranges of the limits. Those of daemon/config are no wider.
 const (

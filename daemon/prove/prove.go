@@ -77,7 +77,7 @@ func (r *Report) Refuted() (names []string) {
 // then the kernel. An error means that the result is inconclusive: a spec is invalid, there are too
 // many states (ErrTooLarge), an audit failed, or ctx is done.
 func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (*Report, error) {
-	p := &proof{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l}}
+	p := &prover{set: set, options: o, report: Report{Kernel: set[kernelAt].Name, Limits: l}}
 	for i := range set {
 		p.report.Digests = append(p.report.Digests, set[i].Digest)
 	}
@@ -118,8 +118,8 @@ func (r *Report) reach(happened events) {
 	}
 }
 
-// proof is the state of a call to Prove.
-type proof struct {
+// prover is the state of a call to Prove.
+type prover struct {
 	set     [SpecCount]core.Spec
 	options Options
 	report  Report
@@ -128,7 +128,7 @@ type proof struct {
 
 // explore creates an explorer and runs it. With only, it stops at the first violation of that
 // discipline. For whole, see explorer.whole.
-func (p *proof) explore(ctx context.Context, only *Discipline, whole bool) (*explorer, error) {
+func (p *prover) explore(ctx context.Context, only *Discipline, whole bool) (*explorer, error) {
 	x, err := newExplorer(p.set, p.report.Limits, p.options.Coordinator, whole)
 	if err != nil {
 		return nil, err
@@ -154,7 +154,7 @@ func (p *proof) explore(ctx context.Context, only *Discipline, whole bool) (*exp
 
 // verdict returns x's verdict on a discipline. A violation may be an artifact of shortened limits
 // or abstracted states, so verdict then explores again without those abstractions.
-func (p *proof) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
+func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
 	v, err := x.verdict(ctx, d)
 	switch {
 	case err != nil || v.Proven || d == Watch:

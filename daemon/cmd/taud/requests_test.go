@@ -12,6 +12,7 @@ import (
 	"time"
 
 	requests "github.com/taudaemon/taudaemon/daemon/command"
+	"github.com/taudaemon/taudaemon/daemon/proof"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
@@ -20,6 +21,9 @@ import (
 const taudArgs = "TAUD_TEST_ARGS"
 
 func TestMain(m *testing.M) {
+	if os.Getenv(proof.EnvRequest) != "" { // a daemon has started its prover
+		os.Exit(execute(os.Args[1:]))
+	}
 	if args, is := os.LookupEnv(taudArgs); is {
 		if file := os.Getenv(testAPI); file != "" {
 			useTestAPI(file)

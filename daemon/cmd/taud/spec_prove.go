@@ -23,8 +23,8 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// proof is the report with the time that it took.
-type proof struct {
+// timedReport is the report with the time that it took.
+type timedReport struct {
 	*prove.Report
 	// Seconds is the time that passed. CPUSeconds is the processor time over all cores.
 	Seconds    float64 `json:"seconds"`
@@ -72,7 +72,7 @@ func specProveCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			p := proof{report, time.Since(begun).Seconds(), (cpuTime() - used).Seconds()}
+			p := timedReport{report, time.Since(begun).Seconds(), (cpuTime() - used).Seconds()}
 			if err := printProof(c.OutOrStdout(), p, asJSON); err != nil {
 				return err
 			}
@@ -132,7 +132,7 @@ func specsIn(dir, kernel string) (set [prove.SpecCount]core.Spec, err error) {
 	return engine.ReadTexts(func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(dir, name)) }, os.ReadFile, kernel)
 }
 
-func printProof(w io.Writer, p proof, asJSON bool) error {
+func printProof(w io.Writer, p timedReport, asJSON bool) error {
 	if asJSON {
 		e := json.NewEncoder(w)
 		e.SetIndent("", "  ")
@@ -167,14 +167,18 @@ func printProof(w io.Writer, p proof, asJSON bool) error {
 			o.line("%-9s %-21s %s%s", result, v.Discipline, v.Statement, bound)
 			continue
 		}
-		o.line("REFUTED   %-21s %s\n          %s; the shortest trace:", v.Discipline, v.Statement, v.Why)
-		for n, s := range v.Trace.Steps {
-			mark := " "
-			if v.Trace.Loop > 0 && n >= v.Trace.Loop {
-				mark = "|" // these steps repeat for ever
-			}
-			o.line("          %s%3d  %s", mark, n+1, s.Text)
-		}
+		printCounterexample(o, v)
 	}
 	return o.err
+}
+
+func printCounterexample(o *printer, v *prove.Verdict) {
+	o.line("REFUTED   %-21s %s\n          %s; the shortest trace:", v.Discipline, v.Statement, v.Why)
+	for n, s := range v.Trace.Steps {
+		mark := " "
+		if v.Trace.Loop > 0 && n >= v.Trace.Loop {
+			mark = "|" // these steps repeat for ever
+		}
+		o.line("          %s%3d  %s", mark, n+1, s.Text)
+	}
 }

@@ -24,6 +24,7 @@ const (
 	Cooldown            Code = "Cooldown"
 	RiskLimit           Code = "RiskLimit"
 	ReduceOnly          Code = "ReduceOnly"
+	SpecsNotProven      Code = "SpecsNotProven"
 	MaxTradesPerDay     Code = "MaxTradesPerDay"
 	InsufficientCapital Code = "InsufficientCapital"
 	InsufficientFunds   Code = "InsufficientFunds"

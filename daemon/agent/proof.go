@@ -1,0 +1,110 @@
+package agent
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+
+	"github.com/go-logr/logr"
+	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/durable"
+	"github.com/taudaemon/taudaemon/daemon/logging"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/daemon/prove"
+)
+
+// proofRequest returns the request for a proof of the agent's specs with its limits.
+func (s *Setup) proofRequest() *proof.Request {
+	r := &proof.Request{Limits: proof.Limits(prove.LimitsOf(s.Config.Params))}
+	for i, spec := range s.Texts {
+		r.Specs[i] = []byte(spec.Text)
+	}
+	return r
+}
+
+// gateSpecs returns loop.Parts.Unproven, without waiting for a proof. In a pod, the operator has
+// run the proof. Elsewhere run does, in the background, until d.stopProof is called.
+func (d *daemon) gateSpecs(ctx context.Context, run func(context.Context, *proof.Request) proof.Result) (unproven func() bool) {
+	request, log := d.proofRequest(), d.log.WithName("proof")
+	digest := request.Digest()
+	switch {
+	case request.Bundled():
+		return nil
+	case d.Config.Mode != config.ModeLive:
+		logging.Warn(log, "mode Paper runs your specs unproven; mode Live buys only after they are proven")
+		return nil
+	case d.api != nil && os.Getenv(proof.EnvProven) == digest:
+		return nil
+	case d.api != nil:
+		logging.Warn(log, "buys are denied: the operator has no proof of the specs and limits that this pod has")
+		return func() bool { return true }
+	}
+	// The proof covers the daemon's decision code, so a result holds for one version of it.
+	version := sha256.Sum256([]byte(d.version))
+	file := filepath.Join(d.Config.Paths.DataDir, fmt.Sprintf("proof-%s-rules%d-%x.json", digest[:16], core.Rules, version[:4]))
+	saved, _ := os.ReadFile(file) // without a readable result, the proof runs again
+	if result := proof.ParseResult(saved, digest); result.Outcome.Final() {
+		logProof(log, result)
+		return func() bool { return result.Outcome != proof.Proven }
+	}
+	log.Info("proving your specs; buys are denied until that succeeds")
+	var proven atomic.Bool
+	ctx, d.stopProof = context.WithCancel(ctx)
+	go func() {
+		result := run(ctx, request)
+		if ctx.Err() != nil {
+			return
+		}
+		if result.Outcome.Final() {
+			if err := durable.Replace(file, result.JSON()); err != nil {
+				log.Error(err, "the result was not saved, so the next start proves the specs again")
+			}
+		}
+		logProof(log, result)
+		proven.Store(result.Outcome == proof.Proven)
+	}()
+	return func() bool { return !proven.Load() }
+}
+
+func logProof(log logr.Logger, r proof.Result) {
+	if r.Outcome == proof.Proven {
+		log.Info("your specs are proven", "digest", r.Digest)
+		return
+	}
+	log.Error(errors.New(r.Detail), "buys are denied: your specs are not proven", "outcome", string(r.Outcome), "digest", r.Digest)
+}
+
+// runProver runs taud spec gate at the lowest priority. In a process of its own, the proof's heap
+// can neither pause a tick for garbage collection nor get the daemon killed for memory.
+func runProver(ctx context.Context, r *proof.Request) proof.Result {
+	failed := func(err error) proof.Result {
+		return proof.Result{Digest: r.Digest(), Outcome: proof.Unfinished, Detail: "the prover failed: " + err.Error()}
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return failed(err)
+	}
+	var out strings.Builder
+	cmd := exec.CommandContext(ctx, self, "spec", "gate")
+	cmd.Env, cmd.Stdout = append(os.Environ(), proof.EnvRequest+"="+r.JSON()), &out
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if err := cmd.Start(); err != nil {
+		return failed(err)
+	}
+	// On Linux a priority belongs to a thread, and only the group names them all.
+	_ = unix.Setpriority(unix.PRIO_PGRP, cmd.Process.Pid, 19) // the proof is valid at any priority
+	if err := cmd.Wait(); err != nil {
+		return failed(err)
+	}
+	return proof.ParseResult([]byte(out.String()), r.Digest())
+}

@@ -1,0 +1,103 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+// withOwnSpecs returns a Live daemon whose spec 08 is not the bundled one.
+func withOwnSpecs(t *testing.T, dir string) *daemon {
+	t.Helper()
+	c := configtest.New(t, config.Machine{DataDir: dir}, configtest.Simulated, fmt.Sprintf(krakenVenue, "https://api.kraken.com"),
+		"oracle: {sources: [{name: feed, http: {url: 'https://feed.example/', price: $.p}}]}")
+	texts, err := ReadSpecs(c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts[7].Text += "# mine\n"
+	return &daemon{Setup: &Setup{Config: c, Texts: texts}, log: logr.Discard()}
+}
+
+// gate runs the gate with a prover that ends with outcome. It reports whether buys are allowed
+// afterwards, and whether the prover ran.
+func gate(t *testing.T, d *daemon, outcome proof.Outcome) (allowed, ran bool) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		finish := make(chan struct{})
+		unproven := d.gateSpecs(t.Context(), func(_ context.Context, r *proof.Request) proof.Result {
+			ran = true
+			<-finish
+			return proof.Result{Digest: r.Digest(), Outcome: outcome}
+		})
+		if synctest.Wait(); ran && !unproven() {
+			t.Error("expected buys to be denied while the proof runs")
+		}
+		close(finish)
+		synctest.Wait()
+		allowed = unproven == nil || !unproven()
+	})
+	return allowed, ran
+}
+
+func TestOwnSpecsBuyLiveOnlyWhenProven(t *testing.T) {
+	for _, outcome := range []proof.Outcome{proof.Proven, proof.Refuted, proof.Vacuous, proof.Unfinished} {
+		dir := t.TempDir()
+		if allowed, ran := gate(t, withOwnSpecs(t, dir), outcome); !ran || allowed != (outcome == proof.Proven) {
+			t.Errorf("%s: found buys allowed %t, prover ran %t", outcome, allowed, ran)
+		}
+		if allowed, ran := gate(t, withOwnSpecs(t, dir), outcome); ran == outcome.Final() || allowed != (outcome == proof.Proven) {
+			t.Errorf("%s, after a restart: found buys allowed %t, prover ran %t", outcome, allowed, ran)
+		}
+	}
+}
+
+func TestAProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
+	dir := t.TempDir()
+	gate(t, withOwnSpecs(t, dir), proof.Proven)
+	for name, change := range map[string]func(*daemon){
+		"kernel":  func(d *daemon) { d.Texts[8].Text += "\n" },
+		"limit":   func(d *daemon) { d.Config.Params.ClearTicks++ },
+		"version": func(d *daemon) { d.version = "next" },
+	} {
+		d := withOwnSpecs(t, dir)
+		change(d)
+		if allowed, ran := gate(t, d, proof.Unfinished); allowed || !ran {
+			t.Errorf("another %s: expected a new proof, found buys allowed %t, prover ran %t", name, allowed, ran)
+		}
+	}
+}
+
+func TestPaperAndBundledSpecsNeedNoProof(t *testing.T) {
+	paper, bundled := withOwnSpecs(t, t.TempDir()), withOwnSpecs(t, t.TempDir())
+	paper.Config.Mode = config.ModePaper
+	bundled.Texts, _ = ReadSpecs(bundled.Config)
+	for name, d := range map[string]*daemon{"paper": paper, "bundled": bundled} {
+		if allowed, ran := gate(t, d, proof.Refuted); !allowed || ran {
+			t.Errorf("%s: found buys allowed %t, prover ran %t", name, allowed, ran)
+		}
+	}
+}
+
+// TestAPodBuysOnlyWithTheSpecsThatTheOperatorProved covers an attacker who swaps the pod's ConfigMap
+// after the proof.
+func TestAPodBuysOnlyWithTheSpecsThatTheOperatorProved(t *testing.T) {
+	d := withOwnSpecs(t, t.TempDir())
+	d.api = struct{ lease.API }{}
+	t.Setenv(proof.EnvProven, d.proofRequest().Digest())
+	if allowed, ran := gate(t, d, proof.Refuted); !allowed || ran {
+		t.Errorf("proven specs: found buys allowed %t, prover ran %t", allowed, ran)
+	}
+	d.Texts[8].Text += "# swapped\n"
+	if allowed, ran := gate(t, d, proof.Proven); allowed || ran {
+		t.Errorf("swapped specs: found buys allowed %t, prover ran %t", allowed, ran)
+	}
+}

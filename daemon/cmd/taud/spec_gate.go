@@ -1,0 +1,99 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"runtime/metrics"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/daemon/prove"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+)
+
+// specGateCommand returns the prover's process, which taud run and the operator's Job start. It
+// exits with 0 whenever it has written a result, whatever the outcome.
+func specGateCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "gate [RESULT_FILE]", Short: "Prove the request in $" + proof.EnvRequest, Hidden: true, Args: cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			var r proof.Request
+			if err := json.Unmarshal([]byte(os.Getenv(proof.EnvRequest)), &r); err != nil {
+				return fmt.Errorf("%s: %w", proof.EnvRequest, err)
+			}
+			// If the machine runs out of memory, Linux then kills this process before a daemon.
+			_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0o600)
+			debug.SetMemoryLimit(proof.MaxMemoryBytes * 3 / 4)
+			result := proof.Result{Digest: r.Digest()}
+			result.Outcome, result.Detail = proveWithin(c.Context(), &r, proof.MaxMemoryBytes*7/8)
+			if len(args) > 0 {
+				if err := os.WriteFile(args[0], result.JSON(), 0o600); err != nil {
+					return err
+				}
+			}
+			_, err := fmt.Fprintf(c.OutOrStdout(), "%s\n", result.JSON())
+			return err
+		},
+	}
+}
+
+// proveWithin runs the proof, and gives up when the process holds more than maxBytes, after
+// proof.MaxDuration, or when its parent has died. It does not wait for the abandoned exploration.
+func proveWithin(ctx context.Context, r *proof.Request, maxBytes uint64) (proof.Outcome, string) {
+	ctx, cancel := context.WithTimeout(ctx, proof.MaxDuration)
+	defer cancel()
+	done := make(chan proof.Result, 1)
+	go func() {
+		outcome, detail := proveRequest(ctx, r)
+		done <- proof.Result{Outcome: outcome, Detail: detail}
+	}()
+	memory := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+	for parent := os.Getppid(); ctx.Err() == nil && os.Getppid() == parent; {
+		if metrics.Read(memory); memory[0].Value.Uint64()-memory[1].Value.Uint64() > maxBytes {
+			return proof.Unfinished, fmt.Sprintf("the proof needs more than %d MiB of memory", maxBytes>>20)
+		}
+		select {
+		case result := <-done:
+			return result.Outcome, result.Detail
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+	return proof.Unfinished, fmt.Sprintf("the proof was interrupted, or took longer than %s", proof.MaxDuration)
+}
+
+func proveRequest(ctx context.Context, r *proof.Request) (proof.Outcome, string) {
+	var set [prove.SpecCount]core.Spec
+	for i, text := range r.Specs {
+		set[i] = core.Spec{Name: "kernel.tau", Digest: tau.Digest(text), Text: string(text)}
+		if id := contract.ID(i); id != contract.Kernel {
+			set[i].Name = id.File()
+		}
+	}
+	report, err := prove.Prove(ctx, set, prove.Limits(r.Limits), prove.Options{Audit: prove.DefaultAudit})
+	if err != nil {
+		return proof.Unfinished, err.Error()
+	}
+	if refuted := report.Refuted(); len(refuted) > 0 {
+		var text strings.Builder
+		o := &printer{w: &text}
+		o.line("refuted: %s", strings.Join(refuted, ", "))
+		for i := range report.Verdicts {
+			if v := &report.Verdicts[i]; !v.Proven {
+				printCounterexample(o, v)
+			}
+		}
+		return proof.Refuted, text.String()
+	}
+	if report.Vacuous != "" {
+		return proof.Vacuous, report.Vacuous
+	}
+	return proof.Proven, fmt.Sprintf("all %d disciplines hold in %d states", len(report.Verdicts), report.States)
+}
