@@ -30,7 +30,7 @@ var mayImport = map[string][]string{
 	"daemon":               nil,
 	"daemon/fixed":         nil,
 	"daemon/maxloss":       {"daemon/fixed"},
-	"daemon/credential":    {"daemon/fixed"},
+	"daemon/credential":    {"daemon/durable", "daemon/fixed"},
 	"daemon/durable":       nil,
 	"daemon/ledger":        nil,
 	"daemon/logging":       nil,

@@ -40,5 +40,6 @@ func UniswapV2Venue(u *config.UniswapV2Venue, p *core.Params) (*uniswapv2.Venue,
 		Router: u.Router, Base: u.Base, Quote: u.Quote, Account: u.Account, BurnAddress: u.BurnAddress,
 		KeyFile: u.KeyFile(), PasswordFile: u.PasswordFile(), FeeBpsBuy: p.Costs.FeeBpsBuy, FeeBpsSell: p.Costs.FeeBpsSell,
 		Confirmations: u.Confirmations, GasMarginBps: u.GasMarginBps, MaxGasPriceGwei: u.MaxGasPriceGwei, NativePrice: u.NativePrice,
+		BuysFile: u.BuysFile,
 	})
 }

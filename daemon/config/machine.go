@@ -75,6 +75,10 @@ func (m *Machine) secret(ref *v1alpha1.SecretReference) credential.Dir {
 	return credential.Dir(filepath.Join(m.SecretsDir, ref.Name))
 }
 
+// buysFile returns the journal of the day's buys. It is outside the ledger's folder, so that a new
+// ledger does not restart the count.
+func (m *Machine) buysFile() string { return filepath.Join(m.DataDir, "buys.json") }
+
 // check adds the problems of the flags, and of their combination with the spec.
 func (m *Machine) check(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) {
 	for flag, address := range map[string]string{"--listen": m.Listen, "--inbox-listen": m.InboxListen} {

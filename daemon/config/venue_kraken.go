@@ -16,6 +16,7 @@ func newKraken(k *v1alpha1.KrakenVenue, market v1alpha1.Market, m *Machine) *Kra
 	dir := m.secret(k.SecretRef)
 	return &KrakenVenue{
 		URL: k.URL, Pair: krakenPair(market), KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
+		Market: string(market), BuysFile: m.buysFile(),
 	}
 }
 
@@ -35,6 +36,15 @@ type KrakenVenue struct {
 	Pair string
 	// KeyFile and SecretFile hold the API key and the private key (base64).
 	KeyFile, SecretFile credential.File
+	// Market is the pair as the manifest and the Secret name it, such as ETH/USD.
+	Market string
+	// BuysFile records the day's buys.
+	BuysFile string
+}
+
+// Budget returns the limits that the key's owner sets on buys.
+func (k *KrakenVenue) Budget() credential.Budget {
+	return credential.Budget{Key: k.KeyFile, Market: k.Market, Journal: k.BuysFile}
 }
 
 // Server implements LiveVenue.
@@ -44,5 +54,8 @@ func (k *KrakenVenue) market() string { return "kraken " + k.URL + " " + k.Pair 
 
 func (k *KrakenVenue) credentials(*core.Params) []Credential {
 	const key = "spec.venue.kraken.secretRef"
-	return []Credential{token(key, k.KeyFile, k.URL, KrakenHost), token(key, k.SecretFile, k.URL, KrakenHost)}
+	apiKey := token(key, k.KeyFile, k.URL, KrakenHost)
+	sendable := apiKey.Check
+	apiKey.Check = func() error { return cmp.Or(sendable(), k.KeyFile.NoWallet(), k.Budget().Check()) }
+	return []Credential{apiKey, token(key, k.SecretFile, k.URL, KrakenHost)}
 }

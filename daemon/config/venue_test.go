@@ -38,15 +38,18 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		RPCURL: "https://node.example", ChainID: 1, Router: "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D",
 		Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
 		Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: dir, Confirmations: 12, GasMarginBps: 15000, MaxGasPriceGwei: 100,
+		BuysFile: "/agent/data/buys.json",
 	}
 	tuned := pair
 	tuned.Router, tuned.BurnAddress, tuned.NativePrice = "0x11", "0xdEaD", fixed.MustParse("2500")
 	tuned.Confirmations, tuned.GasMarginBps, tuned.MaxGasPriceGwei = 2, 0, 7
 	for spec, want := range map[string]config.LiveVenue{
 		onKraken: &config.KrakenVenue{
-			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key"},
+			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
+			Market: "ETH/USD", BuysFile: "/agent/data/buys.json"},
 		kraken("url: 'https://kraken.example'"): &config.KrakenVenue{
-			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key"},
+			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
+			Market: "ETH/USD", BuysFile: "/agent/data/buys.json"},
 		uniswap("router: null"): &pair,
 		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, maxGasPriceGwei: 7"): &tuned,
 	} {
@@ -131,7 +134,8 @@ func TestCredentialsMustBeThereAndNotReadableByOthers(t *testing.T) {
 func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *testing.T) {
 	wallet := map[string]string{
 		"allowed-hosts": "node.example", "allowed-chain": "1", "allowed-router": "0x1111111111111111111111111111111111111111",
-		"max-order":            "1000",
+		"max-order":            "1000 0x3333333333333333333333333333333333333333",
+		"allowed-markets":      "0x2222222222222222222222222222222222222222/0x3333333333333333333333333333333333333333",
 		"allowed-burn-address": "0x000000000000000000000000000000000000dEaD",
 	}
 	without := func(name string) map[string]string {
@@ -150,6 +154,12 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 			[]string{"api-key: expected kraken.evil.example in allowed-hosts", "private-key: expected kraken.evil.example"}},
 		"kraken elsewhere, as its owner wants": {kraken("url: 'https://kraken.example'"),
 			map[string]string{"allowed-hosts": "kraken.example"}, nil},
+		"kraken with limits":                 {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-order": "0 USD"}, nil},
+		"kraken with an amount in no market": {onKraken, map[string]string{"max-order": "100 USD"}, []string{"expected ETH/USD in allowed-markets"}},
+		"kraken with an amount of another asset": {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-daily-buys": "100 EUR"},
+			[]string{"expected an amount of USD in max-daily-buys"}},
+		"kraken with a wallet's limit":      {onKraken, map[string]string{"allowed-chain": "1"}, []string{"this venue cannot enforce it"}},
+		"a wallet without markets":          {onUniswap, without("allowed-markets"), []string{"in allowed-markets next to it, found no such file"}},
 		"a wallet as its owner wants":       {onUniswap, wallet, nil},
 		"a wallet of which nothing is said": {onUniswap, nil, []string{"expected node.example in allowed-hosts"}},
 		"a wallet with another node": {strings.Replace(onUniswap, "node.example", "evil.example", 1), wallet,

@@ -19,7 +19,7 @@ func newUniswapV2(u *v1alpha1.UniswapV2Venue, m *Machine) *UniswapV2Venue {
 		Secret: m.secret(u.SecretRef), RPCURL: string(u.RPCURL), ChainID: u.ChainID,
 		Router: string(cmp.Or(u.Router, uniswapRouter)), Base: string(u.Base), Quote: string(u.Quote), Account: string(u.Account),
 		Confirmations: int64(u.Confirmations), GasMarginBps: optional(u.GasMarginBps), MaxGasPriceGwei: int64(u.MaxGasPriceGwei),
-		NativePrice: amount(u.NativePrice), BurnAddress: string(u.BurnAddress),
+		NativePrice: amount(u.NativePrice), BurnAddress: string(u.BurnAddress), BuysFile: m.buysFile(),
 	}
 }
 
@@ -44,6 +44,8 @@ type UniswapV2Venue struct {
 	NativePrice fixed.Value
 	// BurnAddress is where a burn is sent; empty: the quote token's own burn function.
 	BurnAddress string
+	// BuysFile records the day's buys.
+	BuysFile string
 }
 
 // Server implements LiveVenue.
@@ -66,8 +68,8 @@ func (u *UniswapV2Venue) KeyFile() credential.File { return u.Secret.File(creden
 // PasswordFile returns the file with the keystore's password.
 func (u *UniswapV2Venue) PasswordFile() credential.File { return u.Secret.File(credential.Password) }
 
-// checkKey returns an error if the key's owner does not allow this node, chain, router and burn
-// address, or no order at all.
+// checkKey returns an error if the key's owner does not allow this node, chain, router, market
+// and burn address.
 func (u *UniswapV2Venue) checkKey(burns bool) error {
 	node, err := u.Secret.URL(u.RPCURL)
 	if err != nil {
@@ -76,15 +78,16 @@ func (u *UniswapV2Venue) checkKey(burns bool) error {
 	if _, err := u.KeyFile().For(node.Reveal()); err != nil {
 		return err
 	}
-	const least = fixed.Value(1) // what an order is worth is not known yet
-	if err := u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, Router: u.Router, Tokens: []string{u.Base, u.Quote},
-		Spends: least}); err != nil {
+	if err := u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, Router: u.Router}); err != nil {
+		return err
+	}
+	if err := u.KeyFile().WalletBudget(u.Base, u.Quote, u.BuysFile).Check(); err != nil {
 		return err
 	}
 	if !burns {
 		return nil
 	}
-	return u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, BurnTo: u.BurnTo(), Spends: least})
+	return u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, BurnTo: u.BurnTo()})
 }
 
 // BurnTo returns the address that a burn is sent to: that of the quote token if the token burns by

@@ -100,6 +100,11 @@ func (f File) allow(address string, usual []string) error {
 	if err != nil {
 		return err
 	}
+	// net/http maps other letters by IDNA, not by case: U+0130 is "i" in lower case, but is dialled
+	// as another name.
+	if strings.ContainsFunc(u.Host, func(r rune) bool { return r > '~' }) {
+		return fmt.Errorf("%s: expected a host name in ASCII (Punycode) to use it with, found other characters", f)
+	}
 	name := strings.ToLower(u.Hostname())
 	if slices.Contains(hosts, name) || slices.Contains(hosts, net.JoinHostPort(name, u.Port())) {
 		return nil

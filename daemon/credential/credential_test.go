@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 const secret = "s3cr3t-and-printable"
@@ -116,14 +115,13 @@ func TestAURLInAFileIsACredentialToo(t *testing.T) {
 }
 
 func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
-	const router, dead, evil, weth, usdc = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D", "0x000000000000000000000000000000000000dEaD",
-		"0x6666666666666666666666666666666666666666", "0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2", "0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48"
+	const router, dead, evil = "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D", "0x000000000000000000000000000000000000dEaD",
+		"0x6666666666666666666666666666666666666666"
 	owners := map[string]string{
 		credential.AllowedChain: "1", credential.AllowedRouter: strings.ToLower(router), credential.AllowedBurnAddress: dead,
-		credential.MaxOrder: "1000",
 	}
-	swap := credential.Transaction{ChainID: 1, Router: router, Tokens: []string{weth, usdc}, Spends: fixed.MustParse("1000")}
-	burn := credential.Transaction{ChainID: 1, BurnTo: dead, Tokens: swap.Tokens, Spends: fixed.MustParse("1000")}
+	swap := credential.Transaction{ChainID: 1, Router: router}
+	burn := credential.Transaction{ChainID: 1, BurnTo: dead}
 	for _, c := range []struct {
 		name   string
 		ask    credential.Transaction
@@ -137,18 +135,9 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 		{"another router", swap, func(t *credential.Transaction) { t.Router = evil }, nil, "expected " + evil + " in allowed-router"},
 		{"another burn address", burn, func(t *credential.Transaction) { t.BurnTo = evil }, nil, "expected " + evil + " in allowed-burn-address"},
 		{"a burn to the router", burn, func(t *credential.Transaction) { t.BurnTo = router }, nil, "in allowed-burn-address"},
-		{"more than an order may take", swap, func(t *credential.Transaction) { t.Spends++ }, nil,
-			"expected at least 1000.000000001 in max-order"},
-		{"a sale of any size", swap, func(t *credential.Transaction) { t.Spends = 0 }, map[string]string{credential.MaxOrder: "-"}, ""},
-		{"no most for an order", swap, nil, map[string]string{credential.MaxOrder: "-"},
-			"expected at least 1000 in max-order next to it, found no such file"},
 		{"no chain", swap, nil, map[string]string{credential.AllowedChain: "-"}, "found no such file"},
 		{"no router", swap, nil, map[string]string{credential.AllowedRouter: "-"}, "found no such file"},
 		{"no burn address", burn, nil, map[string]string{credential.AllowedBurnAddress: "-"}, "found no such file"},
-		{"tokens that are allowed", swap, nil, map[string]string{credential.AllowedTokens: weth + "\n" + usdc}, ""},
-		{"a token that is not", swap, nil, map[string]string{credential.AllowedTokens: usdc}, "expected " + weth + " in allowed-tokens"},
-		{"a most that is no amount", swap, nil, map[string]string{credential.MaxOrder: "all"}, "expected a decimal number"},
-		{"two of them", swap, nil, map[string]string{credential.MaxOrder: "1 2"}, "expected one amount in quote units, found 2"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			limits := map[string]string{}
@@ -179,9 +168,9 @@ func TestTheTermsShowWhereACredentialMayGo(t *testing.T) {
 	}{
 		{"an exchange's key without a word of its owner", nil, []string{"api.kraken.com"}, "may go to api.kraken.com"},
 		{"a token without one", nil, nil, "may go nowhere: allowed-hosts is missing next to it"},
-		{"a wallet", map[string]string{credential.AllowedHosts: "node.example", credential.AllowedChain: "1 10", credential.MaxOrder: "1000"},
+		{"a wallet", map[string]string{credential.AllowedHosts: "node.example", credential.AllowedChain: "1 10", credential.MaxOrder: "1000 USD"},
 			nil,
-			"may go to node.example; allowed-chain 1, 10; max-order 1000"},
+			"may go to node.example; allowed-chain 1, 10; max-order 1000 USD"},
 	} {
 		if found := secretWith(t, c.limits).Terms(c.usual...); found != c.want {
 			t.Errorf("%s: expected %q, found %q", c.name, c.want, found)

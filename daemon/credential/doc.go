@@ -10,12 +10,13 @@
 //	allowed-chain         chain IDs on which an account's key signs
 //	allowed-router        contracts through which the account trades
 //	allowed-burn-address  addresses that a burn is sent to; the token's own for its burn function
-//	allowed-tokens        tokens that are traded; any token where this file is missing
-//	max-order             most that a buy or a burn takes from the account, in quote units
+//	allowed-markets       markets as BASE/QUOTE, in which a buy pays QUOTE for BASE
+//	max-order             most that one buy or burn may cost, with its asset: 5000 USD
+//	max-daily-buys        most that the buys of a UTC day may cost, with its asset
 //
 // Each file holds one or more values, separated by spaces, commas or newlines. A limit that is
-// missing allows nothing, with two exceptions: allowed-tokens, and the default hosts that a caller
-// supplies.
+// missing allows nothing, except for the default hosts that a caller supplies, and for the last
+// three: see [Budget].
 //
 // A [Dir] is a whole Secret. The configuration inserts its keys into URLs and headers as $(KEY).
 //

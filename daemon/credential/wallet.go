@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // The names of the limits.
@@ -17,13 +15,14 @@ const (
 	AllowedChain       = "allowed-chain"
 	AllowedRouter      = "allowed-router"
 	AllowedBurnAddress = "allowed-burn-address"
-	AllowedTokens      = "allowed-tokens"
+	AllowedMarkets     = "allowed-markets"
 	MaxOrder           = "max-order"
+	MaxDailyBuys       = "max-daily-buys"
 )
 
 // Limits returns the names of all limits.
 func Limits() []string {
-	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedTokens, MaxOrder}
+	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedMarkets, MaxOrder, MaxDailyBuys}
 }
 
 // Transaction holds the fields of a transaction that the key's owner can restrict.
@@ -32,14 +31,10 @@ type Transaction struct {
 	// Router is the contract that takes the tokens, and BurnTo the address that a burn is sent to.
 	// One of them is set.
 	Router, BurnTo string
-	// Tokens are the addresses of the tokens that are traded.
-	Tokens []string
-	// Spends is the maximum amount spent, in quote units. It is 0 for a sale: a limit on its size
-	// could keep a position from being sold.
-	Spends fixed.Value
 }
 
-// Sign returns an error if the owner of an account's key does not allow the transaction.
+// Sign returns an error if the owner of an account's key does not allow the transaction. Its
+// market and its amount are for a [Budget] to check.
 func (f File) Sign(t Transaction) error {
 	target, limit := t.Router, AllowedRouter
 	if t.BurnTo != "" {
@@ -48,18 +43,13 @@ func (f File) Sign(t Transaction) error {
 	if err := f.holds(AllowedChain, strconv.FormatInt(t.ChainID, 10)); err != nil {
 		return err
 	}
-	if err := f.holds(limit, target); err != nil {
-		return err
-	}
-	for _, token := range t.Tokens {
-		if err := f.holds(AllowedTokens, token); err != nil && !missing(err) {
-			return err
-		}
-	}
-	if t.Spends == 0 {
-		return nil
-	}
-	return f.affords(t.Spends)
+	return f.holds(limit, target)
+}
+
+// WalletBudget returns the Budget of an account's key, for the tokens at these addresses. Anyone
+// can create a token and its pool, so a wallet without limits buys nothing.
+func (f File) WalletBudget(base, quote, journal string) Budget {
+	return Budget{Key: f, Market: base + "/" + quote, Required: true, Journal: journal}
 }
 
 // holds returns an error if the limit does not list the value. Case is ignored, because it only
@@ -75,27 +65,18 @@ func (f File) holds(limit, value string) error {
 	return &DeniedError{File: f, Limit: limit, Wanted: value, Missing: err != nil}
 }
 
-func missing(err error) bool {
-	var denied *DeniedError
-	return errors.As(err, &denied) && denied.Missing
+// has reports whether the owner has set a limit. One that cannot be read counts as set.
+func (f File) has(limit string) bool {
+	_, err := f.limit(limit)
+	return !errors.Is(err, fs.ErrNotExist)
 }
 
-func (f File) affords(amount fixed.Value) error {
-	values, err := f.limit(MaxOrder)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return &DeniedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String(), Missing: true}
-	case err != nil:
-		return err
-	case len(values) != 1:
-		return fmt.Errorf("%s: expected one amount in quote units, found %d", f.sibling(MaxOrder), len(values))
-	}
-	most, err := fixed.Parse(values[0])
-	if err != nil {
-		return fmt.Errorf("%s: %w", f.sibling(MaxOrder), err)
-	}
-	if amount > most {
-		return &DeniedError{File: f, Limit: MaxOrder, Wanted: "at least " + amount.String()}
+// NoWallet returns an error if the owner has set a limit that only a wallet can enforce.
+func (f File) NoWallet() error {
+	for _, limit := range []string{AllowedChain, AllowedRouter, AllowedBurnAddress} {
+		if f.has(limit) {
+			return fmt.Errorf("%s: expected no such limit, because this venue cannot enforce it: remove it", f.sibling(limit))
+		}
 	}
 	return nil
 }
@@ -112,7 +93,11 @@ func (f File) Terms(usual ...string) string {
 	terms := "may go to " + strings.Join(hosts, ", ")
 	for _, name := range Limits()[1:] {
 		if values, err := f.limit(name); err == nil {
-			terms += "; " + name + " " + strings.Join(values, ", ")
+			separator := ", "
+			if name == MaxOrder || name == MaxDailyBuys {
+				separator = " " // between an amount and its asset
+			}
+			terms += "; " + name + " " + strings.Join(values, separator)
 		}
 	}
 	return terms

@@ -3120,8 +3120,9 @@ spec:
                           entries.
 
                           The Secret also restricts what the account may do. Trading requires its keys allowed-hosts,
-                          allowed-chain, allowed-router and max-order, and burning requires allowed-burn-address. See
-                          docs/security.md. Mode Live requires secretRef; mode Paper does not mount it.
+                          allowed-chain, allowed-router, allowed-markets and max-order, and burning requires
+                          allowed-burn-address. See docs/security.md. Mode Live requires secretRef; mode Paper does
+                          not mount it.
                         properties:
                           name:
                             description: name of the Secret.

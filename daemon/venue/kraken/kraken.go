@@ -53,6 +53,7 @@ type Venue struct {
 	pausedUntil time.Time
 	stop        openStop
 	listing     *listing             // of OrdersSince, while it is incomplete
+	earlier     *listing             // the orders of the day of the first buy under max-daily-buys
 	sent        []string             // the last client order IDs
 	retryAt     map[string]time.Time // when to query again for an order that the exchange did not list
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
@@ -66,6 +68,11 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.O
 	form, err := v.form(o)
 	if err != nil {
 		return unsent(err, false)
+	}
+	if o.Side == core.Buy {
+		if err := v.spend(ctx, o); err != nil {
+			return unsent(err, false)
+		}
 	}
 	deadline, err := v.deadline(o.Expires)
 	if err != nil {
@@ -313,6 +320,7 @@ type listing struct {
 	since int64 // Unix milliseconds
 	seen  int64 // closed orders read so far, of any pair
 	ids   []string
+	buys  []credential.Buy
 }
 
 // add notes the client order IDs of the pair's orders that were placed since l.since.
@@ -327,6 +335,13 @@ func (l *listing) add(p *pair, list map[string]order) error {
 		}
 		if id := normal(x.ClientID); int64(opened/(fixed.One/1000)) >= l.since && !slices.Contains(l.ids, id) {
 			l.ids = append(l.ids, id)
+			if x.Descr.Side == string(core.Buy) {
+				cost, err := x.Cost.down()
+				if err != nil {
+					cost = math.MaxInt64 // it denies buys, and must not hold up the reconciliation of an exit
+				}
+				l.buys = append(l.buys, credential.Buy{ID: id, Cost: cost})
+			}
 		}
 	}
 	return nil
@@ -339,6 +354,15 @@ func (l *listing) add(p *pair, list map[string]order) error {
 // error, the next call for the same time resumes at the page that failed. Pages are newest first:
 // an order that closes meanwhile makes others appear twice, but none is skipped.
 func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
+	l, err := v.list(ctx, ms)
+	if err != nil {
+		return nil, err
+	}
+	return l.ids, nil
+}
+
+// list implements OrdersSince.
+func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
 	if v.listing == nil || v.listing.since != ms {
 		open, err := v.openInPair(ctx)
 		if err != nil {
@@ -366,7 +390,7 @@ func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 		}
 		if l.seen += int64(len(closed.Closed)); len(closed.Closed) == 0 || l.seen >= closed.Count {
 			v.listing = nil
-			return l.ids, nil
+			return l, nil
 		}
 	}
 	return nil, fmt.Errorf("closed orders: read %d since %s, and there are more", l.seen, start)

@@ -187,8 +187,9 @@ func (v *Venue) enoughGas(m *orderTx, estimate uint64) error {
 		"has more", need, estimate, m.gas)
 }
 
-// allowed returns an error if the owner of the account's key does not allow the transaction.
-func (v *Venue) allowed(side core.Side, m *orderTx) error {
+// allowed returns an error if the owner of the account's key does not allow the transaction. It
+// counts a buy toward the day's limit.
+func (v *Venue) allowed(o *venue.Order, m *orderTx) error {
 	node, err := v.config.Secret.URL(v.config.RPCURL)
 	if err != nil {
 		return err
@@ -197,32 +198,35 @@ func (v *Venue) allowed(side core.Side, m *orderTx) error {
 		return err
 	}
 	t := v.transaction()
-	if side != core.Sell {
-		var err error
-		if t.Spends, err = evm.FromUnits(m.maxIn, v.market.quoteDecimals, fixed.Ceil); err != nil {
-			return err
-		}
-	}
-	if side == core.Burn {
+	if o.Side == core.Burn {
 		t.Router, t.BurnTo = "", v.market.quote.Hex()
 		if v.market.burnTo != nil {
 			t.BurnTo = v.market.burnTo.Hex()
 		}
 	}
-	return v.config.KeyFile.Sign(t)
+	if err := v.config.KeyFile.Sign(t); err != nil || o.Side == core.Sell {
+		return err
+	}
+	cost, err := evm.FromUnits(m.maxIn, v.market.quoteDecimals, fixed.Ceil)
+	if err != nil {
+		return err
+	}
+	budget := v.config.KeyFile.WalletBudget(v.market.base.Hex(), v.market.quote.Hex(), v.config.BuysFile)
+	if o.Side == core.Burn {
+		return budget.Allow(cost)
+	}
+	return budget.Spend(v.config.Now(), credential.Buy{ID: o.ID, Cost: cost})
 }
 
-// transaction returns a swap of this market that spends nothing, for checking against the key
-// owner's limits.
+// transaction returns a swap through the router, for checking against the key owner's limits.
 func (v *Venue) transaction() credential.Transaction {
-	m := &v.market
-	return credential.Transaction{ChainID: v.config.ChainID, Router: m.router.Hex(), Tokens: []string{m.base.Hex(), m.quote.Hex()}}
+	return credential.Transaction{ChainID: v.config.ChainID, Router: v.market.router.Hex()}
 }
 
 // send submits the transaction to the node. The result is ambiguous if the node may have accepted
 // the transaction without confirming it.
 func (v *Venue) send(ctx context.Context, o *venue.Order, m *orderTx) venue.OrderStatus {
-	if err := v.allowed(o.Side, m); err != nil {
+	if err := v.allowed(o, m); err != nil {
 		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error()}
 	}
 	err := v.client.Send(ctx, m.tx)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ethereum/go-ethereum/accounts/keystore"
 	"github.com/ethereum/go-ethereum/common"
@@ -96,7 +97,9 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 	m := testMarket(18, 6)
 	for name, text := range map[string]string{
 		"key": strings.Repeat("46", 32), credential.AllowedHosts: "127.0.0.1", credential.AllowedChain: "1",
-		credential.AllowedRouter: m.router.Hex(), credential.AllowedBurnAddress: m.burnTo.Hex(), credential.MaxOrder: "3000",
+		credential.AllowedRouter: m.router.Hex(), credential.AllowedBurnAddress: m.burnTo.Hex(),
+		credential.AllowedMarkets: m.base.Hex() + "/" + m.quote.Hex(), credential.MaxOrder: "3000 " + m.quote.Hex(),
+		credential.MaxDailyBuys: "3500 " + m.quote.Hex(),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -114,6 +117,10 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 	}{
 		{"a buy", core.Buy, "1", "2000", nil, ""},
 		{"a buy of more than an order may take", core.Buy, "2", "2000", nil, "in max-order"},
+		{"a second buy, of more than the day has left", core.Buy, "0.9", "2000", nil, "in max-daily-buys"},
+		{"a buy with base and quote swapped", core.Buy, "1", "9", func(m *market) { m.base, m.quote = m.quote, m.base }, "in allowed-markets"},
+		{"a buy of the editor's token", core.Buy, "1", "9", func(m *market) { m.base = common.Address{6} }, "in allowed-markets"},
+		{"a sale in a market that is no longer allowed", core.Sell, "1", "9", func(m *market) { m.base = common.Address{6} }, ""},
 		{"a sale of more than that", core.Sell, "2", "2000", nil, ""},
 		{"a burn", core.Burn, "10", "0", nil, ""},
 		{"a burn of more than an order may take", core.Burn, "3001", "0", nil, "in max-order"},
@@ -128,6 +135,7 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 				c.change(&market)
 			}
 			o := order(&market, c.side, c.qty, c.limit)
+			o.ID = c.name
 			tx, err := market.build(o, testKey)
 			if err != nil {
 				t.Fatal(err)
@@ -136,7 +144,8 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			v := &Venue{config: Config{RPCURL: node.URL, ChainID: 1, KeyFile: credential.File(filepath.Join(dir, "key"))}, market: market,
+			v := &Venue{config: Config{RPCURL: node.URL, ChainID: 1, KeyFile: credential.File(filepath.Join(dir, "key")),
+				BuysFile: filepath.Join(dir, "buys.json"), Now: func() time.Time { return time.Unix(0, 0) }}, market: market,
 				client: client}
 			before := requests
 			a := v.send(t.Context(), o, tx)

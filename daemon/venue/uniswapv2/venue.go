@@ -32,6 +32,8 @@ type Config struct {
 	BurnAddress string
 	// KeyFile has a private key in hex, or an encrypted keystore whose password is in PasswordFile.
 	KeyFile, PasswordFile credential.File
+	// BuysFile records the day's buys, if the key's owner limits them.
+	BuysFile string
 	// FeeBpsBuy and FeeBpsSell are the pool's fee, 0 to 5000.
 	FeeBpsBuy, FeeBpsSell int64
 	// Confirmations is the depth at which a receipt is final, counting its own block, 1 to 256.

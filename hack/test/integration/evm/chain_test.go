@@ -241,7 +241,8 @@ func (c *chain) keyFile(key *ecdsa.PrivateKey) credential.File {
 		"key":                    "0x" + hex.EncodeToString(crypto.FromECDSA(key)) + "\n",
 		credential.AllowedHosts:  c.host() + " 127.0.0.1", // where a test may put a proxy
 		credential.AllowedChain:  fmt.Sprint(simulatedChainID),
-		credential.AllowedRouter: c.router.Hex(), credential.AllowedBurnAddress: dead + " " + c.quote.Hex(), credential.MaxOrder: "1000000",
+		credential.AllowedRouter: c.router.Hex(), credential.AllowedBurnAddress: dead + " " + c.quote.Hex(),
+		credential.AllowedMarkets: c.base.Hex() + "/" + c.quote.Hex(), credential.MaxOrder: "1000000 " + c.quote.Hex(),
 	} {
 		c.must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
