@@ -36,7 +36,7 @@ var mayImport = map[string][]string{
 	"daemon/logging":       nil,
 	"daemon/tau/lang":      nil,
 	"daemon/tau":           nil,
-	"daemon/tau/process":   {"daemon/durable", "daemon/tau", "daemon/tau/lang"},
+	"daemon/tau/process":   {"daemon/durable", "daemon/sandbox", "daemon/tau", "daemon/tau/lang"},
 	"daemon/core/reason":   nil,
 	"daemon/core/guard":    {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
@@ -60,7 +60,8 @@ var mayImport = map[string][]string{
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx"},
+	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
+	"daemon/sandbox":       nil,
 	"daemon/httpx":         nil,
 	"daemon/command":       {"daemon/core"},
 	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},

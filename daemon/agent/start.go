@@ -32,6 +32,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/specs"
@@ -52,6 +53,9 @@ type Setup struct {
 // NewSetup checks the files that a configuration names, and reads its specs.
 func NewSetup(c *config.Config) (*Setup, error) {
 	if err := c.CheckFiles(); err != nil {
+		return nil, err
+	}
+	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
 	set, err := ReadSpecs(c)
@@ -387,11 +391,33 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
 		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
-			Log: log.WithName("strategy")})
+			Log: log.WithName("strategy"), Private: privatePaths(c), Unconfined: s.Unconfined})
 	case "http":
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil
+}
+
+// privatePaths returns what a local strategy must not read. A Secret or a key may be a link to
+// another place, so each is listed.
+func privatePaths(c *config.Config) []string {
+	paths := []string{c.Paths.DataDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
+	for _, pattern := range []string{"*", "*/*"} {
+		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
+		for _, name := range names {
+			paths = append(paths, filepath.Join(c.Paths.SecretsDir, name))
+		}
+	}
+	return paths
+}
+
+// checkSandbox returns an error if a Live agent's program would not be confined, and the user has
+// not accepted that. lacks is the result of sandbox.Check.
+func checkSandbox(c *config.Config, lacks error) error {
+	if lacks == nil || c.Mode == config.ModePaper || len(c.Strategy.Exec) == 0 || c.Strategy.Unconfined {
+		return nil
+	}
+	return fmt.Errorf("the strategy's program cannot be confined: %w; to trust it with the keys in mode Live, set --unconfined-strategy", lacks)
 }
 
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {

@@ -105,6 +105,8 @@ type Paths struct {
 	KernelSpec, SpecsRoot string
 	// DataDir and LedgerDir are created if they are missing.
 	DataDir, LedgerDir string
+	// SecretsDir has a folder for each Secret.
+	SecretsDir string
 }
 
 // Strategy is a strategy of the user's own: Exec, HTTP or Inbox. With none of them the built-in
@@ -112,6 +114,8 @@ type Paths struct {
 type Strategy struct {
 	// Exec is a program and its arguments.
 	Exec []string
+	// Unconfined runs that program without its sandbox.
+	Unconfined bool
 	// HTTP is the URL that requests are posted to, with the token in HTTPToken if that is set.
 	HTTP      string
 	HTTPToken credential.File

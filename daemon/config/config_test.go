@@ -95,7 +95,7 @@ oracle:
 			Stops: guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16}},
 	})
 	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond, StopCheck: 17 * time.Second})
-	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger"})
+	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger", SecretsDir: "/agent/secrets"})
 	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{SlippageBps: 2, Seed: 11,
 		Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}})
 	expect(t, "ledger", c.Ledger, config.Ledger{SnapshotTicks: 1000, SegmentBytes: 1 << 20, Retention: 720 * time.Hour, Anchor: m.LedgerAnchor})

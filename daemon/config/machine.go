@@ -20,6 +20,8 @@ type Machine struct {
 	Admitted bool
 	// Program is a local strategy with its arguments. It replaces the source in spec.strategy.
 	Program []string
+	// UnconfinedStrategy runs Program without its sandbox.
+	UnconfinedStrategy bool
 
 	DataDir, LedgerDir, SecretsDir string
 	// SpecsDir holds the user's specs, and Kernel is the file of the user's kernel.

@@ -42,7 +42,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Name:     path.Join(td.Namespace, td.Name),
 		Mode:     Mode(strings.ToLower(string(s.Mode))),
 		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline), StopCheck: duration(s.Risk.StopCheckInterval)},
-		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir},
+		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir, SecretsDir: m.SecretsDir},
 		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld)},
 		Strategy: newStrategy(agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
 		Hours:    hours,
@@ -96,6 +96,7 @@ func newStrategy(t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) S
 		return Strategy{}
 	}
 	s := Strategy{Exec: m.Program, Every: int64(t.Every), Timeout: cmp.Or(duration(t.Timeout), deadline/2), History: int64(t.History)}
+	s.Unconfined = m.UnconfinedStrategy
 	switch {
 	case t.HTTP != nil:
 		s.HTTP, s.HTTPToken = t.HTTP.URL, m.secret(t.HTTP.SecretRef).File(credential.Token)

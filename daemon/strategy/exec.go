@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 )
 
 // silenceLimit is how long a program may stay silent after a request before it is restarted. The
@@ -37,6 +38,11 @@ type Program struct {
 	Pause time.Duration
 	// Log receives what the program writes to standard error.
 	Log logr.Logger
+	// Private are files and folders that the program must not read, wherever it is installed.
+	Private []string
+	// Unconfined runs the program without its sandbox. So does a system that has none: see
+	// sandbox.Check.
+	Unconfined bool
 }
 
 // Exec runs a strategy program that reads one request per line from standard input, and writes a
@@ -47,6 +53,7 @@ type Exec struct {
 	run   *run
 	ended time.Time // when the last run ended
 	why   string    // why it ended
+	tmp   string    // the only folder that the program can write to; "" before its first run
 }
 
 // NewExec returns a strategy that runs a program.
@@ -227,7 +234,14 @@ func (s *Exec) start() error {
 func (s *Exec) begin() error {
 	cmd := exec.Command(s.Command[0], s.Command[1:]...) //nolint:noctx // it lives until Close
 	cmd.Dir = s.Dir
-	cmd.Env = environment()
+	if s.tmp == "" {
+		tmp, err := os.MkdirTemp("", "taud-strategy-")
+		if err != nil {
+			return err
+		}
+		s.tmp = tmp
+	}
+	cmd.Env = append(environment(), "TMPDIR="+s.tmp)
 	cmd.WaitDelay = time.Second // for a child of the program that holds its standard error open
 	cmd.SysProcAttr = childAttributes()
 	childIn, stdin, err := os.Pipe()
@@ -243,23 +257,42 @@ func (s *Exec) begin() error {
 	defer childOut.Close()
 	stderr := &logged{log: s.Log}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = childIn, childOut, stderr
+	exited := make(chan error, 1)
 	err = unix.SetNonblock(out[0], true)
 	if err == nil {
-		err = cmd.Start()
+		err = s.spawn(cmd, exited)
 	}
 	if err != nil {
 		return errors.Join(err, stdin.Close(), unix.Close(out[0]))
 	}
-	s.run = &run{cmd: cmd, stderr: stderr, stdin: stdin, stdout: out[0], room: make([]byte, 4096), exited: make(chan error, 1)}
-	go func(exited chan<- error) { exited <- cmd.Wait() }(s.run.exited)
+	s.run = &run{cmd: cmd, stderr: stderr, stdin: stdin, stdout: out[0], room: make([]byte, 4096), exited: exited}
 	return nil
+}
+
+// spawn starts the program in its sandbox, and later sends its result to exited.
+func (s *Exec) spawn(cmd *exec.Cmd, exited chan<- error) error {
+	started := make(chan error)
+	sandbox.Go(func() { // the kernel sends the death signal when the starting thread ends, so this one waits
+		var err error
+		if !s.Unconfined {
+			err = sandbox.Confine(sandbox.Rules{Read: s.readable(), Write: []string{s.tmp}, Network: true})
+		}
+		if err == nil || errors.Is(err, sandbox.ErrUnsupported) {
+			err = cmd.Start()
+		}
+		started <- err
+		if err == nil {
+			exited <- cmd.Wait()
+		}
+	})
+	return <-started
 }
 
 // environment returns the variables that a program needs, without whatever else the daemon has.
 func environment() (env []string) {
 	for _, v := range os.Environ() {
 		name, _, _ := strings.Cut(v, "=")
-		if slices.Contains([]string{"PATH", "HOME", "LANG", "LC_ALL", "TZ", "TMPDIR", "VIRTUAL_ENV"}, name) || strings.HasPrefix(name, "PYTHON") {
+		if slices.Contains([]string{"PATH", "HOME", "LANG", "LC_ALL", "TZ", "PYENV_VERSION", "VIRTUAL_ENV"}, name) || strings.HasPrefix(name, "PYTHON") {
 			env = append(env, v)
 		}
 	}
@@ -289,6 +322,10 @@ func (s *Exec) stop(why string) {
 // Close stops the program. It first closes the program's input and waits a moment, so that the
 // program can exit by itself.
 func (s *Exec) Close() error {
+	defer func() {
+		_ = os.RemoveAll(s.tmp) // what the program made undeletable is left to the system
+		s.tmp = ""
+	}()
 	if s.run == nil {
 		return nil
 	}

@@ -3,7 +3,7 @@
 taud writes one request per line to standard input, and reads one response per line from standard output.
 The first request has the last bars, so the averages are warm at once. Run it with:
 
-    taud run -- python3 ema.py
+    taud run -- python3 strategy/ema.py
 
 Set spec.strategy.history to 100. Two arguments change the lengths of the averages: ema.py 5 20.
 """

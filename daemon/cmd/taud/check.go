@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/oracle"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 )
 
 func checkCommand() *cobra.Command {
@@ -221,6 +222,11 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	if own := c.Strategy.Exec; len(own) > 0 {
 		if _, err := exec.LookPath(own[0]); err != nil {
 			all = append(all, fmt.Sprintf("the strategy's program was not found: %v; nothing is bought until you install it", err))
+		}
+		if c.Strategy.Unconfined {
+			all = append(all, "--unconfined-strategy: the strategy's program can read keys, and give commands to the daemon")
+		} else if err := sandbox.Check(); err != nil {
+			all = append(all, fmt.Sprintf("the strategy's program is not fully confined: %v", err))
 		}
 	}
 	if rise, err := solver.RoundTrip(c.Params.Costs); err == nil && c.Strategy.Kind() == "" && 100*c.Params.Signal.TargetBps < rise {

@@ -41,6 +41,7 @@ func inputFlags(a *agentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.SecretsDir, "secrets-dir", "", "the folder with a folder for each secretRef (default: secrets, next to the manifest)")
 	f.StringVar(&m.SpecsDir, "specs-dir", "", "a folder with your own kernel.tau, supporting specs, or both (default: the bundled specs)")
 	f.StringVar(&m.Kernel, "kernel", "", "the file of your own kernel, instead of kernel.tau in --specs-dir")
+	f.BoolVar(&m.UnconfinedStrategy, "unconfined-strategy", false, "run the program after -- without its sandbox: it can read keys and give commands")
 	f.Int64Var(&m.SegmentBytes, "segment-bytes", config.DefaultSegmentBytes, "the size at which a ledger segment is sealed")
 }
 

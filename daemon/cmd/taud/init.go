@@ -18,6 +18,10 @@ import (
 //go:embed init.yaml
 var firstManifest []byte
 
+// firstStrategy has a folder of its own, because a program may read the folder that it is in only
+// if neither the data nor the secrets are there.
+const firstStrategy = "strategy/ema.py"
+
 func initCommand() *cobra.Command {
 	var from string
 	c := &cobra.Command{
@@ -31,7 +35,7 @@ func initCommand() *cobra.Command {
 				return err
 			}
 			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s and %s\nnext: taud run --config %[1]s -- python3 %[2]s\n",
-				filepath.Join(dir, defaultManifest), filepath.Join(dir, "ema.py"))
+				filepath.Join(dir, defaultManifest), filepath.Join(dir, firstStrategy))
 			return err
 		},
 	}
@@ -55,13 +59,13 @@ func writeFirst(dir string) error {
 	files := []struct {
 		name string
 		text []byte
-	}{{"ema.py", strategies.EMA}, {defaultManifest, firstManifest}}
+	}{{firstStrategy, strategies.EMA}, {defaultManifest, firstManifest}}
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))
 		}
 	}
-	if err := os.MkdirAll(dir, 0o750); err != nil {
+	if err := os.MkdirAll(filepath.Join(dir, filepath.Dir(firstStrategy)), 0o750); err != nil {
 		return fmt.Errorf("expected a folder that this user may write to, such as taud init ~/agent: %w", err)
 	}
 	for _, f := range files {

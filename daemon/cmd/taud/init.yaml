@@ -1,9 +1,9 @@
 # A paper-trading agent on recorded prices. The same file serves every command:
 #
-#   taud check -- python3 ema.py                        validate and summarize it
-#   taud backtest --data sp500-daily -- python3 ema.py  test it on a recording
-#   taud run -- python3 ema.py                          trade until Ctrl-C: http://localhost:8080/
-#   kubectl apply -f agent.yaml                         run it in a cluster
+#   taud check -- python3 strategy/ema.py                        validate and summarize it
+#   taud backtest --data sp500-daily -- python3 strategy/ema.py  test it on a recording
+#   taud run -- python3 strategy/ema.py                          trade: http://localhost:8080/
+#   kubectl apply -f agent.yaml                                  run it in a cluster
 #
 # A program after -- is the strategy. Without one, and in a cluster, spec.strategy decides.
 apiVersion: taudaemon.io/v1alpha1

@@ -17,7 +17,7 @@ func TestWhatInitWritesIsGoodAndIsNeverOverwritten(t *testing.T) {
 		t.Fatal(stderr)
 	}
 	file := filepath.Join(dir, "agent.yaml")
-	ema := filepath.Join(dir, "ema.py")
+	ema := filepath.Join(dir, "strategy", "ema.py")
 	if code, out, stderr := command(t, "check", "--config", file, "--", "python3", ema); code != 0 || !strings.Contains(out, "v35_long_hold.tau") {
 		t.Fatalf("expected a good file and the long-hold kernel, found %d, %s%s", code, out, stderr)
 	}

@@ -9,10 +9,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 )
 
 // binary identifies the binary's file. Size and time are compared before each start. The digest
@@ -127,8 +128,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
 	ended := make(chan error, 1)
-	go func() {
-		runtime.LockOSThread() // never unlocked: see confine
+	sandbox.Go(func() {
 		err := o.confine()
 		if err == nil {
 			// The exit code is meaningless. An error matters only if the process could not start or
@@ -136,7 +136,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 			err = cmd.Run()
 		}
 		ended <- err
-	}()
+	})
 	err = <-ended
 	version := strings.TrimSpace(out.String())
 	switch {

@@ -7,11 +7,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 )
 
 // child is one process of the binary, in a folder of its own.
@@ -79,9 +80,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		cmd.Stdin, c.stdin = r, w
 	}
 	started := make(chan error)
-	go func() {
-		runtime.LockOSThread() // the kernel sends the death signal when the starting thread ends, so keep this thread
-		// The thread is confined, and is never unlocked. So it ends with this goroutine.
+	sandbox.Go(func() { // the kernel sends the death signal when the starting thread ends, so this one waits
 		err := o.confine()
 		if err == nil {
 			err = cmd.Start()
@@ -95,7 +94,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		c.out.finish()
 		c.fail(&deathError{fmt.Sprintf("the binary died: %s%s", ending(cmd, err), c.out.tail())})
 		close(c.done)
-	}()
+	})
 	if err := <-started; err != nil {
 		if c.stdin != nil {
 			_ = c.stdin.Close() // it may be closed already, and is unbuffered

@@ -107,7 +107,7 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 	for _, args := range [][]string{
 		{"init", agent},
 		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir,
-			"--", "python3", filepath.Join(agent, "ema.py")},
+			"--", "python3", filepath.Join(agent, "strategy", "ema.py")},
 	} {
 		if text, err := exec.CommandContext(ctx, taud, args...).CombinedOutput(); err != nil {
 			return "", fmt.Errorf("taud %s: %w: %s", strings.Join(args, " "), err, text)

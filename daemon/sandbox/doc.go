@@ -1,0 +1,36 @@
+// Package sandbox confines programs that the daemon starts and does not trust: the Tau binary and a
+// local strategy. They run as the daemon's user, so file permissions protect nothing from them.
+//
+// Landlock limits a program to the files that its [Rules] name. A seccomp filter denies what
+// Landlock does not cover: Unix sockets, changing a file's mode or owner, and tracing another
+// process or changing its limits. Neither needs privileges.
+//
+// # Limitations
+//
+// It needs Linux 5.13 on amd64 or arm64. Before Linux 6.12 a program can still send signals to the
+// daemon: see [Check]. A program can learn a file's name, size and times, can send UDP, and can use
+// up CPU, memory and disk.
+package sandbox
+
+import "errors"
+
+// ErrUnsupported means that this system cannot confine a program at all.
+var ErrUnsupported = errors.New("this system does not support Landlock (needs Linux 5.13, and a seccomp profile that allows it)")
+
+// Rules list all that a program may access. A folder includes what is below it, and a path that
+// does not exist is skipped.
+type Rules struct {
+	// Read may be read and executed.
+	Read []string
+	// Write may also be changed, except that no symbolic link can be created there: the daemon could
+	// be made to follow it.
+	Write []string
+	// Network allows TCP.
+	Network bool
+}
+
+// System returns the system's programs and libraries, and the other files that a process needs to
+// start.
+func System() []string {
+	return []string{"/usr", "/bin", "/lib", "/lib32", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/zero", "/dev/urandom", "/dev/random"}
+}

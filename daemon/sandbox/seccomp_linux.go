@@ -1,0 +1,71 @@
+//go:build amd64 || arm64
+
+package sandbox
+
+import (
+	"slices"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// Offsets in struct seccomp_data. Of an argument, the filter reads the low 32 bits.
+const (
+	callOffset = 0
+	archOffset = 4
+	argsOffset = 16
+)
+
+// deniedCalls reach past Landlock whatever their arguments are.
+var deniedCalls = []uint32{
+	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD, unix.SYS_PERF_EVENT_OPEN,
+	unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR, unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT,
+	unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
+	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETATTR, unix.SYS_IOPRIO_SET,
+	unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
+	unix.SYS_IO_URING_SETUP, // its operations bypass this filter
+}
+
+// filterCalls installs the seccomp filter on the calling thread.
+func filterCalls(landlock int) error {
+	load := func(offset uint32) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
+	}
+	// equal skips yes instructions if the loaded word is value, and otherwise no.
+	equal := func(value uint32, yes, no uint8) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: value, Jt: yes, Jf: no}
+	}
+	deny := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)}
+	allow := unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: unix.SECCOMP_RET_ALLOW}
+
+	const x32 = 1 << 30 // this ABI, like another architecture's, numbers its calls differently
+	program := []unix.SockFilter{
+		load(archOffset), equal(auditArch, 1, 0), deny,
+		load(callOffset), {Code: unix.BPF_JMP | unix.BPF_JGE | unix.BPF_K, K: x32, Jf: 1}, deny,
+	}
+	denied := slices.Concat(deniedCalls, legacyCalls)
+	if landlock < 3 {
+		denied = append(denied, unix.SYS_TRUNCATE)
+	}
+	for _, call := range denied {
+		program = append(program, equal(call, 0, 1), deny)
+	}
+	// This thread is inside the sandbox, so Landlock lets the program signal it. A fatal signal
+	// would end the whole daemon.
+	thread := uint32(unix.Gettid())
+	for _, rule := range []struct{ call, arg, value uint32 }{
+		{unix.SYS_KILL, 0, thread}, {unix.SYS_TKILL, 0, thread}, {unix.SYS_TGKILL, 1, thread}, {unix.SYS_PIDFD_OPEN, 0, thread},
+		{unix.SYS_RT_SIGQUEUEINFO, 0, thread}, {unix.SYS_RT_TGSIGQUEUEINFO, 1, thread}, {unix.SYS_FCNTL, 1, unix.F_SETOWN_EX},
+		// The user's service manager and Docker start any program for whoever reaches their sockets.
+		{unix.SYS_SOCKET, 0, unix.AF_UNIX},
+	} {
+		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), equal(rule.value, 0, 1), deny)
+	}
+	// A process may change only its own limits, which it names as process 0.
+	program = append(program, load(callOffset), equal(unix.SYS_PRLIMIT64, 0, 3), load(argsOffset), equal(0, 1, 0), deny, allow)
+	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
+	if _, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&filter))); errno != 0 {
+		return errno
+	}
+	return nil
+}
