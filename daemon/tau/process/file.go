@@ -157,7 +157,7 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 		}
 		lines := bytes.SplitAfter(data, []byte("\n"))
 		if last := lines[len(lines)-1]; len(last) > 0 {
-			return nil, fmt.Errorf("output %s: the last line is truncated: %.60q", o.Name, last)
+			return nil, fmt.Errorf("output %s: the last line is truncated", o.Name)
 		}
 		lines = lines[:len(lines)-1]
 		if len(lines) != r.k+1 {
@@ -180,8 +180,8 @@ func (f *File) readOutputs(dir string, r *rendering, in []uint64) ([]uint64, err
 // maxOutput is the largest output file, in bytes. A row has at most 21.
 const maxOutput = 1 << 20
 
-// readOutput reads a file that the binary made. It could be a link to a credential, which an error
-// would then quote. A named pipe would block the tick, and so the exit. The binary can replace
+// readOutput reads a file that the binary made. It could be a link to a credential, which would
+// then pass for a verdict. A named pipe would block the tick, and so the exit. The binary can replace
 // anything below RunDir, including dir.
 func (f *File) readOutput(dir, name string) ([]byte, error) {
 	root, err := os.OpenRoot(f.RunDir)
@@ -194,7 +194,14 @@ func (f *File) readOutput(dir, name string) ([]byte, error) {
 		return nil, err
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.NewSectionReader(file, 0, maxOutput+1)) // fails for a pipe
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("expected a regular file, found mode %v", info.Mode())
+	}
+	data, err := io.ReadAll(io.LimitReader(file, maxOutput+1))
 	if len(data) > maxOutput {
 		return nil, fmt.Errorf("expected at most %d bytes, found more", maxOutput)
 	}

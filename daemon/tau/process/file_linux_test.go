@@ -14,7 +14,10 @@ import (
 func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 	for name, c := range map[string]struct{ attack, want string }{
 		"link":       {"ln -s /etc/passwd out/ostate || echo refused", "refused"},
-		"named pipe": {"mkfifo out/ostate", "illegal seek"},
+		"named pipe": {"mkfifo out/ostate", "expected a regular file"},
+		"folder":     {"mkdir out/ostate", "expected a regular file"},
+		"a cut line": {"printf SECRET >out/ostate", "truncated"},
+		"no value":   {"printf 'SECRET\\nSECRET\\n' >out/ostate", "expected one value"},
 		"huge file":  {"truncate -s 64M out/ostate", "expected at most"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -30,8 +33,8 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 			}()
 			select {
 			case err := <-result:
-				if err == nil || !strings.Contains(err.Error(), c.want) {
-					t.Errorf("expected an error with %q, found %.300v", c.want, err)
+				if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "SECRET") {
+					t.Errorf("expected an error with %q that quotes no output, found %.300v", c.want, err)
 				}
 			case <-time.After(30 * time.Second):
 				t.Error("expected an error, found the daemon blocked")

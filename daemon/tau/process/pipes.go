@@ -31,7 +31,7 @@ func openPipe(path string, s lang.Stream) (*pipe, error) {
 	if err := syscall.Mkfifo(path, 0o600); err != nil {
 		return nil, &os.PathError{Op: "mkfifo", Path: path, Err: err}
 	}
-	f, err := os.OpenFile(path, os.O_RDWR|syscall.O_NONBLOCK, 0)
+	f, err := os.OpenFile(path, os.O_RDWR|syscall.O_NONBLOCK|syscall.O_NOFOLLOW, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -55,13 +55,12 @@ func (p *pipe) line() ([]byte, error) {
 		}
 		p.r, p.w = 0, copy(p.buf, p.rest())
 		if p.w == len(p.buf) {
-			return nil, fmt.Errorf("output %s: expected a line of at most 20 digits, found more than %d bytes: %.60q", p.stream.Name,
-				len(p.buf), p.buf)
+			return nil, fmt.Errorf("output %s: expected a line of at most 20 digits, found more than %d bytes", p.stream.Name, len(p.buf))
 		}
 		n, err := p.file.Read(p.buf[p.w:])
 		if err != nil {
 			if p.w > 0 {
-				return nil, fmt.Errorf("output %s: expected a whole line, found only %q: %w", p.stream.Name, p.rest(), err)
+				return nil, fmt.Errorf("output %s: expected a whole line, found only %d bytes: %w", p.stream.Name, p.w, err)
 			}
 			return nil, fmt.Errorf("output %s: expected a line, found none: %w", p.stream.Name, err)
 		}
@@ -164,8 +163,8 @@ func (l *link) set(deadline time.Time) {
 // its own.
 func (l *link) quiet() error {
 	for _, p := range l.outs {
-		if extra := p.rest(); len(extra) > 0 {
-			return fmt.Errorf("output %s: expected one line a tick, found more: %q", p.stream.Name, extra)
+		if len(p.rest()) > 0 {
+			return fmt.Errorf("output %s: expected one line a tick, found more", p.stream.Name)
 		}
 	}
 	n, err := unix.Poll(l.polls, 0)
@@ -222,8 +221,8 @@ func (l *link) tick(in, row []uint64) error {
 		return err
 	}
 	for _, p := range l.outs {
-		if extra := p.rest(); len(extra) > 0 {
-			return fmt.Errorf("output %s: expected one line, found more: %q", p.stream.Name, extra)
+		if len(p.rest()) > 0 {
+			return fmt.Errorf("output %s: expected one line, found more", p.stream.Name)
 		}
 	}
 	return nil

@@ -16,11 +16,7 @@ func parseValue(s lang.Stream, line []byte) (uint64, error) {
 			return v, nil
 		}
 	}
-	shown := line
-	if len(shown) > 60 {
-		shown = shown[:60]
-	}
-	return 0, fmt.Errorf("output %s: expected one value, 0 to %d, found %q", s.Name, s.Max(), shown)
+	return 0, fmt.Errorf("output %s: expected one value, 0 to %d, found another text of length %d", s.Name, s.Max(), len(line))
 }
 
 // appendValue appends the line of a value.
