@@ -87,12 +87,12 @@ func (s *Exec) Ended() string {
 
 // Ask returns the program's proposal.
 func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
+	if err := s.start(); err != nil {
+		return missing("%v", err)
+	}
 	until := time.Now().Add(s.Timeout)
 	if end, ok := ctx.Deadline(); ok && end.Before(until) {
 		until = end
-	}
-	if err := s.start(); err != nil {
-		return missing("%v", err)
 	}
 	if late := s.run.pendingTick; late != 0 {
 		// Send no new request until the program has responded to the previous one.

@@ -26,12 +26,20 @@ var installed = []string{
 	"bin", "lib", "lib64", "libexec", "pyvenv.cfg", "ssl", "share/zoneinfo", "shims", "versions", "version", "plugins", "pyenv.d",
 }
 
-// readable collects the paths that a program may read. All its paths are absolute and have no links.
-type readable struct{ paths, private []string }
+// readable collects the paths that a program may read. They are absolute and have no links.
+type readable struct {
+	paths []string
+	// Nothing in private is allowed. Parts of shared may be, but never the whole.
+	private, shared []string
+}
 
 // readable returns the system's files, the interpreter's installation, and the program's own files.
 func (p *Program) readable() []string {
-	var r readable
+	r := readable{shared: []string{resolve(os.TempDir())}}
+	home, _ := os.UserHomeDir()
+	if home != "" {
+		r.shared = append(r.shared, resolve(home))
+	}
 	for _, path := range p.Private {
 		r.private = append(r.private, resolve(path))
 	}
@@ -60,7 +68,7 @@ func (p *Program) readable() []string {
 			r.addOwn(inDir(arg))
 		}
 	}
-	if home, err := os.UserHomeDir(); err == nil {
+	if home != "" {
 		r.add(resolve(filepath.Join(home, ".local", "lib"))) // pip install --user
 	}
 	for dir := resolve(p.Dir); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
@@ -72,11 +80,10 @@ func (p *Program) readable() []string {
 // add allows a path and reports whether it did. It does not if the path is a link, or would expose
 // something private, the home folder or the shared temporary folder.
 func (r *readable) add(path string) bool {
-	_, err := os.Stat(path)
-	if err != nil || resolve(path) != path || within(resolve(os.TempDir()), path) {
+	if resolved, err := filepath.EvalSymlinks(path); err != nil || resolved != path {
 		return false
 	}
-	if home, err := os.UserHomeDir(); err == nil && within(resolve(home), path) {
+	if slices.ContainsFunc(r.shared, func(shared string) bool { return within(shared, path) }) {
 		return false
 	}
 	if slices.ContainsFunc(r.private, func(private string) bool { return within(path, private) || within(private, path) }) {
@@ -88,7 +95,7 @@ func (r *readable) add(path string) bool {
 
 // addAround allows all of a folder except what is private in it.
 func (r *readable) addAround(path string) {
-	if r.add(path) || resolve(path) != path || slices.Contains(r.private, path) {
+	if r.add(path) || resolve(path) != path || slices.Contains(r.private, path) || slices.Contains(r.shared, path) {
 		return
 	}
 	entries, _ := os.ReadDir(path) // what cannot be listed stays denied
