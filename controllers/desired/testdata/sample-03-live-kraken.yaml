@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 49d5fc2a6ff71cc7deed776826a32a6b296d9398754abee1a714e84243f99565
+    taudaemon.io/template-digest: 3ed974a02ae23baab1782ff57bbc31a3417bb4ac054280330eba3d83ad40b776
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -172,9 +172,11 @@ spec:
             path: kraken/allowed-router
           - key: allowed-burn-address
             path: kraken/allowed-burn-address
-          - key: allowed-tokens
-            path: kraken/allowed-tokens
+          - key: allowed-markets
+            path: kraken/allowed-markets
           - key: max-order
             path: kraken/max-order
+          - key: max-daily-buys
+            path: kraken/max-daily-buys
           name: kraken
           optional: true

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: a2d436dff5159a0d08863fe4cebf9d66dbc0b06f9787d1e68100a14dc134080b
+    taudaemon.io/template-digest: 82ecc2c3e22ec6abe7564c3c26ae0e4224fb43aa16c8aba498ae7fd9fa984f1c
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -172,10 +172,12 @@ spec:
             path: wallet/allowed-router
           - key: allowed-burn-address
             path: wallet/allowed-burn-address
-          - key: allowed-tokens
-            path: wallet/allowed-tokens
+          - key: allowed-markets
+            path: wallet/allowed-markets
           - key: max-order
             path: wallet/max-order
+          - key: max-daily-buys
+            path: wallet/max-daily-buys
           - key: password
             path: wallet/password
           name: wallet

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 043cadf08359add40826a30315df5d43711fd3bb86505b3da1bb7bcd48eed96f
+    taudaemon.io/template-digest: d7420693c85cadbaad7b29a08ca0c31d34e227fd1f6a2c2b19b32c2d83dfa5da
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -175,9 +175,11 @@ spec:
             path: tradingview/allowed-router
           - key: allowed-burn-address
             path: tradingview/allowed-burn-address
-          - key: allowed-tokens
-            path: tradingview/allowed-tokens
+          - key: allowed-markets
+            path: tradingview/allowed-markets
           - key: max-order
             path: tradingview/max-order
+          - key: max-daily-buys
+            path: tradingview/max-daily-buys
           name: tradingview
           optional: true

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 1d1b0d9d56a5af4c97c263f71198eccb4b129b884ce2413a54b6dd5dce376c10
+    taudaemon.io/template-digest: 6bd48f1a7f2bb89c42593617947daacdf2d22b8081c83ab3f4e1939260e91785
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -187,10 +187,12 @@ spec:
             path: feed/allowed-router
           - key: allowed-burn-address
             path: feed/allowed-burn-address
-          - key: allowed-tokens
-            path: feed/allowed-tokens
+          - key: allowed-markets
+            path: feed/allowed-markets
           - key: max-order
             path: feed/max-order
+          - key: max-daily-buys
+            path: feed/max-daily-buys
           name: feed
           optional: true
       - secret:
@@ -209,9 +211,11 @@ spec:
             path: pyth/allowed-router
           - key: allowed-burn-address
             path: pyth/allowed-burn-address
-          - key: allowed-tokens
-            path: pyth/allowed-tokens
+          - key: allowed-markets
+            path: pyth/allowed-markets
           - key: max-order
             path: pyth/max-order
+          - key: max-daily-buys
+            path: pyth/max-daily-buys
           name: pyth
           optional: true
