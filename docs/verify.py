@@ -5,9 +5,10 @@ usage: verify.py FOLDER [SIZE] [--key KEY]
 
 FOLDER is a ledger, a backup of one, or what `taud ledger export` wrote (C2SP tlog-tiles). Checks every byte of it,
 or of a ledger's first SIZE records, and prints size, head (leaf hash of the last record) and root (RFC 6962 tree hash):
-compare them with a trusted head, such as the one in a TauDaemon's status. KEY is the trusted verifier key
-("name+hash+base64", or a file with it); without it the folder's own ledger.pub is used, which detects corruption
-but not substitution of the whole folder.
+compare them with a trusted head, such as the one in a TauDaemon's status. It also prints how many records, at the end,
+no verified signature covers. KEY is the trusted verifier key ("name+hash+base64", or a file with it): the ledger must
+have its origin and a checkpoint that it signed. Without KEY the folder's own ledger.pub is used, which detects
+corruption but not substitution of the whole folder.
 
 The format is specified in daemon/ledger/doc.go. This script omits only the limits on a body: 256 members, 64 levels,
 names without escapes. For pruned records, only the hashes are checked; the signed manifest, or an export's first
@@ -218,24 +219,27 @@ def segments(folder, key, known):
             yield name[:20], lines, None
 
 
-def pruned(folder, e, edge):
-    """Take the leaf hashes of a pruned segment from its tree file, which holds with each what it completes."""
+def pruned(folder, e, edge, founder):
+    """Take the leaf hashes of a pruned segment from its tree file, which holds with each what it completes. Returns the last
+    one, and that of the newest founding record."""
     name = f"{e['first']:020d}.tree"
     stored, at = read(folder, name), 0
     leaf = b""
-    for _ in range(e["records"]):
+    for seq in range(e["first"], e["first"] + e["records"]):
         leaf = stored[at:at + 32]
+        founder = leaf if seq == e.get("founder") else founder
         made = b"".join(push(edge, leaf))
         expect(stored[at:at + len(made)] == made, name, f"stored hashes at byte {at}", made.hex(), stored[at:at + len(made)].hex())
         at += len(made)
     expect(at == len(stored), name, "length", at, len(stored))
     expect(leaf.hex() == e["leaf"], name, "leaf hash of the last record", e["leaf"] + " (manifest)", leaf.hex())
-    return leaf
+    return leaf, founder
 
 
 def verify(folder, key, size=None):
+    """Size, head, root and the founding record's leaf hash, of the first size records or of all."""
     known, known_root = checkpoint(folder, key)
-    seq, head, epoch, edge, torn = 0, bytes(32), 0, [], 0
+    seq, head, epoch, edge, torn, founder = 0, bytes(32), 0, [], 0, b""
     for first, lines, e in segments(folder, key, known):
         expect(not torn, first, "line", "an LF at the end of the segment before", "none")
         expect(first == f"{seq:020d}", first, "missing, duplicate or misnamed segment", f"{seq:020d}", first)
@@ -244,11 +248,11 @@ def verify(folder, key, size=None):
                 raise OSError(f"record {size - 1} is in a segment that was pruned: choose another size")
             print(f"pruned: records {seq} to {seq + e['records'] - 1} were pruned according to the signed manifest: their hashes are checked",
                 file=sys.stderr)
-            head, epoch, seq = pruned(folder, e, edge), e["epoch"], seq + e["records"]
+            (head, founder), epoch, seq = pruned(folder, e, edge, founder), e["epoch"], seq + e["records"]
             if seq == known:
                 expect(root(edge) == known_root, first, "root of the checkpoint", known_root.hex(), root(edge).hex())
             if seq == size:
-                return seq, head, root(edge)
+                return seq, head, root(edge), founder
             continue
         stored = []
         for line in lines:
@@ -257,12 +261,15 @@ def verify(folder, key, size=None):
                 torn = len(line)
                 break
             head, epoch = check_record(line[:-1], seq, head, epoch, first)
+            header = HEADER.match(line)
+            if seq == 0 or header[3] == b"command" and line.startswith(b',"restore":', header.end()):
+                founder = head
             stored += push(edge, head)
             seq += 1
             if seq == known:
                 expect(root(edge) == known_root, f"{first}, record {seq - 1}", "root of the checkpoint", known_root.hex(), root(edge).hex())
             if seq == size:
-                return seq, head, root(edge)
+                return seq, head, root(edge), founder
         if e is not None:
             found = {"records": seq - e["first"], "leaf": head.hex(), "epoch": epoch}
             for name, value in found.items():
@@ -276,7 +283,21 @@ def verify(folder, key, size=None):
     expect(seq >= least, folder, "records", f"at least {least}", seq)
     if torn:
         print(f"torn tail: {torn} bytes of an unfinished record {seq}", file=sys.stderr)
-    return seq, head, root(edge)
+    return seq, head, root(edge), founder
+
+
+def verify_ledger(folder, key, trusted, size=None):
+    """Size, head, root and the number of unsigned records. A trusted key must have signed the ledger."""
+    known, _ = checkpoint(folder, key)
+    n, head, tree, founder = verify(folder, key, size)
+    if not trusted:
+        return n, head, tree, n - known if known <= n else n
+    expect(known > 0, "checkpoint", "signature", f"one by {key}", f"none: no signature covers the {n} records")
+    if n < known:  # a checkpoint proves nothing about a prefix until the records lead up to its root
+        founder = verify(folder, key, known)[3]
+    origin, found = key.split("+")[0], "taudaemon.io/ledger/" + founder.hex()
+    expect(origin == found, folder, "origin", origin + " to match the key", found)
+    return n, head, tree, max(n - known, 0)
 
 
 # ---- an export: C2SP tlog-tiles ----
@@ -330,7 +351,7 @@ def verify_export(folder, key):
     expect(root(edge) == known_root, "checkpoint", "root", root(edge).hex(), known_root.hex())
     if gone:
         print(f"pruned: records 0 to {gone - 1} are not in the export: their hashes are checked", file=sys.stderr)
-    return size, head, root(edge)
+    return size, head, root(edge), 0
 
 
 def main(args):
@@ -342,18 +363,20 @@ def main(args):
         return print(__doc__, file=sys.stderr) or 2
     try:
         own = os.path.join(args[0], "ledger.pub")
-        if key and "+" not in key:
+        trusted = key is not None
+        if not trusted:
+            key = read(own).decode().strip() if os.path.exists(own) else ""
+        elif "+" not in key:
             key = read(key).decode().strip()
-        key = key or (read(own).decode().strip() if os.path.exists(own) else "")
         if os.path.isdir(os.path.join(args[0], "tile")):
-            n, leaf, tree = verify_export(args[0], key)
+            n, leaf, tree, unsigned = verify_export(args[0], key)
         else:
-            n, leaf, tree = verify(args[0], key, *map(int, args[1:]))
+            n, leaf, tree, unsigned = verify_ledger(args[0], key, trusted, *map(int, args[1:]))
     except Wrong as e:
         return print(f"WRONG: {e}", file=sys.stderr) or 1
     except OSError as e:
         return print(f"inconclusive: {e}", file=sys.stderr) or 2
-    print(f"size {n}\nhead {leaf.hex()}\nroot {tree.hex()}")
+    print(f"size {n}\nhead {leaf.hex()}\nroot {tree.hex()}\nunsigned {unsigned}")
     return 0
 
 

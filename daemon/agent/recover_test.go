@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -374,6 +375,30 @@ func TestADaemonWaitsForTheLedgersLock(t *testing.T) {
 	}
 	if err := <-started; err != nil {
 		t.Fatalf("expected the daemon to start, found %v", err)
+	}
+	if err := d.end(t.Context(), l, nil); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAStartSignsACheckpoint(t *testing.T) {
+	dir := folder(t)
+	s, err := load(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &daemon{Setup: s, load: loader(dir), log: logr.Discard(), bootID: "boot"}
+	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+		t.Fatal(err)
+	}
+	defer d.stopServer()
+	l, err := d.start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, _ := d.ledger.Key()
+	if r, err := ledger.Verify(s.Config.Paths.LedgerDir, ledger.VerifyOptions{Key: key}); err != nil || r.Key == "" || r.Unsigned != 0 {
+		t.Errorf("before the first tick: want every record signed, got %+v, %v", r, err)
 	}
 	if err := d.end(t.Context(), l, nil); err != nil {
 		t.Fatal(err)

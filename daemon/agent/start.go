@@ -294,7 +294,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 
 // start brings the daemon to its first tick, also after a crash. It opens and replays the ledger,
 // starts the engine, takes the Lease, writes the boot record, and runs startup reconciliation of
-// open orders with the venue.
+// open orders with the venue. It ends by signing a checkpoint.
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.Config
 	d.notifier = notify.New(c, d.log) //nolint:contextcheck // the last notifications are sent after the signal to stop
@@ -357,7 +357,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
-	return loop.New(ctx, loop.Parts{
+	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
@@ -377,6 +377,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			return paperVenue(c, s), nil
 		},
 	}, recovered)
+	if err != nil {
+		return l, err
+	}
+	// Verification with a key needs a checkpoint, and the first snapshot may be hours away. A failure
+	// does not halt the daemon, which may have a position to exit.
+	if _, err := d.ledger.Checkpoint(); err != nil {
+		d.log.Error(err, "signing a checkpoint at startup failed")
+	}
+	return l, nil
 }
 
 // Strategy is a user-supplied strategy, which must be closed.

@@ -64,7 +64,7 @@
 //
 // checkpoint is a signed note with the body of C2SP tlog-checkpoint: the origin, the size in
 // decimal, the root in base64. It covers only durable records. It is written after each snapshot
-// record, before a segment is sealed, at Close, and on request.
+// record, before a segment is sealed, at Close, and on request, as when a daemon starts.
 //
 // ledger.key is the Ed25519 key: "taudaemon ledger key v1 " and the seed in base64. It is generated
 // with the ledger and never copied. ledger.pub is the note verifier key with the origin as its

@@ -19,9 +19,10 @@ type VerifyOptions struct {
 	Known Head
 	// Checkpoint is an externally stored signed checkpoint. The ledger must contain its records.
 	Checkpoint []byte
-	// Key is the pinned verifier key (the content of ledger.pub). Without it, Verify uses the
-	// folder's own key. That detects corruption, but not an attacker who replaced the whole
-	// directory.
+	// Key is the pinned verifier key (the content of ledger.pub). With it, the ledger must have the
+	// key's origin and a checkpoint of that key, and is read up to that checkpoint even if Size is
+	// smaller. Without it, Verify uses the folder's own key. That detects corruption, but not an
+	// attacker who replaced the whole directory.
 	Key string
 	// SinceMS, in Unix milliseconds, skips the sealed segments whose records are all older. Verify
 	// then takes their hashes from the tree files, which the signed checkpoint binds. 0 skips
@@ -40,6 +41,7 @@ type VerifyResult struct {
 	Origin     string          `json:"origin,omitempty"`     // "" when there is no record
 	Key        string          `json:"key,omitempty"`        // the verifier key that the signatures were checked with
 	Checkpoint *Checkpoint     `json:"checkpoint,omitempty"` // the folder's checkpoint, nil if it has none
+	Unsigned   uint64          `json:"unsigned"`             // number of records, at the end, that no verified signature covers
 	Segments   int             `json:"segments"`             // number of segments
 	Sealed     int             `json:"sealed"`               // number of compressed segments
 	Bytes      int64           `json:"bytes"`                // bytes of the records that were read, LFs included
@@ -76,7 +78,9 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 			return VerifyResult{}, &SignatureError{publicName, "the key " + o.Key, f.public}
 		}
 	}
+	var signed uint64 // the records that a checkpoint among the marks covers
 	if c := f.checkpoint; c != nil && (o.Size == 0 || c.Size <= o.Size) {
+		signed = c.Size
 		j.marks = append(j.marks, c.mark("signed checkpoint in the folder"))
 	}
 	if o.Checkpoint != nil {
@@ -88,6 +92,7 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 			return VerifyResult{}, err
 		}
 		j.marks = append(j.marks, c.mark("supplied signed checkpoint"))
+		signed = max(signed, c.Size)
 	}
 	if len(f.entries)+len(f.tail) == 0 && o.Known.Size == 0 && o.Size == 0 && o.Checkpoint == nil && f.checkpoint == nil {
 		return VerifyResult{}, fmt.Errorf("no ledger in %s: expected a segment such as %s, found none", f.dir, segmentName(0))
@@ -110,6 +115,23 @@ func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
 	result.Head = j.tally.head()
 	if result.Head.Size > 0 {
 		result.Origin = Origin(j.tally.founder)
+	}
+	result.Unsigned = result.Head.Size - signed
+	if o.Key == "" {
+		return result, nil
+	}
+	if c := f.checkpoint; c != nil && o.Size != 0 && c.Size > o.Size {
+		// A checkpoint proves nothing about a prefix until the records lead up to its root.
+		o.Size, o.Known = c.Size, result.Head
+		if _, err := f.verify(o); err != nil {
+			return VerifyResult{}, err
+		}
+		result.Unsigned = 0
+		return result, nil
+	}
+	if signed == 0 {
+		return VerifyResult{}, &SignatureError{checkpointName, "one signed by " + o.Key,
+			fmt.Sprintf("none: no signature covers the %d records", result.Head.Size)}
 	}
 	return result, nil
 }

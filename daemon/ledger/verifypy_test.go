@@ -82,7 +82,7 @@ func TestTheAuditorsPageEndsWithItsExitCode(t *testing.T) {
 		args []string
 		code int
 		want string
-	}{{[]string{whole}, 0, said(head)}, {[]string{place(t, files)}, 1, "WRONG: "}, {[]string{t.TempDir()}, 2, "inconclusive: "}, {nil, 2,
+	}{{[]string{whole}, 0, said(head, 10)}, {[]string{place(t, files)}, 1, "WRONG: "}, {[]string{t.TempDir()}, 2, "inconclusive: "}, {nil, 2,
 		"usage: "}, {[]string{whole, "x"}, 2, "usage: "}} {
 		cmd := exec.Command(interpreter, append([]string{"-SB", filepath.Join("..", "..", "docs", "verify.py")}, c.args...)...)
 		out, err := cmd.CombinedOutput()
@@ -111,7 +111,7 @@ func TestTheAuditorsPageOfPythonAgrees(t *testing.T) {
 		if size > 0 {
 			args = append(args, fmt.Sprint(size))
 		}
-		want := fmt.Sprintf("size %d\nhead %s\nroot %s\n", result.Head.Size, result.Head.Leaf, result.Head.Root)
+		want := said(result.Head, result.Unsigned)
 		if out, code := run(args...); out != want || code != 0 {
 			t.Errorf("size %d: expected\n%sfound (exit code %d)\n%s", size, want, code, out)
 		}
@@ -160,7 +160,9 @@ func withoutZstd(t *testing.T) {
 }
 
 // said returns what docs/verify.py prints about a good ledger.
-func said(h Head) string { return fmt.Sprintf("size %d\nhead %s\nroot %s\n", h.Size, h.Leaf, h.Root) }
+func said(h Head, unsigned uint64) string {
+	return fmt.Sprintf("size %d\nhead %s\nroot %s\nunsigned %d\n", h.Size, h.Leaf, h.Root, unsigned)
+}
 
 func TestTheAuditorsPageReadsSealedAndPrunedLedgersAndRefusesEveryChangedFile(t *testing.T) {
 	tier.Long(t)
@@ -170,7 +172,7 @@ func TestTheAuditorsPageReadsSealedAndPrunedLedgersAndRefusesEveryChangedFile(t 
 	for _, prune := range []bool{false, true} {
 		dir := fastDir(t)
 		head := buildSealed(t, dir, 60, 2000)
-		want := said(head)
+		want := said(head, 0)
 		if prune {
 			l, _ := open(t, dir, Options{SegmentBytes: 2000, sealing: sealInLine})
 			done, err := l.Prune(t.Context(), PruneOptions{BeforeMS: testMs + 1000, Anchor: stateAt(t, l, 55)})
@@ -244,7 +246,7 @@ func TestTheAuditorsPageReadsExportsAndRefusesEveryChangedFile(t *testing.T) {
 		if err != nil || x.Checkpoint.Size != head.Size || x.From > 0 != (c.anchor > 0) {
 			t.Fatalf("expected an export of %d records, some pruned: %t, found %+v, %v", head.Size, c.anchor > 0, x, err)
 		}
-		if said, code := run(out, "--key", filepath.Join(dir, publicName)); !strings.HasSuffix(said, fmt.Sprintf("root %s\n", head.Root)) ||
+		if said, code := run(out, "--key", filepath.Join(dir, publicName)); !strings.HasSuffix(said, fmt.Sprintf("root %s\nunsigned 0\n", head.Root)) ||
 			code != 0 ||
 			strings.Contains(said, fmt.Sprintf("pruned: records 0 to %d are not", x.From-1)) != (x.From > 0) {
 			t.Errorf("%d records, from %d on: exit code %d, %s", c.records, x.From, code, said)
@@ -279,6 +281,59 @@ func TestTheAuditorsPageReadsExportsAndRefusesEveryChangedFile(t *testing.T) {
 		}
 		if said, code := run(out); code != 0 {
 			t.Errorf("with all put back: exit code %d, %s", code, said)
+		}
+	}
+}
+
+// TestAKeyAcceptsOnlyWhatItSigned runs each case through Verify and through docs/verify.py.
+func TestAKeyAcceptsOnlyWhatItSigned(t *testing.T) {
+	dir, madeUp := t.TempDir(), t.TempDir()
+	l, _ := open(t, dir, Options{sealing: sealNever})
+	commit(t, l, KindBoot, 1, `{"name":"real"}`)
+	commit(t, l, KindTick, 1, `{"tick":1}`)
+	commit(t, l, KindSnapshot, 1, `{}`) // signs three records
+	commit(t, l, KindTick, 1, `{"tick":2}`)
+	genuine := contents(t, dir)
+	key := strings.TrimSpace(genuine[publicName])
+	if _, err := l.append(4, KindCommand, testMs, 1, []byte(`{"restore":{}}`)); err != nil {
+		t.Fatal(err)
+	}
+	refounded := contents(t, dir)
+	build(t, madeUp, 10, 1<<20)
+	forged := contents(t, madeUp)[segmentName(0)]
+	borrowed := map[string]string{segmentName(0): forged, publicName: genuine[publicName], checkpointName: genuine[checkpointName]}
+
+	run := verifyPy(t)
+	for _, c := range []struct {
+		name           string
+		files          map[string]string
+		size, unsigned uint64
+		good           bool
+	}{
+		{"the genuine ledger", genuine, 0, 1, true},
+		{"a prefix of it", genuine, 2, 0, true},
+		{"its records without a checkpoint", map[string]string{segmentName(0): genuine[segmentName(0)]}, 0, 0, false},
+		{"made-up records", map[string]string{segmentName(0): forged}, 0, 0, false},
+		{"made-up records and the public key", map[string]string{segmentName(0): forged, publicName: genuine[publicName]}, 0, 0, false},
+		{"made-up records that end before a borrowed checkpoint", borrowed, 2, 0, false},
+		{"a new origin after the checkpoint", refounded, 0, 0, false},
+	} {
+		dir := place(t, c.files)
+		r, err := Verify(dir, VerifyOptions{Key: key, Size: c.size})
+		if (err == nil) != c.good || r.Unsigned != c.unsigned {
+			t.Errorf("%s: want accepted %t with %d unsigned records, got %d, %v", c.name, c.good, c.unsigned, r.Unsigned, err)
+		}
+		args := []string{dir, "--key", key}
+		if c.size > 0 {
+			args = append(args, fmt.Sprint(c.size))
+		}
+		if out, code := run(args...); c.good && out != said(r.Head, c.unsigned) || !c.good && code != 1 {
+			t.Errorf("%s: verify.py: want accepted %t, got exit code %d, %s", c.name, c.good, code, out)
+		}
+	}
+	for _, empty := range []string{"", filepath.Join(place(t, map[string]string{"key": "\n"}), "key")} {
+		if out, code := run(place(t, genuine), "--key", empty); code == 0 {
+			t.Errorf("verify.py --key %q: want a failure, got %s", empty, out)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"context"
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -98,8 +97,8 @@ func (p *plugin) printVerified(out io.Writer, v *verified) error {
 	if p.output == formatJSON {
 		return writeJSON(out, v)
 	}
-	_, err := fmt.Fprintf(out, "%s: %d records verified, consistent with the %d records that the operator witnessed.\n",
-		v.Name, v.Head.Size, v.Witnessed)
+	_, err := fmt.Fprintf(out, "%s: %d records verified, consistent with the %d records that the operator witnessed.\n"+
+		"No checkpoint covers the last %d records.\n", v.Name, v.Head.Size, v.Witnessed, v.Unsigned)
 	return err
 }
 
@@ -128,14 +127,14 @@ func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error)
 		return nil, err
 	}
 	witnessed := td.Status.Ledger
-	if witnessed == nil {
+	if witnessed == nil || witnessed.Key == "" {
 		return nil, fmt.Errorf("%s: the operator has not witnessed a ledger yet; see kubectl tau status %s", name, name)
 	}
 	known := ledger.Head{Size: uint64(witnessed.Size)}
-	if _, err := hex.Decode(known.Leaf[:], []byte(witnessed.Head)); err != nil {
+	if known.Leaf, err = ledger.ParseHash(witnessed.Head); err != nil {
 		return nil, fmt.Errorf("status.ledger.head: %w", err)
 	}
-	if _, err := hex.Decode(known.Root[:], []byte(witnessed.Root)); err != nil {
+	if known.Root, err = ledger.ParseHash(witnessed.Root); err != nil {
 		return nil, fmt.Errorf("status.ledger.root: %w", err)
 	}
 	if err := p.download(c.Context(), name, folder, c.ErrOrStderr()); err != nil {

@@ -82,7 +82,8 @@ func witnessed(t *testing.T) (td *v1alpha1.TauDaemon, archive string) {
 			t.Fatal(err)
 		}
 	}
-	if err := l.Close(); err != nil {
+	td.Status.Ledger.Key, err = l.Key()
+	if err := errors.Join(err, l.Close()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := ledger.Backup(dir, backup, nil); err != nil {
@@ -115,7 +116,7 @@ func TestEachCommandThatReadsPrintsJSON(t *testing.T) {
 		"why eth -o json":                        {"name": "eth", "tick": "4711", "state": "Quarantined", "why": td.Status.Decision},
 		"why eth --tick 7 -o json":               {"name": "eth", "tick": "7", "why": "tick 7: nothing was wanted"},
 		"ledger show eth -o json -- --kind boot": {"kind": "boot"},
-		"ledger verify eth -o json":              {"name": "eth", "witnessed": "2", "byKind": "map[boot:1 tick:2]"},
+		"ledger verify eth -o json":              {"name": "eth", "witnessed": "2", "unsigned": "0", "byKind": "map[boot:1 tick:2]"},
 		"ledger backup eth copy --output json":   {"name": "eth", "witnessed": "2"},
 	} {
 		out, err := execute(t, *p, strings.Fields(command)...)
@@ -197,5 +198,26 @@ func TestAProofComesFromTheLedgerInThePod(t *testing.T) {
 	expected := "/taud ledger prove " + desired.LedgerDir + "/paper 42"
 	if out, err := execute(t, *p, "ledger", "prove", "eth", "42"); err != nil || out != expected {
 		t.Errorf("expected the output of %q, found %q, %v", expected, out, err)
+	}
+}
+
+func TestALedgerWithoutItsSignatureIsNotVerified(t *testing.T) {
+	td, archive := witnessed(t)
+	dir := t.TempDir()
+	if err := errors.Join(unpack(strings.NewReader(archive), dir), os.Remove(filepath.Join(dir, "checkpoint"))); err != nil {
+		t.Fatal(err)
+	}
+	var unsigned bytes.Buffer
+	files := tar.NewWriter(&unsigned)
+	if err := errors.Join(files.AddFS(os.DirFS(dir)), files.Close()); err != nil {
+		t.Fatal(err)
+	}
+	keyless := td.DeepCopy()
+	keyless.Status.Ledger.Key = ""
+	for want, td := range map[string]*v1alpha1.TauDaemon{"no signature covers the 3 records": td, "has not witnessed": keyless} {
+		_, err := execute(t, *withPod(t, td, func(string) string { return unsigned.String() }), "ledger", "verify", "eth")
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("want an error with %q, got %v", want, err)
+		}
 	}
 }

@@ -41,6 +41,12 @@ func verifyCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "verify LEDGER", Short: "Verify every byte, hash and signature of a ledger and print its head", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
+			// An unset shell variable must not switch a check off.
+			for _, name := range []string{"key", "head", "root", "checkpoint"} {
+				if f := c.Flags().Lookup(name); f.Changed && f.Value.String() == "" {
+					return fmt.Errorf("--%s: expected a value, found an empty one", name)
+				}
+			}
 			for _, h := range []struct {
 				flag, text string
 				into       *ledger.Hash
@@ -85,7 +91,8 @@ func verifyCommand() *cobra.Command {
 	f.StringVar(&root, "root", "", "the trusted Merkle root at that size")
 	f.StringVar(&checkpoint, "checkpoint", "", "a file with a trusted signed checkpoint, which the ledger must contain")
 	f.StringVar(&o.Key, "key", "",
-		"the trusted verifier key, or a file with it (default: the ledger's own, which detects corruption but not substitution)")
+		"the trusted verifier key, or a file with it; the ledger must have a checkpoint of that key "+
+			"(default: the ledger's own, which detects corruption but not substitution)")
 	f.StringVar(&since, "since", "", "skip sealed segments older than this: a time (2026-01-02T15:04:05Z) or an age (24h)")
 	f.IntVar(&o.Workers, "workers", 0, "segments to verify in parallel (0: one per CPU)")
 	jsonFlag(c, &asJSON)
@@ -142,11 +149,10 @@ func printVerified(w io.Writer, r ledger.VerifyResult, asJSON bool) error {
 	p.line("head      %s", r.Head.Leaf)
 	p.line("root      %s", r.Head.Root)
 	p.line("epoch     %d", r.Head.Epoch)
-	if r.Checkpoint != nil {
-		p.line("signed    the first %d records, by %s", r.Checkpoint.Size, r.Key)
-	} else {
-		p.line("signed    nothing yet: a checkpoint is written at the first snapshot or on a clean shutdown")
+	if signed := r.Head.Size - r.Unsigned; signed > 0 {
+		p.line("signed    the first %d records, by %s", signed, r.Key)
 	}
+	p.line("unsigned  %d records, which no verified signature covers", r.Unsigned)
 	if r.From > 0 {
 		p.line("skipped   records 0 to %d, older than --since: only their hashes were used", r.From-1)
 	}

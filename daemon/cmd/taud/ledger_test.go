@@ -63,6 +63,8 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		{"verify since", []string{"verify", dir, "--since", "2026-01-01T00:00:00.25Z"}, 0, "skipped   records 0 to"},
 		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected a time"},
 		{"prove", []string{"prove", dir, "7", "-o", in("seven.tlog-proof")}, 0, ""},
+		{"verify counts unsigned records", []string{"verify", dir, "--key", key}, 0, "unsigned  0 records"},
+		{"verify with an empty key", []string{"verify", dir, "--key", ""}, 2, "--key: expected a value"},
 		{"verify-proof", []string{"verify-proof", in("seven.tlog-proof"), "--key", key}, 0, `body      {"tick":7,"why":"stale: 2 of 3"}`},
 		{"verify-proof without a key", []string{"verify-proof", in("seven.tlog-proof")}, 2, "--key is required"},
 		{"prove what is not there", []string{"prove", dir, "300"}, 2, "expected a sequence number below 300"},

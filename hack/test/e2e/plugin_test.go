@@ -70,7 +70,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	says("undo with kubectl tau resume "+name, "status", name)
 	says("resumed", "resume", name)
 	waitReady(t, name)
-	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // the stop has written a checkpoint
+	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // a checkpoint covers it
 	says("halted", "halt", name)
 	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateHalted })
 	says("the halt is ended", "release", name)
