@@ -34,6 +34,7 @@ var mayImport = map[string][]string{
 	"daemon/durable":       nil,
 	"daemon/ledger":        nil,
 	"daemon/logging":       nil,
+	"daemon/terminal":      nil,
 	"daemon/tau/lang":      nil,
 	"daemon/tau":           nil,
 	"daemon/tau/process":   {"daemon/durable", "daemon/sandbox", "daemon/tau", "daemon/tau/lang"},
@@ -108,7 +109,7 @@ var mayImport = map[string][]string{
 	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
-	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},
+	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger", "daemon/terminal"},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
 }

@@ -27,6 +27,7 @@
 //	strategy    user strategies: a subprocess, an HTTP service, or pushed proposals
 //	httpx       the hardened HTTP client, server limits and root certificates
 //	sandbox     Landlock and seccomp for programs that the daemon does not trust
+//	terminal    escapes untrusted text where it is printed
 //	lease       leader election and fencing
 //	execution   submits, polls, cancels and reconciles orders; the fallback exit
 //	loop        the nine steps of a tick, around core; emits a TickEvent

@@ -22,6 +22,7 @@ HEADER = re.compile(
     rb'\{"v":1,"seq":(0|[1-9][0-9]*),"prev":"([0-9a-f]{64})","kind":"(boot|tick|step|outcome|command|snapshot|shutdown)",'
     rb'"ms":(0|[1-9][0-9]*),"epoch":(0|[1-9][0-9]*)(?=[,}])')
 NAMES = ["v", "seq", "prev", "kind", "ms", "epoch"]  # of the header, in order
+MAX_FILE = 1 << 30  # of a file that is read whole; segments are not
 
 
 class Wrong(Exception):
@@ -41,9 +42,36 @@ def sha256(*parts):
     return hashlib.sha256(b"".join(parts)).digest()
 
 
+def opened(*path):
+    """Open a regular file. A pipe or a device might never end."""
+    path = os.path.join(*path)
+    expect(os.path.isfile(path) or not os.path.exists(path), path, "type", "a regular file", "another")
+    return open(path, "rb")
+
+
 def read(*path):
-    with open(os.path.join(*path), "rb") as f:
-        return f.read()
+    with opened(*path) as f:
+        size = os.fstat(f.fileno()).st_size
+        expect(size <= MAX_FILE, f.name, "length", f"at most {MAX_FILE} bytes", size)
+        return f.read(size)
+
+
+def file_hash(*path):
+    h = hashlib.sha256()
+    with opened(*path) as f:
+        for block in iter(lambda: f.read(1 << 20), b""):
+            h.update(block)
+    return h.hexdigest()
+
+
+def lines_of(f):
+    """The lines of a file. One that is too long for a record is cut, and so has no LF."""
+    return iter(lambda: f.readline(65537), b"")
+
+
+def printable(e):
+    """An error's text, which may quote the ledger, without commands to the terminal."""
+    return "".join(c if c.isprintable() else ascii(c)[1:-1] for c in str(e))
 
 
 # ---- one record ----
@@ -185,12 +213,12 @@ def unpack(path):
     try:
         from compression import zstd
         with zstd.open(path) as f:
-            yield from f
+            yield from lines_of(f)
         return
     except ImportError:
         pass
-    with subprocess.Popen(["zstd", "-dcq", path], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as p:
-        yield from p.stdout
+    with subprocess.Popen(["zstd", "-dcq", "--", path], stdout=subprocess.PIPE, stderr=subprocess.PIPE) as p:
+        yield from lines_of(p.stdout)
         problem = p.stderr.read().decode(errors="replace").strip()
     expect(p.returncode == 0, path, "compressed data", "a zstd frame", problem)
 
@@ -209,14 +237,14 @@ def segments(folder, key, known):
             continue
         packed = first + ".log.zst"
         expect(packed in names, packed, "sealed segment", f"a file of {e['packed']} bytes", "none")
-        expect(hashlib.sha256(read(folder, packed)).hexdigest() == e["sha256"], packed, "content", f"SHA-256 {e['sha256']} (manifest)",
+        expect(file_hash(folder, packed) == e["sha256"], packed, "content", f"SHA-256 {e['sha256']} (manifest)",
             "another")
         yield first, unpack(os.path.join(folder, packed)), e
     end = entries[-1]["first"] + entries[-1]["records"] if entries else 0
     expect(known >= end, "checkpoint", "size", f"at least {end}, because there is a manifest", known)
     for name in sorted(n for n in names if re.fullmatch(r"[0-9]{20}\.log", n) and int(n[:20]) >= end):
-        with open(os.path.join(folder, name), "rb") as lines:
-            yield name[:20], lines, None
+        with opened(folder, name) as f:
+            yield name[:20], lines_of(f), None
 
 
 def pruned(folder, e, edge, founder):
@@ -367,15 +395,18 @@ def main(args):
         if not trusted:
             key = read(own).decode().strip() if os.path.exists(own) else ""
         elif "+" not in key:
-            key = read(key).decode().strip()
+            with open(key, "rb") as f:  # the user's own, which may be a pipe
+                key = f.read(4096).decode().strip()
         if os.path.isdir(os.path.join(args[0], "tile")):
             n, leaf, tree, unsigned = verify_export(args[0], key)
         else:
             n, leaf, tree, unsigned = verify_ledger(args[0], key, trusted, *map(int, args[1:]))
     except Wrong as e:
-        return print(f"WRONG: {e}", file=sys.stderr) or 1
+        return print(f"WRONG: {printable(e)}", file=sys.stderr) or 1
+    except (ValueError, LookupError, TypeError, RecursionError) as e:
+        return print(f"WRONG: a malformed file: {printable(repr(e))}", file=sys.stderr) or 1
     except OSError as e:
-        return print(f"inconclusive: {e}", file=sys.stderr) or 2
+        return print(f"inconclusive: {printable(e)}", file=sys.stderr) or 2
     print(f"size {n}\nhead {leaf.hex()}\nroot {tree.hex()}\nunsigned {unsigned}")
     return 0
 

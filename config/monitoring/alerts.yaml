@@ -60,6 +60,13 @@ spec:
         summary: 'The agent {{ $labels.pod }} traded {{ $value | printf "%.0f" }} times its capital in an hour'
         description: 'Fees and slippage are paid on all of it.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonHighTurnover.md
+    - alert: TauDaemonInboxUnauthorized
+      expr: 'increase(taud_inbox_unauthorized_total[10m]) > 10'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The inbox of the agent {{ $labels.pod }} keeps receiving wrong tokens'
+        description: 'An attacker is guessing the token, or a sender has an old one and its signals are lost.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonInboxUnauthorized.md
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine == 1'
       labels: {severity: warning}

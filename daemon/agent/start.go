@@ -34,6 +34,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -185,7 +186,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(os.Stdout, &d.activeLevel)
+	d.log = newLog(terminal.NewWriter(os.Stdout), &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
 		if d.stopProof != nil {
@@ -217,6 +218,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		if err != nil {
 			return err
 		}
+		d.pushes.OnUnauthorized = d.server.Metrics().InboxUnauthorized
 		d.server.WatchInbox(d.pushes.Listener())
 		d.log.Info("proposals may be pushed", "to", d.pushes.Listener().Addr().String())
 	}

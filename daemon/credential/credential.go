@@ -74,8 +74,21 @@ func (f File) line() (string, error) {
 	return text, nil
 }
 
-// leastExpected is the minimum length of a token that clients must present.
-const leastExpected = 16
+// leastExpected is the minimum length of a token that clients must present, and leastVariety its
+// minimum variety. Random tokens of 32 hex digits have a variety of about 24.
+const leastExpected, leastVariety = 24, 12
+
+// variety counts the distinct pairs of adjacent characters, without repeats and runs such as "aa"
+// and "12". It detects patterns, not dictionary words.
+func variety(text string) int {
+	pairs := map[string]bool{}
+	for i := 1; i < len(text); i++ {
+		if step := int(text[i]) - int(text[i-1]); step < -1 || step > 1 {
+			pairs[text[i-1:i+1]] = true
+		}
+	}
+	return len(pairs)
+}
 
 // Expected returns the token that clients must present to authenticate. It is compared with theirs
 // and never sent, so no host needs to be allowed.
@@ -87,6 +100,9 @@ func (f File) Expected() (Hidden[string], error) {
 	if len(text) < leastExpected || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %d bytes of another form",
 			f, leastExpected, len(text))
+	}
+	if variety(text) < leastVariety {
+		return Hidden[string]{}, fmt.Errorf("%s: expected a random token, found a guessable pattern; create one with openssl rand -hex 20", f)
 	}
 	return Hide(text), nil
 }

@@ -242,7 +242,12 @@ func (f *folder) hashes() *hashes { return &hashes{dir: f.dir, sealed: f.entries
 
 // readOptional returns a file's content, or nil if there is no such file.
 func readOptional(dir, name string) ([]byte, error) {
-	b, err := os.ReadFile(filepath.Join(dir, name))
+	const most = 1 << 30 // a manifest of millions of segments
+	path := filepath.Join(dir, name)
+	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > most) {
+		return nil, fmt.Errorf("%s: expected a regular file of at most %d bytes, found %v with %d", path, most, info.Mode(), info.Size())
+	}
+	b, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}

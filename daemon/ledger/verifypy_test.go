@@ -337,3 +337,25 @@ func TestAKeyAcceptsOnlyWhatItSigned(t *testing.T) {
 		}
 	}
 }
+
+func TestBothVerifiersBoundWhatTheyRead(t *testing.T) {
+	run := verifyPy(t)
+	for _, name := range []string{segmentName(0), checkpointName} {
+		endless := t.TempDir()
+		if err := os.Symlink("/dev/zero", filepath.Join(endless, name)); err != nil {
+			t.Fatal(err)
+		}
+		huge := place(t, map[string]string{name: ""})
+		if err := os.Truncate(filepath.Join(huge, name), 2<<30); err != nil { // sparse
+			t.Fatal(err)
+		}
+		for _, dir := range []string{endless, huge} {
+			if _, err := Verify(dir, VerifyOptions{}); err == nil {
+				t.Errorf("%s: want an error, got none", name)
+			}
+			if out, code := run(dir); code != 1 || !strings.HasPrefix(out, "WRONG: ") {
+				t.Errorf("%s: want exit code 1, got %d, %s", name, code, out)
+			}
+		}
+	}
+}

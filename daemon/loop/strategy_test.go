@@ -184,10 +184,13 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 		}
 		want := []string{"long", "long", "long", "flat", "keep", "short", "everything"}[s.random.IntN(7)]
 		body := fmt.Sprintf(`{"want":%q,"id":%q,"why":"<b>\u0000"}`, want, id)
-		shown := pushToken
 		switch s.random.IntN(20) {
-		case 0:
-			shown = "wrong" + pushToken
+		case 0: // a wrong token, without waiting for the delayed response
+			if c, err := new(net.Dialer).DialContext(ctx, "tcp", address); err == nil {
+				_, _ = fmt.Fprintf(c, "POST /wrong%s HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", pushToken, len(body), body)
+				_ = c.Close()
+			}
+			continue
 		case 1:
 			body = body[:len(body)/2]
 		case 2, 3, 4, 5, 6:
@@ -199,7 +202,7 @@ func (s *sender) flood(ctx context.Context, name, address string) {
 			}
 			continue
 		}
-		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/"+shown, strings.NewReader(body))
+		r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+"/"+pushToken, strings.NewReader(body))
 		if err != nil {
 			return
 		}

@@ -97,7 +97,13 @@ func (r *Replayer) MayLackOrders(b *core.Boot) bool {
 }
 
 // Apply replays the next record. It returns a *DivergedError if the record does not match.
-func (r *Replayer) Apply(rec *ledger.Record) error {
+func (r *Replayer) Apply(rec *ledger.Record) (err error) {
+	// Core assumes validated parameters and a state of its own making. A forged ledger has neither.
+	defer func() {
+		if p := recover(); p != nil {
+			err = &DivergedError{rec.Seq, "values", "ones that a daemon can write", fmt.Sprint("others: ", p)}
+		}
+	}()
 	if rec.Kind == ledger.KindBoot {
 		return r.boot(rec)
 	}
@@ -172,13 +178,25 @@ func (r *Replayer) useBoot(rec *ledger.Record) (*core.Boot, error) {
 	return &boot, nil
 }
 
-func (r *Replayer) tick(rec *ledger.Record) error {
+// DecodeTick returns the body of a tick record. It returns a [*DivergedError] if the observation or
+// the facts are missing.
+func DecodeTick(rec *ledger.Record) (*core.Tick, error) {
 	var t core.Tick
-	if err := decode(rec, &t); err != nil {
-		return err
+	switch err := decode(rec, &t); {
+	case err != nil:
+		return nil, err
+	case t.Obs == nil:
+		return nil, &DivergedError{rec.Seq, "obs", "an observation", "none"}
+	case t.Facts == nil:
+		return nil, &DivergedError{rec.Seq, "facts", "the tick's facts", "none"}
 	}
-	if t.Obs == nil {
-		return &DivergedError{rec.Seq, "obs", "an observation", "none"}
+	return &t, nil
+}
+
+func (r *Replayer) tick(rec *ledger.Record) error {
+	t, err := DecodeTick(rec)
+	if err != nil {
+		return err
 	}
 	if got, want := len(t.Obs.Quotes), len(r.Boot.Params.Freshness.MaxAgeMS); got != want {
 		return &DivergedError{rec.Seq, "obs.quotes", strconv.Itoa(want), strconv.Itoa(got)}
@@ -197,7 +215,7 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 	if err := compare(rec, core.NewTick(t.Obs, &verdicts, &next, &decision)); err != nil {
 		return err
 	}
-	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), &t
+	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), t
 	if t.Act != nil {
 		r.noteOrder(r.State.Open.ID)
 	}

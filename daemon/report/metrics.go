@@ -31,6 +31,7 @@ type Metrics struct {
 	orders      *prometheus.CounterVec
 	sources     *prometheus.CounterVec
 	turnover    prometheus.Counter
+	guesses     prometheus.Counter
 }
 
 // Tick counts one tick and the time it took, without the wait before it.
@@ -59,6 +60,9 @@ func (m *Metrics) Fill(f core.Fill) {
 	const scale = float64(fixed.Scale)
 	m.turnover.Add(max(float64(f.Qty)/scale*float64(f.Price)/scale, 0))
 }
+
+// InboxUnauthorized counts a request to the inbox with a missing or invalid token.
+func (m *Metrics) InboxUnauthorized() { m.guesses.Inc() }
 
 // SourceFailed counts a tick at which a source had no price, by the code at the beginning of
 // reason.
@@ -97,6 +101,8 @@ func newMetrics(s *Server, o *Options) *Metrics {
 			[]string{"side", "result"}),
 		turnover: prometheus.NewCounter(prometheus.CounterOpts{Name: "taud_turnover_quote_total",
 			Help: "Value of all buys and sells that were filled, in quote units."}),
+		guesses: prometheus.NewCounter(prometheus.CounterOpts{Name: "taud_inbox_unauthorized_total",
+			Help: "Requests to the inbox with a missing or invalid token."}),
 		sources: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "taud_oracle_source_failures_total", Help: "Ticks at which a source had no price, by the code of its reason.",
 		}, []string{"source", "code"}),
@@ -119,7 +125,7 @@ func newMetrics(s *Server, o *Options) *Metrics {
 		}
 	}
 	m.registry.MustRegister(interval, m.unhealthy, m.anomalies, m.ticks,
-		m.tickSeconds, m.commit, m.quarantines, m.orders, m.sources, m.turnover, build, (*gauges)(s),
+		m.tickSeconds, m.commit, m.quarantines, m.orders, m.sources, m.turnover, m.guesses, build, (*gauges)(s),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return m
 }

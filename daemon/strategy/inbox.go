@@ -34,11 +34,17 @@ const (
 	maxPushed, maxID = 16 << 10, core.MaxProposalID
 	// sendTime is how long a sender may take for a request.
 	sendTime = 5 * time.Second
+	// After freeGuesses requests without the token in a minute, each further one waits guessDelay for
+	// its response. Requests with the token never wait: a lockout would let anyone block an exit.
+	freeGuesses, guessDelay = 10, time.Second
 )
 
 // Inbox receives pushed proposals (webhooks) on its own port. A sender never waits for a tick. A
 // tick never waits for a sender, only for the disk while a flat is being persisted.
 type Inbox struct {
+	// OnUnauthorized, if set before the first Expect, is called for each request without the token.
+	OnUnauthorized func()
+
 	token    credential.File
 	kept     string // the file of the last flat: see saved_flat.go
 	interval time.Duration
@@ -50,6 +56,8 @@ type Inbox struct {
 	mu      sync.Mutex
 	waiting []arrived // oldest first
 	next    Next
+	guesses int       // requests without the token
+	since   time.Time // the start of the minute in which guesses are counted
 }
 
 // arrived is a proposal that waits for the next tick.
@@ -152,6 +160,7 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 		i.log.Error(err, "proposal denied: the inbox's token is unavailable")
 		return http.StatusServiceUnavailable, reply{Error: "the token of spec.strategy.inbox.secretRef is not readable: see the daemon's log"}
 	case !ok:
+		i.throttle(r)
 		return http.StatusUnauthorized, reply{Error: "missing or invalid token: send it in the header " +
 			`"Authorization: Bearer TOKEN" or as the path /TOKEN`}
 	case r.Method != http.MethodPost:
@@ -172,6 +181,30 @@ func (i *Inbox) receive(w http.ResponseWriter, r *http.Request) (status int, _ r
 		p.ID = rand.Text() // a proposal without an ID is always a new one
 	}
 	return i.take(p)
+}
+
+// throttle counts a request without the token, logs the first of each minute, and delays those
+// beyond freeGuesses. It logs no part of the request, which may hold a mistyped token.
+func (i *Inbox) throttle(r *http.Request) {
+	if i.OnUnauthorized != nil {
+		i.OnUnauthorized()
+	}
+	i.mu.Lock()
+	if time.Since(i.since) >= time.Minute {
+		i.guesses, i.since = 0, time.Now()
+	}
+	i.guesses++
+	n := i.guesses
+	i.mu.Unlock()
+	if n == 1 {
+		i.log.Info("denied a request with a missing or invalid token; logged at most once a minute", "from", r.RemoteAddr)
+	}
+	if n > freeGuesses {
+		select {
+		case <-time.After(guessDelay):
+		case <-r.Context().Done():
+		}
+	}
 }
 
 // authorized reports whether a request carries the token. The comparison is constant-time.

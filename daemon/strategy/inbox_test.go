@@ -7,10 +7,12 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -236,5 +238,35 @@ func TestTheSizeOfAProposal(t *testing.T) {
 				t.Errorf("%s with size %s: expected a flat to ignore it, found %+v, %v", transport, size, p, err)
 			}
 		}
+	}
+}
+
+func TestWrongTokensAreCountedAndDelayedAndAFlatIsNot(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	i, counted := open(t, file), 0
+	i.OnUnauthorized = func() { counted++ }
+	synctest.Test(t, func(t *testing.T) {
+		expect := func(path string, status int, delay time.Duration) {
+			t.Helper()
+			w, begun := httptest.NewRecorder(), time.Now()
+			i.ServeHTTP(w, httptest.NewRequest(http.MethodPost, path, strings.NewReader("want=flat")))
+			if took := time.Since(begun); w.Code != status || took != delay {
+				t.Errorf("%s: want %d after %v, got %d after %v", path, status, delay, w.Code, took)
+			}
+		}
+		for range 10 {
+			expect("/guess", http.StatusUnauthorized, 0)
+		}
+		expect("/guess", http.StatusUnauthorized, time.Second)
+		expect("/"+token, http.StatusAccepted, 0)
+		expect("/", http.StatusUnauthorized, time.Second) // a success does not reset the count
+		time.Sleep(time.Minute)
+		expect("/guess", http.StatusUnauthorized, 0)
+	})
+	if counted != 13 {
+		t.Errorf("want 13 requests counted, got %d", counted)
 	}
 }

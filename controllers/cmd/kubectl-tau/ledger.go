@@ -15,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 func ledgerCommand(p *plugin) *cobra.Command {
@@ -25,6 +26,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			if p.output == formatJSON {
 				args = append(args, "--json")
+				c.SetOut(terminal.Exact(c.OutOrStdout()))
 			}
 			return p.onLedger(c, args[0], []string{"show"}, args[1:])
 		},
@@ -168,11 +170,15 @@ func (p *plugin) download(ctx context.Context, name, folder string, warn io.Writ
 	return nil
 }
 
+// maxArchive bounds what unpack writes, in bytes. Each file counts as at least leastFile, which
+// bounds their number too.
+const maxArchive, leastFile = 16 << 30, 16 << 10
+
 // unpack extracts a tar archive into a folder. The archive comes from the daemon, which may be
 // compromised, so names with a path and entries other than regular files are rejected.
 func unpack(archive io.Reader, folder string) error {
 	files := tar.NewReader(archive)
-	for {
+	for room := int64(maxArchive); ; {
 		header, err := files.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -182,6 +188,10 @@ func unpack(archive io.Reader, folder string) error {
 		}
 		if header.Typeflag != tar.TypeReg || header.Name != filepath.Base(header.Name) || header.Name == ".." {
 			return fmt.Errorf("expected an archive of regular files only, found %q of type %q", header.Name, header.Typeflag)
+		}
+		if room -= max(header.Size, leastFile); room < 0 {
+			return fmt.Errorf("expected an archive of at most %d GiB, found more at %q; run taud ledger backup on the volume instead",
+				maxArchive>>30, header.Name)
 		}
 		f, err := os.OpenFile(filepath.Join(folder, header.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
 		if err != nil {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 // screen is the space for a list, in columns and lines. 0 means unlimited, as for a file.
@@ -22,7 +23,7 @@ type screen struct{ width, height int }
 
 // screenOf returns the size of the terminal, or zero for a file or a pipe.
 func screenOf(out io.Writer) screen {
-	file, ok := out.(*os.File)
+	file, ok := terminal.Unwrap(out).(*os.File)
 	if !ok {
 		return screen{}
 	}

@@ -29,6 +29,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 // version is set at link time: -X main.version=...
@@ -39,7 +40,7 @@ func main() {
 	err := newRoot(&plugin{}).ExecuteContext(ctx)
 	stop()
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "error:", err)
+		fmt.Fprintln(os.Stderr, "error:", terminal.Clean(err.Error()))
 		os.Exit(1)
 	}
 }
@@ -65,6 +66,8 @@ func newRoot(p *plugin) *cobra.Command {
 	clientcmd.BindOverrideFlags(overrides, flags, clientcmd.RecommendedConfigOverrideFlags(""))
 	config := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error {
+		root.SetOut(terminal.NewWriter(root.OutOrStdout()))
+		root.SetErr(terminal.NewWriter(root.ErrOrStderr()))
 		if c.DisableFlagParsing {
 			return nil // shell completion: --namespace is parsed later, and names connects then
 		}

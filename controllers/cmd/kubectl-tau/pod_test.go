@@ -67,7 +67,7 @@ func execute(t *testing.T, p plugin, args ...string) (string, error) {
 
 // witnessed returns an agent, and its ledger as an archive. The ledger has three records, and the
 // operator witnessed two of them.
-func witnessed(t *testing.T) (td *v1alpha1.TauDaemon, archive string) {
+func witnessed(t testing.TB) (td *v1alpha1.TauDaemon, archive string) {
 	t.Helper()
 	dir, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
 	l, _, err := ledger.Open(dir, ledger.Options{})
@@ -220,4 +220,64 @@ func TestALedgerWithoutItsSignatureIsNotVerified(t *testing.T) {
 			t.Errorf("want an error with %q, got %v", want, err)
 		}
 	}
+}
+
+func TestNeitherAnnotationsNorAPodCommandTheTerminal(t *testing.T) {
+	const attack, escaped = "\x1b]0;x\a", `\u001b]0;x\u0007`
+	td := quarantined()
+	td.Annotations = map[string]string{v1alpha1.AnnotationStop: attack}
+	td.Status.Decision = attack
+	p := withPod(t, td, func(string) string { return attack })
+	for _, command := range []string{"status eth", "status", "top", "why eth --tick 7", "ledger show eth"} {
+		if out, err := execute(t, *p, strings.Fields(command)...); err != nil || strings.ContainsAny(out, "\x1b\a") || !strings.Contains(out, escaped) {
+			t.Errorf("%s: want %s and no control character, got %q, %v", command, escaped, out, err)
+		}
+	}
+}
+
+// announcing returns the start of an archive with a file of that name and size.
+func announcing(t testing.TB, name string, size int64) []byte {
+	t.Helper()
+	var archive bytes.Buffer
+	if err := tar.NewWriter(&archive).WriteHeader(&tar.Header{Name: name, Size: size}); err != nil {
+		t.Fatal(err)
+	}
+	return archive.Bytes()
+}
+
+func TestABackupCannotFillTheDisk(t *testing.T) {
+	for _, archive := range [][]byte{
+		announcing(t, "a", 1<<62),
+		append(announcing(t, "a", 0), announcing(t, "b", maxArchive)...),
+	} {
+		if err := unpack(bytes.NewReader(archive), t.TempDir()); err == nil || !strings.Contains(err.Error(), "at most 16 GiB") {
+			t.Errorf("want an error about the size, got %v", err)
+		}
+	}
+}
+
+// FuzzBackup checks that an archive writes only into its folder, and that no records but the
+// signed ones are accepted.
+func FuzzBackup(f *testing.F) {
+	td, archive := witnessed(f)
+	for _, seed := range []string{archive, archive[:520], strings.Replace(archive, `"kind":"tick"`, `"kind":"step"`, 1)} {
+		f.Add([]byte(seed))
+	}
+	f.Add(announcing(f, "../outside", 0))
+	f.Add(announcing(f, "checkpoint", 0))
+	f.Fuzz(func(t *testing.T, sent []byte) {
+		parent := t.TempDir()
+		dir := filepath.Join(parent, "copy")
+		if err := os.Mkdir(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		_ = unpack(bytes.NewReader(sent), dir) // what was unpacked before an error is verified too
+		if all, err := os.ReadDir(parent); err != nil || len(all) != 1 {
+			t.Fatalf("want only the copy, got %v, %v", all, err)
+		}
+		want := td.Status.Ledger
+		if r, err := ledger.Verify(dir, ledger.VerifyOptions{Key: want.Key, Size: uint64(want.Size)}); err == nil && r.Head.Root.String() != want.Root {
+			t.Fatalf("want the root %s or an error, got %s", want.Root, r.Head.Root)
+		}
+	})
 }

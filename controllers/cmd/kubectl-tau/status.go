@@ -16,6 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 // refresh is the polling interval of `kubectl tau top`.
@@ -55,8 +56,9 @@ func topCommand(p *plugin) *cobra.Command {
 			for {
 				size := screenOf(out)
 				var shown strings.Builder
+				erase := ""
 				if size.width > 0 {
-					shown.WriteString("\x1b[H\x1b[2J") // to the upper left corner, and clear
+					erase = "\x1b[H\x1b[2J" // to the upper left corner, and clear
 				}
 				if err := p.printAgents(c.Context(), &shown, everywhere, size); err != nil {
 					if size.width == 0 {
@@ -64,7 +66,7 @@ func topCommand(p *plugin) *cobra.Command {
 					}
 					fmt.Fprintf(&shown, "error: %v\nRetrying every %v until Ctrl-C.\n", err, refresh)
 				}
-				if _, err := io.WriteString(out, shown.String()); err != nil || size.width == 0 {
+				if _, err := io.WriteString(terminal.Unwrap(out), erase+terminal.Clean(shown.String())); err != nil || size.width == 0 {
 					return err
 				}
 				select {
@@ -157,7 +159,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("                 %s\n", end(td))
 	}
 	if stop := td.Annotations[v1alpha1.AnnotationStop]; stop != "" {
-		p.printf("  stopped        manually (%s); undo with kubectl tau resume %s\n", stop, td.Name)
+		p.printf("  stopped        manually (%s); undo with kubectl tau resume %s\n", terminal.Line(stop), td.Name)
 	}
 	if l := s.Ledger; l != nil {
 		p.printf("  ledger         %d records, head %.12s, witnessed by the operator\n", l.Size, l.Head)

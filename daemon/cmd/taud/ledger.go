@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 func ledgerCommand() *cobra.Command {
@@ -202,10 +203,14 @@ func showCommand() *cobra.Command {
 				}
 				*t.into = at.UnixMilli()
 			}
-			if follow {
-				return found(ledger.Follow(c.Context(), c.OutOrStdout(), args[0], f, 200*time.Millisecond))
+			out := c.OutOrStdout()
+			if f.JSON {
+				out = terminal.Exact(out)
 			}
-			return found(ledger.Show(c.OutOrStdout(), args[0], f))
+			if follow {
+				return found(ledger.Follow(c.Context(), out, args[0], f, 200*time.Millisecond))
+			}
+			return found(ledger.Show(out, args[0], f))
 		},
 	}
 	c.Flags().StringSliceVar(&kinds, "kind", nil, "only these kinds: boot, tick, outcome, command, snapshot, shutdown")

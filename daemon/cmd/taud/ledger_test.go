@@ -220,3 +220,39 @@ func TestABackupOnStandardOutputIsAWholeLedger(t *testing.T) {
 		t.Errorf("expected no copy to be left beside the ledger, found %v", left)
 	}
 }
+
+func TestAForeignLedgerNeitherCommandsTheTerminalNorPanics(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "ledger")
+	l, _, err := ledger.Open(dir, ledger.Options{Durability: ledger.AtSeal})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const raw = "\u009b2J\u202e" // JSON need not escape these
+	kind := ledger.KindBoot
+	for _, body := range []string{`{}`, `{"tick":1,"obs":{}}`, `{"tick":2,"facts":{}}`,
+		`{"tick":3,"no_verdict":"` + raw + `\u001b]0;x\u0007\ntick 4: forged","obs":{},"facts":{}}`} {
+		if _, err := l.Commit(kind, 1767225600000, 1, []byte(body)); err != nil {
+			t.Fatal(err)
+		}
+		kind = ledger.KindTick
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{[]string{"why", "--ledger", dir, "--tick", "1"}, 2, "facts: expected"},
+		{[]string{"why", "--ledger", dir, "--tick", "2"}, 2, "obs: expected"},
+		{[]string{"why", "--ledger", dir}, 0, `\u009b2J\u202e\u001b]0;x\u0007\ntick 4: forged`},
+		{[]string{"ledger", "show", dir}, 0, `\u009b2J\u202e`},
+		{[]string{"ledger", "show", dir, "--json"}, 0, raw}, // a pipe gets the bytes that were hashed
+		{[]string{"ledger", "verify", dir + "\x1b[2J"}, 2, `\u001b[2J`},
+	} {
+		if code, stdout, stderr := command(t, c.args...); code != c.code || !strings.Contains(stdout+stderr, c.want) {
+			t.Errorf("%q: want exit code %d and %q, got %d, %q", c.args, c.code, c.want, code, stdout+stderr)
+		}
+	}
+}

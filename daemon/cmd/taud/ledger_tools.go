@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 func proveCommand() *cobra.Command {
@@ -163,7 +164,7 @@ func backupCommand() *cobra.Command {
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			if args[1] == "-" {
-				return archiveLedger(args[0], c.OutOrStdout())
+				return archiveLedger(args[0], terminal.Exact(c.OutOrStdout()))
 			}
 			r, err := ledger.Backup(args[0], args[1], progress(c.ErrOrStderr()))
 			if err != nil {

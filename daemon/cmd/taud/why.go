@@ -14,6 +14,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 func whyCommand() *cobra.Command {
@@ -37,11 +39,11 @@ func whyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var found core.Tick
-			if err := json.Unmarshal(rec.Body(), &found); err != nil {
-				return fmt.Errorf("record %d: %w", rec.Seq, err)
+			found, err := replay.DecodeTick(rec)
+			if err != nil {
+				return err
 			}
-			if _, err := fmt.Fprintln(c.OutOrStdout(), explain.Tick(&found)); err != nil {
+			if _, err := fmt.Fprintln(c.OutOrStdout(), terminal.Line(explain.Tick(found))); err != nil {
 				return err
 			}
 			return explainSteps(c.OutOrStdout(), dir, rec.Seq+1)
@@ -66,7 +68,7 @@ func explainSteps(w io.Writer, dir string, from uint64) error {
 		if err := json.Unmarshal(rec.Body(), &s); err != nil {
 			return fmt.Errorf("record %d: %w", rec.Seq, err)
 		}
-		if _, err := fmt.Fprintln(w, explain.Step(&s)); err != nil {
+		if _, err := fmt.Fprintln(w, terminal.Line(explain.Step(&s))); err != nil {
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -116,6 +117,10 @@ func troubles(o *outside) []trouble {
 			spec: `{economics: {capital: "2001", feeBpsBuy: 0, feeBpsSell: 0, slippageBpsLimit: 0}, risk: {cooldownTicks: 0, maxPositionTicks: 1},
 			  strategy: {http: {url: FEED/long}}, oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonHighTurnover"},
+		},
+		{
+			agent: "guessed", cause: "an attacker guesses its inbox's token", spec: `{strategy: {inbox: {secretRef: {name: inbox}}}}`,
+			alerts: []string{"TauDaemonInboxUnauthorized"}, begin: guessTokens,
 		},
 		{
 			agent: "cut-off", cause: "it does not reach the API server", spec: `{}`,
@@ -243,6 +248,19 @@ func evictWithAPosition(t *testing.T, a *agent) {
 	must(t, a.node.api.Delete(t.Context(), a.pod, client.GracePeriodSeconds(0)))
 }
 
+// guessTokens sends wrong tokens to the agent's inbox until the test ends. It waits for no response.
+func guessTokens(t *testing.T, a *agent) {
+	ctx := t.Context()
+	go func() {
+		for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+			if c, err := new(net.Dialer).DialContext(ctx, "tcp", a.inbox()); err == nil {
+				_, _ = fmt.Fprint(c, "POST /guess HTTP/1.1\r\nHost: inbox\r\n\r\n")
+				_ = c.Close()
+			}
+		}
+	}()
+}
+
 // fillDisk leaves less than a thirty-second of the disk free.
 func fillDisk(t *testing.T, a *agent) {
 	var disk syscall.Statfs_t
@@ -261,6 +279,10 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 			StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},
 		}))
 	}
+	must(t, n.api.Create(t.Context(), &corev1.Secret{
+		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "inbox"},
+		StringData: map[string]string{credential.Token: "a-token-of-enough-characters"},
+	}))
 	stop := n.operator(t, "--agent-ca-file="+certificate)
 
 	all := troubles(o)

@@ -214,10 +214,14 @@ func (n *node) boot(t *testing.T, name, api string) *agent {
 func (a *agent) run() {
 	a.t.Helper()
 	c := &a.pod.Spec.Containers[0]
-	a.taud = exec.Command(c.Command[0], append(c.Args, "--listen", fmt.Sprintf("%s:%d", a.pod.Status.PodIP, desired.HTTPPort))...)
+	a.taud = exec.Command(c.Command[0], append(c.Args, "--inbox-listen", a.inbox(),
+		"--listen", fmt.Sprintf("%s:%d", a.pod.Status.PodIP, desired.HTTPPort))...)
 	a.taud.Env, a.taud.Dir, a.taud.SysProcAttr = a.env, "/", &syscall.SysProcAttr{Chroot: a.root}
 	a.node.start(a.t, a.taud)
 }
+
+// inbox returns the address of the agent's inbox, if its spec has one.
+func (a *agent) inbox() string { return net.JoinHostPort(a.pod.Status.PodIP, "8081") }
 
 // restart ends the daemon, lets the test change the ledger's folder, and starts the daemon again.
 func (a *agent) restart(t *testing.T, change func(ledger string)) {

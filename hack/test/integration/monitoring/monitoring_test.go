@@ -66,6 +66,7 @@ var causes = map[string][]string{
 	"TauDaemonQuarantined":     {`taud_quarantine{` + agent + `} 1x60`},
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
+	"TauDaemonInboxUnauthorized":   {`taud_inbox_unauthorized_total{` + agent + `} 0+5x60`},
 	"TauDaemonUnhealthy":           {`taud_health{` + agent + `} 0x60`},
 	"TauDaemonAnomalies":           {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
 	"TauDaemonTickLate":            {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},

@@ -1,0 +1,82 @@
+// Package terminal makes untrusted text safe to print. Ledgers, annotations and a pod's output can
+// hold escape sequences that retitle a window, overwrite earlier lines or reverse a text's
+// direction. taud and kubectl-tau therefore pass all that they print through a [Writer].
+//
+// An unprintable character is written as \uXXXX, so JSON keeps its meaning. Characters that merely
+// look like others are not detected.
+package terminal
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// Clean escapes the unprintable characters of text, except newlines and tabs. It replaces invalid
+// UTF-8 with U+FFFD.
+func Clean(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r == '\n' || r == '\t' || unicode.IsGraphic(r) {
+			b.WriteRune(r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
+	}
+	return b.String()
+}
+
+// Line is Clean for a value that must stay on one line, so that it cannot forge the next one.
+func Line(text string) string { return strings.ReplaceAll(Clean(text), "\n", `\n`) }
+
+// Writer applies Clean to a stream. It is safe for concurrent use.
+type Writer struct {
+	out     io.Writer
+	mu      sync.Mutex
+	partial []byte // the start of a character that the next Write may complete
+}
+
+// NewWriter returns a Writer that writes to out.
+func NewWriter(out io.Writer) *Writer { return &Writer{out: Unwrap(out)} }
+
+// Write implements io.Writer, with one Write to the underlying writer.
+func (w *Writer) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	text, end := append(w.partial, p...), 0
+	for utf8.FullRune(text[end:]) {
+		_, size := utf8.DecodeRune(text[end:])
+		end += size
+	}
+	w.partial = text[end:]
+	if _, err := io.WriteString(w.out, Clean(string(text[:end]))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// Unwrap returns the writer underneath a Writer, and any other writer as it is.
+func Unwrap(out io.Writer) io.Writer {
+	if w, ok := out.(*Writer); ok {
+		return w.out
+	}
+	return out
+}
+
+// Exact returns the writer for output whose bytes matter, such as an archive or hashed records. It
+// bypasses a Writer, unless that writes to a terminal.
+func Exact(out io.Writer) io.Writer {
+	if file, ok := Unwrap(out).(*os.File); ok {
+		if info, err := file.Stat(); err != nil || info.Mode()&os.ModeCharDevice != 0 {
+			return out
+		}
+	}
+	return Unwrap(out)
+}
