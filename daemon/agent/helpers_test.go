@@ -20,14 +20,18 @@ func folder(t *testing.T, more ...string) string {
 	return dir
 }
 
-// loader returns the Options.Load of the agent in dir.
+// loader returns the Options.Load of the agent in dir. A file named tau there is its Tau binary.
 func loader(dir string) func() (*config.Config, error) {
 	return func() (*config.Config, error) {
 		text, err := os.ReadFile(filepath.Join(dir, "agent.yaml"))
 		if err != nil {
 			return nil, err
 		}
-		return config.New(configtest.Resource(string(text)), config.Machine{}.WithDefaults(dir), agentspec.Origin{})
+		var m config.Machine
+		if _, err := os.Stat(filepath.Join(dir, "tau")); err == nil {
+			m.TauBin, m.TauIfPresent = filepath.Join(dir, "tau"), true
+		}
+		return config.New(configtest.Resource(string(text)), m.WithDefaults(dir), agentspec.Origin{})
 	}
 }
 
