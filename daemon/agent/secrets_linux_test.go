@@ -147,7 +147,8 @@ oracle:
 			put(t, secret, credential.Key, k.wallet)
 			put(t, secret, credential.AllowedChain, "1")
 			put(t, secret, credential.AllowedRouter, fmt.Sprintf("0x%040x", 0x10))
-			put(t, secret, credential.MaxOrder, "1000000")
+			put(t, secret, credential.MaxOrder, fmt.Sprintf("1000000 0x%040x", 0x30))
+			put(t, secret, credential.AllowedMarkets, fmt.Sprintf("0x%040x/0x%040x", 0x20, 0x30))
 			return configtest.Live + fmt.Sprintf(`venue:
   uniswapV2: {secretRef: {name: secret}, rpcURL: $(node), chainID: 1, nativePrice: "0.000002",
     router: "0x%040x", base: "0x%040x", quote: "0x%040x", account: %q}
