@@ -30,13 +30,14 @@ var mayImport = map[string][]string{
 	"daemon":               nil,
 	"daemon/fixed":         nil,
 	"daemon/maxloss":       {"daemon/fixed"},
-	"daemon/credential":    {"daemon/fixed"},
+	"daemon/credential":    {"daemon/durable", "daemon/fixed"},
 	"daemon/durable":       nil,
 	"daemon/ledger":        nil,
 	"daemon/logging":       nil,
+	"daemon/terminal":      nil,
 	"daemon/tau/lang":      nil,
 	"daemon/tau":           nil,
-	"daemon/tau/process":   {"daemon/durable", "daemon/tau", "daemon/tau/lang"},
+	"daemon/tau/process":   {"daemon/durable", "daemon/sandbox", "daemon/tau", "daemon/tau/lang"},
 	"daemon/core/reason":   nil,
 	"daemon/core/guard":    {"daemon/core/reason", "daemon/fixed"},
 	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
@@ -52,14 +53,16 @@ var mayImport = map[string][]string{
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
 	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss"},
 	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
-	// The prover runs core and the specs against an environment of its own. Nothing that trades
-	// imports it.
-	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
+	// The prover runs core and the specs against an environment of its own. Nothing that decides
+	// imports it. The operator links proof, so that must not import core.
+	"daemon/proof":        {"daemon/core/contract", "specs"},
+	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/proof", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx"},
+	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
+	"daemon/sandbox":       nil,
 	"daemon/httpx":         nil,
 	"daemon/command":       {"daemon/core"},
 	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
@@ -106,7 +109,7 @@ var mayImport = map[string][]string{
 	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/fixed"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
-	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},
+	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger", "daemon/terminal"},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
 }

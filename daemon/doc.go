@@ -26,6 +26,8 @@
 //	command     manual requests on the daemon's machine: halt, flatten, release
 //	strategy    user strategies: a subprocess, an HTTP service, or pushed proposals
 //	httpx       the hardened HTTP client, server limits and root certificates
+//	sandbox     Landlock and seccomp for programs that the daemon does not trust
+//	terminal    escapes untrusted text where it is printed
 //	lease       leader election and fencing
 //	execution   submits, polls, cancels and reconciles orders; the fallback exit
 //	loop        the nine steps of a tick, around core; emits a TickEvent
@@ -35,6 +37,7 @@
 //	report      HTTP status, metrics, the web page and notifications
 //	agent       the process lifecycle: recover, take the Lease, run, halt
 //	backtest    runs the loop on recorded market data
+//	proof       the request for a proof of a user's specs, and its result
 //	prove       model-checks every reachable state of core and the specs
 //	cmd/taud    flags and printing
 package daemon

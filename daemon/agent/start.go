@@ -32,7 +32,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/specs"
 )
@@ -52,6 +54,9 @@ type Setup struct {
 // NewSetup checks the files that a configuration names, and reads its specs.
 func NewSetup(c *config.Config) (*Setup, error) {
 	if err := c.CheckFiles(); err != nil {
+		return nil, err
+	}
+	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
 	set, err := ReadSpecs(c)
@@ -120,6 +125,7 @@ type daemon struct {
 	reporter    *report.Reporter // nil until the loop is created
 	page        *page.Page
 	stopServer  func() // stops the server, and frees its address
+	stopProof   func() // ends the proof of the user's specs; nil if none was started
 	bootID      string
 	podUID      string
 	leadership  lease.Leadership
@@ -180,9 +186,12 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(os.Stdout, &d.activeLevel)
+	d.log = newLog(terminal.NewWriter(os.Stdout), &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
+		if d.stopProof != nil {
+			d.stopProof()
+		}
 		if d.stopServer != nil {
 			d.stopServer()
 		}
@@ -209,6 +218,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		if err != nil {
 			return err
 		}
+		d.pushes.OnUnauthorized = d.server.Metrics().InboxUnauthorized
 		d.server.WatchInbox(d.pushes.Listener())
 		d.log.Info("proposals may be pushed", "to", d.pushes.Listener().Addr().String())
 	}
@@ -286,7 +296,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 
 // start brings the daemon to its first tick, also after a crash. It opens and replays the ledger,
 // starts the engine, takes the Lease, writes the boot record, and runs startup reconciliation of
-// open orders with the venue.
+// open orders with the venue. It ends by signing a checkpoint.
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.Config
 	d.notifier = notify.New(c, d.log) //nolint:contextcheck // the last notifications are sent after the signal to stop
@@ -349,11 +359,11 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
-	return loop.New(ctx, loop.Parts{
+	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
-		Metrics: d.server.Metrics(),
+		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver),
 		OnIdle: func(s loop.Status) {
 			d.notifier.Changed(s.State)
 			d.reporter.Publish(s)
@@ -369,6 +379,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			return paperVenue(c, s), nil
 		},
 	}, recovered)
+	if err != nil {
+		return l, err
+	}
+	// Verification with a key needs a checkpoint, and the first snapshot may be hours away. A failure
+	// does not halt the daemon, which may have a position to exit.
+	if _, err := d.ledger.Checkpoint(); err != nil {
+		d.log.Error(err, "signing a checkpoint at startup failed")
+	}
+	return l, nil
 }
 
 // Strategy is a user-supplied strategy, which must be closed.
@@ -383,11 +402,33 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
 		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
-			Log: log.WithName("strategy")})
+			Log: log.WithName("strategy"), Private: privatePaths(c), Unconfined: s.Unconfined})
 	case "http":
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil
+}
+
+// privatePaths returns what a local strategy must not read. A Secret or a key may be a link to
+// another place, so each is listed.
+func privatePaths(c *config.Config) []string {
+	paths := []string{c.Paths.DataDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
+	for _, pattern := range []string{"*", "*/*"} {
+		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
+		for _, name := range names {
+			paths = append(paths, filepath.Join(c.Paths.SecretsDir, name))
+		}
+	}
+	return paths
+}
+
+// checkSandbox returns an error if a Live agent's program would not be confined, and the user has
+// not accepted that. lacks is the result of sandbox.Check.
+func checkSandbox(c *config.Config, lacks error) error {
+	if lacks == nil || c.Mode == config.ModePaper || len(c.Strategy.Exec) == 0 || c.Strategy.Unconfined {
+		return nil
+	}
+	return fmt.Errorf("the strategy's program cannot be confined: %w; to trust it with the keys in mode Live, set --unconfined-strategy", lacks)
 }
 
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {

@@ -20,6 +20,8 @@ type Machine struct {
 	Admitted bool
 	// Program is a local strategy with its arguments. It replaces the source in spec.strategy.
 	Program []string
+	// UnconfinedStrategy runs Program without its sandbox.
+	UnconfinedStrategy bool
 
 	DataDir, LedgerDir, SecretsDir string
 	// SpecsDir holds the user's specs, and Kernel is the file of the user's kernel.
@@ -74,6 +76,10 @@ func (m *Machine) secret(ref *v1alpha1.SecretReference) credential.Dir {
 	}
 	return credential.Dir(filepath.Join(m.SecretsDir, ref.Name))
 }
+
+// buysFile returns the journal of the day's buys. It is outside the ledger's folder, so that a new
+// ledger does not restart the count.
+func (m *Machine) buysFile() string { return filepath.Join(m.DataDir, "buys.json") }
 
 // check adds the problems of the flags, and of their combination with the spec.
 func (m *Machine) check(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) {

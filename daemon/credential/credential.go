@@ -74,8 +74,21 @@ func (f File) line() (string, error) {
 	return text, nil
 }
 
-// leastExpected is the minimum length of a token that clients must present.
-const leastExpected = 16
+// leastExpected is the minimum length of a token that clients must present, and leastVariety its
+// minimum variety. Random tokens of 32 hex digits have a variety of about 24.
+const leastExpected, leastVariety = 24, 12
+
+// variety counts the distinct pairs of adjacent characters, without repeats and runs such as "aa"
+// and "12". It detects patterns, not dictionary words.
+func variety(text string) int {
+	pairs := map[string]bool{}
+	for i := 1; i < len(text); i++ {
+		if step := int(text[i]) - int(text[i-1]); step < -1 || step > 1 {
+			pairs[text[i-1:i+1]] = true
+		}
+	}
+	return len(pairs)
+}
 
 // Expected returns the token that clients must present to authenticate. It is compared with theirs
 // and never sent, so no host needs to be allowed.
@@ -88,6 +101,9 @@ func (f File) Expected() (Hidden[string], error) {
 		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %d bytes of another form",
 			f, leastExpected, len(text))
 	}
+	if variety(text) < leastVariety {
+		return Hidden[string]{}, fmt.Errorf("%s: expected a random token, found a guessable pattern; create one with openssl rand -hex 20", f)
+	}
 	return Hide(text), nil
 }
 
@@ -99,6 +115,11 @@ func (f File) allow(address string, usual []string) error {
 	hosts, err := f.Hosts(usual...)
 	if err != nil {
 		return err
+	}
+	// net/http maps other letters by IDNA, not by case: U+0130 is "i" in lower case, but is dialled
+	// as another name.
+	if strings.ContainsFunc(u.Host, func(r rune) bool { return r > '~' }) {
+		return fmt.Errorf("%s: expected a host name in ASCII (Punycode) to use it with, found other characters", f)
 	}
 	name := strings.ToLower(u.Hostname())
 	if slices.Contains(hosts, name) || slices.Contains(hosts, net.JoinHostPort(name, u.Port())) {

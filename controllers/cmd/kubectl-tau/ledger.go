@@ -4,7 +4,6 @@ import (
 	"archive/tar"
 	"context"
 	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
 func ledgerCommand(p *plugin) *cobra.Command {
@@ -26,6 +26,7 @@ func ledgerCommand(p *plugin) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			if p.output == formatJSON {
 				args = append(args, "--json")
+				c.SetOut(terminal.Exact(c.OutOrStdout()))
 			}
 			return p.onLedger(c, args[0], []string{"show"}, args[1:])
 		},
@@ -98,8 +99,8 @@ func (p *plugin) printVerified(out io.Writer, v *verified) error {
 	if p.output == formatJSON {
 		return writeJSON(out, v)
 	}
-	_, err := fmt.Fprintf(out, "%s: %d records verified, consistent with the %d records that the operator witnessed.\n",
-		v.Name, v.Head.Size, v.Witnessed)
+	_, err := fmt.Fprintf(out, "%s: %d records verified, consistent with the %d records that the operator witnessed.\n"+
+		"No checkpoint covers the last %d records.\n", v.Name, v.Head.Size, v.Witnessed, v.Unsigned)
 	return err
 }
 
@@ -128,14 +129,14 @@ func (p *plugin) check(c *cobra.Command, name, folder string) (*verified, error)
 		return nil, err
 	}
 	witnessed := td.Status.Ledger
-	if witnessed == nil {
+	if witnessed == nil || witnessed.Key == "" {
 		return nil, fmt.Errorf("%s: the operator has not witnessed a ledger yet; see kubectl tau status %s", name, name)
 	}
 	known := ledger.Head{Size: uint64(witnessed.Size)}
-	if _, err := hex.Decode(known.Leaf[:], []byte(witnessed.Head)); err != nil {
+	if known.Leaf, err = ledger.ParseHash(witnessed.Head); err != nil {
 		return nil, fmt.Errorf("status.ledger.head: %w", err)
 	}
-	if _, err := hex.Decode(known.Root[:], []byte(witnessed.Root)); err != nil {
+	if known.Root, err = ledger.ParseHash(witnessed.Root); err != nil {
 		return nil, fmt.Errorf("status.ledger.root: %w", err)
 	}
 	if err := p.download(c.Context(), name, folder, c.ErrOrStderr()); err != nil {
@@ -169,11 +170,15 @@ func (p *plugin) download(ctx context.Context, name, folder string, warn io.Writ
 	return nil
 }
 
+// maxArchive bounds what unpack writes, in bytes. Each file counts as at least leastFile, which
+// bounds their number too.
+const maxArchive, leastFile = 16 << 30, 16 << 10
+
 // unpack extracts a tar archive into a folder. The archive comes from the daemon, which may be
 // compromised, so names with a path and entries other than regular files are rejected.
 func unpack(archive io.Reader, folder string) error {
 	files := tar.NewReader(archive)
-	for {
+	for room := int64(maxArchive); ; {
 		header, err := files.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -183,6 +188,10 @@ func unpack(archive io.Reader, folder string) error {
 		}
 		if header.Typeflag != tar.TypeReg || header.Name != filepath.Base(header.Name) || header.Name == ".." {
 			return fmt.Errorf("expected an archive of regular files only, found %q of type %q", header.Name, header.Typeflag)
+		}
+		if room -= max(header.Size, leastFile); room < 0 {
+			return fmt.Errorf("expected an archive of at most %d GiB, found more at %q; run taud ledger backup on the volume instead",
+				maxArchive>>30, header.Name)
 		}
 		f, err := os.OpenFile(filepath.Join(folder, header.Name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o640)
 		if err != nil {

@@ -63,6 +63,8 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 		{"verify since", []string{"verify", dir, "--since", "2026-01-01T00:00:00.25Z"}, 0, "skipped   records 0 to"},
 		{"verify since never", []string{"verify", dir, "--since", "tomorrow"}, 2, "--since: expected a time"},
 		{"prove", []string{"prove", dir, "7", "-o", in("seven.tlog-proof")}, 0, ""},
+		{"verify counts unsigned records", []string{"verify", dir, "--key", key}, 0, "unsigned  0 records"},
+		{"verify with an empty key", []string{"verify", dir, "--key", ""}, 2, "--key: expected a value"},
 		{"verify-proof", []string{"verify-proof", in("seven.tlog-proof"), "--key", key}, 0, `body      {"tick":7,"why":"stale: 2 of 3"}`},
 		{"verify-proof without a key", []string{"verify-proof", in("seven.tlog-proof")}, 2, "--key is required"},
 		{"prove what is not there", []string{"prove", dir, "300"}, 2, "expected a sequence number below 300"},
@@ -216,5 +218,41 @@ func TestABackupOnStandardOutputIsAWholeLedger(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(dir), "backup-*")); len(left) > 0 {
 		t.Errorf("expected no copy to be left beside the ledger, found %v", left)
+	}
+}
+
+func TestAForeignLedgerNeitherCommandsTheTerminalNorPanics(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "ledger")
+	l, _, err := ledger.Open(dir, ledger.Options{Durability: ledger.AtSeal})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const raw = "\u009b2J\u202e" // JSON need not escape these
+	kind := ledger.KindBoot
+	for _, body := range []string{`{}`, `{"tick":1,"obs":{}}`, `{"tick":2,"facts":{}}`,
+		`{"tick":3,"no_verdict":"` + raw + `\u001b]0;x\u0007\ntick 4: forged","obs":{},"facts":{}}`} {
+		if _, err := l.Commit(kind, 1767225600000, 1, []byte(body)); err != nil {
+			t.Fatal(err)
+		}
+		kind = ledger.KindTick
+	}
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{[]string{"why", "--ledger", dir, "--tick", "1"}, 2, "facts: expected"},
+		{[]string{"why", "--ledger", dir, "--tick", "2"}, 2, "obs: expected"},
+		{[]string{"why", "--ledger", dir}, 0, `\u009b2J\u202e\u001b]0;x\u0007\ntick 4: forged`},
+		{[]string{"ledger", "show", dir}, 0, `\u009b2J\u202e`},
+		{[]string{"ledger", "show", dir, "--json"}, 0, raw}, // a pipe gets the bytes that were hashed
+		{[]string{"ledger", "verify", dir + "\x1b[2J"}, 2, `\u001b[2J`},
+	} {
+		if code, stdout, stderr := command(t, c.args...); code != c.code || !strings.Contains(stdout+stderr, c.want) {
+			t.Errorf("%q: want exit code %d and %q, got %d, %q", c.args, c.code, c.want, code, stdout+stderr)
+		}
 	}
 }
