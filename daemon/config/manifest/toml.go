@@ -165,7 +165,7 @@ func FromTOML(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{accepted: map[string]bool{}, origin: agentspec.Origin{File: path}}
+	f := &File{origin: agentspec.Origin{File: path}}
 	if err := f.parseTOML(text, filepath.Dir(path)); err != nil {
 		return nil, err
 	}
