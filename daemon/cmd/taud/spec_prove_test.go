@@ -47,7 +47,8 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 	code, stdout, stderr := proveIn(t, specsFolder(t))
 	for _, want := range []string{
 		"kernel    v35_integrated.tau sha256:", "fail hold 2, clear 1, cooldown 0, position 1 ticks", " states, ", " transitions in ",
-		"reached   a buy, a sale by timeout, a burn, an Auto quarantine, a Manual quarantine, a quarantine by drawdown\n",
+		"reached   a buy, a sale by timeout, an exit between ticks, an exchange stop, a burn, " +
+			"an Auto quarantine, a Manual quarantine, a quarantine by drawdown\n",
 		"never     a sale at the target, a sale by a failure, a sale by a stop\n", // with one tick, the time is always up as well
 		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ", "proven    timeout ",
 		"proven    exclusivity ",
