@@ -109,7 +109,7 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 		}
 		compared++
 		t.Run(file, func(t *testing.T) {
-			local := configFor(t, "--config", file, "--specs-dir", "specs", "--secrets-dir", "/secrets")
+			local := configFor(t, "--config", file, "--specs-dir", "specs", "--secrets-dir", "/secrets", "--data-dir", desired.DataDir)
 			first, _, _ := strings.Cut(text, "\n---\n")
 			rendered, err := desired.Render(configtest.Resource(first), desired.Settings{Image: "taud"}, specs.Bundled())
 			if err != nil {
