@@ -138,12 +138,12 @@ func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error
 	}
 	result, fills, invalid := r.Outcome(order)
 	if invalid != nil {
-		return "nothing resolved: " + invalid.Error(), false, nil //nolint:nilerr // a denial is a response
+		return "nothing resolved: " + invalid.Error(), false, nil
 	}
 	out := &core.Outcome{Intent: order.Seq, ID: order.ID, Side: order.Side, Resolution: &r}
 	status := venue.OrderStatus{Result: result, Fills: fills, Reason: "stated by " + r.By}
 	if _, invalid := e.complete(new(*out), venue.OrderOf(order), status); invalid != nil {
-		return "nothing resolved: " + invalid.Error(), false, nil //nolint:nilerr // a denial is a response
+		return "nothing resolved: " + invalid.Error(), false, nil
 	}
 	err = e.record(out, venue.OrderOf(order), status)
 	if order.Trigger > 0 && err == nil && e.Margin() > 0 {
