@@ -42,6 +42,7 @@ func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) 
 		}
 	case !p.HandsOff:
 		a.childrenIfChanged(ctx)
+		a.startProof(ctx)
 	}
 	if p.GaveUp != "" && done.Err == nil {
 		done.Events = append(done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: "FlattenGaveUp", Action: "Stop",

@@ -56,6 +56,10 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 		return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
 	o.ObserveHead(newReport)
+	r.observeProof(ctx, o)
+	if err := o.RequireProof(); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
 	if err := r.observeRolloutSlot(ctx, o); err != nil {
 		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}

@@ -50,7 +50,7 @@ var mayImport = map[string][]string{
 	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
 	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
-	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss"},
+	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss", "daemon/proof"},
 	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
@@ -103,9 +103,9 @@ var mayImport = map[string][]string{
 	// daemon is its business. A user's spec is good if the language accepts it and its streams are
 	// those of the contract. These packages are pure.
 	"controllers": {"api/v1alpha1/...", "daemon/config/agentspec", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
-		"daemon/tau/lang"},
-	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/..."},
-	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec"},
+		"daemon/tau/lang", "daemon/proof"},
+	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/...", "daemon/proof"},
+	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/proof"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger"},
@@ -149,7 +149,7 @@ var notLinkedInto = map[string][]string{
 	},
 	// The operator cannot trade. Of core it links only the contract of the specs: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
-		module + "daemon/oracle", module + "daemon/loop"},
+		module + "daemon/oracle", module + "daemon/loop", module + "daemon/prove"},
 }
 
 // pkg is a package and its imports, by import path.

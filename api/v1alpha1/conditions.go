@@ -26,6 +26,9 @@ const (
 	// ConditionProtected: a stop order for the position is working at the exchange. It is present
 	// only with status.exchangeStop. While an order is open, its reason is that order's state.
 	ConditionProtected = "Protected"
+	// ConditionSpecsProven: the specs in spec.engine.specs are proven for the agent's limits. It is
+	// present only with that field. Once the proof has ended, its reason is status.proof.outcome.
+	ConditionSpecsProven = "SpecsProven"
 )
 
 // Condition reasons that clients may wait for.
@@ -61,6 +64,10 @@ const (
 	// ReasonInvalidConfig: the configuration rendered from the spec failed validation in
 	// daemon/config.
 	ReasonInvalidConfig = "InvalidConfig"
+	// ReasonProving: the proof of the user's specs has not ended yet.
+	ReasonProving = "Proving"
+	// ReasonSpecsNotProven: the proof of a Live agent's specs has ended without success.
+	ReasonSpecsNotProven = "SpecsNotProven"
 	// ReasonChangingMode: the agent is switching mode or market. A live position is sold first.
 	ReasonChangingMode = "ChangingMode"
 	// ReasonRolling: the pod is being replaced.

@@ -104,10 +104,14 @@ func decideStalled(o *Observed, p *Plan) {
 			"start the operator with --allowed-images=%s", o.DisallowedImage, o.DisallowedImage)}
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
+	case o.proofFailed():
+		p.Stalled = &Problem{v1alpha1.ReasonSpecsNotProven,
+			fmt.Sprintf("the specs may not trade Live, because their proof is %s: see the SpecsProven condition", o.Proof.Status.Outcome)}
 	}
-	// Create no children for an agent that cannot start. The exception is an invalid configuration,
-	// which may be fixed at any time.
-	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig
+	// Create no children for an agent that cannot start. The exceptions are an invalid configuration
+	// and unproven specs, which may be fixed at any time.
+	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig &&
+		p.Stalled.Reason != v1alpha1.ReasonSpecsNotProven
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}

@@ -20,9 +20,11 @@ type Observed struct {
 	Now       time.Time
 
 	// Wanted is the rendered spec, forced to mode Live if LostLive is true. It is nil if WantedErr is
-	// set.
+	// set, or if Proof blocks it.
 	Wanted    *desired.Agent
 	WantedErr error
+	// Proof is the state of the proof of the wanted specs.
+	Proof ProofState
 	// Inputs are the user's inputs to Wanted.
 	Inputs Inputs
 	// Stop is the user's request to stop the agent, if any.

@@ -30,6 +30,8 @@ const (
 	ReasonNoQuorum = "NoQuorum"
 	// ReasonApplyFailed: the last apply failed and will be retried.
 	ReasonApplyFailed = "ApplyFailed"
+	// ReasonBundled: the user's specs equal the bundled ones, which need no proof.
+	ReasonBundled = "Bundled"
 	// ReasonAsReported: the condition reflects the daemon's last report.
 	ReasonAsReported = "AsReported"
 	// ReasonHoldsPosition: a new version of the daemon waits until the position is sold.

@@ -38,6 +38,9 @@ func RequeueAfter(o *Observed, p *Plan) time.Duration {
 	if o.Memory.ImageVolume.Err != nil {
 		sooner(ImageVolumeRetry)
 	}
+	if o.Proof.Running() {
+		sooner(ProofPoll)
+	}
 	if o.TauDaemon.Spec.Engine.Specs != nil {
 		sooner(max(o.Memory.Specs.Expires().Sub(o.Now), time.Second))
 	}

@@ -45,6 +45,7 @@ import (
 // Under every policy, the pod stays in these cases:
 //
 //   - The spec is invalid, or its image is not allowed.
+//   - The spec has mode Live, and its own specs are not proven: see RequireProof.
 //   - The spec needs an image volume, and the cluster has none.
 //   - The volume claim does not fit the spec, or is being deleted.
 //   - A foreign object has the name of a child that the pod needs (NameTaken).

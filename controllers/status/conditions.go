@@ -40,6 +40,7 @@ var states = []struct {
 	{volumeLost, v1alpha1.StateStalled},        // the user must restore the ledger
 	{flattenIncomplete, v1alpha1.StateStalled}, // stopped, but not known to be flat
 	{suspended, v1alpha1.StateSuspended},       // nothing should run
+	{provingFirst, v1alpha1.StatePending},      // the first pod waits for the proof of its specs
 	{podMissing, v1alpha1.StatePending},        // nothing runs yet
 	{ledgerRejected, v1alpha1.StateHalted},     // the reported ledger failed verification
 	{reportUnusable, v1alpha1.StateUnknown},    // the daemon has stopped reporting
@@ -49,6 +50,7 @@ var states = []struct {
 	{leaseNotHeld, v1alpha1.StatePending},      // the daemon may not act
 	{quarantined, v1alpha1.StateQuarantined},   // the daemon takes on no risk
 	{noQuorum, v1alpha1.StatePending},          // the daemon has no price yet
+	{proving, v1alpha1.StatePending},           // the wanted specs wait for their proof
 	{strategyDown, v1alpha1.StateRunning},      // the daemon guards its position, and gets no proposal
 	{notListening, v1alpha1.StateRunning},      // the daemon guards its position without its page or inbox
 }
@@ -115,7 +117,7 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 }
 
 // updateRules lists the reasons why the pod may not be running this generation.
-var updateRules = []rule{updateHeld, frozen, notApplied, replacing, progressing}
+var updateRules = []rule{updateHeld, frozen, proofBlocks, notApplied, replacing, progressing}
 
 // upToDate returns the condition that shows whether the pod runs this generation with the wanted
 // version of the daemon. A volume that cannot grow does not affect the pod, so the condition stays

@@ -52,6 +52,9 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	if s.ExchangeStop != nil {
 		all = append(all, protected(v, s.ExchangeStop))
 	}
+	if s.Proof = o.Proof.Status; o.TauDaemon.Spec.Engine.Specs != nil {
+		all = append(all, specsProven(o))
+	}
 	s.State = state
 	setConditions(s, all, o)
 	return s

@@ -9,6 +9,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/proof"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
@@ -99,5 +100,22 @@ func TestAPodBuysOnlyWithTheSpecsThatTheOperatorProved(t *testing.T) {
 	d.Texts[8].Text += "# swapped\n"
 	if allowed, ran := gate(t, d, proof.Proven); allowed || ran {
 		t.Errorf("swapped specs: found buys allowed %t, prover ran %t", allowed, ran)
+	}
+}
+
+func TestTheOperatorProvesTheLimitsThatTheDaemonUses(t *testing.T) {
+	for _, spec := range []string{
+		"tick: {interval: 2s}",
+		"quarantine: {failHoldTicks: 7, clearTicks: 11, release: Manual}\nrisk: {cooldownTicks: 13, maxPositionTicks: 170}\nlease: {onRisk: Hold}",
+		"strategy: {signal: null, http: {url: 'http://model/'}}\neconomics: {capital: '1000', tradeQuantity: null, tradeShareBps: 500}",
+	} {
+		td := configtest.Resource(configtest.Manifest(configtest.Simulated, spec))
+		c, err := config.New(agentspec.ForDaemon(td), config.Machine{}.WithDefaults(t.TempDir()), agentspec.Origin{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want, found := (&Setup{Config: c}).proofRequest().Limits, agentspec.ProofLimits(&td.Spec); found != want {
+			t.Errorf("%s: expected %+v, found %+v", spec, want, found)
+		}
 	}
 }

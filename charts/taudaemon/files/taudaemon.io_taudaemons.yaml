@@ -227,7 +227,8 @@ spec:
                           The operator copies the content into the agent's own immutable ConfigMap within a minute of a
                           change. That changes the pod template, so updatePolicy applies. A spec that an engine cannot
                           run, or that lacks a stream, never reaches a pod: the resource becomes Stalled with reason
-                          InvalidConfig.
+                          InvalidConfig. In mode Live, specs reach a pod only after a Job has proven them: see the
+                          SpecsProven condition.
                         properties:
                           name:
                             description: name of the ConfigMap.
@@ -3255,7 +3256,8 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True, and Protected only with exchangeStop.
+                  and Stalled are present only while True, Protected only with exchangeStop, and SpecsProven only
+                  with spec.engine.specs.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3587,6 +3589,34 @@ spec:
                     type: string
                 required:
                 - quantity
+                type: object
+              proof:
+                description: proof of the specs in spec.engine.specs. It is absent
+                  if they equal the bundled ones.
+                properties:
+                  detail:
+                    description: detail describes the outcome. For Refuted it has
+                      the counterexample.
+                    type: string
+                  digest:
+                    description: 'digest of the specs and of the limits that the proof
+                      depends on: SHA-256, in hex.'
+                    type: string
+                  image:
+                    description: 'image that runs the proof: the operator''s default
+                      daemon image.'
+                    type: string
+                  jobUID:
+                    description: jobUID identifies the Job that the operator created.
+                      No other Job's result is accepted.
+                    type: string
+                  outcome:
+                    description: 'outcome: Proven, Refuted, Vacuous or Unfinished.
+                      It is absent while the proof runs.'
+                    type: string
+                required:
+                - digest
+                - image
                 type: object
               quarantine:
                 description: quarantine describes the active quarantine, if there

@@ -1,0 +1,244 @@
+package controllers
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// withEditedKernel returns a world in a restricted namespace, whose ConfigMap my-specs needs a proof.
+func withEditedKernel(t *testing.T) *world {
+	t.Helper()
+	w := newWorld(t)
+	ns := &corev1.Namespace{}
+	w.must(w.c.Get(w.ctx, client.ObjectKey{Name: w.ns}, ns))
+	ns.Labels["pod-security.kubernetes.io/enforce"] = "restricted"
+	w.must(w.c.Update(w.ctx, ns))
+	w.mySpecs(specs.Bundled()["v35_integrated.tau"] + "# mine\n")
+	return w
+}
+
+var liveOnKraken = plantest.OnKraken("kraken")
+
+func liveWithMySpecs(s *v1alpha1.TauDaemonSpec) {
+	liveOnKraken(s)
+	withMySpecs(s)
+}
+
+func (w *world) proofJob() *batchv1.Job {
+	w.t.Helper()
+	job := &batchv1.Job{}
+	w.must(w.c.Get(w.ctx, w.key(desired.ProofName(agentName)), job))
+	return job
+}
+
+func (w *world) deleteProofJob() {
+	w.t.Helper()
+	w.must(w.c.Delete(w.ctx, w.proofJob(), client.PropagationPolicy(metav1.DeletePropagationBackground)))
+}
+
+// proverPod makes a pod of the Job that has ended, as the Job controller and a kubelet would.
+func (w *world) proverPod(job *batchv1.Job, owned bool, ended corev1.ContainerStateTerminated) {
+	w.t.Helper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, GenerateName: "prover-", Labels: job.Spec.Template.Labels}, Spec: job.Spec.Template.Spec}
+	if owned {
+		pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(job, batchv1.SchemeGroupVersion.WithKind("Job"))}
+	}
+	w.must(w.c.Create(w.ctx, pod))
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: pod.Spec.Containers[0].Name, State: corev1.ContainerState{Terminated: &ended}}}
+	w.must(w.c.Status().Update(w.ctx, pod))
+}
+
+func (w *world) resultOf(outcome proof.Outcome) corev1.ContainerStateTerminated {
+	r := proof.Result{Digest: w.resource().Status.Proof.Digest, Outcome: outcome, Detail: "1  the first boot"}
+	return corev1.ContainerStateTerminated{Message: string(r.JSON())}
+}
+
+func (w *world) finishProof(outcome proof.Outcome) {
+	w.t.Helper()
+	w.proverPod(w.proofJob(), true, w.resultOf(outcome))
+	w.settle()
+}
+
+func (w *world) expectNoStatefulSet(when string) {
+	w.t.Helper()
+	if err := w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), &appsv1.StatefulSet{}); !apierrors.IsNotFound(err) {
+		w.t.Fatalf("%s: expected no StatefulSet, found %v", when, err)
+	}
+}
+
+// provenDigest returns the digest that the template gives the daemon, or "".
+func (w *world) provenDigest() string {
+	env := w.set().Spec.Template.Spec.Containers[0].Env
+	if i := slices.IndexFunc(env, func(v corev1.EnvVar) bool { return v.Name == proof.EnvProven }); i >= 0 {
+		return env[i].Value
+	}
+	return ""
+}
+
+func TestALivePodStartsOnlyAfterTheProofOfItsSpecsAndLimits(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.create(liveWithMySpecs)
+	w.settle()
+	w.expectNoStatefulSet("while the proof runs")
+	w.expectCondition(v1alpha1.ConditionSpecsProven, metav1.ConditionUnknown, v1alpha1.ReasonProving)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonProving)
+	w.deleteProofJob()
+	w.settle()
+	w.finishProof(proof.Proven)
+	if found, want := w.provenDigest(), w.resource().Status.Proof.Digest; found != want {
+		t.Errorf("expected the proven digest %s in the template, found %q", want, found)
+	}
+	w.report(w.goodReport(w.startPod()))
+	w.settle()
+
+	w.deleteProofJob()
+	w.restartOperator()
+	if wrote := w.pass(); len(wrote) != 0 {
+		t.Errorf("without the Job, after a restart: expected no write, found %v", wrote)
+	}
+	w.expectCondition(v1alpha1.ConditionSpecsProven, metav1.ConditionTrue, string(proof.Proven))
+
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Quarantine.ClearTicks++ })
+	w.expectReplaced("with another limit", false)
+	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonProving)
+	w.finishProof(proof.Proven)
+	w.expectReplaced("after the second proof", true)
+}
+
+func TestSpecsThatAreNotProvenLeaveTheLivePodAlone(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.running(liveOnKraken)
+	before := w.set().Generation
+	w.edit(withMySpecs)
+	for outcome, status := range map[proof.Outcome]metav1.ConditionStatus{
+		proof.Refuted: metav1.ConditionFalse, proof.Vacuous: metav1.ConditionFalse, proof.Unfinished: metav1.ConditionUnknown,
+	} {
+		w.mySpecs(specs.Bundled()["v35_integrated.tau"] + "# " + string(outcome) + "\n")
+		w.later(plan.SpecsRefresh)
+		w.settle()
+		w.finishProof(outcome)
+		w.expectReplaced(string(outcome), false)
+		w.expectCondition(v1alpha1.ConditionSpecsProven, status, string(outcome))
+		w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonSpecsNotProven)
+		if m := w.condition(v1alpha1.ConditionSpecsProven).Message; !strings.Contains(m, "the first boot") {
+			t.Errorf("expected the trace, found %q", m)
+		}
+	}
+	if orders, _ := w.commands(); orders.ReduceOnly || w.set().Generation != before {
+		t.Errorf("expected the agent to keep trading with generation %d, found %+v and %d", before, orders, w.set().Generation)
+	}
+}
+
+func TestAProofCannotBeForged(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.create(func(s *v1alpha1.TauDaemonSpec) {
+		liveWithMySpecs(s)
+		s.Pod.Image, s.Pod.Annotations = "registry.test/mine:1", map[string]string{"inject": "sidecar"}
+	})
+	w.r.AllowedImages = []string{"registry.test/mine:1"}
+	w.settle()
+	job := w.proofJob()
+	if pod := job.Spec.Template; pod.Spec.Containers[0].Image != testImage || len(pod.Spec.Volumes)+len(pod.Annotations) > 0 ||
+		ptr.Deref(pod.Spec.AutomountServiceAccountToken, true) || pod.Labels[desired.LabelName] != "" {
+		t.Errorf("expected the operator's image, and nothing of the agent's pod, found %+v", pod)
+	}
+	policy := &networkingv1.NetworkPolicy{}
+	w.must(w.c.Get(w.ctx, client.ObjectKeyFromObject(job), policy))
+	if s := policy.Spec; len(s.PolicyTypes) != 2 || len(s.Ingress)+len(s.Egress) > 0 {
+		t.Errorf("expected a policy that denies all traffic, found %+v", s)
+	}
+
+	w.proverPod(job, false, w.resultOf(proof.Proven))
+	w.settle()
+	w.expectNoStatefulSet("a pod with the Job's labels")
+
+	w.deleteProofJob()
+	forged := desired.BuildProofJob(w.resource(), &desired.Settings{Image: "registry.test/mine:1"}, &proof.Request{})
+	w.must(w.c.Create(w.ctx, forged))
+	w.proverPod(forged, true, w.resultOf(proof.Proven))
+	w.settle()
+	w.expectNoStatefulSet("a Job with our name and owner reference")
+
+	other := proof.Result{Digest: "of other specs", Outcome: proof.Proven}
+	w.proverPod(w.proofJob(), true, corev1.ContainerStateTerminated{Message: string(other.JSON())})
+	w.settle()
+	w.expectNoStatefulSet("the result of another request")
+}
+
+func TestAnOOMKilledProofIsUnknownAndCanBeRetried(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.create(liveWithMySpecs)
+	w.settle()
+	job := w.proofJob()
+	w.proverPod(job, true, corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled", Message: w.resultOf(proof.Proven).Message})
+	job.Status.StartTime = ptr.To(metav1.Now())
+	for _, kind := range []batchv1.JobConditionType{batchv1.JobFailureTarget, batchv1.JobFailed} {
+		job.Status.Conditions = append(job.Status.Conditions, batchv1.JobCondition{Type: kind, Status: corev1.ConditionTrue, Reason: "BackoffLimitExceeded"})
+	}
+	w.must(w.c.Status().Update(w.ctx, job))
+	w.settle()
+	w.expectNoStatefulSet("after the kill")
+	if c := w.condition(v1alpha1.ConditionSpecsProven); c.Status != metav1.ConditionUnknown || !strings.Contains(c.Message, "OOMKilled") {
+		t.Errorf("expected Unknown with the cause, found %+v", c)
+	}
+	w.deleteProofJob()
+	w.settle()
+	w.finishProof(proof.Proven)
+	w.expectNo(v1alpha1.ConditionStalled)
+}
+
+func TestPaperRunsUnprovenSpecsAndCannotTakeThemLive(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.running(func(s *v1alpha1.TauDaemonSpec) {
+		liveWithMySpecs(s)
+		s.Mode = v1alpha1.ModePaper
+	})
+	w.finishProof(proof.Refuted)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
+	if m := w.condition(v1alpha1.ConditionSpecsProven).Message; !strings.HasPrefix(m, "mode Paper runs these specs unproven") {
+		t.Errorf("expected a message that the specs run unproven, found %q", m)
+	}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModeLive })
+	w.expectReplaced("going live", false)
+	if mode, replicas := w.resource().Status.Mode, *w.set().Spec.Replicas; mode != v1alpha1.ModePaper || replicas != 1 {
+		t.Errorf("expected the paper pod to stay, found mode %s with %d replicas", mode, replicas)
+	}
+}
+
+func TestAPositionWithoutAStatefulSetGetsAPodThatCannotBuy(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.holding(liveOnKraken)
+	w.edit(withMySpecs)
+	w.settle()
+	w.finishProof(proof.Refuted)
+	w.must(w.c.Delete(w.ctx, w.set()))
+	w.endPod()
+	w.settle()
+	if digest, replicas := w.provenDigest(), *w.set().Spec.Replicas; digest != "" || replicas != 1 {
+		t.Errorf("expected one pod without a proven digest, found %d with %q", replicas, digest)
+	}
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonSpecsNotProven)
+}

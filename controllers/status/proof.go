@@ -1,0 +1,52 @@
+package status
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+)
+
+// specsProven returns the condition about the specs that spec.engine.specs currently names.
+func specsProven(o *plan.Observed) metav1.Condition {
+	c, s := metav1.Condition{Type: v1alpha1.ConditionSpecsProven, Status: metav1.ConditionUnknown}, o.Proof.Status
+	switch {
+	case o.Proof.Request == nil:
+		c.Reason, c.Message = v1alpha1.ReasonInvalidConfig, "no proof runs while the configuration is invalid"
+		return c
+	case s == nil:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, plan.ReasonBundled, "the specs equal the bundled ones"
+		return c
+	}
+	c.Reason, c.Message = orElse(s.Outcome, v1alpha1.ReasonProving), s.Detail
+	switch outcome := proof.Outcome(s.Outcome); {
+	case outcome == proof.Proven:
+		c.Status = metav1.ConditionTrue
+		return c
+	case outcome.Final():
+		c.Status = metav1.ConditionFalse
+	}
+	if o.TauDaemon.Spec.Mode != v1alpha1.ModeLive {
+		c.Message = "mode Paper runs these specs unproven; " + c.Message
+	}
+	return c
+}
+
+// proving: a Live agent waits for the proof of its specs.
+func proving(v view) (string, string, bool) {
+	return v1alpha1.ReasonProving, "the specs trade Live only after they are proven: see the SpecsProven condition",
+		v.o.Proof.Running() && v.o.TauDaemon.Spec.Mode == v1alpha1.ModeLive
+}
+
+// proofBlocks: the wanted template is withheld until the proof has succeeded.
+func proofBlocks(v view) (string, string, bool) {
+	reason, message, is := proving(v)
+	return reason, message, is && v.o.Proof.Blocks
+}
+
+// provingFirst: the agent's first pod waits for the proof.
+func provingFirst(v view) (string, string, bool) {
+	reason, message, is := proofBlocks(v)
+	return reason, message, is && v.o.StatefulSet == nil
+}

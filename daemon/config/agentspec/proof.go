@@ -1,0 +1,23 @@
+package agentspec
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/proof"
+)
+
+// ProofLimits returns the limits for which the operator proves a spec's own Tau specs. They equal
+// prove.LimitsOf of the daemon's parameters, or else the daemon would not accept the proof.
+func ProofLimits(s *v1alpha1.TauDaemonSpec) proof.Limits {
+	return proof.Limits{
+		FailHoldTicks:    uint64(s.Quarantine.FailHoldTicks),
+		ClearTicks:       uint64(s.Quarantine.ClearTicks),
+		CooldownTicks:    uint64(ptr.Deref(s.Risk.CooldownTicks, 0)),
+		MaxPositionTicks: uint64(Effective(s).Risk.MaxPositionTicks),
+		ManualRelease:    s.Quarantine.Release == v1alpha1.ReleaseManual,
+		HoldOnLeaseRisk:  s.Lease.OnRisk != v1alpha1.LeaseRiskExit,
+		HoldIsProgress:   OwnStrategy(s),
+		Share:            ptr.Deref(s.Economics.TradeShareBps, 0) > 0,
+	}
+}
