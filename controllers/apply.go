@@ -99,13 +99,15 @@ func (a *applier) childrenIfChanged(ctx context.Context) {
 func (a *applier) fingerprint() uint64 {
 	o, p := a.o, a.p
 	all := []string{
-		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease()), o.Inputs.String(),
+		string(o.TauDaemon.UID), fmt.Sprint(o.TauDaemon.Generation, p.Replicas, p.NewLedger, p.Frozen, o.HasLease(), o.StrategyMayUpdate(p)),
+		o.Inputs.String(),
 		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
 	}
 	if p.Template != nil {
 		all = append(all, p.Template.Digest)
 	}
-	for _, child := range []client.Object{o.ServiceAccount, o.Role, o.RoleBinding, o.Service, o.NetworkPolicy, o.Claim, o.StatefulSet} {
+	for _, child := range []client.Object{o.ServiceAccount, o.Role, o.RoleBinding, o.Service, o.NetworkPolicy, o.Claim, o.StatefulSet,
+		o.Strategy.StatefulSet, o.Strategy.Service, o.Strategy.NetworkPolicy, o.Strategy.Pod} {
 		version := "none"
 		if !isNil(child) {
 			version = child.GetResourceVersion()
@@ -133,7 +135,7 @@ func (a *applier) children(ctx context.Context) {
 		a.do(applyChild(ctx, a, o.Claim, desired.BuildVolumeClaim(td, nil)))
 	}
 	if o.Wanted != nil && p.Template == o.Wanted.Template {
-		if err := a.configMap(ctx); err != nil {
+		if err := errors.Join(a.checkStrategy(ctx), a.configMap(ctx)); err != nil {
 			a.do(err)
 			p.Template = o.Approved() // a pod of the wanted template could not start without it
 		}
@@ -163,6 +165,7 @@ func (a *applier) children(ctx context.Context) {
 			a.do(a.prune(ctx))
 		}
 	}
+	a.do(a.strategy(ctx))
 	if o.Claim != nil {
 		a.do(a.growClaim(ctx))
 	}
@@ -255,22 +258,28 @@ func (a *applier) anchor(ctx context.Context) error {
 	return nil
 }
 
-// stop scales the StatefulSet to zero if the plan requires it, and changes nothing else. Another
+// stop scales the StatefulSets to zero if the plan requires it, and changes nothing else. Another
 // finalizer may hold a deleted resource for a long time, and the daemon must not keep trading. With
 // --cascade=orphan the children are left as they are, for the next resource to adopt.
-//
-// It uses a merge patch, which cannot recreate an object that the garbage collector has deleted.
 func (a *applier) stop(ctx context.Context) error {
-	orphaning := slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents)
-	if a.p.Replicas > 0 || a.o.LiveReplicas() == 0 || orphaning {
+	if a.p.Replicas > 0 || slices.Contains(a.o.TauDaemon.Finalizers, metav1.FinalizerOrphanDependents) {
+		return nil
+	}
+	return errors.Join(a.scale(ctx, a.o.StatefulSet, 0), a.scale(ctx, a.o.Strategy.StatefulSet, 0))
+}
+
+// scale sets the replicas of a StatefulSet, unless it is nil. It uses a merge patch, which cannot
+// recreate an object that the garbage collector has deleted.
+func (a *applier) scale(ctx context.Context, live *appsv1.StatefulSet, replicas int32) error {
+	if live == nil || plan.Replicas(live) == replicas {
 		return nil
 	}
 	a.done.Wrote = true
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: a.o.StatefulSet.Namespace, Name: a.o.StatefulSet.Name}}
-	err := a.Client.Patch(ctx, set, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":0}}`)), client.FieldOwner(FieldOwner),
-		client.DisableReadYourWritesConsistency)
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: live.Namespace, Name: live.Name}}
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, replicas))
+	err := a.Client.Patch(ctx, set, patch, client.FieldOwner(FieldOwner), client.DisableReadYourWritesConsistency)
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("scale StatefulSet %s to zero: %w", set.Name, err)
+		return fmt.Errorf("scale StatefulSet %s to %d: %w", set.Name, replicas, err)
 	}
 	return nil
 }

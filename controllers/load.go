@@ -87,9 +87,7 @@ func (r *Reconciler) observeSpec(ctx context.Context, o *plan.Observed) error {
 		}
 	}
 	o.Inputs = plan.InputsOf(td, specs.Own)
-	if image := td.Spec.Pod.Image; image != "" && image != r.Settings.Image && !slices.Contains(r.AllowedImages, image) {
-		o.DisallowedImage = image
-	}
+	o.NotAllowed = r.Allowed.Check(td, r.Settings.Image)
 	return nil
 }
 
@@ -113,12 +111,13 @@ func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) erro
 		find(ctx, r, o, name, &o.Lease),
 		find(ctx, r, o, name, &o.Claim),
 		find(ctx, r, o, name, &o.StatefulSet),
+		r.observeStrategy(ctx, o),
 	)
 	if err != nil {
 		return err
 	}
 	o.ReadTemplate()
-	if err := r.findPod(ctx, o); err != nil {
+	if o.Pod, err = r.findPod(ctx, o.StatefulSet); err != nil {
 		return err
 	}
 	account := desired.AccountDigest(td)
@@ -197,21 +196,21 @@ func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error
 	return nil
 }
 
-// findPod reads the agent's pod, if our StatefulSet controls it. Labels alone prove nothing,
-// because anyone can put them on a pod.
-func (r *Reconciler) findPod(ctx context.Context, o *plan.Observed) error {
+// findPod returns the pod that set controls, or nil. Labels alone prove nothing, because anyone can
+// put them on a pod. set may be nil.
+func (r *Reconciler) findPod(ctx context.Context, set *appsv1.StatefulSet) (found *corev1.Pod, err error) {
+	if set == nil {
+		return found, nil
+	}
 	pod := &corev1.Pod{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: desired.PodName(o.TauDaemon.Name)}, pod)
-	if apierrors.IsNotFound(err) {
-		return nil
+	err = r.Client.Get(ctx, client.ObjectKey{Namespace: set.Namespace, Name: set.Name + "-0"}, pod)
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("get Pod: %w", err)
 	}
-	if err != nil {
-		return fmt.Errorf("get Pod: %w", err)
+	if err == nil && metav1.IsControlledBy(pod, set) {
+		found = pod
 	}
-	if o.StatefulSet != nil && metav1.IsControlledBy(pod, o.StatefulSet) {
-		o.Pod = pod
-	}
-	return nil
+	return found, nil
 }
 
 // owned classifies an object that has the name of a child.

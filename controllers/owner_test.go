@@ -199,11 +199,11 @@ func TestOnlyAllowedImagesRun(t *testing.T) {
 	pod := w.running(nil)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "evil.test/thief:1" })
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonImageNotAllowed)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonNotAllowed)
 	if got := w.set().Spec.Template.Spec.Containers[0].Image; got != testImage || w.pod().UID != pod.UID || w.pod().DeletionTimestamp != nil {
 		t.Errorf("expected the pod and its image to stay, found %s", got)
 	}
-	w.r.AllowedImages = []string{"mirror.test/taud:1", "evil.test/thief:1"}
+	w.r.Allowed.Images = []string{"mirror.test/taud:1", "evil.test/thief:1"}
 	w.settle()
 	if got := w.set().Spec.Template.Spec.Containers[0].Image; got != "evil.test/thief:1" {
 		t.Errorf("allowed: expected the image of the spec, found %s", got)

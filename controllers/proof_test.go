@@ -155,7 +155,7 @@ func TestAProofCannotBeForged(t *testing.T) {
 		liveWithMySpecs(s)
 		s.Pod.Image, s.Pod.Annotations = "registry.test/mine:1", map[string]string{"inject": "sidecar"}
 	})
-	w.r.AllowedImages = []string{"registry.test/mine:1"}
+	w.r.Allowed = desired.Allowed{Images: []string{"registry.test/mine:1"}, PodAnnotations: []string{"inject"}}
 	w.settle()
 	job := w.proofJob()
 	if pod := job.Spec.Template; pod.Spec.Containers[0].Image != testImage || len(pod.Spec.Volumes)+len(pod.Annotations) > 0 ||

@@ -41,8 +41,8 @@ type Reconciler struct {
 	// Settings apply to every agent. Settings.Image is the default daemon image. It does not follow
 	// the operator's own image, so upgrading the operator restarts no daemon.
 	Settings desired.Settings
-	// AllowedImages are the other images that spec.pod.image may name.
-	AllowedImages []string
+	// Allowed has the allow lists for the privileged fields of a spec.
+	Allowed desired.Allowed
 	// Network describes the cluster for the agents' network policies.
 	Network desired.Network
 	// Specs are the Tau specs that the pod is given, by file name.

@@ -80,6 +80,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.running(nil)
+	w.r.Allowed.PodLabels = []string{"team"}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
 	if _, err := w.tryPass(); !rejected(err) {
 		t.Fatalf("expected the API server to refuse the pod, found %v", err)

@@ -421,7 +421,7 @@ func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 	w.running(plantest.OnKraken("kraken"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode, s.Pod.Image = v1alpha1.ModePaper, "registry.test/not-allowed" })
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonImageNotAllowed)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonNotAllowed)
 	if c, _ := w.commands(); !c.ReduceOnly {
 		t.Errorf("expected the order to buy nothing, found %+v", c)
 	}
@@ -592,7 +592,7 @@ func TestAnEditThatWasStalledIsStillAnEditForTheNextOperator(t *testing.T) {
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = nextImage })
 	w.expectReplaced("the image is not allowed", false)
 	w.upgradeOperator(testImage)
-	w.r.AllowedImages = []string{nextImage}
+	w.r.Allowed.Images = []string{nextImage}
 	w.expectReplaced("the next operator allows the image", true)
 }
 

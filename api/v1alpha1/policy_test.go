@@ -10,6 +10,8 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	typedcore "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,7 +20,7 @@ import (
 )
 
 // TestOnlyWhoMayGoLiveGoesLive applies config/policy. Two people may edit TauDaemons, and one of
-// them may also set mode: Live.
+// them may also set mode: Live, and change or release a Live agent.
 func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	c, ns := envtest.Client(t), envtest.Namespace(t)
 	const policy = "config/policy/who-may-go-live.yaml"
@@ -26,17 +28,19 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		t.Fatalf("%v: %s", err, stderr)
 	}
 	t.Cleanup(func() {
-		meta := metav1.ObjectMeta{Name: "taudaemon-live"}
-		if err := errors.Join(
-			c.Delete(context.Background(), &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: meta}),
-			c.Delete(context.Background(), &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: meta})); err != nil {
-			t.Error(err)
+		for _, name := range []string{"taudaemon-live", "taudaemon-live-exec"} {
+			meta := metav1.ObjectMeta{Name: name}
+			if err := errors.Join(
+				c.Delete(context.Background(), &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: meta}),
+				c.Delete(context.Background(), &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: meta})); err != nil {
+				t.Error(err)
+			}
 		}
 	})
 	person := func(name string, resources ...string) client.Client {
 		meta := metav1.ObjectMeta{Namespace: ns, Name: name}
 		role := &rbacv1.Role{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{{APIGroups: []string{"taudaemon.io"}, Resources: resources,
-			Verbs: []string{"create", "update"}}}}
+			Verbs: []string{"create", "update", "patch"}}, {APIGroups: []string{""}, Resources: []string{"pods/exec"}, Verbs: []string{"create"}}}}
 		binding := &rbacv1.RoleBinding{ObjectMeta: meta, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name},
 			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: name}}}
 		for _, object := range []client.Object{role, binding} {
@@ -53,19 +57,33 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		return as
 	}
 	editor, trader := person("editor", "taudaemons"), person("trader", "taudaemons", "taudaemons/live")
-	goLive := func(as client.Client) error {
+	live := func() *v1alpha1.TauDaemon {
 		td := minimal(ns)
 		td.Spec.Mode, td.Spec.Market = v1alpha1.ModeLive, "ETH/USD"
 		td.Spec.Economics.Capital, td.Spec.Risk.MaxDailyLossBps = "1000", new(int32(200))
 		td.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeKraken}
 		td.Spec.Venue.Kraken = &v1alpha1.KrakenVenue{SecretRef: &v1alpha1.SecretReference{Name: "kraken"}}
-		return as.Create(context.Background(), td, client.DryRunAll)
+		return td
+	}
+	goLive := func(as client.Client) error { return as.Create(context.Background(), live(), client.DryRunAll) }
+	// There is no pod, so a request that passes admission ends with NotFound.
+	exec := func(user, command string) error {
+		config := envtest.Config(t)
+		config.Impersonate = rest.ImpersonationConfig{UserName: user}
+		request := typedcore.NewForConfigOrDie(config).RESTClient().Post().Namespace(ns).Resource("pods").Name("a-taud-0").SubResource("exec")
+		for word := range strings.FieldsSeq(command) {
+			request.Param("command", word)
+		}
+		return client.IgnoreNotFound(request.Param("stdout", "true").Do(context.Background()).Error())
+	}
+	denied := func(err error) bool {
+		return err != nil && strings.Contains(err.Error(), "needs permission to update taudaemons/live")
 	}
 	// The API server begins to use a policy some time after it was applied.
 	var err error
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		err = goLive(editor)
-		if err != nil && strings.Contains(err.Error(), "needs permission to update taudaemons/live") {
+		if denied(err) && denied(exec("editor", "/taud release")) {
 			break
 		}
 		if time.Now().After(deadline) {
@@ -78,4 +96,50 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	if err := editor.Create(context.Background(), minimal(ns), client.DryRunAll); err != nil {
 		t.Errorf("expected the editor allowed on paper, found %v", err)
 	}
+	for command, gated := range map[string]bool{
+		"/taud resolve 1 --not-executed": true, "/taud ledger restore a b": true, "/taud ledger backup a b": true, "/taud check -- /taud release": true,
+		"/taud --data-dir=why release": true, "/taud ledger prove a 1 --out=b": true, "/proc/1/exe halt": true, "/taud": true,
+		"/taud halt": false, "/taud flatten": false, "/taud why --tick 1": false, "/taud ledger backup a -": false, "/taud check": false,
+	} {
+		if err := exec("editor", command); denied(err) != gated || !gated && err != nil {
+			t.Errorf("%s: expected the editor denied: %t, found %v", command, gated, err)
+		}
+		if err := exec("trader", command); err != nil {
+			t.Errorf("%s: expected the trader allowed, found %v", command, err)
+		}
+	}
+
+	td := live()
+	if err := trader.Create(context.Background(), td); err != nil {
+		t.Fatal(err)
+	}
+	patch := func(as client.Client, text string, options ...client.PatchOption) error {
+		return as.Patch(context.Background(), td.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(text)), options...)
+	}
+	expect := func(gated bool, patches ...string) {
+		t.Helper()
+		for _, text := range patches {
+			if err := patch(editor, text, client.DryRunAll); denied(err) != gated || !gated && err != nil {
+				t.Errorf("%s: expected the editor denied: %t, found %v", text, gated, err)
+			}
+			if err := patch(trader, text, client.DryRunAll); err != nil {
+				t.Errorf("%s: expected the trader allowed, found %v", text, err)
+			}
+		}
+	}
+	const lift, stop = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`, `{"metadata":{"annotations":{"taudaemon.io/stop":"Flatten"}},"spec":{"suspend":true}}`
+	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,
+		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"container":{"image":"mine"}}}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/release":"i-1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`)
+	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`, `{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
+	if err := patch(editor, stop); err != nil {
+		t.Fatal(err)
+	}
+	expect(true, `{"spec":{"suspend":false}}`, `{"metadata":{"annotations":null}}`)
+	// The daemon stays Live until it has sold its position.
+	if err := errors.Join(patch(editor, `{"spec":{"mode":"Paper"}}`),
+		c.Status().Patch(context.Background(), td, client.RawPatch(types.MergePatchType, []byte(`{"status":{"mode":"Live"}}`)))); err != nil {
+		t.Fatal(err)
+	}
+	expect(true, lift)
 }

@@ -15,8 +15,8 @@ type StrategySpec struct {
 	// +optional
 	HTTP *HTTPStrategy `json:"http,omitempty"`
 
-	// container runs your own image as a sidecar, which the daemon queries over localhost. The
-	// container gets no Secret and no token.
+	// container runs your own image in a pod of its own, NAME-strategy-0, which only the daemon may
+	// call. The pod gets no Secret and no token, and may open no connection.
 	// +optional
 	Container *ContainerStrategy `json:"container,omitempty"`
 
@@ -116,9 +116,10 @@ type HTTPStrategy struct {
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
 }
 
-// ContainerStrategy runs your own image. It must listen on localhost, on the port in the
-// environment variable PORT. The container runs as the daemon's user, with a read-only root
-// filesystem. Volumes cannot be mounted, so build files such as a model into the image.
+// ContainerStrategy runs your own image. It must listen on the address in the environment variable
+// HOST, which is 0.0.0.0, and on the port in PORT. The container runs as a non-root user, with a
+// read-only root filesystem. Volumes cannot be mounted, so build files such as a model into the
+// image.
 type ContainerStrategy struct {
 	// image of the strategy. Pin it by digest, so that it cannot change under a running agent.
 	// +kubebuilder:validation:MinLength=1
@@ -146,7 +147,8 @@ type ContainerStrategy struct {
 	// +optional
 	Env []EnvVar `json:"env,omitempty"`
 
-	// resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1.
+	// resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1. Without a memory
+	// limit, it is 512Mi, or the request if that is higher.
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 }
@@ -154,6 +156,7 @@ type ContainerStrategy struct {
 // InboxStrategy receives proposals by webhook.
 type InboxStrategy struct {
 	// secretRef names the Secret whose key token must accompany each proposal, either in the
-	// Authorization header or in the path: /inbox/TOKEN.
+	// Authorization header or in the path: /inbox/TOKEN. The Secret must also have the key
+	// allowed-inbox, with any value.
 	SecretRef SecretReference `json:"secretRef"`
 }

@@ -25,6 +25,25 @@ imagePullSecrets: []
 # can run these images with the credentials of its namespace.
 allowedImages: []
 
+# Images allowed in spec.engine.tau.image of a pod with a Secret, matched exactly.
+allowedTauImages: []
+
+# Claims allowed in spec.engine.tau.claimName of a pod with a Secret, as NAMESPACE/NAME. Anyone who
+# can write to such a claim chooses the binary.
+allowedTauClaims: []
+
+# Names allowed in spec.pod.priorityClassName.
+allowedPriorityClasses: []
+
+# Taint keys allowed in spec.pod.tolerations.
+allowedTolerations: []
+
+# Labels allowed in spec.pod.labels, as KEY for any value or as KEY=VALUE.
+allowedPodLabels: []
+
+# Annotations allowed in spec.pod.annotations, as KEY for any value or as KEY=VALUE.
+allowedPodAnnotations: []
+
 # The namespaces that the operator watches. It then has permissions only in those. If empty, it
 # watches all namespaces.
 watchNamespaces: []

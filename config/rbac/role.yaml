@@ -8,6 +8,7 @@ rules:
   - ""
   resources:
   - configmaps
+  - services
   verbs:
   - create
   - delete
@@ -26,7 +27,6 @@ rules:
   resources:
   - persistentvolumeclaims
   - serviceaccounts
-  - services
   verbs:
   - create
   - get
@@ -48,6 +48,7 @@ rules:
   - statefulsets
   verbs:
   - create
+  - delete
   - get
   - list
   - patch
@@ -92,6 +93,7 @@ rules:
   - networkpolicies
   verbs:
   - create
+  - delete
   - get
   - list
   - patch

@@ -22,6 +22,8 @@ const digestDigits = 10
 type Agent struct {
 	ConfigMap *applycore.ConfigMapApplyConfiguration
 	Template  *Template
+	// Strategy is the pod of spec.strategy.container, or nil.
+	Strategy *applycore.PodSpecApplyConfiguration
 }
 
 // Render returns the configuration and the pod template for a spec. specs are the Tau specs to
@@ -51,11 +53,17 @@ func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) 
 		data[operatorsFile] = settings.CABundle
 	}
 	configMap := buildConfigMap(td, data)
-	template, err := buildTemplate(td, &settings, secrets, *configMap.Name, kernelOf(data))
+	var strategy *applycore.PodSpecApplyConfiguration
+	if HasStrategyPod(td) {
+		if strategy, err = strategyPod(td, &settings); err != nil {
+			return nil, err
+		}
+	}
+	template, err := buildTemplate(td, &settings, secrets, *configMap.Name, kernelOf(data), strategy)
 	if err != nil {
 		return nil, err
 	}
-	return &Agent{ConfigMap: configMap, Template: template}, nil
+	return &Agent{ConfigMap: configMap, Template: template, Strategy: strategy}, nil
 }
 
 // buildConfigMap returns an immutable ConfigMap that is named by a digest of its content, so the

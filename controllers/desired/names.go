@@ -51,7 +51,7 @@ const (
 	managedBy = "taudaemon-operator"
 )
 
-// ChildName returns the name of every child except the ConfigMaps: NAME-taud.
+// ChildName returns the name of every child except the ConfigMaps and the strategy's: NAME-taud.
 func ChildName(name string) string { return name + "-taud" }
 
 // PodName returns the name of the one pod, which has the StatefulSet's ordinal 0.

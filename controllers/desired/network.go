@@ -14,6 +14,7 @@ import (
 	applynetworking "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Network is what the operator knows of the cluster's network.
@@ -29,8 +30,8 @@ var dnsPorts = []int32{53, 5353}
 
 // BuildNetworkPolicy returns the policy for the agent's pod. The status page shows the position and
 // target, so only pods in the scraper's namespace may read it; the kubelet's probes are always
-// allowed. The pod may connect to DNS, to the API server, and to the ports of the URLs in addresses
-// (see Agent.Addresses).
+// allowed. The pod may connect to DNS, to the API server, to its strategy's pod, and to the ports
+// of the URLs in addresses (see Agent.Addresses).
 //
 // A policy cannot name hosts, so each port is open to every address. Policies are additive: if an
 // unusual port appears only in a Secret, the user adds a policy for it.
@@ -43,7 +44,7 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 	for _, port := range append(slices.Clone(dnsPorts), n.APIPorts...) {
 		ports[port] = true
 	}
-	inbox := hasInbox(td)
+	inbox, strategy := hasInbox(td), HasStrategyPod(td)
 	if before != nil {
 		for _, rule := range before.Spec.Ingress {
 			inbox = inbox || slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool {
@@ -51,6 +52,10 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 			})
 		}
 		for _, rule := range before.Spec.Egress {
+			if len(rule.To) > 0 && rule.To[0].PodSelector != nil {
+				strategy = true
+				continue
+			}
 			for _, p := range rule.Ports {
 				if p.Port != nil {
 					ports[p.Port.IntVal] = true
@@ -72,6 +77,11 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 			applynetworking.NetworkPolicyEgressRule().WithPorts(policyPorts(corev1.ProtocolTCP, slices.Sorted(maps.Keys(ports)))...))
 	for _, namespace := range slices.Sorted(maps.Keys(namespaces)) {
 		spec.WithEgress(applynetworking.NetworkPolicyEgressRule().WithTo(podsOf(namespace)))
+	}
+	if strategy {
+		spec.WithEgress(applynetworking.NetworkPolicyEgressRule().
+			WithTo(podsWith(strategySelector(td))).
+			WithPorts(policyPorts(corev1.ProtocolTCP, []int32{agentspec.StrategyPort})...))
 	}
 	if n.ScraperNamespace != "" {
 		spec.WithIngress(applynetworking.NetworkPolicyIngressRule().
@@ -130,6 +140,11 @@ func (a *Agent) Addresses() string {
 func podsOf(namespace string) *applynetworking.NetworkPolicyPeerApplyConfiguration {
 	return applynetworking.NetworkPolicyPeer().
 		WithNamespaceSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{corev1.LabelMetadataName: namespace}))
+}
+
+// podsWith selects pods of the policy's own namespace.
+func podsWith(labels map[string]string) *applynetworking.NetworkPolicyPeerApplyConfiguration {
+	return applynetworking.NetworkPolicyPeer().WithPodSelector(applymeta.LabelSelector().WithMatchLabels(labels))
 }
 
 func policyPorts(protocol corev1.Protocol, ports []int32) []*applynetworking.NetworkPolicyPortApplyConfiguration {

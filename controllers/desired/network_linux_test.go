@@ -15,6 +15,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -40,9 +41,9 @@ func inNamespace(t *testing.T, name string, do func()) {
 	}
 }
 
-// nftables translates a policy into rules for the network namespace of its pod. address holds the
-// address of each Kubernetes namespace. What a policy forbids is refused, so that no test waits.
-func nftables(p *networkingv1.NetworkPolicy, address map[string]string) string {
+// nftables translates a policy into rules for the network namespace of its pod. address returns
+// the address of a peer. What a policy forbids is refused, so that no test waits.
+func nftables(p *networkingv1.NetworkPolicy, address func(networkingv1.NetworkPolicyPeer) string) string {
 	var b strings.Builder
 	ports := func(all []networkingv1.NetworkPolicyPort) (text string) {
 		for _, port := range all {
@@ -65,7 +66,7 @@ func nftables(p *networkingv1.NetworkPolicy, address map[string]string) string {
 			fmt.Fprintln(&b, match+"accept")
 		}
 		for _, peer := range peers {
-			fmt.Fprintf(&b, "ip %s %s %saccept\n", direction, address[peer.NamespaceSelector.MatchLabels[corev1.LabelMetadataName]], match)
+			fmt.Fprintf(&b, "ip %s %s %saccept\n", direction, address(peer), match)
 		}
 	}
 	chain := func(hook string, rules func()) {
@@ -88,7 +89,18 @@ func nftables(p *networkingv1.NetworkPolicy, address map[string]string) string {
 	return b.String()
 }
 
-func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
+// link is a connection that a test tries.
+type link struct {
+	from, to string
+	port     int
+	open     bool
+}
+
+// enforce gives the pod a network namespace with the policy, connects each peer to it, and tries
+// the links. A peer is named after its Kubernetes namespace or, if it is a pod in the policy's own,
+// after its label desired.LabelName.
+func enforce(t *testing.T, built any, pod string, peers []string, links []link) {
+	t.Helper()
 	tier.Long(t)
 	tier.Root(t)
 	tier.Program(t, "nft")
@@ -106,23 +118,20 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 		run("", "ip", "netns", "add", network(of))
 		t.Cleanup(func() { _ = exec.Command("ip", "netns", "delete", network(of)).Run() })
 	}
-	const agent = "agent"
-	make(agent)
-	run("", "ip", "-n", network(agent), "link", "set", "lo", "up") // a refusal comes back this way
+	make(pod)
+	run("", "ip", "-n", network(pod), "link", "set", "lo", "up") // a refusal comes back this way
 	address := map[string]string{}
-	for i, peer := range []string{"monitoring", "feeds", "internet"} {
+	for i, peer := range peers {
 		make(peer)
-		link := fmt.Sprintf("to%d", i)
-		run("", "ip", "-n", network(agent), "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", network(peer))
-		run("", "ip", "-n", network(agent), "address", "add", fmt.Sprintf("10.77.%d.1/24", i), "dev", link)
-		run("", "ip", "-n", network(agent), "link", "set", link, "up")
+		device := fmt.Sprintf("to%d", i)
+		run("", "ip", "-n", network(pod), "link", "add", device, "type", "veth", "peer", "name", "eth0", "netns", network(peer))
+		run("", "ip", "-n", network(pod), "address", "add", fmt.Sprintf("10.77.%d.1/24", i), "dev", device)
+		run("", "ip", "-n", network(pod), "link", "set", device, "up")
 		address[peer] = fmt.Sprintf("10.77.%d.2", i)
 		run("", "ip", "-n", network(peer), "address", "add", address[peer]+"/24", "dev", "eth0")
 		run("", "ip", "-n", network(peer), "link", "set", "eth0", "up")
 	}
 
-	configuration := `url = "https://node.test:8545/v1"` + "\n" + `url = "http://prices.feeds.svc/last"` + "\n"
-	built := desired.BuildNetworkPolicy(sample(), configuration, desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil)
 	encoded, err := json.Marshal(built)
 	if err != nil {
 		t.Fatal(err)
@@ -131,25 +140,19 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 	if err := json.Unmarshal(encoded, policy); err != nil {
 		t.Fatal(err)
 	}
-	run(nftables(policy, address), "ip", "netns", "exec", network(agent), "nft", "-f", "-")
+	if got := policy.Spec.PodSelector.MatchLabels[desired.LabelName]; got != pod || len(policy.Spec.PolicyTypes) != 2 {
+		t.Fatalf("expected a policy for both directions of %s, found %v of %s", pod, policy.Spec.PolicyTypes, got)
+	}
+	run(nftables(policy, func(peer networkingv1.NetworkPolicyPeer) string {
+		if peer.PodSelector != nil {
+			return address[peer.PodSelector.MatchLabels[desired.LabelName]]
+		}
+		return address[peer.NamespaceSelector.MatchLabels[corev1.LabelMetadataName]]
+	}), "ip", "netns", "exec", network(pod), "nft", "-f", "-")
 
-	for _, c := range []struct {
-		from, to string
-		port     int
-		open     bool
-	}{
-		{"monitoring", agent, 8080, true},
-		{"monitoring", agent, 9000, false},
-		{"internet", agent, 8080, false},
-		{agent, "internet", 443, true},
-		{agent, "internet", 6443, true},
-		{agent, "internet", 8545, true},
-		{agent, "internet", 22, false},
-		{agent, "feeds", 8080, true},
-		{agent, "monitoring", 8080, false},
-	} {
+	for _, c := range links {
 		target := address[c.to]
-		if c.to == agent {
+		if c.to == pod {
 			target = strings.TrimSuffix(address[c.from], "2") + "1"
 		}
 		target = fmt.Sprintf("%s:%d", target, c.port)
@@ -169,4 +172,46 @@ func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
 		}
 		_ = listener.Close()
 	}
+}
+
+func TestThePolicyOpensWhatTheAgentNeedsAndNothingElse(t *testing.T) {
+	td := liveModel(t)
+	agent, strategy := td.Name, strategyLabel(t, td)
+	configuration := `url = "https://node.test:8545/v1"` + "\n" + `url = "http://prices.feeds.svc/last"` + "\n"
+	built := desired.BuildNetworkPolicy(td, configuration, desired.Network{ScraperNamespace: "monitoring", APIPorts: []int32{6443}}, nil)
+	enforce(t, built, agent, []string{"monitoring", "feeds", "internet", strategy}, []link{
+		{"monitoring", agent, 8080, true},
+		{"monitoring", agent, 9000, false},
+		{"internet", agent, 8080, false},
+		{strategy, agent, 8080, false},
+		{agent, "internet", 443, true},
+		{agent, "internet", 6443, true},
+		{agent, "internet", 8545, true},
+		{agent, "internet", 22, false},
+		{agent, "internet", 8082, false},
+		{agent, "feeds", 8080, true},
+		{agent, "monitoring", 8080, false},
+		{agent, strategy, 8082, true},
+	})
+}
+
+func TestOnlyTheDaemonCallsItsStrategyWhichCallsNobody(t *testing.T) {
+	td := liveModel(t)
+	agent, strategy := td.Name, strategyLabel(t, td)
+	enforce(t, desired.BuildStrategyNetworkPolicy(td), strategy, []string{agent, "another-agent", "internet"}, []link{
+		{agent, strategy, 8082, true},
+		{agent, strategy, 9000, false},
+		{"another-agent", strategy, 8082, false},
+		{"internet", strategy, 8082, false},
+		{strategy, agent, 8080, false},
+		{strategy, agent, 8081, false},
+		{strategy, "internet", 443, false},
+		{strategy, "internet", 6443, false},
+	})
+}
+
+// strategyLabel returns desired.LabelName of the strategy's pod.
+func strategyLabel(t *testing.T, td *v1alpha1.TauDaemon) string {
+	t.Helper()
+	return desired.BuildStrategyStatefulSet(td, render(t, td), 1).Spec.Template.Labels[desired.LabelName]
 }

@@ -52,26 +52,17 @@ const tokenSeconds = 3600
 // buildTemplate returns the template of the pod that runs the daemon. The pod meets the restricted
 // Pod Security Standard, and its token and configuration are read-only. The daemon writes only to
 // its volume, and the Tau binary only to a small in-memory folder.
-func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap, kernel string) (*Template, error) {
+func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, configMap, kernel string,
+	strategy *applycore.PodSpecApplyConfiguration) (*Template, error) {
 	p, image := &td.Spec.Pod, cmp.Or(td.Spec.Pod.Image, settings.Image)
-	security := applycore.PodSecurityContext().
-		WithRunAsNonRoot(true).
-		WithFSGroupChangePolicy(corev1.FSGroupChangeOnRootMismatch).
-		WithSeccompProfile(applycore.SeccompProfile().WithType(corev1.SeccompProfileTypeRuntimeDefault))
-	if !settings.PlatformUser {
-		security.WithRunAsUser(nonRoot).WithRunAsGroup(nonRoot).WithFSGroup(nonRoot)
-	}
 	spec := applycore.PodSpec().
 		WithServiceAccountName(ChildName(td.Name)).
 		WithAutomountServiceAccountToken(false).
 		WithEnableServiceLinks(false).
 		WithTerminationGracePeriodSeconds(stopSeconds(td)).
-		WithSecurityContext(security).
+		WithSecurityContext(podSecurity(settings)).
 		WithContainers(container(td, settings, secrets, image).WithEnv(machineEnv(td, kernel)...)).
 		WithVolumes(volumes(td, settings, secrets, configMap)...)
-	if strategy := containerOf(td.Spec.Strategy); strategy != nil {
-		spec.WithContainers(strategy)
-	}
 	if err := schedule(spec, p); err != nil {
 		return nil, err
 	}
@@ -82,6 +73,13 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 	maps.Copy(annotations, p.Annotations)
 	delete(annotations, AnnotationTemplateDigest)
 	annotations[AnnotationLedger] = LedgerFolder(td)
+	if strategy != nil {
+		digest, err := Digest(strategy)
+		if err != nil {
+			return nil, err
+		}
+		annotations[annotationStrategy] = digest
+	}
 	ac := applycore.PodTemplateSpec().WithLabels(labels).WithAnnotations(annotations).WithSpec(spec)
 	digest, err := Digest(ac)
 	if err != nil {
@@ -91,14 +89,30 @@ func buildTemplate(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKey
 	return &Template{Apply: ac, Digest: digest, ConfigMap: configMap, Image: image, Ledger: LedgerFolder(td)}, nil
 }
 
-// schedule applies the spec's scheduling settings. By default, agents are spread across nodes.
-func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
+func podSecurity(settings *Settings) *applycore.PodSecurityContextApplyConfiguration {
+	security := applycore.PodSecurityContext().
+		WithRunAsNonRoot(true).
+		WithFSGroupChangePolicy(corev1.FSGroupChangeOnRootMismatch).
+		WithSeccompProfile(applycore.SeccompProfile().WithType(corev1.SeccompProfileTypeRuntimeDefault))
+	if !settings.PlatformUser {
+		security.WithRunAsUser(nonRoot).WithRunAsGroup(nonRoot).WithFSGroup(nonRoot)
+	}
+	return security
+}
+
+// place applies the settings that the daemon's and the strategy's pod share.
+func place(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
 	if len(p.NodeSelector) > 0 {
 		spec.WithNodeSelector(p.NodeSelector)
 	}
 	for _, secret := range p.ImagePullSecrets {
 		spec.WithImagePullSecrets(applycore.LocalObjectReference().WithName(secret.Name))
 	}
+	return convert(p.Tolerations, &spec.Tolerations)
+}
+
+// schedule applies the spec's scheduling settings. By default, agents are spread across nodes.
+func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) error {
 	if p.PriorityClassName != "" {
 		spec.WithPriorityClassName(p.PriorityClassName)
 	}
@@ -110,7 +124,7 @@ func schedule(spec *applycore.PodSpecApplyConfiguration, p *v1alpha1.PodSpec) er
 			WithLabelSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{labelApp: appName})))
 	}
 	return errors.Join(
-		convert(p.Tolerations, &spec.Tolerations),
+		place(spec, p),
 		convert(p.Affinity, &spec.Affinity),
 		convert(p.TopologySpreadConstraints, &spec.TopologySpreadConstraints))
 }
@@ -146,11 +160,8 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 			applycore.VolumeMount().WithName("data").WithMountPath(DataDir),
 			applycore.VolumeMount().WithName("token").WithMountPath(tokenDir).WithReadOnly(true))
 	// /livez responds even while the daemon is halted or verifying a long ledger, so these probes fail
-	// only if the process hangs. A strategy's container could take the port and fail them, so with one
-	// the daemon relies on its own watchdog.
-	if s := td.Spec.Strategy; s == nil || s.Container == nil {
-		ac.WithStartupProbe(probe("/livez", 1, 120)).WithLivenessProbe(probe("/livez", 10, 6))
-	}
+	// only if the process hangs.
+	ac.WithStartupProbe(probe("/livez", 1, 120)).WithLivenessProbe(probe("/livez", 10, 6))
 	if hasInbox(td) {
 		ac.WithPorts(containerPort(inboxPortName, inboxPort))
 	}
@@ -185,7 +196,7 @@ func machineEnv(td *v1alpha1.TauDaemon, kernel string) (env []*applycore.EnvVarA
 	return env
 }
 
-// restricted returns the security context of every container of the pod.
+// restricted returns the security context of every container.
 func restricted() *applycore.SecurityContextApplyConfiguration {
 	return applycore.SecurityContext().
 		WithAllowPrivilegeEscalation(false).
@@ -219,7 +230,7 @@ func volumes(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, con
 	if len(secrets) > 0 {
 		all = append(all, secrets.volume())
 	}
-	return slices.Concat(all, certificatesVolumes(td, settings, configMap), strategyVolumes(td.Spec.Strategy))
+	return slices.Concat(all, certificatesVolumes(td, settings, configMap))
 }
 
 func fieldEnv(name, path string) *applycore.EnvVarApplyConfiguration {

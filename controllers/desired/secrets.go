@@ -16,7 +16,12 @@ const secretsDir = "/secrets"
 // SecretsVolume is the pod's volume with all Secrets.
 const SecretsVolume = "secrets"
 
-// secretKeys maps each Secret's name to the keys that the pod mounts.
+// allowedInbox is the key by which a Secret allows its token to authenticate an inbox's senders.
+const allowedInbox = "allowed-inbox"
+
+// secretKeys maps each Secret's name to the keys that the pod requires. Each use also requires the
+// key by which the Secret allows that use. The kubelet mounts nothing if one is missing, so an
+// editor cannot bring another program's Secret into the pod.
 type secretKeys map[string]map[string]bool
 
 func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
@@ -38,7 +43,9 @@ func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) 
 		if err != nil {
 			return err
 		}
-		s.add(ref, keys...)
+		if len(keys) > 0 {
+			s.add(ref, append(keys, credential.AllowedHosts)...)
+		}
 	}
 	return nil
 }
@@ -58,7 +65,7 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 			}
 			err = all.addInserted(source.HTTP.SecretRef, texts...)
 		case source.Pyth != nil:
-			all.add(source.Pyth.SecretRef, credential.Token)
+			all.add(source.Pyth.SecretRef, credential.Token, credential.AllowedHosts)
 		case source.Chainlink != nil:
 			err = all.addInserted(source.Chainlink.SecretRef, string(source.Chainlink.RPCURL))
 		case source.UniswapV2 != nil:
@@ -69,9 +76,9 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 		}
 	}
 	if t := s.Strategy; t != nil && t.HTTP != nil {
-		all.add(t.HTTP.SecretRef, credential.Token)
+		all.add(t.HTTP.SecretRef, credential.Token, credential.AllowedHosts)
 	} else if t != nil && t.Inbox != nil {
-		all.add(&t.Inbox.SecretRef, credential.Token)
+		all.add(&t.Inbox.SecretRef, credential.Token, allowedInbox)
 	}
 	if v := venueOf(s); v != nil && s.Mode == v1alpha1.ModeLive {
 		if err := v.addSecrets(all); err != nil {
@@ -85,19 +92,17 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 // not start the pod until all required keys exist. The volume is mounted without subPath, so the
 // kubelet propagates edits of a Secret to the running pod.
 //
-// Some keys are optional: the limits set by the Secret's owner, which package credential reads, and
-// the password of a keystore.
+// Some keys are optional: the other limits set by the Secret's owner, which package credential
+// reads, and the password of a keystore.
 func (s secretKeys) volume() *applycore.VolumeApplyConfiguration {
 	files := applycore.ProjectedVolumeSource().WithDefaultMode(0o440)
 	for _, name := range slices.Sorted(maps.Keys(s)) {
-		optional := credential.Limits()
+		optional := slices.Clone(credential.Limits())
 		if s[name][credential.Key] {
-			optional = append(slices.Clone(optional), credential.Password)
+			optional = append(optional, credential.Password)
 		}
-		if len(s[name]) > 0 {
-			files.WithSources(projection(name, false, slices.Sorted(maps.Keys(s[name]))))
-		}
-		files.WithSources(projection(name, true, optional))
+		optional = slices.DeleteFunc(optional, func(key string) bool { return s[name][key] })
+		files.WithSources(projection(name, false, slices.Sorted(maps.Keys(s[name]))), projection(name, true, optional))
 	}
 	return applycore.Volume().WithName(SecretsVolume).WithProjected(files)
 }

@@ -1,47 +1,185 @@
 package desired
 
 import (
+	"errors"
+	"slices"
 	"strconv"
+	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	applyapps "k8s.io/client-go/applyconfigurations/apps/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
+	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
+	applynetworking "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// The container of a user's strategy. It has a small volume at /tmp.
+// This file builds the pod of spec.strategy.container, with its StatefulSet, Service and
+// NetworkPolicy. The strategy is untrusted, so it shares no network namespace, cgroup or volume
+// with the daemon.
+
 const (
-	strategyTemp      = "strategy-tmp"
-	strategyTempBytes = 64 << 20
+	// strategyLabelSuffix follows the resource's name in LabelName on a strategy's pod. The daemon's
+	// selectors then don't match that pod, and no resource can have such a name.
+	strategyLabelSuffix = "_strategy"
+	// labelRevision holds, on a strategy's pod, the start of the digest of the daemon's template. The
+	// Service selects by it, so that a new daemon never sends its history to the previous strategy.
+	labelRevision = "taudaemon.io/revision"
+	// annotationStrategy holds, on the daemon's pod, the digest of the strategy's pod spec. An edit of
+	// the strategy thus changes the daemon's template, and spec.updatePolicy applies to both pods.
+	annotationStrategy = "taudaemon.io/strategy-digest"
 )
 
-// containerOf returns the strategy's container, or nil if the spec has none. The container gets no
-// token, no Secret, and only a small volume at /tmp. If it crashes, the kubelet restarts it while
-// the daemon keeps running.
-func containerOf(s *v1alpha1.StrategySpec) *applycore.ContainerApplyConfiguration {
-	if s == nil || s.Container == nil {
-		return nil
-	}
-	c := s.Container
-	ac := applycore.Container().
+const (
+	strategyTempBytes    = 64 << 20
+	strategyMemory       = "128Mi"
+	strategyMemoryAtMost = "512Mi"
+	strategyStopSeconds  = 5
+	// strategyStartSeconds is the time that a strategy has to listen, for example to load a model.
+	strategyStartSeconds = 1800
+)
+
+// StrategyName returns the name of the strategy's StatefulSet, Service and NetworkPolicy.
+func StrategyName(name string) string { return agentspec.StrategyName(name) }
+
+// StrategyPodName returns the name of the pod of spec.strategy.container.
+func StrategyPodName(name string) string { return StrategyName(name) + "-0" }
+
+// ResourceName returns the name of the TauDaemon that an object with these labels belongs to.
+func ResourceName(labels map[string]string) string {
+	return strings.TrimSuffix(labels[LabelName], strategyLabelSuffix)
+}
+
+// HasStrategyPod reports whether the spec runs a strategy's container.
+func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
+	return td.Spec.Strategy != nil && td.Spec.Strategy.Container != nil
+}
+
+// strategyPod returns the spec of the strategy's pod. It has no token and no Secret. Of spec.pod it
+// takes only what selects a node and pulls an image: labels, annotations and a priority could give
+// it the daemon's privileges.
+func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
+	c, p := td.Spec.Strategy.Container, &td.Spec.Pod
+	container := applycore.Container().
 		WithName(StrategyContainerName).
 		WithImage(c.Image).
 		WithCommand(c.Command...).
 		WithArgs(c.Args...).
-		WithResources(requirements(c.Resources)).
+		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
+		WithResources(strategyResources(c.Resources)).
 		WithSecurityContext(restricted()).
-		WithVolumeMounts(applycore.VolumeMount().WithName(strategyTemp).WithMountPath("/tmp"))
+		// No probe follows the start: a single-threaded server accepts nothing besides the daemon's
+		// connection.
+		WithStartupProbe(applycore.Probe().
+			WithTCPSocket(applycore.TCPSocketAction().WithPort(intstr.FromInt32(agentspec.StrategyPort))).
+			WithPeriodSeconds(1).
+			WithFailureThreshold(strategyStartSeconds)).
+		WithVolumeMounts(applycore.VolumeMount().WithName("tmp").WithMountPath("/tmp"))
 	for _, v := range c.Env {
-		ac.WithEnv(applycore.EnvVar().WithName(v.Name).WithValue(v.Value))
+		container.WithEnv(applycore.EnvVar().WithName(v.Name).WithValue(v.Value))
 	}
-	return ac.WithEnv(applycore.EnvVar().WithName("PORT").WithValue(strconv.Itoa(agentspec.StrategyPort)))
+	if !slices.ContainsFunc(c.Env, func(v v1alpha1.EnvVar) bool { return v.Name == "HOST" }) {
+		container.WithEnv(applycore.EnvVar().WithName("HOST").WithValue("0.0.0.0"))
+	}
+	container.WithEnv(applycore.EnvVar().WithName("PORT").WithValue(strconv.Itoa(agentspec.StrategyPort)))
+	spec := applycore.PodSpec().
+		WithAutomountServiceAccountToken(false).
+		WithEnableServiceLinks(false).
+		WithTerminationGracePeriodSeconds(strategyStopSeconds).
+		WithSecurityContext(podSecurity(settings)).
+		WithContainers(container).
+		// In memory, the kernel enforces the size. On a disk, the kubelet only checks it periodically.
+		WithVolumes(applycore.Volume().WithName("tmp").WithEmptyDir(applycore.EmptyDirVolumeSource().
+			WithMedium(corev1.StorageMediumMemory).
+			WithSizeLimit(*resource.NewQuantity(strategyTempBytes, resource.BinarySI))))
+	err := place(spec, p)
+	if p.Affinity != nil && p.Affinity.NodeAffinity != nil {
+		err = errors.Join(err, convert(corev1.Affinity{NodeAffinity: p.Affinity.NodeAffinity}, &spec.Affinity))
+	}
+	return spec, err
 }
 
-func strategyVolumes(s *v1alpha1.StrategySpec) []*applycore.VolumeApplyConfiguration {
-	if s == nil || s.Container == nil {
-		return nil
+// strategyResources returns r with defaults for CPU and memory. There is always a memory limit.
+func strategyResources(r corev1.ResourceRequirements) *applycore.ResourceRequirementsApplyConfiguration {
+	r = *r.DeepCopy()
+	if r.Requests == nil {
+		r.Requests = corev1.ResourceList{}
 	}
-	return []*applycore.VolumeApplyConfiguration{applycore.Volume().WithName(strategyTemp).WithEmptyDir(applycore.EmptyDirVolumeSource().
-		WithSizeLimit(*resource.NewQuantity(strategyTempBytes, resource.BinarySI)))}
+	if r.Limits == nil {
+		r.Limits = corev1.ResourceList{}
+	}
+	if r.Requests.Cpu().IsZero() && r.Limits.Cpu().IsZero() {
+		r.Requests[corev1.ResourceCPU] = resource.MustParse(ownCPU)
+		delete(r.Limits, corev1.ResourceCPU)
+	}
+	if r.Limits.Memory().IsZero() { // to the kubelet, a limit of 0 is no limit
+		if r.Requests.Memory().IsZero() {
+			r.Requests[corev1.ResourceMemory] = resource.MustParse(strategyMemory)
+		}
+		r.Limits[corev1.ResourceMemory] = slices.MaxFunc([]resource.Quantity{resource.MustParse(strategyMemoryAtMost), *r.Requests.Memory()},
+			func(a, b resource.Quantity) int { return a.Cmp(b) })
+	}
+	return requirements(r)
+}
+
+func strategySelector(td *v1alpha1.TauDaemon) map[string]string {
+	return map[string]string{LabelName: td.Name + strategyLabelSuffix}
+}
+
+func (a *Agent) revision() map[string]string {
+	return map[string]string{labelRevision: a.Template.Digest[:digestDigits]}
+}
+
+// BuildStrategyStatefulSet returns the StatefulSet that runs a.Strategy in replicas pods, 0 or 1.
+// The pod has the digest of the daemon's template, so the two pods are replaced together.
+func BuildStrategyStatefulSet(td *v1alpha1.TauDaemon, a *Agent, replicas int32) *applyapps.StatefulSetApplyConfiguration {
+	name := StrategyName(td.Name)
+	return applyapps.StatefulSet(name, td.Namespace).
+		WithLabels(Labels(td.Name)).
+		WithOwnerReferences(owner(td)).
+		WithSpec(applyapps.StatefulSetSpec().
+			WithReplicas(replicas).
+			WithServiceName(name).
+			WithPodManagementPolicy(appsv1.ParallelPodManagement).
+			WithRevisionHistoryLimit(2).
+			WithUpdateStrategy(applyapps.StatefulSetUpdateStrategy().WithType(appsv1.OnDeleteStatefulSetStrategyType)).
+			WithSelector(applymeta.LabelSelector().WithMatchLabels(strategySelector(td))).
+			WithTemplate(applycore.PodTemplateSpec().
+				WithLabels(map[string]string{labelApp: appName + "-strategy"}).
+				WithLabels(strategySelector(td)).
+				WithLabels(a.revision()).
+				WithAnnotations(map[string]string{AnnotationTemplateDigest: a.Template.Digest}).
+				WithSpec(a.Strategy)))
+}
+
+// BuildStrategyService returns the Service through which the daemon calls its strategy. It has a
+// cluster IP, so that a new pod is reachable without waiting for a DNS cache.
+func BuildStrategyService(td *v1alpha1.TauDaemon, a *Agent) *applycore.ServiceApplyConfiguration {
+	return applycore.Service(StrategyName(td.Name), td.Namespace).
+		WithLabels(Labels(td.Name)).
+		WithOwnerReferences(owner(td)).
+		WithSpec(applycore.ServiceSpec().
+			WithSelector(strategySelector(td)).
+			WithSelector(a.revision()).
+			WithPorts(servicePort(StrategyContainerName, agentspec.StrategyPort)))
+}
+
+// BuildStrategyNetworkPolicy returns the policy for the strategy's pod. Only the daemon may connect
+// to it, and it may connect to nothing. Policies are additive, so a user can open more.
+func BuildStrategyNetworkPolicy(td *v1alpha1.TauDaemon) *applynetworking.NetworkPolicyApplyConfiguration {
+	return applynetworking.NetworkPolicy(StrategyName(td.Name), td.Namespace).
+		WithLabels(Labels(td.Name)).
+		WithOwnerReferences(owner(td)).
+		WithSpec(applynetworking.NetworkPolicySpec().
+			WithPodSelector(applymeta.LabelSelector().WithMatchLabels(strategySelector(td))).
+			WithPolicyTypes(networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress).
+			WithIngress(applynetworking.NetworkPolicyIngressRule().
+				WithFrom(podsWith(map[string]string{LabelName: td.Name})).
+				WithPorts(policyPorts(corev1.ProtocolTCP, []int32{agentspec.StrategyPort})...)))
 }

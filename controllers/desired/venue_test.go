@@ -77,7 +77,7 @@ func TestEverySampleBecomesAPod(t *testing.T) {
 func TestALiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 	for file, keys := range map[string]string{
 		onKraken:  "/secrets/kraken: api-key private-key",
-		onUniswap: "/secrets/wallet: infura key",
+		onUniswap: "/secrets/wallet: allowed-chain allowed-hosts infura key",
 	} {
 		t.Run(file, func(t *testing.T) {
 			td := fromSample(t, file)
@@ -119,12 +119,8 @@ func secretFiles(t *testing.T, agent *desired.Agent) string {
 			all = append(all, text)
 		}
 	}
-	for _, c := range agent.Template.Apply.Spec.Containers[1:] {
-		for _, m := range c.VolumeMounts {
-			if *m.MountPath != "/tmp" {
-				t.Errorf("container %s: expected no mount but /tmp, found %s", *c.Name, *m.MountPath)
-			}
-		}
+	if n := len(agent.Template.Apply.Spec.Containers); n != 1 {
+		t.Errorf("expected only the daemon's container, found %d", n)
 	}
 	return strings.Join(all, ", ")
 }

@@ -24,7 +24,7 @@ func (u uniswapV2) account(string) string {
 }
 
 func (u uniswapV2) addSecrets(to secretKeys) error {
-	to.add(u.SecretRef, credential.Key)
+	to.add(u.SecretRef, credential.Key, credential.AllowedChain)
 	if err := to.addInserted(u.SecretRef, string(u.RPCURL)); err != nil {
 		return fieldError("venue.uniswapV2.rpcURL", err)
 	}

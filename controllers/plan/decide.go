@@ -5,8 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -99,9 +101,8 @@ func decideStalled(o *Observed, p *Plan) {
 			fmt.Sprintf("%s already exists and is not owned by this resource: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
-	case o.DisallowedImage != "":
-		p.Stalled = &Problem{ReasonImageNotAllowed, fmt.Sprintf("spec.pod.image %s is not allowed by the operator: remove the field, or "+
-			"start the operator with --allowed-images=%s", o.DisallowedImage, o.DisallowedImage)}
+	case o.NotAllowed != nil:
+		p.Stalled = &Problem{ReasonNotAllowed, o.NotAllowed.Error()}
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
 	case o.proofFailed():
@@ -120,7 +121,7 @@ func decideStalled(o *Observed, p *Plan) {
 // Frozen reports whether the pod must stay as it is until the user intervenes. A paper agent whose
 // venue account is in use keeps paper trading until the account is free.
 func (o *Observed) Frozen() bool {
-	return claimProblem(o) != nil || o.DisallowedImage != "" || slices.ContainsFunc(o.Taken, podNeeds) ||
+	return claimProblem(o) != nil || o.NotAllowed != nil || slices.ContainsFunc(o.Taken, o.podNeeds) ||
 		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
 }
 
@@ -140,9 +141,11 @@ func claimProblem(o *Observed) *Problem {
 	return nil
 }
 
-// podNeeds reports whether a new pod would depend on that object. A pod runs without its Service.
-func podNeeds(object string) bool {
-	return !strings.HasPrefix(object, "Service ") && !strings.HasPrefix(object, "NetworkPolicy ")
+// podNeeds reports whether a new pod would depend on that object. The daemon runs without its own
+// Service and NetworkPolicy, but must not call a foreign Service as its strategy.
+func (o *Observed) podNeeds(object string) bool {
+	return strings.HasSuffix(object, " "+desired.StrategyName(o.TauDaemon.Name)) ||
+		!strings.HasPrefix(object, "Service ") && !strings.HasPrefix(object, "NetworkPolicy ")
 }
 
 // mismatch describes how an existing claim differs from the spec in an immutable field, or returns
@@ -174,14 +177,14 @@ func (o *Observed) ledger() string {
 }
 
 // LiveReplicas returns spec.replicas of the existing StatefulSet, or 0 if there is none.
-func (o *Observed) LiveReplicas() int32 {
-	if o.StatefulSet == nil {
+func (o *Observed) LiveReplicas() int32 { return Replicas(o.StatefulSet) }
+
+// Replicas returns spec.replicas of a StatefulSet, or 0 for nil.
+func Replicas(set *appsv1.StatefulSet) int32 {
+	if set == nil {
 		return 0
 	}
-	if o.StatefulSet.Spec.Replicas == nil {
-		return 1
-	}
-	return *o.StatefulSet.Spec.Replicas
+	return ptr.Deref(set.Spec.Replicas, 1)
 }
 
 // Clip truncates text to at most the given number of bytes, and returns valid UTF-8.

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -201,11 +202,11 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		}, approved, false, "", false},
 		"name taken, nothing runs yet": {func(s *scene) { s.NoSet, s.NoPod = true, true; s.Taken = []string{"Service x"} },
 			none, false, "", false},
-		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.DisallowedImage = "evil" },
+		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.NotAllowed = errors.New("evil") },
 			approved, false, "", false},
 		"image not allowed, and the Service taken too": {func(s *scene) {
 			s.Policy(v1alpha1.UpdateAutomatic)
-			s.DisallowedImage, s.Taken = "evil", []string{"Service x"}
+			s.NotAllowed, s.Taken = errors.New("evil"), []string{"Service x"}
 		}, approved, false, "", false},
 		"claim being deleted: the pod, which still holds it, stays": {func(s *scene) {
 			applied(s, v1alpha1.UpdateAutomatic)

@@ -31,8 +31,8 @@ type Observed struct {
 	Stop StopOrder
 	// NoSlot is the reason why the agent got no rollout slot for a new version of the daemon, or nil.
 	NoSlot *Problem
-	// DisallowedImage is the spec's image if the operator's settings don't allow it, else "".
-	DisallowedImage string
+	// NotAllowed lists the fields of the spec that the operator's allow lists reject, or is nil.
+	NotAllowed error
 
 	// The children that are ours, or nil.
 	ServiceAccount *corev1.ServiceAccount
@@ -49,6 +49,8 @@ type Observed struct {
 	ConfigMaps []corev1.ConfigMap
 	// Pod is the one that our StatefulSet controls, or nil.
 	Pod *corev1.Pod
+	// Strategy has the children that run spec.strategy.container.
+	Strategy Strategy
 
 	// Taken names the foreign objects that have the name of a child, as "KIND NAME".
 	Taken []string
@@ -64,6 +66,14 @@ type Observed struct {
 	HeadState HeadState
 	// Memory is the state from the previous reconcile, updated with this reconcile's report.
 	Memory Memory
+}
+
+// Strategy holds the children of a strategy's container that are ours, or nil.
+type Strategy struct {
+	StatefulSet   *appsv1.StatefulSet
+	Service       *corev1.Service
+	NetworkPolicy *networkingv1.NetworkPolicy
+	Pod           *corev1.Pod
 }
 
 // ReadTemplate sets o.Applied from the StatefulSet. The cache holds only an outline of the
@@ -123,7 +133,8 @@ func SlimPod(pod *corev1.Pod) *corev1.Pod {
 	waits := false
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name == desired.ContainerName || c.Name == desired.StrategyContainerName {
-			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses, corev1.ContainerStatus{Name: c.Name, State: c.State})
+			bare.Status.ContainerStatuses = append(bare.Status.ContainerStatuses,
+				corev1.ContainerStatus{Name: c.Name, State: c.State, Ready: c.Ready, LastTerminationState: c.LastTerminationState})
 		}
 		waits = waits || c.Name == desired.ContainerName && c.State.Waiting != nil
 	}

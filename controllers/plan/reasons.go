@@ -10,8 +10,8 @@ const (
 	ReasonVolumeLost = "VolumeLost"
 	// ReasonVolumeTooSmall: the volume cannot be expanded to the requested size.
 	ReasonVolumeTooSmall = "VolumeTooSmall"
-	// ReasonImageNotAllowed: the operator's settings don't allow the image that the spec names.
-	ReasonImageNotAllowed = "ImageNotAllowed"
+	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.
+	ReasonNotAllowed = "NotAllowed"
 	// ReasonApplyRejected: the API server rejects a child.
 	ReasonApplyRejected = "ApplyRejected"
 	// ReasonWaitingForDeletion: children of an earlier resource of the name are being deleted.

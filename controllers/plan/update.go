@@ -44,8 +44,8 @@ import (
 //
 // Under every policy, the pod stays in these cases:
 //
-//   - The spec is invalid, or its image is not allowed.
 //   - The spec has mode Live, and its own specs are not proven: see RequireProof.
+//   - The spec is invalid, or the operator's allow lists reject it.
 //   - The spec needs an image volume, and the cluster has none.
 //   - The volume claim does not fit the spec, or is being deleted.
 //   - A foreign object has the name of a child that the pod needs (NameTaken).
@@ -370,6 +370,13 @@ func (o *Observed) outdated() bool {
 	}
 	// If no pod runs and none is requested, there is nothing to replace.
 	return o.LiveReplicas() > 0 && (o.Applied == nil || o.Applied.Digest != wanted)
+}
+
+// StrategyMayUpdate reports whether the strategy's children may follow the spec. They wait until no
+// daemon of an earlier configuration is trading, so a held update holds the strategy too.
+func (o *Observed) StrategyMayUpdate(p *Plan) bool {
+	return o.Wanted != nil && p.Template == o.Wanted.Template &&
+		(o.Pod == nil || !o.Pod.DeletionTimestamp.IsZero() || o.PodDigest() == p.Template.Digest)
 }
 
 // Approved returns the last approved template. It returns nil if the record of that template or its

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -299,28 +300,55 @@ func podMissing(v view) (string, string, bool) {
 	return "", "", false
 }
 
-// strategyDown: the user's strategy container has terminated, or cannot start.
+// strategyDown: the pod of the user's strategy is missing, has failed, or cannot start.
 func strategyDown(v view) (string, string, bool) {
-	if v.o.Pod == nil {
+	runsWanted := v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest
+	if v.o.Strategy.StatefulSet == nil && !runsWanted || runsWanted && v.o.Wanted.Strategy == nil {
 		return "", "", false
 	}
-	for _, c := range v.o.Pod.Status.ContainerStatuses {
+	trouble := strategyTrouble(v.o)
+	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + trouble, trouble != ""
+}
+
+// strategyStart is how long a strategy's container may run without listening before it counts as
+// down.
+const strategyStart = 10 * time.Second
+
+// strategyTrouble returns why the strategy is down, or "" if it is serving or starting. It quotes
+// no termination message, because the strategy writes that.
+func strategyTrouble(o *plan.Observed) string {
+	pod := o.Strategy.Pod
+	if pod == nil {
+		return "pod has not been created: see kubectl describe statefulset " + desired.StrategyName(o.TauDaemon.Name)
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			return "pod is not scheduled: " + c.Message
+		}
+	}
+	if !pod.DeletionTimestamp.IsZero() {
+		return "pod is terminating"
+	}
+	exited := func(t *corev1.ContainerStateTerminated) string {
+		return fmt.Sprintf("exited with code %d (%s)", t.ExitCode, t.Reason)
+	}
+	for _, c := range pod.Status.ContainerStatuses {
 		var what string
 		switch {
-		case c.Name != desired.StrategyContainerName:
-			continue
 		case c.State.Terminated != nil:
-			what = fmt.Sprintf("exited with code %d", c.State.Terminated.ExitCode)
+			what = exited(c.State.Terminated)
+		case plan.Stuck(c.State.Waiting) && c.LastTerminationState.Terminated != nil:
+			what = exited(c.LastTerminationState.Terminated) + ", and is waiting: " + c.State.Waiting.Reason
 		case plan.Stuck(c.State.Waiting):
 			what = "is waiting: " + c.State.Waiting.Reason
+		case c.State.Running != nil && !c.Ready && o.Now.Sub(c.State.Running.StartedAt.Time) > strategyStart:
+			what = "is not listening"
 		default:
 			continue
 		}
-		return v1alpha1.ReasonStrategyDown,
-			fmt.Sprintf("the daemon is running, but its strategy's container %s. That container must keep serving HTTP on $PORT: see "+
-				"kubectl logs %s -c %s", what, v.o.Pod.Name, c.Name), true
+		return fmt.Sprintf("container %s. It must keep serving HTTP on $HOST:$PORT: see kubectl logs %s", what, pod.Name)
 	}
-	return "", "", false
+	return ""
 }
 
 // unboundClaim returns advice on fixing a mistyped storage class if the pod may be waiting for one,

@@ -135,7 +135,7 @@ func podTrouble(pod *corev1.Pod) string {
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name != desired.ContainerName {
-			continue // a failed strategy container does not stop the daemon
+			continue // an injected container does not stop the daemon
 		}
 		switch {
 		case c.State.Running != nil:

@@ -310,12 +310,35 @@ func FuzzDecodeReport(f *testing.F) {
 	})
 }
 
-// strategyWaits gives the pod a strategy's container that waits, as the operator's cache has it.
-func strategyWaits(reason string) func(*scene) {
+// strategyIs gives the agent a strategy's pod, as the operator's cache has it.
+func strategyIs(c corev1.ContainerStatus) func(*scene) {
+	c.Name = "strategy"
 	return func(s *scene) {
-		s.Pod.Status.ContainerStatuses = append([]corev1.ContainerStatus{{Name: "strategy",
-			State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}}}, s.Pod.Status.ContainerStatuses...)
-		s.Pod.Status = plan.SlimPod(s.Pod).Status
+		s.TD.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "a"}}
+		s.Running.Strategy = s.TD.Spec.Strategy
+		s.Strategy.Pod = plan.SlimPod(&corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{c}}})
+	}
+}
+
+func strategyWaits(reason string) func(*scene) {
+	return strategyIs(corev1.ContainerStatus{State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}})
+}
+
+func TestReadyShowsWhyTheStrategyIsDown(t *testing.T) {
+	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+	for want, c := range map[string]corev1.ContainerStatus{
+		"running as specified": {State: running, Ready: true},
+		"is not listening":     {State: running},
+		"exited with code 137 (OOMKilled), and is waiting: CrashLoopBackOff": {
+			State:                corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}},
+			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}}},
+	} {
+		s := plantest.New(t)
+		strategyIs(c)(s)
+		o := s.Observed()
+		if got := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionReady); !strings.Contains(got.Message, want) {
+			t.Errorf("expected %q, found %q", want, got.Message)
+		}
 	}
 }
 

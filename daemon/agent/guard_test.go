@@ -146,19 +146,3 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-func TestTheWatchdogEndsOnlyADaemonThatStaysHung(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		begun := time.Now()
-		wedged := func() string {
-			if time.Since(begun) == 50*time.Second {
-				return ""
-			}
-			return "no tick"
-		}
-		watchdog(t.Context(), wedged, func(string) {})
-		if took := time.Since(begun); took != 110*time.Second {
-			t.Errorf("want the end a minute after the last tick, at 110 s, got %v", took)
-		}
-	})
-}

@@ -278,9 +278,6 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 	if d.server.NotListening() == "" {
 		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
 	}
-	if d.podUID != "" {
-		go watchdog(serving, d.server.Wedged, func(why string) { panic("the tick loop is hung: " + why) })
-	}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
@@ -393,6 +390,9 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
 			Log: log.WithName("strategy"), Private: privatePaths(c), Unconfined: s.Unconfined})
 	case "http":
+		if s.Image != "" {
+			return strategy.NewContainer(s.HTTP, timeout)
+		}
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil

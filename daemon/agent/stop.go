@@ -44,24 +44,6 @@ func after(pause time.Duration) func() bool {
 	return func() bool { return time.Since(begun) >= pause }
 }
 
-// watchdog calls hung once wedged has returned a reason for a minute, as a liveness probe would. A
-// pod with a strategy's container has no such probe, because that container could take over the port
-// and have the daemon killed.
-func watchdog(ctx context.Context, wedged func() string, hung func(why string)) {
-	const period, failures = 10 * time.Second, 6
-	for failed := 0; failed < failures; failed++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(period):
-		}
-		if wedged() == "" {
-			failed = -1
-		}
-	}
-	hung(wedged())
-}
-
 // haltedManually reports whether a run outside a pod ended with a manual halt. That is a clean
 // exit, as after a signal. In a pod the process keeps running, because it would only be restarted.
 func (d *daemon) haltedManually(err error) bool {

@@ -5,8 +5,10 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"net"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -44,7 +46,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline), StopCheck: duration(s.Risk.StopCheckInterval)},
 		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir, SecretsDir: m.SecretsDir},
 		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld)},
-		Strategy: newStrategy(agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
+		Strategy: newStrategy(td, agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
 		Hours:    hours,
 		Venue:    newVenue(s, &m),
 		Ledger:   Ledger{SnapshotTicks: snapshotTicks, SegmentBytes: m.SegmentBytes},
@@ -91,7 +93,7 @@ func withoutSource(s *v1alpha1.TauDaemonSpec) *v1alpha1.TauDaemonSpec {
 	return s
 }
 
-func newStrategy(t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) Strategy {
+func newStrategy(td *v1alpha1.TauDaemon, t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) Strategy {
 	if t.Signal != nil {
 		return Strategy{}
 	}
@@ -101,7 +103,11 @@ func newStrategy(t *v1alpha1.StrategySpec, m *Machine, deadline time.Duration) S
 	case t.HTTP != nil:
 		s.HTTP, s.HTTPToken = t.HTTP.URL, m.secret(t.HTTP.SecretRef).File(credential.Token)
 	case t.Container != nil:
-		s.HTTP, s.Image = fmt.Sprintf("http://127.0.0.1:%d", agentspec.StrategyPort), t.Container.Image
+		host := "127.0.0.1"
+		if m.Admitted {
+			host = agentspec.StrategyName(td.Name) + "." + td.Namespace + ".svc"
+		}
+		s.HTTP, s.Image = "http://"+net.JoinHostPort(host, strconv.Itoa(agentspec.StrategyPort)), t.Container.Image
 	case t.Inbox != nil:
 		s.Inbox = &Inbox{Listen: m.InboxListen, Token: m.secret(&t.Inbox.SecretRef).File(credential.Token)}
 	}

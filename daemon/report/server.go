@@ -68,7 +68,7 @@ func Listen(o Options) (*Server, error) {
 	s.metrics = newMetrics(s, &o)
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
-		respond(w, s.Wedged())
+		respond(w, wedged(s.state.Load(), time.Now(), s.limit))
 	})
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, _ *http.Request) {
 		respond(w, notReady(s.state.Load(), s.loadFence(), s.loadWaiting(), time.Now(), s.limit))
@@ -110,9 +110,6 @@ func (s *Server) NotListening() string {
 	}
 	return ""
 }
-
-// Wedged returns why /livez fails, or "".
-func (s *Server) Wedged() string { return wedged(s.state.Load(), time.Now(), s.limit) }
 
 // Serve handles requests until ctx is done. The address is free when Serve returns, and requests in
 // flight may take three seconds more.

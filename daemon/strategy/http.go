@@ -6,6 +6,9 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/http/httptrace"
+	"net/url"
+	"sync/atomic"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -24,9 +27,16 @@ type HTTP struct {
 // NewHTTP returns a strategy that is served at a URL. Each request carries the token file's content
 // as its Bearer token, unless the file name is empty. A request waits for at most timeout.
 func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
-	return &HTTP{url: url, token: token, timeout: timeout, client: &http.Client{
-		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1,
-			IdleConnTimeout: time.Minute},
+	return newHTTP(url, token, timeout, http.ProxyFromEnvironment)
+}
+
+// NewContainer returns the strategy in the agent's own strategy pod. It uses no proxy, which could
+// not reach that pod.
+func NewContainer(url string, timeout time.Duration) *HTTP { return newHTTP(url, "", timeout, nil) }
+
+func newHTTP(address string, token credential.File, timeout time.Duration, proxy func(*http.Request) (*url.URL, error)) *HTTP {
+	return &HTTP{url: address, token: token, timeout: timeout, client: &http.Client{
+		Transport:     &http.Transport{Proxy: proxy, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1, IdleConnTimeout: time.Minute},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") },
 	}}
 }
@@ -39,6 +49,11 @@ func (s *HTTP) WantsHistory() bool { return !s.asked }
 func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
+	var connected atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GetConn: func(string) { connected.Store(false) },
+		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },
+	})
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(q.Append(nil)))
 	if err != nil {
 		return missing("the request could not be sent")
@@ -54,6 +69,8 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 	response, err := s.client.Do(request)
 	if err != nil {
 		if ctx.Err() != nil {
+			// A pod that is gone drops connections instead of refusing them.
+			s.asked = s.asked && connected.Load()
 			return missing("no response within %v", s.timeout)
 		}
 		s.asked = false // it may have crashed, and restart without its state

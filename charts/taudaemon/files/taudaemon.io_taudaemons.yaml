@@ -1003,7 +1003,8 @@ spec:
                 description: pod customizes the agent's pod.
                 properties:
                   affinity:
-                    description: affinity of the pod.
+                    description: affinity of the daemon's pod. Its nodeAffinity also
+                      applies to the strategy's pod.
                     properties:
                       nodeAffinity:
                         description: Describes node affinity scheduling rules for
@@ -1924,7 +1925,8 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations of the pod.
+                    description: annotations of the daemon's pod. The operator's settings
+                      must allow each one.
                     maxProperties: 32
                     type: object
                   caBundleRef:
@@ -1990,7 +1992,7 @@ spec:
                     - message: must be an image without spaces, such as registry.example/name:1
                       rule: self.matches(r'^\S*$')
                   imagePullSecrets:
-                    description: imagePullSecrets for all images of the pod.
+                    description: imagePullSecrets for all images of the agent.
                     items:
                       description: |-
                         SecretReference names a Secret in the resource's namespace. Each secretRef field documents the
@@ -2021,17 +2023,19 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels of the pod.
+                    description: labels of the daemon's pod. The operator's settings
+                      must allow each one.
                     maxProperties: 32
                     type: object
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: nodeSelector of the pod.
+                    description: nodeSelector of the daemon's and the strategy's pod.
                     maxProperties: 32
                     type: object
                   priorityClassName:
-                    description: priorityClassName of the pod.
+                    description: priorityClassName of the daemon's pod. The operator's
+                      settings must allow it.
                     maxLength: 253
                     type: string
                   resources:
@@ -2096,7 +2100,8 @@ spec:
                         type: object
                     type: object
                   tolerations:
-                    description: tolerations of the pod.
+                    description: tolerations of the daemon's and the strategy's pod.
+                      The operator's settings must allow each key.
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -2558,8 +2563,8 @@ spec:
                 properties:
                   container:
                     description: |-
-                      container runs your own image as a sidecar, which the daemon queries over localhost. The
-                      container gets no Secret and no token.
+                      container runs your own image in a pod of its own, NAME-strategy-0, which only the daemon may
+                      call. The pod gets no Secret and no token, and may open no connection.
                     properties:
                       args:
                         description: args overrides the image's arguments.
@@ -2617,8 +2622,9 @@ spec:
                         - message: must be an image without spaces, such as registry.example/name:1
                           rule: self.matches(r'^\S+$')
                       resources:
-                        description: 'resources of the container. Request a GPU as
-                          a limit, such as nvidia.com/gpu: 1.'
+                        description: |-
+                          resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1. Without a memory
+                          limit, it is 512Mi, or the request if that is higher.
                         properties:
                           claims:
                             description: |-
@@ -2745,7 +2751,8 @@ spec:
                       secretRef:
                         description: |-
                           secretRef names the Secret whose key token must accompany each proposal, either in the
-                          Authorization header or in the path: /inbox/TOKEN.
+                          Authorization header or in the path: /inbox/TOKEN. The Secret must also have the key
+                          allowed-inbox, with any value.
                         properties:
                           name:
                             description: name of the Secret.

@@ -34,6 +34,24 @@ spec:
         {{- with .Values.allowedImages }}
         - --allowed-images={{ join "," . }}
         {{- end }}
+        {{- with .Values.allowedTauImages }}
+        - --allowed-tau-images={{ join "," . }}
+        {{- end }}
+        {{- with .Values.allowedTauClaims }}
+        - --allowed-tau-claims={{ join "," . }}
+        {{- end }}
+        {{- with .Values.allowedPriorityClasses }}
+        - --allowed-priority-classes={{ join "," . }}
+        {{- end }}
+        {{- with .Values.allowedTolerations }}
+        - --allowed-tolerations={{ join "," . }}
+        {{- end }}
+        {{- with .Values.allowedPodLabels }}
+        - --allowed-pod-labels={{ join "," . }}
+        {{- end }}
+        {{- with .Values.allowedPodAnnotations }}
+        - --allowed-pod-annotations={{ join "," . }}
+        {{- end }}
         {{- with .Values.scraperNamespace }}
         - --scraper-namespace={{ . }}
         {{- end }}

@@ -2,6 +2,7 @@
 # The binary runs only the kernel, and the kernel is your own:
 #   kubectl create configmap my-specs --from-file=kernel.tau=my-kernel.tau
 # A Job proves it, and the condition SpecsProven shows the result. Mode Live waits for that proof.
+# With a Secret, as in mode Live, the operator must allow the claim (allowedTauClaims).
 apiVersion: taudaemon.io/v1alpha1
 kind: TauDaemon
 metadata: {name: from-claim}

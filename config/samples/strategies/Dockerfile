@@ -1,4 +1,4 @@
-# breakout.py as an image, for spec.strategy.container. taud calls it at localhost:$PORT.
+# breakout.py as an image, for spec.strategy.container. It listens on $HOST:$PORT.
 FROM debian:13-slim
 RUN apt-get update && apt-get install --yes --no-install-recommends python3 && rm -rf /var/lib/apt/lists/*
 COPY breakout.py /breakout.py

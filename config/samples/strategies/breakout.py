@@ -54,4 +54,4 @@ class Strategy(BaseHTTPRequestHandler):
 # As the first process of a container, Python ignores SIGTERM unless it has a handler.
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
 # taud keeps its connection open. Threads let other clients connect too, such as curl.
-ThreadingHTTPServer(("127.0.0.1", int(os.environ.get("PORT", "8000"))), Strategy).serve_forever()
+ThreadingHTTPServer((os.environ.get("HOST", "127.0.0.1"), int(os.environ.get("PORT", "8000"))), Strategy).serve_forever()

@@ -101,17 +101,22 @@ func (p *plugin) halted(ctx context.Context, name string) (bool, error) {
 func logsCommand(p *plugin) *cobra.Command {
 	options := corev1.PodLogOptions{Container: desired.ContainerName}
 	var tail int64
+	var strategy bool
 	c := &cobra.Command{
-		Use: "logs NAME", Short: "Print the daemon's log", Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
+		Use: "logs NAME", Short: "Print the log of the daemon, or of its strategy's container", Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
 		RunE: func(c *cobra.Command, args []string) error {
 			if tail >= 0 {
 				options.TailLines = &tail
+			}
+			if strategy {
+				options.Container = desired.StrategyContainerName
 			}
 			return p.logs(c.Context(), args[0], &options, c.OutOrStdout())
 		},
 	}
 	c.Flags().BoolVarP(&options.Follow, "follow", "f", false, "follow the log until Ctrl-C")
 	c.Flags().BoolVarP(&options.Previous, "previous", "p", false, "print the log of the previous container")
+	c.Flags().BoolVar(&strategy, "strategy", false, "print the log of spec.strategy.container")
 	c.Flags().Int64Var(&tail, "tail", -1, "number of recent lines to print; -1 prints all")
 	return c
 }
@@ -138,7 +143,11 @@ func (p *plugin) logs(ctx context.Context, name string, options *corev1.PodLogOp
 	if err != nil {
 		return err
 	}
-	stream, err := core.Pods(pod.Namespace).GetLogs(pod.Name, options).Stream(ctx)
+	from := pod.Name
+	if options.Container == desired.StrategyContainerName {
+		from = desired.StrategyPodName(name)
+	}
+	stream, err := core.Pods(pod.Namespace).GetLogs(from, options).Stream(ctx)
 	if err != nil {
 		return err
 	}

@@ -162,7 +162,7 @@ func (p *plugin) events(ctx context.Context, name string) ([]byte, error) {
 	if err := p.client.List(ctx, list, client.InNamespace(p.namespace)); err != nil {
 		return nil, err
 	}
-	of := map[string]bool{name: true, desired.ChildName(name): true, desired.PodName(name): true}
+	of := map[string]bool{name: true, desired.ChildName(name): true, desired.PodName(name): true, desired.StrategyPodName(name): true}
 	var text bytes.Buffer
 	for i := range list.Items {
 		if e := &list.Items[i]; of[e.InvolvedObject.Name] {

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 82ecc2c3e22ec6abe7564c3c26ae0e4224fb43aa16c8aba498ae7fd9fa984f1c
+    taudaemon.io/template-digest: 85cfe2553895de6256d41dcd34a3ff755c6d177a6ba8433c04433c4c4e72e751
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -156,6 +156,10 @@ spec:
       sources:
       - secret:
           items:
+          - key: allowed-chain
+            path: wallet/allowed-chain
+          - key: allowed-hosts
+            path: wallet/allowed-hosts
           - key: infura
             path: wallet/infura
           - key: key
@@ -164,10 +168,6 @@ spec:
           optional: false
       - secret:
           items:
-          - key: allowed-hosts
-            path: wallet/allowed-hosts
-          - key: allowed-chain
-            path: wallet/allowed-chain
           - key: allowed-router
             path: wallet/allowed-router
           - key: allowed-burn-address

@@ -1,7 +1,8 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: c57b7e1467e5f8407ab78bc40813822a9f24ac2220a493e747870cf257b1e8e9
+    taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
+    taudaemon.io/template-digest: 210540977dca56f4aa38795e088309e40ae4170e5c8c84aa6f0180f9d5ef4646
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -53,6 +54,14 @@ spec:
     - name: TAUD_LISTEN
       value: :8080
     image: registry.test/taud:1
+    livenessProbe:
+      failureThreshold: 6
+      httpGet:
+        path: /livez
+        port: http
+        scheme: HTTP
+      periodSeconds: 10
+      timeoutSeconds: 2
     name: taud
     ports:
     - containerPort: 8080
@@ -78,6 +87,14 @@ spec:
         drop:
         - ALL
       readOnlyRootFilesystem: true
+    startupProbe:
+      failureThreshold: 120
+      httpGet:
+        path: /livez
+        port: http
+        scheme: HTTP
+      periodSeconds: 1
+      timeoutSeconds: 2
     volumeMounts:
     - mountPath: /etc/taud
       name: config
@@ -87,25 +104,6 @@ spec:
     - mountPath: /var/run/secrets/kubernetes.io/serviceaccount
       name: token
       readOnly: true
-  - env:
-    - name: MODEL
-      value: gru-small
-    - name: PORT
-      value: "8082"
-    image: registry.example/eth-model:1.4
-    name: strategy
-    resources:
-      limits:
-        memory: 1Gi
-    securityContext:
-      allowPrivilegeEscalation: false
-      capabilities:
-        drop:
-        - ALL
-      readOnlyRootFilesystem: true
-    volumeMounts:
-    - mountPath: /tmp
-      name: strategy-tmp
   enableServiceLinks: false
   securityContext:
     fsGroup: 65532
@@ -150,6 +148,3 @@ spec:
               apiVersion: v1
               fieldPath: metadata.namespace
             path: namespace
-  - emptyDir:
-      sizeLimit: 64Mi
-    name: strategy-tmp

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: d7420693c85cadbaad7b29a08ca0c31d34e227fd1f6a2c2b19b32c2d83dfa5da
+    taudaemon.io/template-digest: 7a888ee29fcf1d86e1e1eb8dffca2de7f2c635022a0181aa9c258848e4427b22
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -161,6 +161,8 @@ spec:
       sources:
       - secret:
           items:
+          - key: allowed-inbox
+            path: tradingview/allowed-inbox
           - key: token
             path: tradingview/token
           name: tradingview

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 6bd48f1a7f2bb89c42593617947daacdf2d22b8081c83ab3f4e1939260e91785
+    taudaemon.io/template-digest: c97e5d9160a136481be78157fc51ae7c8dace47d21e508fc357172ad23a85472
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -173,14 +173,14 @@ spec:
       sources:
       - secret:
           items:
+          - key: allowed-hosts
+            path: feed/allowed-hosts
           - key: token
             path: feed/token
           name: feed
           optional: false
       - secret:
           items:
-          - key: allowed-hosts
-            path: feed/allowed-hosts
           - key: allowed-chain
             path: feed/allowed-chain
           - key: allowed-router
@@ -197,14 +197,14 @@ spec:
           optional: true
       - secret:
           items:
+          - key: allowed-hosts
+            path: pyth/allowed-hosts
           - key: token
             path: pyth/token
           name: pyth
           optional: false
       - secret:
           items:
-          - key: allowed-hosts
-            path: pyth/allowed-hosts
           - key: allowed-chain
             path: pyth/allowed-chain
           - key: allowed-router

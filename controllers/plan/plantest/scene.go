@@ -38,10 +38,11 @@ type Scene struct {
 	Replicas int32
 	Unseen   bool
 	// OldPod: the pod was made from an earlier template than the StatefulSet's.
-	OldPod bool
-	Pod    *corev1.Pod
-	Claim  *corev1.PersistentVolumeClaim
-	Report *v1alpha1.Report
+	OldPod   bool
+	Pod      *corev1.Pod
+	Strategy plan.Strategy
+	Claim    *corev1.PersistentVolumeClaim
+	Report   *v1alpha1.Report
 	// Encoded replaces the report's JSON, unless it is "".
 	Encoded string
 	Holder  string
@@ -50,7 +51,7 @@ type Scene struct {
 	// sale.
 	reported, FlattenSince time.Time
 	Taken, Leaving         []string
-	DisallowedImage        string
+	NotAllowed             error
 	// Image is the operator's default daemon image. NewOperator: the user did not edit the spec.
 	Image       string
 	NewOperator bool
@@ -99,7 +100,7 @@ var Specs = map[string]string{"v35_integrated.tau": "# kernel\n"}
 func (s *Scene) Observed() *plan.Observed {
 	s.t.Helper()
 	o := &plan.Observed{TauDaemon: s.TD, Now: s.Now, Stop: plan.StopOf(s.TD), Claim: s.Claim, Taken: s.Taken, Leaving: s.Leaving,
-		DisallowedImage: s.DisallowedImage, NoSlot: s.NoSlot}
+		NotAllowed: s.NotAllowed, Strategy: s.Strategy, NoSlot: s.NoSlot}
 	o.Wanted, o.WantedErr = desired.Render(s.TD, desired.Settings{Image: s.Image}, Specs)
 	old := s.TD.DeepCopy()
 	old.Spec = *s.Running

@@ -20,4 +20,4 @@ spec:
                 self.end_headers()
                 self.wfile.write(json.dumps({"tick": question["tick"], "want": "long"}).encode())
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-        http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Long).serve_forever()
+        http.server.HTTPServer((os.environ["HOST"], int(os.environ["PORT"])), Long).serve_forever()

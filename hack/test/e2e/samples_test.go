@@ -123,7 +123,7 @@ func ownModel(s story, _ *internet) {
 // tradingView sends the alert to the Service that the Ingress names: the cluster has no controller
 // for an Ingress.
 func tradingView(s story, _ *internet) {
-	s.run("kubectl create secret generic tradingview --from-literal=token=a-token-of-enough-characters")
+	s.run("kubectl create secret generic tradingview --from-literal=allowed-inbox=true --from-literal=token=a-token-of-enough-characters")
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("running", isRunning)
 	s.run(`echo '{"want": "long", "id": "2026-01-15T14:30:00Z"}' | kubectl create -f - --raw ` +

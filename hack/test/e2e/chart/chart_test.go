@@ -173,7 +173,9 @@ func TestValuesReachTheirPlace(t *testing.T) {
 	values := []string{
 		`image={"repository":"registry.example/tau","digest":"` + digest + `","pullPolicy":"Always"}`,
 		`agentImage={"repository":"registry.example/taud","tag":"1"}`, `imagePullSecrets=[{"name":"registry"}]`, `replicas=2`,
-		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
+		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`,
+		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`, `allowedTolerations=["gpu"]`,
+		`allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
 		`class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
 		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
 		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
@@ -215,7 +217,9 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"image", manager["image"], "registry.example/tau@" + digest},
 		{"pull policy", manager["imagePullPolicy"], "Always"},
 		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b", "--class=blue",
-			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--scraper-namespace=monitoring", "--log-level=debug",
+			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1", "--allowed-tau-claims=a/tau",
+			"--allowed-priority-classes=high", "--allowed-tolerations=gpu", "--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
+			"--scraper-namespace=monitoring", "--log-level=debug",
 			"--agent-ca-file=/etc/agent-ca/ca.crt", "--api-server-ports=8443"}},
 		{"certificates for the agents", pod["volumes"], []any{map[string]any{
 			"name": "agent-ca", "configMap": map[string]any{"name": "corp-ca"}}}},

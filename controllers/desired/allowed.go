@@ -1,0 +1,66 @@
+package desired
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// Allowed holds the operator's allow lists. The operator creates pods on behalf of editors who may
+// have no permission to create any, so each field that carries a privilege needs an entry. Entries
+// are matched exactly.
+type Allowed struct {
+	// Images may be named in spec.pod.image, besides the default image.
+	Images []string
+	// TauImages, and TauClaims as NAMESPACE/NAME, may bring a Tau binary into a pod with a Secret.
+	TauImages, TauClaims []string
+	// PriorityClasses may be named in spec.pod.priorityClassName.
+	PriorityClasses []string
+	// Tolerations are the keys of the taints that a pod may tolerate.
+	Tolerations []string
+	// PodLabels and PodAnnotations are KEY for any value, or KEY=VALUE. Other controllers act on
+	// both, and some inject containers or Secrets.
+	PodLabels, PodAnnotations []string
+}
+
+// Check returns an error with one line for each field of the spec that the lists don't allow.
+func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
+	var errs []error
+	need := func(field, entry, flag string, list []string) {
+		if entry != "" && !slices.Contains(list, entry) {
+			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
+				field, entry, flag, entry))
+		}
+	}
+	needKeys := func(field string, pairs map[string]string, flag string, list []string) {
+		for _, key := range slices.Sorted(maps.Keys(pairs)) {
+			if !slices.Contains(list, key+"="+pairs[key]) {
+				need(field, key, flag, list)
+			}
+		}
+	}
+	p := &td.Spec.Pod
+	if p.Image != defaultImage {
+		need("pod.image", p.Image, "allowed-images", a.Images)
+	}
+	// Render rejects a spec whose Secrets cannot be determined.
+	if secrets, _ := secretsOf(&td.Spec); len(secrets) > 0 && td.Spec.Engine.Tau != nil {
+		need("engine.tau.image", td.Spec.Engine.Tau.Image, "allowed-tau-images", a.TauImages)
+		if claim := td.Spec.Engine.Tau.ClaimName; claim != "" {
+			need("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims)
+		}
+	}
+	need("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses)
+	for _, t := range p.Tolerations {
+		if t.Key == "" {
+			errs = append(errs, errors.New("spec.pod.tolerations without a key is not allowed by the operator, because it matches every taint"))
+		}
+		need("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
+	}
+	needKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
+	needKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
+	return errors.Join(errs...)
+}

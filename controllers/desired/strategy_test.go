@@ -1,0 +1,115 @@
+package desired_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/golden"
+)
+
+// liveModel returns a Live resource with a strategy's container.
+func liveModel(t *testing.T) *v1alpha1.TauDaemon {
+	t.Helper()
+	td := fromSample(t, onKraken)
+	td.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "model:1"}}
+	return td
+}
+
+func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
+	td := liveModel(t)
+	td.Spec.Pod = v1alpha1.PodSpec{Labels: map[string]string{"trusted": "yes"}, Annotations: map[string]string{"inject": "secrets"},
+		PriorityClassName: "high", NodeSelector: map[string]string{"gpu": "yes"}}
+	agent := render(t, td)
+	if c := agent.Template.Apply.Spec.Containers; len(c) != 1 || c[0].LivenessProbe == nil || c[0].StartupProbe == nil {
+		t.Errorf("expected the daemon alone in its pod, with its probes, found %d containers", len(c))
+	}
+	if got, want := configOf(t, agent).Strategy.HTTP, "http://"+td.Name+"-strategy.trading.svc:8082"; got != want {
+		t.Errorf("expected the daemon to call %s, found %s", want, got)
+	}
+	encoded, err := yaml.Marshal([]any{desired.BuildStrategyStatefulSet(td, agent, 1), desired.BuildStrategyService(td, agent),
+		desired.BuildStrategyNetworkPolicy(td)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Without the digest, an edit of the daemon's pod does not change the golden file.
+	digest := agent.Template.Digest
+	golden.Compare(t, "testdata/strategy.yaml", strings.NewReplacer(digest, "DIGEST", `"`+digest[:10]+`"`, "REVISION", digest[:10], "REVISION").
+		Replace(string(encoded)))
+
+	td.Spec.Strategy.Container.Args = []string{"--other"}
+	if render(t, td).Template.Digest == digest {
+		t.Error("expected an edit of the strategy to change the daemon's template, found the same")
+	}
+}
+
+func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
+	memory := func(q string) corev1.ResourceList {
+		return corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(q)}
+	}
+	for name, test := range map[string]struct {
+		given corev1.ResourceRequirements
+		want  string
+	}{
+		"nothing":         {corev1.ResourceRequirements{}, "512Mi"},
+		"only a GPU":      {corev1.ResourceRequirements{Limits: corev1.ResourceList{"nvidia.com/gpu": resource.MustParse("1")}}, "512Mi"},
+		"a limit of zero": {corev1.ResourceRequirements{Limits: memory("0")}, "512Mi"},
+		"a large request": {corev1.ResourceRequirements{Requests: memory("2Gi")}, "2Gi"},
+		"a limit":         {corev1.ResourceRequirements{Limits: memory("100Mi")}, "100Mi"},
+	} {
+		td := liveModel(t)
+		td.Spec.Strategy.Container.Resources = test.given
+		if got := render(t, td).Strategy.Containers[0].Resources.Limits.Memory().String(); got != test.want {
+			t.Errorf("%s: expected a limit of %s, found %s", name, test.want, got)
+		}
+	}
+}
+
+func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
+	source := func(text string) string { return `oracle: {sources: [{name: a, ` + text + `}]}` }
+	for spec, want := range map[string]string{
+		`strategy: {inbox: {secretRef: {name: other}}}`:                                                           "allowed-inbox token",
+		`strategy: {http: {url: "https://a.test", secretRef: {name: other}}}`:                                     "allowed-hosts token",
+		source(`http: {url: "https://a.test/$(dsn)", price: $.p, secretRef: {name: other}}`):                      "allowed-hosts dsn",
+		source(`pyth: {url: "https://a.test", secretRef: {name: other}, feed: ` + strings.Repeat("a1", 32) + `}`): "allowed-hosts token",
+	} {
+		td := configtest.Resource(`{metadata: {name: a, namespace: b}, spec: {economics: {tradeQuantity: "1"}, ` + spec + `}}`)
+		if got := secretFiles(t, render(t, td)); got != "/secrets/other: "+want {
+			t.Errorf("%s: expected the required keys %s, found %q", spec, want, got)
+		}
+	}
+}
+
+func TestAPrivilegedFieldNeedsTheOperatorsAllowList(t *testing.T) {
+	lists := desired.Allowed{Images: []string{"taud:2"}, TauImages: []string{"tau:1"}, TauClaims: []string{"trading/tau", "other/mine"},
+		PriorityClasses: []string{"high"}, Tolerations: []string{"gpu"}, PodLabels: []string{"team", "mesh=off"}, PodAnnotations: []string{"note"}}
+	const secret = `strategy: {inbox: {secretRef: {name: a}}}, `
+	for spec, want := range map[string]string{
+		`pod: {image: "taud:2", priorityClassName: high, tolerations: [{key: gpu}]}`: "",
+		`pod: {labels: {team: a, mesh: "off"}, annotations: {note: a}}`:              "",
+		`engine: {type: Tau, tau: {image: mine}}`:                                    "",
+		secret + `engine: {type: Tau, tau: {image: "tau:1"}}`:                        "",
+		secret + `engine: {type: Tau, tau: {claimName: tau}}`:                        "",
+		secret + `engine: {type: Tau, tau: {image: mine}}`:                           "--allowed-tau-images=mine",
+		secret + `engine: {type: Tau, tau: {image: "taud:2"}}`:                       "--allowed-tau-images=taud:2",
+		secret + `engine: {type: Tau, tau: {claimName: mine}}`:                       "--allowed-tau-claims=trading/mine",
+		`pod: {image: "tau:1"}`:                                                      "--allowed-images=tau:1",
+		`pod: {priorityClassName: system-node-critical}`:                             "--allowed-priority-classes=system-node-critical",
+		`pod: {tolerations: [{key: gpu}, {key: control-plane}]}`:                     "--allowed-tolerations=control-plane",
+		`pod: {tolerations: [{operator: Exists}]}`:                                   "matches every taint",
+		`pod: {labels: {mesh: "on"}}`:                                                "--allowed-pod-labels=mesh",
+		`pod: {annotations: {sidecar.istio.io/proxyImage: mine}}`:                    "--allowed-pod-annotations=sidecar.istio.io/proxyImage",
+	} {
+		td := configtest.Resource(`{metadata: {name: a, namespace: trading}, spec: {economics: {tradeQuantity: "1"}, ` + spec + `}}`)
+		if err := lists.Check(td, settings.Image); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: expected the error %q, found %v", spec, want, err)
+		}
+	}
+}

@@ -1,0 +1,106 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// observeStrategy reads the children that run spec.strategy.container.
+func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err error) {
+	s := &o.Strategy
+	s.StatefulSet, s.Service, s.NetworkPolicy = &appsv1.StatefulSet{}, &corev1.Service{}, &networkingv1.NetworkPolicy{}
+	err = errors.Join(findOfStrategy(ctx, r, o, &s.StatefulSet), findOfStrategy(ctx, r, o, &s.Service), findOfStrategy(ctx, r, o, &s.NetworkPolicy))
+	if err != nil || s.StatefulSet == nil {
+		return err
+	}
+	s.Pod, err = r.findPod(ctx, s.StatefulSet)
+	return err
+}
+
+// findOfStrategy is find for a child of the strategy. If the spec has no container, it only looks
+// in the cache for what an earlier spec left: the name is then free for the user's own objects.
+func findOfStrategy[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, slot *T) error {
+	name := desired.StrategyName(o.TauDaemon.Name)
+	if desired.HasStrategyPod(o.TauDaemon) {
+		return find(ctx, r, o, name, slot)
+	}
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: name}, *slot)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("get %s %s: %w", kindOf(*slot), name, err)
+	}
+	if err != nil || !metav1.IsControlledBy(*slot, o.TauDaemon) {
+		var none T
+		*slot = none
+	}
+	return nil
+}
+
+// checkStrategy has the API server validate a new strategy, so that a rejected one does not cost
+// the agent its running pods.
+func (a *applier) checkStrategy(ctx context.Context) error {
+	o := a.o
+	if o.Wanted.Strategy == nil || o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest {
+		return nil
+	}
+	set := desired.BuildStrategyStatefulSet(o.TauDaemon, o.Wanted, a.p.Replicas)
+	err := a.Client.Apply(ctx, set, client.FieldOwner(FieldOwner), client.ForceOwnership, client.DryRunAll, client.DisableReadYourWritesConsistency)
+	if err != nil {
+		return fmt.Errorf("validate StatefulSet %s: %w", *set.Name, err)
+	}
+	return nil
+}
+
+// strategy applies the strategy's children, or deletes them if the spec has no container. While the
+// daemon keeps an earlier configuration, its strategy only starts and stops with it.
+func (a *applier) strategy(ctx context.Context) error {
+	td, s, wanted := a.o.TauDaemon, &a.o.Strategy, a.o.Wanted
+	if !a.o.StrategyMayUpdate(a.p) {
+		return a.scale(ctx, s.StatefulSet, a.p.Replicas)
+	}
+	if wanted.Strategy == nil {
+		if s.Pod != nil { // the pod keeps its NetworkPolicy until it is gone
+			return a.scale(ctx, s.StatefulSet, 0)
+		}
+		return errors.Join(a.remove(ctx, s.StatefulSet), a.remove(ctx, s.Service), a.remove(ctx, s.NetworkPolicy))
+	}
+	err := errors.Join(
+		applyChild(ctx, a, s.NetworkPolicy, desired.BuildStrategyNetworkPolicy(td)),
+		applyChild(ctx, a, s.Service, desired.BuildStrategyService(td, wanted)))
+	if err != nil { // no pod starts without its NetworkPolicy
+		return errors.Join(err, a.scale(ctx, s.StatefulSet, min(a.p.Replicas, plan.Replicas(s.StatefulSet))))
+	}
+	set := desired.BuildStrategyStatefulSet(td, wanted, a.p.Replicas)
+	if err := applyChild(ctx, a, s.StatefulSet, set); err != nil {
+		return err
+	}
+	// As for the daemon, the StatefulSet controller must have seen the new template.
+	if s.Pod == nil || s.Pod.Annotations[desired.AnnotationTemplateDigest] == wanted.Template.Digest ||
+		a.done.Wrote || s.StatefulSet.Status.ObservedGeneration < s.StatefulSet.Generation {
+		return nil
+	}
+	return a.remove(ctx, s.Pod)
+}
+
+// remove deletes an object, unless it is nil, terminating, or has been replaced.
+func (a *applier) remove(ctx context.Context, obj client.Object) error {
+	if isNil(obj) || obj.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	a.done.Wrote = true
+	err := a.Client.Delete(ctx, obj, client.Preconditions{UID: new(obj.GetUID())}, client.DisableReadYourWritesConsistency)
+	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+		return fmt.Errorf("delete %s %s: %w", kindOf(obj), obj.GetName(), err)
+	}
+	return nil
+}
