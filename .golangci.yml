@@ -75,6 +75,8 @@ linters:
       - path: daemon/ledger/ # writes files, and names some by the time; floats are forbidden there all the same
         text: time\.
         linters: [forbidigo]
+      - text: resolve->Resolve # it may cancel an order, which has a deadline of its own
+        linters: [contextcheck]
       - text: admit->validate # the CRD's rules run in memory, within a cost budget
         linters: [contextcheck]
       - path: daemon/prove/ # explores in memory

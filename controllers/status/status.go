@@ -54,6 +54,9 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	if s.ExchangeStop != nil {
 		all = append(all, protected(v, s.ExchangeStop))
 	}
+	if s.Proof = o.Proof.Status; o.TauDaemon.Spec.Engine.Specs != nil {
+		all = append(all, specsProven(o))
+	}
 	s.State = state
 	setConditions(s, all, o)
 	return s
@@ -150,7 +153,7 @@ func podTrouble(pod *corev1.Pod) string {
 	}
 	for _, c := range pod.Status.ContainerStatuses {
 		if c.Name != desired.ContainerName {
-			continue // a failed strategy container does not stop the daemon
+			continue // an injected container does not stop the daemon
 		}
 		switch {
 		case c.State.Running != nil:

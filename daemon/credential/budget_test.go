@@ -46,9 +46,9 @@ func TestADaysBuysAreCountedAcrossRestarts(t *testing.T) {
 	key := secretWith(t, map[string]string{credential.AllowedMarkets: "ETH/USD BTC/USD", credential.MaxDailyBuys: "100 USD"})
 	journal := filepath.Join(t.TempDir(), "buys.json")
 	noon := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
-	spend := func(hours time.Duration, market, id, cost string) error {
+	spend := func(hours int, market, id, cost string) error {
 		b := credential.Budget{Key: key, Market: market, Journal: journal} // it keeps nothing in memory
-		return b.Spend(noon.Add(hours*time.Hour), credential.Buy{ID: id, Cost: fixed.MustParse(cost)})
+		return b.Spend(noon.Add(time.Duration(hours)*time.Hour), credential.Buy{ID: id, Cost: fixed.MustParse(cost)})
 	}
 	wantError(t, "the first buy", spend(0, "ETH/USD", "a", "60"), "")
 	wantError(t, "the same order again", spend(0, "ETH/USD", "a", "60"), "")

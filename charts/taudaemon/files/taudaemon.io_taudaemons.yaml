@@ -227,7 +227,8 @@ spec:
                           The operator copies the content into the agent's own immutable ConfigMap within a minute of a
                           change. That changes the pod template, so updatePolicy applies. A spec that an engine cannot
                           run, or that lacks a stream, never reaches a pod: the resource becomes Stalled with reason
-                          InvalidConfig.
+                          InvalidConfig. In mode Live, specs reach a pod only after a Job has proven them: see the
+                          SpecsProven condition.
                         properties:
                           name:
                             description: name of the ConfigMap.
@@ -1002,7 +1003,8 @@ spec:
                 description: pod customizes the agent's pod.
                 properties:
                   affinity:
-                    description: affinity of the pod.
+                    description: affinity of the daemon's pod. Its nodeAffinity also
+                      applies to the strategy's pod.
                     properties:
                       nodeAffinity:
                         description: Describes node affinity scheduling rules for
@@ -1923,7 +1925,8 @@ spec:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations of the pod.
+                    description: annotations of the daemon's pod. The operator's settings
+                      must allow each one.
                     maxProperties: 32
                     type: object
                   caBundleRef:
@@ -1989,7 +1992,7 @@ spec:
                     - message: must be an image without spaces, such as registry.example/name:1
                       rule: self.matches(r'^\S*$')
                   imagePullSecrets:
-                    description: imagePullSecrets for all images of the pod.
+                    description: imagePullSecrets for all images of the agent.
                     items:
                       description: |-
                         SecretReference names a Secret in the resource's namespace. Each secretRef field documents the
@@ -2020,17 +2023,19 @@ spec:
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels of the pod.
+                    description: labels of the daemon's pod. The operator's settings
+                      must allow each one.
                     maxProperties: 32
                     type: object
                   nodeSelector:
                     additionalProperties:
                       type: string
-                    description: nodeSelector of the pod.
+                    description: nodeSelector of the daemon's and the strategy's pod.
                     maxProperties: 32
                     type: object
                   priorityClassName:
-                    description: priorityClassName of the pod.
+                    description: priorityClassName of the daemon's pod. The operator's
+                      settings must allow it.
                     maxLength: 253
                     type: string
                   resources:
@@ -2095,7 +2100,8 @@ spec:
                         type: object
                     type: object
                   tolerations:
-                    description: tolerations of the pod.
+                    description: tolerations of the daemon's and the strategy's pod.
+                      The operator's settings must allow each key.
                     items:
                       description: |-
                         The pod this Toleration is attached to tolerates any taint that matches
@@ -2557,8 +2563,8 @@ spec:
                 properties:
                   container:
                     description: |-
-                      container runs your own image as a sidecar, which the daemon queries over localhost. The
-                      container gets no Secret and no token.
+                      container runs your own image in a pod of its own, NAME-strategy-0, which only the daemon may
+                      call. The pod gets no Secret and no token, and may open no connection.
                     properties:
                       args:
                         description: args overrides the image's arguments.
@@ -2616,8 +2622,9 @@ spec:
                         - message: must be an image without spaces, such as registry.example/name:1
                           rule: self.matches(r'^\S+$')
                       resources:
-                        description: 'resources of the container. Request a GPU as
-                          a limit, such as nvidia.com/gpu: 1.'
+                        description: |-
+                          resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1. Without a memory
+                          limit, it is 512Mi, or the request if that is higher.
                         properties:
                           claims:
                             description: |-
@@ -2744,7 +2751,8 @@ spec:
                       secretRef:
                         description: |-
                           secretRef names the Secret whose key token must accompany each proposal, either in the
-                          Authorization header or in the path: /inbox/TOKEN.
+                          Authorization header or in the path: /inbox/TOKEN. The Secret must also have the key
+                          allowed-inbox, with any value.
                         properties:
                           name:
                             description: name of the Secret.
@@ -3255,7 +3263,8 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True, and Protected only with exchangeStop.
+                  and Stalled are present only while True, Protected only with exchangeStop, and SpecsProven only
+                  with spec.engine.specs.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3587,6 +3596,34 @@ spec:
                     type: string
                 required:
                 - quantity
+                type: object
+              proof:
+                description: proof of the specs in spec.engine.specs. It is absent
+                  if they equal the bundled ones.
+                properties:
+                  detail:
+                    description: detail describes the outcome. For Refuted it has
+                      the counterexample.
+                    type: string
+                  digest:
+                    description: 'digest of the specs and of the limits that the proof
+                      depends on: SHA-256, in hex.'
+                    type: string
+                  image:
+                    description: 'image that runs the proof: the operator''s default
+                      daemon image.'
+                    type: string
+                  jobUID:
+                    description: jobUID identifies the Job that the operator created.
+                      No other Job's result is accepted.
+                    type: string
+                  outcome:
+                    description: 'outcome: Proven, Refuted, Vacuous or Unfinished.
+                      It is absent while the proof runs.'
+                    type: string
+                required:
+                - digest
+                - image
                 type: object
               quarantine:
                 description: quarantine describes the active quarantine, if there

@@ -8,6 +8,7 @@ rules:
   - ""
   resources:
   - configmaps
+  - services
   verbs:
   - create
   - delete
@@ -26,7 +27,6 @@ rules:
   resources:
   - persistentvolumeclaims
   - serviceaccounts
-  - services
   verbs:
   - create
   - get
@@ -48,10 +48,19 @@ rules:
   - statefulsets
   verbs:
   - create
+  - delete
   - get
   - list
   - patch
   - watch
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
+  - create
+  - delete
+  - get
 - apiGroups:
   - coordination.k8s.io
   resources:
@@ -84,6 +93,7 @@ rules:
   - networkpolicies
   verbs:
   - create
+  - delete
   - get
   - list
   - patch
