@@ -281,7 +281,7 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	}
 	must(t, n.api.Create(t.Context(), &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: "inbox"},
-		StringData: map[string]string{credential.Token: "a-token-of-enough-characters"},
+		StringData: map[string]string{"allowed-inbox": "true", credential.Token: "a-token-of-enough-characters"},
 	}))
 	stop := n.operator(t, "--agent-ca-file="+certificate)
 
