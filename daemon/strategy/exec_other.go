@@ -11,7 +11,7 @@ import (
 // childAttributes puts the program in its own process group. There is no parent-death signal here:
 // if the daemon is killed, the program only reads EOF. One that ignores EOF keeps running, but it
 // can't trade, because only the daemon submits orders.
-func childAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+func childAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
 
 // closeOnExecPipe replaces pipe2, which macOS lacks. ForkLock keeps a concurrent fork from
 // inheriting the pipe before the flags are set.

@@ -93,3 +93,25 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 		})
 	}
 }
+
+// deserter tries to leave its process group, closes its output and stays alive. After 20 s it ends
+// by itself, so that a failure does not hang the test.
+const deserter = `
+import os, sys, time
+sys.stdin.readline()
+try: os.setpgid(0, os.getpgid(os.getppid()))
+except OSError: pass
+os.close(1)
+time.sleep(20)
+`
+
+func TestAProgramCannotEvadeBeingKilled(t *testing.T) {
+	s := strategy.NewExec(strategy.Program{
+		Command: []string{tier.Program(t, "python3"), "-c", deserter}, Dir: t.TempDir(), Timeout: time.Minute, Log: logr.Discard(),
+	})
+	defer s.Close()
+	s.Ask(t.Context(), &strategy.Request{Tick: 1})
+	if want := "it exited: signal: killed"; s.Ended() != want {
+		t.Errorf("expected %q, found %q", want, s.Ended())
+	}
+}

@@ -124,7 +124,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	cmd.Dir, cmd.Env = dir, environment()
 	cmd.Stderr = &limited{w: &stderr, left: showOutput}
 	cmd.Stdout = &limited{w: &out, left: maxVersion + 1}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
 	ended := make(chan error, 1)

@@ -6,9 +6,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// childAttributes puts the binary in its own process group, and kills it if the daemon dies.
+// childAttributes puts the binary in its own session, so that it cannot leave the process group
+// that is killed. It also kills the binary if the daemon dies.
 func childAttributes() *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	return &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 }
 
 // waitWithoutReaping returns when the process has exited, and leaves it a zombie.
