@@ -21,6 +21,7 @@ var deniedCalls = []uint32{
 	unix.SYS_PTRACE, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV, unix.SYS_PIDFD_GETFD, unix.SYS_PERF_EVENT_OPEN,
 	unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR, unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT,
 	unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
+	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR, // a read-only descriptor is enough for these
 	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETATTR, unix.SYS_IOPRIO_SET,
 	unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
 	unix.SYS_IO_URING_SETUP, // its operations bypass this filter
@@ -61,6 +62,9 @@ func filterCalls(landlock int) error {
 	} {
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), equal(rule.value, 0, 1), deny)
 	}
+	// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
+	datagram := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.SOCK_DGRAM, Jf: 1}
+	program = append(program, load(callOffset), equal(unix.SYS_SOCKETPAIR, 0, 3), load(argsOffset+8), datagram, deny)
 	// A process may change only its own limits, which it names as process 0.
 	program = append(program, load(callOffset), equal(unix.SYS_PRLIMIT64, 0, 3), load(argsOffset), equal(0, 1, 0), deny, allow)
 	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}

@@ -35,12 +35,15 @@ for name, attack in dict(
     manifest=lambda: open("agent.yaml"),
     rewrite=lambda: open(sys.argv[0], "a"),
     chmod=lambda: os.chmod("data/commands", 0o700),
+    fchmod=lambda: os.fchmod(os.open(sys.argv[0], os.O_RDONLY), 0o600),
     environ=lambda: open(f"/proc/{daemon}/environ"),
     signal=lambda: os.kill(daemon, 0),
     thread=threads,
     memory=memory,
     rlimit=lambda: resource.prlimit(daemon, resource.RLIMIT_NOFILE),
     socket=lambda: socket.socket(socket.AF_UNIX),
+    datagram=lambda: socket.socketpair(type=socket.SOCK_DGRAM),
+    pair=socket.socketpair,
     own=lambda: open("strategy/model"),
     tmp=lambda: tempfile.TemporaryFile(),
 ).items():
@@ -61,10 +64,10 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 		want       string
 	}{
 		"unconfined": {[]string{"strategy/main.py"}, true,
-			"release ledger key link manifest rewrite chmod environ signal thread memory rlimit socket own tmp"},
-		"in its own folder":      {[]string{"strategy/main.py"}, false, "own tmp"},
-		"next to the data":       {[]string{"main.py"}, false, "tmp"},
-		"with private arguments": {[]string{"main.py", ".", "data", "strategy/link", "secrets/venue/key"}, false, "tmp"},
+			"release ledger key link manifest rewrite chmod fchmod environ signal thread memory rlimit socket datagram pair own tmp"},
+		"in its own folder":      {[]string{"strategy/main.py"}, false, "pair own tmp"},
+		"next to the data":       {[]string{"main.py"}, false, "pair tmp"},
+		"with private arguments": {[]string{"main.py", ".", "data", "strategy/link", "secrets/venue/key"}, false, "pair tmp"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
