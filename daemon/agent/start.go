@@ -56,6 +56,11 @@ func NewSetup(c *config.Config) (*Setup, error) {
 	if err := c.CheckFiles(); err != nil {
 		return nil, err
 	}
+	return readSetup(c)
+}
+
+// readSetup is NewSetup without the check of the files.
+func readSetup(c *config.Config) (*Setup, error) {
 	if err := checkSandbox(c, sandbox.Check()); err != nil {
 		return nil, err
 	}
@@ -151,6 +156,9 @@ type daemon struct {
 	// ledger was replayed.
 	epoch    int64
 	lastBoot *core.Boot
+	// secretErr is a problem of a Secret that no sell depends on. It halts only a start without a
+	// position.
+	secretErr error
 }
 
 // Options configure Run.
@@ -246,7 +254,14 @@ func (d *daemon) configure() error {
 		return fmt.Errorf("--log-level: %w", err)
 	}
 	d.level.Set(level)
-	d.Setup, err = NewSetup(c)
+	if err := c.CheckFiles(); err != nil {
+		// Only a ledger can show a position, which must be guarded even if nothing may be bought.
+		if entries, _ := os.ReadDir(c.Paths.LedgerDir); len(entries) == 0 || c.CheckFilesForExit() != nil {
+			return err
+		}
+		d.secretErr = err
+	}
+	d.Setup, err = readSetup(c)
 	return err
 }
 
@@ -320,6 +335,12 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		if s.Open == nil {
 			d.known.report.UnresolvedOrder = nil
 		}
+	}
+	if d.secretErr != nil {
+		if s := &recovered.State; s.Position.Qty == 0 && s.Open == nil {
+			return nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: d.secretErr}
+		}
+		d.log.Error(d.secretErr, "starting to guard the position; what the Secret does not allow is denied until it is corrected")
 	}
 	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")

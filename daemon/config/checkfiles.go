@@ -11,7 +11,13 @@ import (
 // CheckFiles checks the files that the configuration names: the user's specs, recordings and
 // credentials must exist. Other users must not be able to read a credential, and its owner must
 // allow its use. The error joins one *agentspec.Error for each problem.
-func (c *Config) CheckFiles() error {
+func (c *Config) CheckFiles() error { return c.checkFiles(false) }
+
+// CheckFilesForExit is like CheckFiles, but skips what no sell depends on: the limits on buys and
+// burns, and the strength of the inbox's token.
+func (c *Config) CheckFilesForExit() error { return c.checkFiles(true) }
+
+func (c *Config) checkFiles(forExit bool) error {
 	var p agentspec.Problems
 	if c.Paths.KernelSpec != "" {
 		needFile(&p, "--kernel", c.Paths.KernelSpec)
@@ -27,6 +33,9 @@ func (c *Config) CheckFiles() error {
 		}
 	}
 	for _, each := range c.Credentials() {
+		if forExit && each.CheckExit != nil {
+			each.Check = each.CheckExit
+		}
 		needCredential(&p, each)
 	}
 	return p.Err(c.origin)

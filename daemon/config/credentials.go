@@ -24,6 +24,9 @@ type Credential struct {
 	// Check returns an error if the credential cannot be read, or if its owner does not allow the use
 	// that the configuration makes of it.
 	Check func() error
+	// CheckExit, if set, is the part of Check that a sell depends on. The rest is enforced again at
+	// each use.
+	CheckExit func() error
 }
 
 // Credentials returns the credentials that the configuration names. The list must be whole: taud
@@ -49,7 +52,7 @@ func (c *Config) Credentials() (all []Credential) {
 	}
 	if i := c.Strategy.Inbox; i != nil {
 		all = append(all, Credential{Key: "spec.strategy.inbox.secretRef", File: i.Token, Inbound: true,
-			Check: func() error { _, err := i.Token.Expected(); return err }})
+			Check: func() error { _, err := i.Token.Expected(); return err }, CheckExit: func() error { return nil }})
 	}
 	if n := c.Notify; n != nil {
 		all = append(all, inserted("--notify-secret", n.Secret, n.URL, n.Headers)...)

@@ -57,5 +57,6 @@ func (k *KrakenVenue) credentials(*core.Params) []Credential {
 	apiKey := token(key, k.KeyFile, k.URL, KrakenHost)
 	sendable := apiKey.Check
 	apiKey.Check = func() error { return cmp.Or(sendable(), k.KeyFile.NoWallet(), k.Budget().Check()) }
+	apiKey.CheckExit = sendable
 	return []Credential{apiKey, token(key, k.SecretFile, k.URL, KrakenHost)}
 }

@@ -58,7 +58,7 @@ func (u *UniswapV2Venue) market() string {
 func (u *UniswapV2Venue) credentials(p *core.Params) []Credential {
 	const key = "spec.venue.uniswapV2.secretRef"
 	return append(inserted(key, u.Secret, u.RPCURL, nil),
-		Credential{Key: key, File: u.KeyFile(), Check: func() error { return u.checkKey(p.BurnShareBps > 0) }},
+		Credential{Key: key, File: u.KeyFile(), Check: func() error { return u.checkKey(p.BurnShareBps > 0) }, CheckExit: u.checkSwap},
 		Credential{Key: key, File: u.PasswordFile(), Optional: true, Check: func() error { return nil }}) // it leaves no process
 }
 
@@ -68,9 +68,8 @@ func (u *UniswapV2Venue) KeyFile() credential.File { return u.Secret.File(creden
 // PasswordFile returns the file with the keystore's password.
 func (u *UniswapV2Venue) PasswordFile() credential.File { return u.Secret.File(credential.Password) }
 
-// checkKey returns an error if the key's owner does not allow this node, chain, router, market
-// and burn address.
-func (u *UniswapV2Venue) checkKey(burns bool) error {
+// checkSwap returns an error if the key's owner does not allow this node, chain and router.
+func (u *UniswapV2Venue) checkSwap() error {
 	node, err := u.Secret.URL(u.RPCURL)
 	if err != nil {
 		return err
@@ -78,7 +77,12 @@ func (u *UniswapV2Venue) checkKey(burns bool) error {
 	if _, err := u.KeyFile().For(node.Reveal()); err != nil {
 		return err
 	}
-	if err := u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, Router: u.Router}); err != nil {
+	return u.KeyFile().Sign(credential.Transaction{ChainID: u.ChainID, Router: u.Router})
+}
+
+// checkKey is like checkSwap, but also checks the market, the amounts and the burn address.
+func (u *UniswapV2Venue) checkKey(burns bool) error {
+	if err := u.checkSwap(); err != nil {
 		return err
 	}
 	if err := u.KeyFile().WalletBudget(u.Base, u.Quote, u.BuysFile).Check(); err != nil {

@@ -12,6 +12,9 @@ import (
 // spend counts a buy against the limits of the key's owner, or returns why it is denied. The
 // journal is lost with its volume, so a process also asks the exchange once for the day's buys.
 func (v *Venue) spend(ctx context.Context, o venue.Order) error {
+	if err := v.config.KeyFile.NoWallet(); err != nil {
+		return err
+	}
 	cost, err := o.Qty.Mul(o.Limit, fixed.Ceil) // the order's own quantity and limit are rounded down
 	if err != nil {
 		return fmt.Errorf("the cost of the buy: %w", err)

@@ -43,5 +43,9 @@ func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {
 	denied("0.1", credential.MaxDailyBuys)
 	put(t, filepath.Join(secret, credential.AllowedMarkets), "BTC/USD")
 	denied("0.01", credential.AllowedMarkets)
+	put(t, filepath.Join(secret, credential.AllowedChain), "1")
+	if s := m.do(m.order(core.Buy, "0.01", "2002")); !strings.Contains(s.Reason, credential.AllowedChain) {
+		t.Errorf("expected a limit that Kraken cannot enforce to deny a buy, found %+v", s)
+	}
 	filled(core.Sell, "1", "1990")
 }
