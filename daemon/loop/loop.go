@@ -101,6 +101,8 @@ type Loop struct {
 
 	due      schedule
 	requests requests
+	// deferred is the strategy's request that waits for an exit to end, or nil.
+	deferred *strategy.Request
 	ended    error // why the loop stopped
 
 	events      []core.Anomaly // found by the loop since the last tick

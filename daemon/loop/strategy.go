@@ -18,9 +18,10 @@ type Strategy interface {
 	WantsHistory() bool
 }
 
-// askStrategy queries the strategy if a request is due at this tick. It skips the request while an
-// exit is pending or required, because the response could only delay it. It adds the response to obs
-// and facts.
+// askStrategy queries the strategy if a request is due at this tick, and adds the response to obs and
+// facts. No request is due while an exit is pending. If this tick requires an exit, a response could
+// only delay it. That request is sent after the exit, so that the strategy's indicators see its bar,
+// and its response is discarded.
 func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *core.Facts, begun time.Duration) {
 	if l.Strategy == nil || l.Inbox != nil {
 		return
@@ -30,11 +31,18 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		price = 0
 	}
 	l.Bars.Add(tick, price, facts.Fresh.Volume)
-	if l.state.Exit != "" || l.state.Position.Qty > 0 && facts.RequiredExit(obs) != "" || !l.Bars.Due(tick) {
+	if l.state.Exit != "" || !l.Bars.Due(tick) {
 		return
 	}
+	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
+	defer cancel()
+	exiting := l.state.Position.Qty > 0 && facts.RequiredExit(obs) != ""
+	if l.deferred != nil && !exiting && !l.Strategy.WantsHistory() { // the history has that bar
+		l.Strategy.Ask(ctx, l.deferred)
+	}
+	l.deferred = nil
 	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
-	q.Bar, q.History = l.Bars.Next(l.Strategy.WantsHistory())
+	q.Bar, q.History = l.Bars.Next(!exiting && l.Strategy.WantsHistory())
 	q.May.Why = explain.EntryBlocked(facts, &l.state, obs)
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {
@@ -43,8 +51,10 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 			Profit: strategy.Number(facts.Profit.Profit),
 		}
 	}
-	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
-	defer cancel()
+	if exiting {
+		l.deferred = &q
+		return
+	}
 	p := l.Strategy.Ask(ctx, &q)
 	p.Clip()
 	obs.Proposal = &p

@@ -266,3 +266,34 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 		})
 	}
 }
+
+func TestAStrategyMissesNoBarBecauseOfAStop(t *testing.T) {
+	a, s := agenttest.New(t, withStrategy, "risk: {stopLossBps: 200}"), &keeper{}
+	a.Strategy = &longOnce{keeper: s}
+	a.Start()
+	a.Until("a position", 10, a.Holding)
+	a.Price = agenttest.At("97")
+	a.Tick(3)
+	if a.Holding() || len(s.asked) != int(a.State().Tick) {
+		t.Fatalf("want an exit and %d requests, got a position of %s and %+v", a.State().Tick, a.State().Position.Qty, s.asked)
+	}
+	for i, q := range s.asked {
+		if q.Tick != uint64(i+1) {
+			t.Errorf("want tick %d in request %d, got %d", i+1, i+1, q.Tick)
+		}
+	}
+}
+
+// longOnce records its requests, and wants a position until it has had one.
+type longOnce struct {
+	*keeper
+	held bool
+}
+
+func (s *longOnce) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
+	p := s.keeper.Ask(ctx, q)
+	if s.held = s.held || q.Position != nil; !s.held {
+		p.Want = core.Long
+	}
+	return p
+}
