@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/credential"
@@ -83,13 +84,14 @@ quarantine: {failHoldTicks: 2, clearTicks: 2}
 				}
 			}()
 			var saved []string
-			waitFor(t, "the proof's result", func() bool {
+			// The proof has the lowest priority, so it may have to wait for the other packages' tests.
+			// Only the timeout of go test bounds that.
+			for ; saved == nil; time.Sleep(100 * time.Millisecond) {
 				orders := exchange.Orders()
 				if saved, _ = filepath.Glob(filepath.Join(dir, "data", "proof-*.json")); saved == nil && len(orders) > 0 {
 					t.Fatalf("expected no order before the proof, found %+v", orders)
 				}
-				return saved != nil
-			})
+			}
 			result, _ := os.ReadFile(saved[0])
 			if !bytes.Contains(result, []byte(c.want)) || c.want == proof.Refuted && !bytes.Contains(result, []byte("the first boot")) {
 				t.Fatalf("expected %s, found %s", c.want, result)
