@@ -202,7 +202,7 @@ func (c *cluster) power(ctx context.Context, on bool) error {
 	if !on {
 		return command(ctx, "", "hack/cluster/cluster", "node-off", "2")
 	}
-	begun := time.Now()
+	begun := time.Now().Add(-time.Second) // a heartbeat's time is rounded down to whole seconds
 	if err := command(ctx, "", "hack/cluster/cluster", "node-on", "2"); err != nil {
 		return err
 	}
