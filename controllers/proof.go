@@ -44,7 +44,7 @@ func (r *Reconciler) observeProof(ctx context.Context, o *plan.Observed) {
 	case ownership(td, job) == foreign:
 		s.Outcome, s.Detail = string(proof.Unfinished), fmt.Sprintf("Job %s already exists and is not owned by this resource: delete it", name)
 	case job.UID != s.JobUID:
-		// The Job is for other specs, or somebody else made it: an owner reference can be forged.
+		// The Job is for other specs, or another user made it: an owner reference can be forged.
 		p.Start, p.Stale = true, job.UID
 	case s.Outcome == "":
 		pods := &corev1.PodList{}

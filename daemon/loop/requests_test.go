@@ -21,7 +21,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// ordering returns an agent whose daemon takes a person's requests.
+// ordering returns an agent whose daemon takes manual requests.
 func ordering(t *testing.T) (*agenttest.Agent, string) {
 	r := agenttest.New(t)
 	data := t.TempDir()
@@ -65,7 +65,7 @@ func haltOrderedBy(t *testing.T, err error, why string) {
 	}
 }
 
-// TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until a person releases it.
+// TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts, until the user releases it.
 func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r, data := ordering(t)
 	m := r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})

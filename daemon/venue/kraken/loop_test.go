@@ -258,7 +258,7 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 					if test.reason.AlwaysManual() {
 						d.Tick(6)
 						if n := len(d.server.Orders()); n != before || !d.State().Quarantine.Manual {
-							t.Errorf("expected nothing new until a person looks, found %d orders, %+v", n-before, d.State().Quarantine)
+							t.Errorf("expected nothing new before a manual release, found %d orders, %+v", n-before, d.State().Quarantine)
 						}
 					}
 					d.Acknowledge()
