@@ -12,6 +12,10 @@ say() { printf '%s: [%4d s] %s\n' "${target:?}" "$SECONDS" "$*" >&2; }
 # program SET... prints the folder of each set of third-party programs: see hack/programs.
 program() { go run ./hack/programs/find "$@"; }
 
+# golangci runs the linters with a cache for this checkout alone. Cached findings carry the paths of
+# the checkout that produced them, so those of another one escape every exclusion and nolint comment.
+golangci() { GOLANGCI_LINT_CACHE=$PWD/bin/.golangci-cache "$(program golangci-lint)/golangci-lint" run "$@"; }
+
 # tests MODULE FLAGS... runs go test in a module's folder, and keeps the results for `summary` in
 # the folder $results. (`go tool` itself would exit with 0 if a signal ended the tool.)
 tests() {
