@@ -85,6 +85,20 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 	}
 }
 
+// The kernel is the bundled one, but spec 08 never tells it of a breached limit.
+func TestAnExitAdapterThatIgnoresLimitsSwitchesNoStopOff(t *testing.T) {
+	p := ownStrategy()
+	p.Risk.Stops.LossBps = 300
+	w := newEditedWorld(t, p, []string{"| irisk_breached[t])", "| irisk_breached[t] & iposition[t]')"})
+	w.long("100")
+	w.settle(core.Filled, one)
+	d := w.tick(w.observe("96"))
+	if w.verdicts.Err != "" || w.verdicts.Out.Sell {
+		t.Fatalf("expected the kernel to hold on, found %+v", w.verdicts)
+	}
+	wantAction(t, d, core.Sell, true, reason.StopLoss)
+}
+
 // Of an equity of 100000, a day may lose 10.
 func TestALossAcrossMidnightCountsForTheNewDay(t *testing.T) {
 	for name, gap := range map[string]func(*world){
