@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"context"
 	"encoding/hex"
 	"errors"
 	"io"
@@ -57,9 +56,9 @@ func runWithInbox(t *testing.T, address string) (d *daemon, dir string) {
 }
 
 // call sends a request, and returns the response's status and body.
-func call(ctx context.Context, t *testing.T, method, url, body string) (status int, _ string) {
+func call(t *testing.T, method, url, body string) (status int, _ string) {
 	t.Helper()
-	request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,12 +88,12 @@ func TestAWrongTokenShowsInTheMetrics(t *testing.T) {
 	d, _ := runWithInbox(t, "127.0.0.1:0")
 	// A guess with another method must count too.
 	for _, method := range []string{http.MethodPost, http.MethodGet} {
-		if status, _ := call(t.Context(), t, method, "http://"+d.pushes.Listener().Addr().String()+"/guess", ""); status != http.StatusUnauthorized {
+		if status, _ := call(t, method, "http://"+d.pushes.Listener().Addr().String()+"/guess", ""); status != http.StatusUnauthorized {
 			t.Errorf("%s: want status 401, got %d", method, status)
 		}
 	}
 	const want = "\ntaud_inbox_unauthorized_total 2\n"
-	if _, metrics := call(t.Context(), t, http.MethodGet, "http://"+d.server.Addr().String()+"/metrics", ""); !strings.Contains(metrics, want) {
+	if _, metrics := call(t, http.MethodGet, "http://"+d.server.Addr().String()+"/metrics", ""); !strings.Contains(metrics, want) {
 		t.Errorf("want %q in the metrics, got %s", want, metrics)
 	}
 }
@@ -103,7 +102,7 @@ func TestAWebhookSenderLearnsNothingFromItsOwnText(t *testing.T) {
 	d, dir := runWithInbox(t, "127.0.0.1:0")
 	guess := "guess-" + inboxToken[:20] + "-" + hex.EncodeToString([]byte(inboxToken[:6]))
 	url := "http://" + d.pushes.Listener().Addr().String() + "/" + inboxToken
-	if status, body := call(t.Context(), t, http.MethodPost, url, "want=keep&why="+guess); status != http.StatusAccepted {
+	if status, body := call(t, http.MethodPost, url, "want=keep&why="+guess); status != http.StatusAccepted {
 		t.Fatalf("want status 202, got %d: %s", status, body)
 	}
 	waitFor(t, "the proposal's tick", func() bool { return countRecords(dir, "guess-") > 0 })

@@ -26,6 +26,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
@@ -267,6 +268,21 @@ func TestNeitherAnnotationsNorAPodCommandTheTerminal(t *testing.T) {
 		if out, err := execute(t, *p, strings.Fields(command)...); err != nil || strings.ContainsAny(out, "\x1b\a") || !strings.Contains(out, escaped) {
 			t.Errorf("%s: want %s and no control character, got %q, %v", command, escaped, out, err)
 		}
+	}
+}
+
+func TestAStopAnnotationCannotForgeALineOfTheStatus(t *testing.T) {
+	const forged = "\n  position       flat"
+	td := quarantined()
+	td.Annotations = map[string]string{v1alpha1.AnnotationStop: "Keep" + forged}
+	td.Status.Decision += forged
+	// The operator repeats the annotation in its conditions.
+	for i := range td.Status.Conditions {
+		td.Status.Conditions[i].Message = plan.StopOf(td).Why
+	}
+	out, err := execute(t, *withPod(t, td, func(string) string { return "" }), "status", "eth")
+	if err != nil || !strings.Contains(out, `Keep\n  position`) || strings.Contains(out, forged) {
+		t.Errorf("want the annotation and no forged position, got %q, %v", out, err)
 	}
 }
 

@@ -121,7 +121,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	}
 	p.printf("\n")
 	if s.Decision != "" {
-		p.printf("  last decision  %s\n", s.Decision)
+		p.printf("  last decision  %s\n", terminal.Line(s.Decision))
 	}
 	position := position(td)
 	switch position.Quantity {
@@ -175,7 +175,8 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	shown := map[string]bool{}
 	for _, c := range slices.Backward(s.Conditions) {
 		if wrong(c) && !shown[c.Message] {
-			p.printf("  %-14s %s: %s\n", c.Type, c.Reason, c.Message)
+			// A message can quote an editor's text. Indented, its further lines cannot pass for fields.
+			p.printf("  %-14s %s: %s\n", c.Type, c.Reason, strings.ReplaceAll(c.Message, "\n", "\n                 "))
 			shown[c.Message] = true
 		}
 	}

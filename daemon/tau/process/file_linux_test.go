@@ -45,15 +45,20 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 
 // The binary cannot make links, but it can move those that the daemon made for its libraries.
 func TestAnOutputFileIsNotReadThroughALink(t *testing.T) {
-	secrets, dir := t.TempDir(), t.TempDir()
-	if err := os.WriteFile(filepath.Join(secrets, "ostate"), []byte("secret"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(secrets, filepath.Join(dir, "out")); err != nil {
-		t.Fatal(err)
-	}
-	f := File{&engine{Options: Options{RunDir: dir}}}
-	if data, err := f.readOutput(".", "ostate"); err == nil || !strings.Contains(err.Error(), "escapes") {
-		t.Errorf("expected the link to be refused, found %q and %v", data, err)
+	for link, target := range map[string]string{"out/ostate": "ostate", "out": "."} {
+		secrets, dir := t.TempDir(), t.TempDir()
+		if err := os.WriteFile(filepath.Join(secrets, "ostate"), []byte("secret"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, link)), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Symlink(filepath.Join(secrets, target), filepath.Join(dir, link)); err != nil {
+			t.Fatal(err)
+		}
+		f := File{&engine{Options: Options{RunDir: dir}}}
+		if data, err := f.readOutput(".", "ostate"); err == nil || !strings.Contains(err.Error(), "escapes") {
+			t.Errorf("%s: expected the link to be refused, found %q and %v", link, data, err)
+		}
 	}
 }
