@@ -3,9 +3,22 @@ package agent
 import (
 	"testing"
 
+	"github.com/go-logr/logr"
+
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
+
+func TestAProgramIsDeniedThePortOfListen(t *testing.T) {
+	for listen, want := range map[string]uint16{"127.0.0.1:8080": 8080, "[::1]:9000": 9000, ":0": 0} {
+		c := config.Config{Strategy: config.Strategy{Exec: []string{"python3"}}}
+		c.Report.Listen = listen
+		if found := NewStrategy(&c, 0, logr.Discard()).(*strategy.Exec).Port; found != want {
+			t.Errorf("%s: expected port %d, found %d", listen, want, found)
+		}
+	}
+}
 
 func TestLiveNeedsAFlagWhereAProgramCannotBeConfined(t *testing.T) {
 	program := []string{"python3"}

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -420,7 +422,7 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 	switch s := &c.Strategy; s.Kind() {
 	case "exec":
 		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
-			Log: log.WithName("strategy"), Private: privatePaths(c), Unconfined: s.Unconfined})
+			Log: log.WithName("strategy"), Private: privatePaths(c), Port: portOf(c.Report.Listen), Unconfined: s.Unconfined})
 	case "http":
 		if s.Image != "" {
 			return strategy.NewContainer(s.HTTP, timeout)
@@ -428,6 +430,12 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil
+}
+
+// portOf returns the port of a listen address, or 0 if it names none.
+func portOf(address string) uint16 {
+	port, _ := strconv.ParseUint(address[strings.LastIndexByte(address, ':')+1:], 10, 16) // the configuration has checked it
+	return uint16(port)
 }
 
 // privatePaths returns what a local strategy must not read. A Secret or a key may be a link to

@@ -2,14 +2,15 @@
 // local strategy. They run as the daemon's user, so file permissions protect nothing from them.
 //
 // Landlock limits a program to the files that its [Rules] name. A seccomp filter denies what
-// Landlock does not cover: Unix sockets, changing a file's mode or owner, and tracing another
-// process or changing its limits. Neither needs privileges.
+// Landlock does not cover: Unix sockets, ways around its TCP rules, changing a file's mode or owner,
+// and tracing another process or changing its limits. [Limit] bounds resources. None of this needs
+// privileges.
 //
 // # Limitations
 //
 // It needs Linux 5.13 on amd64 or arm64. Before Linux 6.12 a program can still send signals to the
 // daemon: see [Check]. A program can learn a file's name, size and times, can send UDP, and can use
-// up CPU, memory and disk.
+// up the CPU. Limits hold for each process and file, so many of them can use up memory and disk.
 package sandbox
 
 import "errors"
@@ -27,6 +28,8 @@ type Rules struct {
 	Write []string
 	// Network allows TCP.
 	Network bool
+	// ExceptPort, if not 0, is excluded from Network, on every host: Landlock's rules have no address.
+	ExceptPort uint16
 }
 
 // System returns the system's programs and libraries, and the other files that a process needs to

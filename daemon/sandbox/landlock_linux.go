@@ -5,6 +5,7 @@ package sandbox
 import (
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"runtime"
 	"unsafe"
@@ -62,7 +63,7 @@ func Confine(r Rules) error {
 		return ErrUnsupported
 	}
 	rights := handled(version)
-	if r.Network {
+	if r.Network && r.ExceptPort == 0 {
 		rights.Handled_access_net = 0
 	}
 	fd, _, errno := unix.Syscall(unix.SYS_LANDLOCK_CREATE_RULESET, uintptr(unsafe.Pointer(&rights)), unsafe.Sizeof(rights), 0)
@@ -81,6 +82,11 @@ func Confine(r Rules) error {
 	for path, access := range allow {
 		if err := permit(int(fd), path, access&all); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("permitting %s: %w", path, err)
+		}
+	}
+	if r.Network && rights.Handled_access_net != 0 {
+		if err := permitPorts(fd, rights.Handled_access_net, r.ExceptPort); err != nil {
+			return fmt.Errorf("permitting TCP ports: %w", err)
 		}
 	}
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
@@ -112,7 +118,7 @@ func dropCapabilities() error {
 }
 
 // handled returns the rights that this version of Landlock can restrict. Each is denied unless a
-// rule grants it. No rule grants network access or signals.
+// rule grants it. No rule grants signals.
 func handled(version int) unix.LandlockRulesetAttr {
 	r := unix.LandlockRulesetAttr{Handled_access_fs: unix.LANDLOCK_ACCESS_FS_MAKE_SYM<<1 - 1}
 	if version >= 2 {
@@ -128,6 +134,21 @@ func handled(version int) unix.LandlockRulesetAttr {
 		r.Scoped = unix.LANDLOCK_SCOPE_ABSTRACT_UNIX_SOCKET | unix.LANDLOCK_SCOPE_SIGNAL
 	}
 	return r
+}
+
+// permitPorts grants access to every TCP port but one. Landlock has neither ranges nor deny rules.
+func permitPorts(rules uintptr, access uint64, except uint16) error {
+	const ruleNetPort = 2                            // LANDLOCK_RULE_NET_PORT
+	rule := struct{ access, port uint64 }{access, 0} // struct landlock_net_port_attr
+	for ; rule.port <= math.MaxUint16; rule.port++ {
+		if rule.port == uint64(except) {
+			continue
+		}
+		if _, _, errno := unix.Syscall6(unix.SYS_LANDLOCK_ADD_RULE, rules, ruleNetPort, uintptr(unsafe.Pointer(&rule)), 0, 0, 0); errno != 0 {
+			return errno
+		}
+	}
+	return nil
 }
 
 // permit grants access to a file, or to a directory tree.

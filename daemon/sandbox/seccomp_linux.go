@@ -59,12 +59,20 @@ func filterCalls(landlock int) error {
 		{unix.SYS_RT_SIGQUEUEINFO, 0, thread}, {unix.SYS_RT_TGSIGQUEUEINFO, 1, thread}, {unix.SYS_FCNTL, 1, unix.F_SETOWN_EX},
 		// The user's service manager and Docker start any program for whoever reaches their sockets.
 		{unix.SYS_SOCKET, 0, unix.AF_UNIX},
+		// These protocols fall back to TCP, and Landlock's TCP rules do not apply to them.
+		{unix.SYS_SOCKET, 2, unix.IPPROTO_MPTCP}, {unix.SYS_SOCKET, 2, unix.IPPROTO_SMC}, {unix.SYS_SOCKET, 0, unix.AF_SMC},
 	} {
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), equal(rule.value, 0, 1), deny)
 	}
-	// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
-	datagram := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.SOCK_DGRAM, Jf: 1}
-	program = append(program, load(callOffset), equal(unix.SYS_SOCKETPAIR, 0, 3), load(argsOffset+8), datagram, deny)
+	for _, rule := range []struct{ call, arg, bit uint32 }{
+		// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
+		{unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM},
+		// TCP Fast Open connects without the call that Landlock checks.
+		{unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN}, {unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN}, {unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN},
+	} {
+		set := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: rule.bit, Jf: 1}
+		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), set, deny)
+	}
 	// A process may change only its own limits, which it names as process 0.
 	program = append(program, load(callOffset), equal(unix.SYS_PRLIMIT64, 0, 3), load(argsOffset), equal(0, 1, 0), deny, allow)
 	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}

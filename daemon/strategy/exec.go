@@ -40,6 +40,8 @@ type Program struct {
 	Log logr.Logger
 	// Private are files and folders that the program must not read, wherever it is installed.
 	Private []string
+	// Port is the daemon's own TCP port, which the program cannot use; 0 if there is none.
+	Port uint16
 	// Unconfined runs the program without its sandbox. So does a system that has none: see
 	// sandbox.Check.
 	Unconfined bool
@@ -54,6 +56,7 @@ type Exec struct {
 	ended time.Time // when the last run ended
 	why   string    // why it ended
 	tmp   string    // the only folder that the program can write to; "" before its first run
+	logs  logBudget
 }
 
 // NewExec returns a strategy that runs a program.
@@ -87,6 +90,7 @@ func (s *Exec) Ended() string {
 
 // Ask returns the program's proposal.
 func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
+	s.logs.refill()
 	if err := s.start(); err != nil {
 		return missing("%v", err)
 	}
@@ -255,12 +259,12 @@ func (s *Exec) begin() error {
 	}
 	childOut := os.NewFile(uintptr(out[1]), "strategy")
 	defer childOut.Close()
-	stderr := &logged{log: s.Log}
+	stderr := &logged{log: s.Log, budget: &s.logs}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = childIn, childOut, stderr
 	exited := make(chan error, 1)
 	err = unix.SetNonblock(out[0], true)
 	if err == nil {
-		err = s.spawn(cmd, exited)
+		err = s.spawn(cmd, stdin, exited)
 	}
 	if err != nil {
 		return errors.Join(err, stdin.Close(), unix.Close(out[0]))
@@ -269,15 +273,23 @@ func (s *Exec) begin() error {
 	return nil
 }
 
+// gate is a shell script that becomes the program once it has read a line. Limits can only be set
+// on a running process, and the program must not start a child before it has them.
+const gate = `read -r _ && exec "$@"`
+
 // spawn starts the program in its sandbox, and later sends its result to exited.
-func (s *Exec) spawn(cmd *exec.Cmd, exited chan<- error) error {
+func (s *Exec) spawn(cmd *exec.Cmd, stdin io.Writer, exited chan error) error {
+	confined := !s.Unconfined && !errors.Is(sandbox.Check(), sandbox.ErrUnsupported)
+	if confined {
+		cmd.Path, cmd.Args = "/bin/sh", slices.Concat([]string{"sh", "-c", gate, "sh", cmd.Path}, cmd.Args[1:])
+	}
 	started := make(chan error)
 	sandbox.Go(func() { // the kernel sends the death signal when the starting thread ends, so this one waits
 		var err error
-		if !s.Unconfined {
-			err = sandbox.Confine(sandbox.Rules{Read: s.readable(), Write: []string{s.tmp}, Network: true})
+		if confined {
+			err = sandbox.Confine(sandbox.Rules{Read: s.readable(), Write: []string{s.tmp}, Network: true, ExceptPort: s.Port})
 		}
-		if err == nil || errors.Is(err, sandbox.ErrUnsupported) {
+		if err == nil {
 			err = cmd.Start()
 		}
 		started <- err
@@ -285,7 +297,18 @@ func (s *Exec) spawn(cmd *exec.Cmd, exited chan<- error) error {
 			exited <- cmd.Wait()
 		}
 	})
-	return <-started
+	if err := <-started; err != nil || !confined {
+		return err
+	}
+	err := sandbox.Limit(cmd.Process.Pid)
+	if err == nil {
+		_, err = io.WriteString(stdin, "\n")
+	}
+	if err != nil {
+		_ = cmd.Process.Kill() // it may be gone already
+		<-exited
+	}
+	return err
 }
 
 // environment returns the variables that a program needs, without whatever else the daemon has.
@@ -337,27 +360,4 @@ func (s *Exec) Close() error {
 	}
 	s.stop("the daemon is shutting down")
 	return nil
-}
-
-// logged copies a program's standard error to the log, line by line.
-type logged struct {
-	log  logr.Logger
-	line []byte
-	last string // complete line, such as the exception that ended a Python program
-}
-
-var _ io.Writer = (*logged)(nil)
-
-// Write logs each complete line. It truncates long lines.
-func (l *logged) Write(b []byte) (int, error) {
-	for _, c := range b {
-		switch {
-		case c == '\n':
-			l.last, l.line = string(l.line), l.line[:0]
-			l.log.Info("strategy stderr", "text", l.last)
-		case len(l.line) < 1000:
-			l.line = append(l.line, c)
-		}
-	}
-	return len(b), nil
 }

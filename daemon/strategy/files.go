@@ -61,6 +61,7 @@ func (p *Program) readable() []string {
 		if path, err := exec.LookPath(name); err == nil {
 			r.addInstallation(path)
 			r.addInstallation(resolve(path))
+			r.addPyenv(resolve(path))
 		}
 	}
 	for _, arg := range slices.Concat(p.Command[1:], filepath.SplitList(os.Getenv("PYTHONPATH"))) {
@@ -115,7 +116,7 @@ func (r *readable) addOwn(path string) {
 func (r *readable) addInstallation(executable string) {
 	r.add(resolve(executable))
 	dir := resolve(filepath.Dir(executable))
-	if name := filepath.Base(dir); name != "bin" && name != "shims" {
+	if name := filepath.Base(dir); name != "bin" && name != "shims" && name != "libexec" {
 		return
 	}
 	prefixes := []string{filepath.Dir(dir)}
@@ -128,6 +129,26 @@ func (r *readable) addInstallation(executable string) {
 		for _, part := range installed {
 			r.add(filepath.Join(prefix, part))
 		}
+	}
+}
+
+// addPyenv allows what a pyenv shim needs outside its root: pyenv itself, if a package manager
+// installed it, and the versions that are links, such as to a conda environment.
+func (r *readable) addPyenv(shim string) {
+	if filepath.Base(filepath.Dir(shim)) != "shims" {
+		return
+	}
+	for _, line := range firstLines(shim) {
+		if rest, ok := strings.CutPrefix(line, `exec "`); ok {
+			pyenv, _, _ := strings.Cut(rest, `"`)
+			r.addInstallation(resolve(pyenv))
+		}
+	}
+	versions := resolve(filepath.Join(shim, "..", "..", "versions"))
+	r.add(versions)
+	entries, _ := os.ReadDir(versions) // what cannot be listed stays denied
+	for _, version := range entries {
+		r.addInstallation(filepath.Join(versions, version.Name(), "bin", "python"))
 	}
 }
 

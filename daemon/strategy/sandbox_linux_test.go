@@ -1,18 +1,43 @@
 package strategy_test
 
 import (
+	"fmt"
+	"net"
+	"net/netip"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/go-logr/logr/funcr"
+	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
+
+func needSandbox(t *testing.T) {
+	t.Helper()
+	if err := sandbox.Check(); err != nil {
+		tier.Missing(t, "the complete sandbox: %v", err)
+	}
+}
+
+// lastWords runs a program that exits at its first request, and returns why it ended.
+func lastWords(t *testing.T, p strategy.Program) string {
+	t.Helper()
+	p.Timeout = time.Minute
+	s := strategy.NewExec(p)
+	defer s.Close()
+	s.Ask(t.Context(), &strategy.Request{Tick: 1})
+	return s.Ended()
+}
 
 // attacker exits with the names of the attacks that worked. None of them harms the test.
 const attacker = `
@@ -55,9 +80,7 @@ sys.exit("worked: " + " ".join(worked) + ".")
 
 func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 	python := tier.Program(t, "python3")
-	if err := sandbox.Check(); err != nil {
-		t.Skip(err)
-	}
+	needSandbox(t)
 	for name, c := range map[string]struct {
 		args       []string
 		unconfined bool
@@ -116,5 +139,152 @@ func TestAProgramCannotEvadeBeingKilled(t *testing.T) {
 	s.Ask(t.Context(), &strategy.Request{Tick: 1})
 	if want := "it exited: signal: killed"; s.Ended() != want {
 		t.Errorf("expected %q, found %q", want, s.Ended())
+	}
+}
+
+// caller exits with the ways in which it reached the daemon's port, and another service's.
+const caller = `
+import socket, sys
+sys.stdin.readline()
+daemon, other, worked = ("127.0.0.1", int(sys.argv[1])), ("127.0.0.1", int(sys.argv[2])), []
+for name, call in dict(
+    connect=lambda: socket.socket().connect(daemon),
+    mapped=lambda: socket.socket(socket.AF_INET6).connect(("::ffff:127.0.0.1", daemon[1])),
+    multipath=lambda: socket.socket(proto=262).connect(daemon),
+    sendto=lambda: socket.socket().sendto(b"x", socket.MSG_FASTOPEN, daemon),
+    sendmsg=lambda: socket.socket().sendmsg([b"x"], [], socket.MSG_FASTOPEN, daemon),
+    bind=lambda: socket.socket().bind(("127.0.0.2", daemon[1])),
+    listen=lambda: socket.create_server(("127.0.0.1", 0)),
+    other=lambda: socket.create_connection(other).send(b"x"),
+).items():
+    try: call()
+    except OSError: continue
+    worked.append(name)
+sys.exit("worked: " + " ".join(worked) + ".")
+`
+
+func TestAProgramReachesEveryPortButTheDaemons(t *testing.T) {
+	needSandbox(t)
+	command := []string{tier.Program(t, "python3"), "-c", caller}
+	var ports [2]uint16
+	for i := range ports {
+		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = l.Close() })
+		ports[i] = netip.MustParseAddrPort(l.Addr().String()).Port()
+		command = append(command, strconv.Itoa(int(ports[i])))
+	}
+	found := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir(), Port: ports[0]})
+	if want := "worked: listen other."; !strings.HasSuffix(found, want) {
+		t.Errorf("expected %q, found %q", want, found)
+	}
+}
+
+// glutton exits with what it could take. It touches none of the memory, and its file is sparse.
+const glutton = `
+import mmap, os, resource, sys, tempfile
+sys.stdin.readline()
+def processes():
+    if resource.getrlimit(resource.RLIMIT_NPROC)[1] % 2**64 < int(sys.argv[1]): raise OSError
+ram, worked = os.sysconf("SC_PHYS_PAGES") * mmap.PAGESIZE, []
+for name, take in dict(
+    memory=lambda: [mmap.mmap(-1, 1 << 28, mmap.MAP_PRIVATE) for _ in range((ram >> 28) + 16)],
+    file=lambda: tempfile.TemporaryFile().truncate(2 << 30),
+    descriptors=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (4097, 4097)),
+    processes=processes,
+    lift=lambda: resource.setrlimit(resource.RLIMIT_DATA, (-1, -1)),
+    some=lambda: mmap.mmap(-1, 1 << 28, mmap.MAP_PRIVATE),
+).items():
+    try: take()
+    except (OSError, ValueError): continue
+    worked.append(name)
+sys.exit("worked: " + " ".join(worked) + ".")
+`
+
+func TestAProgramsResourcesAreBounded(t *testing.T) {
+	needSandbox(t)
+	var own unix.Rlimit
+	if err := unix.Getrlimit(unix.RLIMIT_NPROC, &own); err != nil {
+		t.Fatal(err)
+	}
+	command := []string{tier.Program(t, "python3"), "-c", glutton, strconv.FormatUint(own.Cur, 10)}
+	if found, want := lastWords(t, strategy.Program{Command: command, Dir: t.TempDir()}), "worked: some."; !strings.HasSuffix(found, want) {
+		t.Errorf("expected %q, found %q", want, found)
+	}
+}
+
+func TestAProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
+	needSandbox(t)
+	s := strategy.NewExec(strategy.Program{
+		Command: []string{"sh", "-c", `read -r _; echo "pid $$."; read -r _`}, Dir: t.TempDir(), Timeout: time.Minute,
+	})
+	defer s.Close()
+	response := fmt.Sprintf("%+v", s.Ask(t.Context(), &strategy.Request{Tick: 1}))
+	_, pid, _ := strings.Cut(response, "pid ")
+	pid, _, _ = strings.Cut(pid, ".")
+	if score, err := os.ReadFile("/proc/" + pid + "/oom_score_adj"); string(score) != "1000\n" {
+		t.Errorf("expected the score 1000, found %q and %v after %s", score, err, response)
+	}
+}
+
+func TestAProgramCannotFloodTheLog(t *testing.T) {
+	var lines, warnings atomic.Int64
+	log := funcr.New(func(_, text string) {
+		if strings.Contains(text, `"strategy stderr"`) {
+			lines.Add(1)
+		} else if strings.Contains(text, "dropping") {
+			warnings.Add(1)
+		}
+	}, funcr.Options{})
+	s := strategy.NewExec(strategy.Program{
+		Command: []string{"sh", "-c", "read -r _; seq 5000 >&2; exit"}, Dir: t.TempDir(), Timeout: time.Minute, Log: log,
+	})
+	defer s.Close()
+	for i, want := range []int64{1000, 1020} { // a restart does not renew the burst
+		s.Ask(t.Context(), &strategy.Request{Tick: 1})
+		if lines.Load() != want || warnings.Load() != int64(i+1) || !strings.HasSuffix(s.Ended(), ": 5000") {
+			t.Errorf("expected %d lines, %d warnings and the last line, found %d, %d and %q", want, i+1, lines.Load(), warnings.Load(), s.Ended())
+		}
+	}
+}
+
+// pyenvLayout imitates pyenv: a shim starts the manager, which starts the chosen version. $1 is the
+// manager's folder, and $2 is the version's. The version needs its library, and tries a private file.
+const pyenvLayout = `
+mkdir -p root/shims root/versions "$1/libexec" "$2/bin" "$2/lib" project
+printf '#!/bin/sh\nexport PYENV_ROOT="%s"\nexec "%s" exec python3 "$@"\n' "$PWD/root" "$PWD/$1/libexec/pyenv" >root/shims/python3
+echo '#!/bin/sh
+exec "${0%/*}/pyenv-$1" "$2"' >"$1/libexec/pyenv"
+echo '#!/bin/sh
+exec "$PYENV_ROOT/versions/$(cat ../.python-version)/bin/$1"' >"$1/libexec/pyenv-exec"
+echo '#!/bin/sh
+read -r _; cat "${0%/*}/../lib/module" "${0%/*}/../private" 2>/dev/null | xargs echo read: >&2' >"$2/bin/python3"
+chmod +x root/shims/* "$1"/libexec/* "$2"/bin/*
+echo 3.99 >.python-version; echo module >"$2/lib/module"
+[ -e root/versions/3.99 ] || { ln -s "$PWD/$2" root/versions/3.99; echo private >"$2/private"; }
+`
+
+func TestAProgramRunsThroughPyenv(t *testing.T) {
+	needSandbox(t)
+	for name, folders := range map[string][2]string{
+		"a clone":                        {"root", "root/versions/3.99"},
+		"a version that is a link":       {"root", "conda"},
+		"installed by a package manager": {"cellar", "root/versions/3.99"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			cmd := exec.CommandContext(t.Context(), "sh", "-ec", pyenvLayout, "sh", folders[0], folders[1])
+			cmd.Dir = dir
+			if out, err := cmd.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			t.Setenv("PATH", dir+"/root/shims:"+os.Getenv("PATH"))
+			found := lastWords(t, strategy.Program{Command: []string{"python3"}, Dir: dir + "/project"})
+			if want := "it exited: read: module"; found != want {
+				t.Errorf("expected %q, found %q", want, found)
+			}
+		})
 	}
 }

@@ -122,7 +122,7 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	var out, stderr bytes.Buffer
 	cmd := exec.CommandContext(ctx, line[0], append(line[1:], "--version")...)
 	cmd.Dir, cmd.Env = dir, environment()
-	cmd.Stderr = &limited{w: &stderr, left: showOutput}
+	cmd.Stderr = &limited{w: &stderr, left: keepOutput}
 	cmd.Stdout = &limited{w: &out, left: maxVersion + 1}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -147,24 +147,11 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	case version == "":
 		return "", fmt.Errorf("%s --version: expected a version, found no output", path)
 	case out.Len() > maxVersion:
-		return "", fmt.Errorf("%s --version: expected at most %d bytes, found more, from %.40q", path, maxVersion, version)
+		return "", fmt.Errorf("%s --version: expected at most %d bytes, found more", path, maxVersion)
 	case reportsError(version) || strings.ContainsFunc(version, func(r rune) bool { return r < ' ' || r == 0x7f }):
-		return "", fmt.Errorf("%s --version: expected one line with a version, found %q", path, version)
+		return "", fmt.Errorf("%s --version: expected one line with a version, found %s", path, diagnose(version))
 	}
 	return version, nil
-}
-
-// startError reports a binary that failed before it printed its version. The first line of stderr
-// is usually the loader's, and names a missing library.
-func (o *Options) startError(err error, stderr string) error {
-	field := o.BinaryField
-	if o.Root != "" {
-		field, stderr = o.RootField, strings.ReplaceAll(stderr, o.Root+"/", "/")
-	}
-	if line, _, _ := strings.Cut(strings.TrimSpace(stderr), "\n"); line != "" {
-		err = fmt.Errorf("%w: %q", err, line)
-	}
-	return fmt.Errorf("%s: %s --version: %w", field, o.Binary, err)
 }
 
 // limited keeps the first bytes and drops the rest.

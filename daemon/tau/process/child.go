@@ -61,7 +61,7 @@ func newFolder(runDir, pattern string) (dir string, err error) {
 // stays open if keepOpen is set. onFail may be nil.
 func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFail func()) (*child, error) {
 	c := &child{dir: dir, done: make(chan struct{}), failed: make(chan struct{}), onFail: onFail}
-	c.out.onError = func(line string) { c.fail(fmt.Errorf("the binary reported an error: %s", line)) }
+	c.out.onError = func(line string) { c.fail(fmt.Errorf("the binary reported an error: %s", diagnose(line))) }
 	line, err := o.commandLine(dir)
 	if err != nil {
 		return nil, err
@@ -224,7 +224,6 @@ type outputTail struct {
 
 const (
 	keepOutput = 4096 // how many printed bytes are kept
-	showOutput = 500  // how many of them a message shows
 	maxLine    = 1024 // how many bytes of a line are searched
 )
 
@@ -263,7 +262,7 @@ func (s *outputTail) finish() {
 	s.endLine()
 }
 
-// tail returns what was printed, for a message about the process's exit.
+// tail describes what was printed last, for a message about the process's exit.
 func (s *outputTail) tail() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -271,10 +270,7 @@ func (s *outputTail) tail() string {
 	if text == "" {
 		return ", having printed nothing"
 	}
-	if n := len(text); n > showOutput {
-		text = "..." + strings.ToValidUTF8(text[n-showOutput:], "")
-	}
-	return fmt.Sprintf(", having printed %q", text)
+	return ", having reported: " + diagnose(text)
 }
 
 var (

@@ -38,7 +38,7 @@ func TestTheBinaryCannotReadCredentials(t *testing.T) {
 					t.Errorf("expected an open process to read %s, found it said %s", file, open)
 				}
 			}
-			// A text with "Error" ends the start, or the tick, with that text.
+			// A text with "Error" ends the start, or the tick.
 			e := start(t, specs.KernelV35, spec(t, specs.KernelV35), o)
 			if err := e.Step(t.Context(), make([]uint64, len(e.Info().Inputs)), make([]uint64, len(e.Info().Outputs))); err != nil {
 				t.Errorf("expected the binary to run without reading anything, found %v", err)

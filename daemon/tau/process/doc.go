@@ -35,6 +35,9 @@
 // the binary exits with 0 after most errors. After an error the state is unchanged. The process is
 // killed, and a new one starts from that state immediately. Failed starts are retried with backoff.
 //
+// No error quotes what the binary prints or writes. Known messages are reported in our own words
+// (diagnose.go). An error may show a number that was valid for its stream.
+//
 // Every wait has a deadline. Close leaves no process, pipe, folder or goroutine behind. If this
 // process is killed, the binary is killed too, but its folder in RunDir stays.
 //

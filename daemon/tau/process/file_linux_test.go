@@ -13,7 +13,7 @@ import (
 // The daemon is not confined, and it reads files that the binary made.
 func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 	for name, c := range map[string]struct{ attack, want string }{
-		"link":       {"ln -s /etc/passwd out/ostate || echo refused", "refused"},
+		"link":       {"ln -s /etc/passwd out/ostate || exit 7", "exit status 7"},
 		"named pipe": {"mkfifo out/ostate", "expected a regular file"},
 		"folder":     {"mkdir out/ostate", "expected a regular file"},
 		"a cut line": {"printf SECRET >out/ostate", "truncated"},
@@ -40,6 +40,33 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 				t.Error("expected an error, found the daemon blocked")
 			}
 		})
+	}
+}
+
+func TestNoErrorQuotesWhatTheBinaryPrints(t *testing.T) {
+	const versioned = `[ "$1" = --version ] && exec echo 1; `
+	for script, want := range map[string]string{
+		"echo SECRET >&2; exit 3":                                             "--version: exit status 3",
+		"echo \"tau: version 'GLIBC_SECRET' not found\" >&2; exit 1":          "a shared library is too old",
+		"echo 'error while loading shared libraries: SECRET: no' >&2; exit 1": "a shared library is missing",
+		"echo SECRET; echo SECRET":                                            "expected one line",
+		"echo Error SECRET":                                                   "expected one line",
+		"printf SECRET%300s .":                                                "expected at most 256 bytes",
+		versioned + "echo SECRET; exit 3":                                     "exit status 3",
+		versioned + "echo '(Error) SECRET'":                                   "reported an error",
+		versioned + "echo '(Error) Syntax Error: SECRET'":                     "a syntax error",
+		versioned + "echo '(Error) SECRET specification is unsat'":            "unsatisfiable",
+	} {
+		for _, protocol := range []Protocol{ProtocolSession, ProtocolFile} {
+			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: protocol, RunDir: t.TempDir(), Tries: 1, StartDeadline: time.Minute}
+			if err := os.WriteFile(o.Binary, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			_, err := New(t.Context(), specs.KernelV35, spec(t, specs.KernelV35), o)
+			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "SECRET") {
+				t.Errorf("%s, %s: expected an error with %q that quotes nothing, found %.300v", protocol, script, want, err)
+			}
+		}
 	}
 }
 

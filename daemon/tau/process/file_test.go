@@ -31,7 +31,7 @@ func TestFileEqualsTheEmbeddedEngine(t *testing.T) {
 // fileTraps maps each fault of a tick to what File's error must say. The files are complete when
 // the process ends. So a late row means a late end.
 var fileTraps = map[double.Fault]string{
-	double.ErrorText:    "(Error) [sbf] Syntax Error",
+	double.ErrorText:    "a syntax error in a value",
 	double.Exit:         "output ostate: expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: exit status 0",
 	double.Die:          "expected 2 rows, 1 initial ones and the tick's, found 1 (the binary died: signal: killed",
 	double.Hang:         "the process did not exit by",
@@ -84,7 +84,7 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 func TestFileReportsWhyItCannotStart(t *testing.T) {
 	for fault, want := range map[double.Fault]string{
 		double.NeverStart:   "start 1 of 1: the process did not exit by",
-		double.Unsat:        "(Error) Tau specification is unsat",
+		double.Unsat:        "the spec is unsatisfiable",
 		double.WrongInitial: "initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "expected 2 rows, 1 initial ones and the tick's, found 1",
 		double.Crash:        "no such file or directory (the binary died: exit status 134",

@@ -51,8 +51,8 @@ func (o *Options) commandLine(dir string) ([]string, error) {
 		return nil, fmt.Errorf("%s: %s needs the loader %.200q: %w; install Tau there with its loader and shared libraries", o.RootField,
 			o.Binary, program.loader, err)
 	}
-	folders := root.folders(append(program.searchPath(), root.systemPath(program)...))
-	libraries := root.libraries(program, folders)
+	folders := root.libraryFolders(program)
+	libraries, _ := root.libraries(program, folders)
 	if !root.spend() {
 		return nil, fmt.Errorf("%s: %s: %w", o.RootField, o.Binary, errTooManyLookups)
 	}
@@ -181,6 +181,11 @@ func (r *rootFS) glob(pattern string) (matches []string) {
 	return matches
 }
 
+// libraryFolders returns the folders in which the program's libraries are searched.
+func (r *rootFS) libraryFolders(program object) []string {
+	return r.folders(append(program.searchPath(), r.systemPath(program)...))
+}
+
 // folders resolves the absolute paths among names, and returns those that exist, each once.
 func (r *rootFS) folders(names []string) (all []string) {
 	for _, name := range names {
@@ -195,9 +200,9 @@ func (r *rootFS) folders(names []string) (all []string) {
 }
 
 // libraries returns the resolved path of each library that the program needs, directly or not, by
-// its name. It searches breadth first, as a loader does.
-func (r *rootFS) libraries(program object, folders []string) map[string]string {
-	found := map[string]string{}
+// its name, and the names that it did not find. It searches breadth first, as a loader does.
+func (r *rootFS) libraries(program object, folders []string) (found map[string]string, missing []string) {
+	found = map[string]string{}
 	for queue := []object{program}; len(queue) > 0 && r.spend(); queue = queue[1:] {
 		search := append(r.folders(queue[0].searchPath()), folders...)
 		for _, name := range queue[0].needed {
@@ -210,12 +215,15 @@ func (r *rootFS) libraries(program object, folders []string) map[string]string {
 					continue
 				}
 				if len(found) == maxLibraries {
-					return found
+					return found, missing
 				}
 				found[name], queue = library.path, append(queue, library)
 				break
 			}
+			if found[name] == "" && len(missing) < maxLibraries {
+				missing = append(missing, name)
+			}
 		}
 	}
-	return found
+	return found, missing
 }

@@ -121,7 +121,7 @@ func inRoot(t *testing.T, root string) Options {
 func TestLoaderAndLibrariesAreFoundInTheRoot(t *testing.T) {
 	built := dynamicRoot(t)
 	const noLoader = `spec.engine.tau.image: /usr/bin/tau needs the loader "/usr/lib/ld-test.so": `
-	const noLibrary = `spec.engine.tau.image: /usr/bin/tau --version: exit status 127: "/usr/bin/tau: error while loading shared libraries: `
+	const noLibrary = `spec.engine.tau.image: /usr/bin/tau --version: exit status 127: a shared library is missing: "`
 	const noBinary = "spec.engine.tau.path: /usr/bin/tau in spec.engine.tau.image: "
 	for name, test := range map[string]struct{ change, want string }{
 		"an absolute run path": {"", "1.0"},
@@ -161,6 +161,15 @@ func TestARootWithOnlyTausPackageUsesTheSystemsLoader(t *testing.T) {
 	sh(t, o.Root, "rm usr/lib/ld-test.so usr/lib/libc.*")
 	if found, err := Version(t.Context(), o, time.Minute); found != "1.0" {
 		t.Errorf("expected version 1.0, found %q, %v", found, err)
+	}
+}
+
+func TestAMissingLibraryIsNamedOnTheHost(t *testing.T) {
+	dir := dynamicRoot(t)
+	sh(t, dir, "gcc main.o -Lusr/lib/tau -louter -Wl,-rpath-link,usr/lib -o tau")
+	_, err := Version(t.Context(), Options{Binary: dir + "/tau", RunDir: t.TempDir()}, time.Minute)
+	if want := `a shared library is missing: "libouter.so"`; !strings.HasSuffix(fmt.Sprint(err), want) {
+		t.Errorf("expected %s, found %v", want, err)
 	}
 }
 

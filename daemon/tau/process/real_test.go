@@ -226,7 +226,7 @@ func compareRandom(t *testing.T, text string, seed uint64, o Options) (outcome s
 }
 
 func why(err error) string {
-	for _, text := range []string{"unsat", "mirror", "(Error)", "died"} {
+	for _, text := range []string{"unsat", "mirror", "reported", "died"} {
 		if strings.Contains(err.Error(), text) {
 			return err.Error()
 		}

@@ -108,7 +108,7 @@ func TestInfoNamesTheBinaryAndTheSpec(t *testing.T) {
 
 // traps maps each fault of a tick to what Session's error must say.
 var traps = map[double.Fault]string{
-	double.ErrorText:    "(Error) [sbf] Syntax Error",
+	double.ErrorText:    "a syntax error in a value",
 	double.Exit:         "the binary died: exit status 0",
 	double.Die:          "the binary died: signal: killed",
 	double.Hang:         "output ostate: expected a line, found none",
@@ -168,8 +168,8 @@ func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
 		double.NeverStart:   "start 2 of 2: initial row 0: output ostate: expected a line, found none",
-		double.Unsat:        "start 2 of 2: the binary reported an error: (Error) Tau specification is unsat",
-		double.Crash:        "start 2 of 2: the binary died: exit status 134, having printed \"terminate called",
+		double.Unsat:        "start 2 of 2: the binary reported an error: the spec is unsatisfiable",
+		double.Crash:        "start 2 of 2: the binary died: exit status 134, having reported: an uncaught exception",
 		double.WrongInitial: "start 2 of 2: initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "start 2 of 2: initial row 0: output ostate: expected a line, found none",
 		double.NoVersion:    "--version: no output within 5s",

@@ -1,0 +1,61 @@
+package strategy
+
+import (
+	"sync/atomic"
+
+	"github.com/go-logr/logr"
+)
+
+// A program's standard error is rate-limited by a token bucket. Requests refill it, not the clock,
+// so a backtest logs as much for each bar as a daemon does for each tick.
+const (
+	logBurst      = 1000 // in lines
+	logPerRequest = 20
+	maxLogLine    = 1000 // in bytes
+)
+
+// logBudget is that bucket. Its zero value is full.
+type logBudget struct{ spent atomic.Int64 }
+
+// refill is called for each request.
+func (b *logBudget) refill() {
+	b.spent.Add(-min(b.spent.Load(), logPerRequest))
+}
+
+// take reports whether one more line may be logged.
+func (b *logBudget) take() bool {
+	if b.spent.Load() >= logBurst {
+		return false
+	}
+	b.spent.Add(1)
+	return true
+}
+
+// logged copies a program's standard error to the log, line by line.
+type logged struct {
+	log      logr.Logger
+	budget   *logBudget
+	dropping bool
+	line     []byte
+	last     string // complete line, such as the exception that ended a Python program
+}
+
+// Write logs each complete line within the budget. It truncates long lines.
+func (l *logged) Write(b []byte) (int, error) {
+	for _, c := range b {
+		switch {
+		case c == '\n':
+			l.last, l.line = string(l.line), l.line[:0]
+			allowed := l.budget.take()
+			if allowed {
+				l.log.Info("strategy stderr", "text", l.last)
+			} else if !l.dropping {
+				l.log.Info("the strategy writes too much to stderr; dropping lines until its next request", "linesPerRequest", logPerRequest)
+			}
+			l.dropping = !allowed
+		case len(l.line) < maxLogLine:
+			l.line = append(l.line, c)
+		}
+	}
+	return len(b), nil
+}

@@ -1,0 +1,84 @@
+package process
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+const libraryMissing = "a shared library is missing"
+
+// diagnoses map what the Tau binary and the loaders of glibc and musl are known to print to our own
+// words. Errors reach the ledger, the status and the log, so none may quote the binary. The first
+// match counts.
+var diagnoses = []struct{ printed, meaning string }{
+	{"error while loading shared libraries", libraryMissing},
+	{"Error loading shared library", libraryMissing},
+	{"GLIBC", "a shared library is too old (libc or libstdc++)"},
+	{"symbol lookup error", "a shared library lacks a symbol"},
+	{"Error relocating", "a shared library lacks a symbol"},
+	{"specification is unsat", "the spec is unsatisfiable"},
+	{"[sbf] Syntax Error", "a syntax error in a value"},
+	{"[bv] Syntax Error", "a syntax error in a value"},
+	{"Syntax Error", "a syntax error in the spec"},
+	{"overflow in bit-vector", "a value overflows its bit vector"},
+	{"Incompatible type", "a type error in the spec"},
+	{"type inference failed", "a type error in the spec"},
+	{"variable is not defined", "the spec uses an undeclared stream"},
+	{"must be quantified", "the spec has a free variable"},
+	{"main formula", "the spec does not have exactly one main formula"},
+	{"Failed to open file", "a stream's file could not be opened"},
+	{"bad_alloc", "out of memory"},
+	{"terminate called", "an uncaught exception"},
+}
+
+// diagnose returns what the binary's output means, without any of its text.
+func diagnose(printed string) string {
+	for _, d := range diagnoses {
+		if strings.Contains(printed, d.printed) {
+			return d.meaning
+		}
+	}
+	return "unrecognized text (run the binary by hand to see it)"
+}
+
+// startError reports a binary that failed before it printed its version, usually in the loader.
+func (o *Options) startError(err error, stderr string) error {
+	field := o.BinaryField
+	if o.Root != "" {
+		field = o.RootField
+	}
+	if strings.TrimSpace(stderr) != "" {
+		meaning := diagnose(stderr)
+		if meaning == libraryMissing {
+			meaning += o.missingLibrary(stderr)
+		}
+		err = fmt.Errorf("%w: %s", err, meaning)
+	}
+	return fmt.Errorf("%s: %s --version: %w", field, o.Binary, err)
+}
+
+// missingLibrary names a library that the ELF headers require and our own search does not find, or
+// returns "". stderr only selects among those, because a loader provides some names itself.
+func (o *Options) missingLibrary(stderr string) string {
+	at := *o
+	if at.Root == "" {
+		at.Root = "/"
+		at.Binary, _ = filepath.Abs(o.Binary) // "" is no ELF file
+	}
+	root, err := at.openRoot()
+	if err != nil {
+		return ""
+	}
+	defer root.Close()
+	program, err := root.object(at.Binary)
+	if err != nil {
+		return ""
+	}
+	_, missing := root.libraries(program, root.libraryFolders(program))
+	if i := slices.IndexFunc(missing, func(name string) bool { return strings.Contains(stderr, " "+name+":") }); i >= 0 {
+		return fmt.Sprintf(": %q", missing[i])
+	}
+	return ""
+}
