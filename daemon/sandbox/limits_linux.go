@@ -28,8 +28,8 @@ func Limit(pid int) error {
 		unix.RLIMIT_FSIZE:  1 << 30,
 		unix.RLIMIT_NOFILE: 4096,
 		unix.RLIMIT_CORE:   0,
-		// This counts all of the user's threads. The daemon, which crashes if it cannot start one, keeps
-		// the other half.
+		// This counts all of the user's threads. The daemon, which crashes if it cannot start one,
+		// keeps the other half.
 		unix.RLIMIT_NPROC: processes.Cur / 2,
 	} {
 		var limit unix.Rlimit

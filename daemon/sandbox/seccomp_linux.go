@@ -65,7 +65,8 @@ func filterCalls(landlock int) error {
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), equal(rule.value, 0, 1), deny)
 	}
 	for _, rule := range []struct{ call, arg, bit uint32 }{
-		// One end of a datagram pair can send to any socket's path. SOCK_RAW has the same bit and effect.
+		// One end of a datagram pair can send to any socket's path.
+		// SOCK_RAW has the same bit and effect.
 		{unix.SYS_SOCKETPAIR, 1, unix.SOCK_DGRAM},
 		// TCP Fast Open connects without the call that Landlock checks.
 		{unix.SYS_SENDTO, 3, unix.MSG_FASTOPEN}, {unix.SYS_SENDMSG, 2, unix.MSG_FASTOPEN}, {unix.SYS_SENDMMSG, 3, unix.MSG_FASTOPEN},
