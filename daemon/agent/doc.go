@@ -1,10 +1,15 @@
 // Package agent is the lifecycle of the daemon's process. [Run] loads the configuration, recovers
 // the ledger, takes the Lease, runs the loop, and then stops or stays halted.
 //
-//	start.go    wiring, in the order of startup
-//	recover.go  what the Lease knows of earlier daemons, and opening the ledger against it
-//	stop.go     closing, releasing the Lease, and deciding whether to start over
-//	halted.go   serving and reporting while the agent must not tick
+//	start.go       wiring, in the order of startup
+//	setup.go       reading the specs and the sources
+//	guard.go       starting despite a fault, to guard a position
+//	serve.go       the HTTP server and the dashboard
+//	strategy.go    the user's strategy, and what its sandbox hides
+//	leadership.go  taking the Lease
+//	recover.go     what the Lease knows of earlier daemons, and opening the ledger against it
+//	stop.go        closing, releasing the Lease, and deciding whether to start over
+//	halted.go      serving and reporting while the agent must not tick
 //
 // # Guarantees
 //

@@ -6,20 +6,40 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-func TestAWrongLimitAtARestartTrapsNoPosition(t *testing.T) {
+// holder is a Live agent on Kraken with two sources, of which one needs the Secret named other.
+type holder struct {
+	t        *testing.T
+	dir      string
+	setPrice func(string)
+	// noSandbox is what its daemons find, and change edits their configuration.
+	noSandbox error
+	change    func(*config.Config)
+}
+
+// newHolder returns an agent that has bought at 2000, and is stopped.
+func newHolder(t *testing.T) *holder {
+	t.Helper()
 	exchange := krakentest.New(krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
 		Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": fixed.MustParse("100000")},
@@ -31,42 +51,150 @@ func TestAWrongLimitAtARestartTrapsNoPosition(t *testing.T) {
 		exchange.SetBook([]krakentest.Level{{Price: at - fixed.One, Qty: qty}}, []krakentest.Level{{Price: at + fixed.One, Qty: qty}})
 	}
 	server := httptest.NewServer(exchange)
-	defer server.Close()
+	t.Cleanup(server.Close)
 	feed := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, `{"p":%q}`, price.Load()) }))
-	defer feed.Close()
+	t.Cleanup(feed.Close)
 	dir := folder(t, configtest.Eager, "risk: {stopLossBps: 100}", fmt.Sprintf(`tick: {interval: 1m, deadline: 30s}
-oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}
-`+krakenVenue, feed.URL, server.URL))
+oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}, {name: paid, http: {url: %q, price: $.p, secretRef: {name: other}}}]}
+`+krakenVenue, feed.URL, feed.URL+"/$(token)", server.URL))
 	put(t, secretOf(dir), credential.APIKey, apiKey)
 	put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
-
-	// run starts a daemon for so many ticks, and reports whether it then holds a position.
-	run := func(ticks int) (held bool, err error) {
-		d := &daemon{load: loader(dir), level: new(slog.LevelVar), bootID: "boot", log: logr.Discard()}
-		if err := errors.Join(d.configure(), d.listen(t.Context(), "127.0.0.1:0", time.Second)); err != nil {
-			t.Fatal(err)
-		}
-		defer d.stopServer()
-		l, err := d.start(t.Context())
-		if err == nil {
-			err = l.Drive(t.Context(), func() bool { ticks--; return ticks >= 0 }, func() string { return "end" })
-			held = l.Status().State.Position.Qty > 0
-		}
-		return held, d.end(t.Context(), l, err)
-	}
+	h := &holder{t: t, dir: dir, setPrice: setPrice, change: func(*config.Config) {}}
+	put(t, h.other(), credential.Token, "abc")
+	put(t, h.other(), credential.AllowedHosts, "127.0.0.1")
 	setPrice("2000")
-	if held, err := run(8); !held || err != nil {
+	if held, _, err := h.run(8, func() {}); !held || err != nil {
 		t.Fatalf("expected a position, found %t and %v", held, err)
 	}
-	put(t, secretOf(dir), credential.AllowedChain, "1") // Kraken cannot enforce it
-	put(t, secretOf(dir), credential.MaxOrder, "lots")
-	setPrice("1970")
-	if held, err := run(12); held || err != nil {
-		t.Fatalf("expected the stop to sell and no buy to follow, found a position %t and %v", held, err)
+	return h
+}
+
+func (h *holder) other() string { return filepath.Join(h.dir, "secrets", "other") }
+
+// run starts a daemon for so many ticks, and calls started before the first. It returns whether the
+// daemon then holds a position, and its reported decision.
+func (h *holder) run(ticks int, started func()) (held bool, decision string, err error) {
+	t := h.t
+	d := &daemon{level: new(slog.LevelVar), bootID: "boot", log: logr.Discard(), noSandbox: h.noSandbox}
+	d.load = func() (*config.Config, error) {
+		c, err := loader(h.dir)()
+		if err == nil {
+			h.change(c)
+		}
+		return c, err
 	}
-	var halt *loop.HaltError
-	if _, err := run(1); !errors.As(err, &halt) || halt.Reason != loop.HaltInvalidConfig {
-		t.Errorf("without a position: expected %s, found %v", loop.HaltInvalidConfig, err)
+	if err := d.configure(); err != nil {
+		return false, "", err
+	}
+	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+		t.Fatal(err)
+	}
+	defer d.stopServer()
+	l, err := d.start(t.Context())
+	if err == nil {
+		started()
+		err = l.Drive(t.Context(), func() bool { ticks--; return ticks >= 0 }, func() string { return "end" })
+		held, decision = l.Status().State.Position.Qty > 0, d.reporter.Report(l.Status(), v1alpha1.PhaseRunning).Decision
+	}
+	return held, decision, d.end(t.Context(), l, err)
+}
+
+// expectOnlyAnExit checks that the agent sells at its stop, buys nothing, reports why, and then no
+// longer starts.
+func (h *holder) expectOnlyAnExit(why string) {
+	h.t.Helper()
+	const bought = `"side":"buy","result":"filled"`
+	before := countRecords(h.dir, bought)
+	h.setPrice("1970")
+	if held, decision, err := h.run(12, func() {}); held || err != nil || !strings.Contains(decision, "buys are denied: ") {
+		h.t.Fatalf("expected a sell, no buy and a reason, found a position %t, %q and %v", held, decision, err)
+	}
+	if buys := countRecords(h.dir, bought) - before; buys != 0 || countRecords(h.dir, `"reduce_only":true`) == 0 {
+		h.t.Errorf("expected reduce-only ticks and no buy, found %d buys", buys)
+	}
+	_, _, err := h.run(1, func() {})
+	if halt, ok := errors.AsType[*loop.HaltError](err); !ok || halt.Reason != loop.HaltInvalidConfig || !strings.Contains(err.Error(), why) {
+		h.t.Errorf("without a position: expected %s with %q, found %v", loop.HaltInvalidConfig, why, err)
+	}
+}
+
+func TestAWrongLimitAtARestartTrapsNoPosition(t *testing.T) {
+	h := newHolder(t)
+	put(t, secretOf(h.dir), credential.AllowedChain, "1") // Kraken cannot enforce it
+	put(t, secretOf(h.dir), credential.MaxOrder, "lots")
+	h.expectOnlyAnExit("cannot enforce it")
+}
+
+func TestAFaultThatNoSellDependsOnTrapsNoPosition(t *testing.T) {
+	tier.Long(t)
+	for why, fault := range map[string]func(*holder){
+		"other/token, found none": func(h *holder) { _ = os.RemoveAll(h.other()) },
+		"in allowed-hosts":        func(h *holder) { put(h.t, h.other(), credential.AllowedHosts, "") },
+		"--notify-secret": func(h *holder) {
+			h.change = func(c *config.Config) { c.Notify = &config.Notify{URL: "$(url)", Secret: credential.Dir(h.other())} }
+		},
+		"spec.strategy.inbox.secretRef": func(h *holder) { // the token is weak
+			h.change = func(c *config.Config) {
+				c.Strategy.Inbox = &config.Inbox{Token: credential.Dir(h.other()).File(credential.Token)}
+			}
+		},
+		"cannot be confined": func(h *holder) {
+			ran := filepath.Join(h.dir, "ran")
+			h.noSandbox = sandbox.ErrUnsupported
+			h.change = func(c *config.Config) { c.Strategy.Exec, c.Strategy.Timeout = []string{"touch", ran}, time.Second }
+			h.t.Cleanup(func() {
+				if countRecords(h.dir, "the program was not started") == 0 {
+					h.t.Error("expected the ledger to show that the program was not started")
+				}
+			})
+		},
+		"the operator's reason": func(h *holder) { h.t.Setenv(agentspec.EnvGuardOnly, "the operator's reason") },
+	} {
+		t.Run(why, func(t *testing.T) {
+			h := newHolder(t)
+			fault(h)
+			h.expectOnlyAnExit(why)
+		})
+	}
+}
+
+func TestACorrectedSecretAllowsBuysWithoutARestart(t *testing.T) {
+	h := newHolder(t)
+	put(t, h.other(), credential.AllowedHosts, "")
+	_, decision, err := h.run(2, func() { put(t, h.other(), credential.AllowedHosts, "127.0.0.1") })
+	if err != nil || countRecords(h.dir, `"reduce_only":true`) > 0 {
+		t.Errorf("expected no reduce-only tick, found %q and %v", decision, err)
+	}
+}
+
+func TestAWalletGuardsAPositionOnlyIfItMaySwap(t *testing.T) {
+	const router, base, quote = "0x0000000000000000000000000000000000000010", "0x0000000000000000000000000000000000000020",
+		"0x0000000000000000000000000000000000000030"
+	for emptied, guards := range map[string]bool{
+		credential.AllowedMarkets: true, credential.MaxOrder: true, credential.AllowedBurnAddress: true,
+		credential.AllowedHosts: false, credential.AllowedChain: false, credential.AllowedRouter: false, "node": false,
+	} {
+		dir := folder(t, configtest.Live, fmt.Sprintf(`tick: {interval: 1m, deadline: 30s}
+economics: {burnShareBps: 1000}
+oracle: {sources: [{name: feed, http: {url: "https://feed.test", price: $.p}}]}
+venue: {uniswapV2: {secretRef: {name: secret}, rpcURL: $(node), chainID: 1, router: %q, base: %q, quote: %q, account: "0x%040x"}}
+`, router, base, quote, 0x40))
+		for name, text := range map[string]string{
+			"node": "https://node.test", credential.Key: accountPK, credential.AllowedHosts: "node.test", credential.AllowedChain: "1",
+			credential.AllowedRouter: router, credential.AllowedBurnAddress: quote, credential.AllowedMarkets: base + "/" + quote,
+			credential.MaxOrder: "1000 " + quote,
+		} {
+			put(t, secretOf(dir), name, text)
+		}
+		put(t, filepath.Join(dir, "data", "ledger"), "segment", "")
+		d := &daemon{load: loader(dir), level: new(slog.LevelVar)}
+		if err := errors.Join(d.configure(), d.fault); err != nil {
+			t.Fatal(err)
+		}
+		put(t, secretOf(dir), emptied, "")
+		if err := d.configure(); d.fault == nil || (err == nil) != guards {
+			t.Errorf("an empty %s: expected a fault, and a start to be %t, found %v and %v", emptied, guards, d.fault, err)
+		}
 	}
 }

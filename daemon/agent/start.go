@@ -5,15 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
@@ -22,7 +16,6 @@ import (
 	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -38,87 +31,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/terminal"
 	"github.com/taudaemon/taudaemon/daemon/venue"
-	"github.com/taudaemon/taudaemon/specs"
 )
-
-// defaultListen is the address of a daemon in a pod whose configuration can't be read.
-const defaultListen = ":8080"
-
-// Setup is what is read before anything is started or written.
-type Setup struct {
-	Config *config.Config
-	// Texts are the nine specs, and Specs their engines.
-	Texts   [contract.Count]core.Spec
-	Specs   *engine.Set
-	Sources []oracle.Source
-}
-
-// NewSetup checks the files that a configuration names, and reads its specs.
-func NewSetup(c *config.Config) (*Setup, error) {
-	if err := c.CheckFiles(); err != nil {
-		return nil, err
-	}
-	return readSetup(c)
-}
-
-// readSetup is NewSetup without the check of the files.
-func readSetup(c *config.Config) (*Setup, error) {
-	if err := checkSandbox(c, sandbox.Check()); err != nil {
-		return nil, err
-	}
-	set, err := ReadSpecs(c)
-	if err != nil {
-		return nil, err
-	}
-	// A spec that the embedded engine rejects is rejected with every engine, before a process is
-	// started.
-	nine, err := engine.Embedded(set)
-	if err != nil {
-		return nil, err
-	}
-	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
-		return nil, err
-	}
-	sources, err := oracle.New(c.Oracle.Sources)
-	if err != nil {
-		return nil, err
-	}
-	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
-}
-
-// runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,
-// TMPDIR names a small file system in memory for it. Elsewhere it is in the data folder.
-func runDir(c *config.Config) string {
-	if dir := os.Getenv("TMPDIR"); dir != "" && os.Getenv(lease.EnvPodUID) != "" {
-		return filepath.Join(dir, "taud-run")
-	}
-	return filepath.Join(c.Paths.DataDir, "taud-run")
-}
-
-// ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the
-// supporting specs, it must hold all. What the user does not supply is taken from the bundled set,
-// whose long-hold kernel serves a user's strategy.
-func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
-	own := func(name string) bool {
-		_, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, name))
-		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
-	}
-	read := specs.FS.ReadFile
-	for id := range contract.Supporting {
-		if own(id.File()) {
-			read = func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name)) }
-		}
-	}
-	switch {
-	case c.Paths.KernelSpec != "":
-		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
-	case own("kernel.tau"):
-		return engine.ReadTexts(read, os.ReadFile, filepath.Join(c.Paths.SpecsRoot, "kernel.tau"))
-	case c.Strategy.Kind() != "":
-		return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelLongHold)
-	}
-	return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelV35)
-}
 
 // daemon is one run. How far startup got determines how it can report an error.
 type daemon struct {
@@ -158,9 +71,10 @@ type daemon struct {
 	// ledger was replayed.
 	epoch    int64
 	lastBoot *core.Boot
-	// secretErr is a problem of a Secret that no sell depends on. It halts only a start without a
-	// position.
-	secretErr error
+	// noSandbox is the result of sandbox.Check.
+	noSandbox error
+	// fault is the last result of findFault: see guard.go.
+	fault error
 }
 
 // Options configure Run.
@@ -182,6 +96,7 @@ func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	for {
 		d := &daemon{load: o.Load, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+		d.noSandbox = sandbox.Check()
 		d.known.report = retried // in a pod, the Lease's report replaces it
 		if err := d.run(ctx, &o); !errors.Is(err, errRestart) {
 			return err
@@ -256,56 +171,11 @@ func (d *daemon) configure() error {
 		return fmt.Errorf("--log-level: %w", err)
 	}
 	d.level.Set(level)
-	if err := c.CheckFiles(); err != nil {
-		// Only a ledger can show a position, which must be guarded even if nothing may be bought.
-		if entries, _ := os.ReadDir(c.Paths.LedgerDir); len(entries) == 0 || c.CheckFilesForExit() != nil {
-			return err
-		}
-		d.secretErr = err
+	if d.fault = d.findFault(c); d.fault != nil && !mayGuard(c) {
+		return d.fault
 	}
 	d.Setup, err = readSetup(c)
 	return err
-}
-
-// labels returns the values as labels of a metric.
-func labels[T ~string](values ...T) []string {
-	all := make([]string, len(values))
-	for i, v := range values {
-		all[i] = string(v)
-	}
-	return all
-}
-
-func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration) (err error) {
-	options := report.Options{
-		Listen: addr, Interval: interval, Version: d.version, Log: d.log.WithName("http"),
-		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
-	}
-	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
-	if err != nil {
-		return err
-	}
-	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
-	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only shows why it halted
-	if d.Setup != nil {
-		shown.Name, shown.LedgerDir = d.Config.Name+", "+string(d.Config.Mode), d.Config.Paths.LedgerDir
-	}
-	d.page = page.New(shown)
-	d.server.Handle("GET /{$}", d.page.Document())
-	d.server.Handle("GET /events", d.page.Events())
-	go d.page.Run(serving)
-	if d.server.NotListening() == "" {
-		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
-	}
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		if err := d.server.Serve(serving); err != nil {
-			d.log.Error(err, "the HTTP server ended")
-		}
-	}()
-	d.stopServer = func() { stop(); <-ended }
-	return nil
 }
 
 // start brings the daemon to its first tick, also after a crash. It opens and replays the ledger,
@@ -338,11 +208,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			d.known.report.UnresolvedOrder = nil
 		}
 	}
-	if d.secretErr != nil {
-		if s := &recovered.State; s.Position.Qty == 0 && s.Open == nil {
-			return nil, &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: d.secretErr}
-		}
-		d.log.Error(d.secretErr, "starting to guard the position; what the Secret does not allow is denied until it is corrected")
+	if err := d.requirePosition(&recovered.State); err != nil {
+		return nil, err
 	}
 	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")
@@ -376,14 +243,18 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, &loop.HaltError{Reason: ledgerReason(err), Err: err}
 	}
-	d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
+	if err := checkSandbox(c, d.noSandbox); err != nil {
+		d.strategy = absentStrategy{}
+	} else {
+		d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
+	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
-		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver),
+		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly,
 		OnIdle: func(s loop.Status) {
 			d.notifier.Changed(s.State)
 			d.reporter.Publish(s)
@@ -408,56 +279,6 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		d.log.Error(err, "signing a checkpoint at startup failed")
 	}
 	return l, nil
-}
-
-// Strategy is a user-supplied strategy, which must be closed.
-type Strategy interface {
-	loop.Strategy
-	io.Closer
-}
-
-// NewStrategy returns the configured strategy, or nil if there is none to call. A request waits for
-// at most timeout.
-func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strategy {
-	switch s := &c.Strategy; s.Kind() {
-	case "exec":
-		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
-			Log: log.WithName("strategy"), Private: privatePaths(c), Port: portOf(c.Report.Listen), Unconfined: s.Unconfined})
-	case "http":
-		if s.Image != "" {
-			return strategy.NewContainer(s.HTTP, timeout)
-		}
-		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
-	}
-	return nil
-}
-
-// portOf returns the port of a listen address, or 0 if it names none.
-func portOf(address string) uint16 {
-	port, _ := strconv.ParseUint(address[strings.LastIndexByte(address, ':')+1:], 10, 16) // the configuration has checked it
-	return uint16(port)
-}
-
-// privatePaths returns what a local strategy must not read. A Secret or a key may be a link to
-// another place, so each is listed.
-func privatePaths(c *config.Config) []string {
-	paths := []string{c.Paths.DataDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
-	for _, pattern := range []string{"*", "*/*"} {
-		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
-		for _, name := range names {
-			paths = append(paths, filepath.Join(c.Paths.SecretsDir, name))
-		}
-	}
-	return paths
-}
-
-// checkSandbox returns an error if a Live agent's program would not be confined, and the user has
-// not accepted that. lacks is the result of sandbox.Check.
-func checkSandbox(c *config.Config, lacks error) error {
-	if lacks == nil || c.Mode == config.ModePaper || len(c.Strategy.Exec) == 0 || c.Strategy.Unconfined {
-		return nil
-	}
-	return fmt.Errorf("the strategy's program cannot be confined: %w; to trust it with the keys in mode Live, set --unconfined-strategy", lacks)
 }
 
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {
@@ -500,40 +321,4 @@ func ledgerReason(err error) loop.HaltReason {
 		return loop.HaltRulesMismatch
 	}
 	return loop.HaltLedgerUnreadable
-}
-
-// acquire takes the Lease. Outside Kubernetes it takes the ledger's next epoch, because the
-// ledger's lock is what grants Leadership there.
-func (d *daemon) acquire(ctx context.Context) error {
-	if d.api == nil {
-		d.leadership = lease.NewUnfenced(d.epoch + 1)
-		d.server.SetFence(d.leadership)
-		return nil
-	}
-	held, err := lease.Acquire(ctx, d.leaseOptions())
-	if err != nil {
-		return err
-	}
-	d.leadership = held
-	d.activeLevel.leadership.Store(held)
-	d.server.SetFence(held)
-	return nil
-}
-
-// leaseOptions returns how this run takes the Lease, with all that it knows of earlier daemons. If
-// it could not read its configuration or the ledger, it assumes that an earlier daemon may act for
-// the maximum possible time.
-func (d *daemon) leaseOptions() lease.Options {
-	o := lease.Options{
-		API: d.api, PodUID: d.podUID, BootID: d.bootID, Duration: 30 * time.Second, ReportInterval: 10 * time.Second,
-		LedgerLocked: d.locked, LedgerEpoch: d.epoch, OtherDuration: lease.MaxDuration,
-		Attest: d.attest, Log: d.log.WithName("lease"), Waiting: d.server.Waiting,
-	}
-	if d.Setup != nil {
-		o.Duration, o.ReportInterval = d.Config.Report.LeaseDuration, d.Config.Report.Interval
-	}
-	if d.lastBoot != nil {
-		o.OtherDuration = time.Duration(d.lastBoot.LeaseMS) * time.Millisecond
-	}
-	return o
 }

@@ -13,8 +13,8 @@ import (
 // allow its use. The error joins one *agentspec.Error for each problem.
 func (c *Config) CheckFiles() error { return c.checkFiles(false) }
 
-// CheckFilesForExit is like CheckFiles, but skips what no sell depends on: the limits on buys and
-// burns, and the strength of the inbox's token.
+// CheckFilesForExit is like CheckFiles, but skips what no sell depends on: every credential but
+// the venue's, and its limits on buys and burns.
 func (c *Config) CheckFilesForExit() error { return c.checkFiles(true) }
 
 func (c *Config) checkFiles(forExit bool) error {
@@ -32,7 +32,11 @@ func (c *Config) checkFiles(forExit bool) error {
 			needFile(&p, "--replay-file", s.Replay.File)
 		}
 	}
-	for _, each := range c.Credentials() {
+	credentials := c.Credentials()
+	if forExit {
+		credentials = c.venueCredentials()
+	}
+	for _, each := range credentials {
 		if forExit && each.CheckExit != nil {
 			each.Check = each.CheckExit
 		}

@@ -24,8 +24,8 @@ type Credential struct {
 	// Check returns an error if the credential cannot be read, or if its owner does not allow the use
 	// that the configuration makes of it.
 	Check func() error
-	// CheckExit, if set, is the part of Check that a sell depends on. The rest is enforced again at
-	// each use.
+	// CheckExit, if set, is the part of a venue's Check that a sell depends on. The rest is enforced
+	// again at each use.
 	CheckExit func() error
 }
 
@@ -52,15 +52,19 @@ func (c *Config) Credentials() (all []Credential) {
 	}
 	if i := c.Strategy.Inbox; i != nil {
 		all = append(all, Credential{Key: "spec.strategy.inbox.secretRef", File: i.Token, Inbound: true,
-			Check: func() error { _, err := i.Token.Expected(); return err }, CheckExit: func() error { return nil }})
+			Check: func() error { _, err := i.Token.Expected(); return err }})
 	}
 	if n := c.Notify; n != nil {
 		all = append(all, inserted("--notify-secret", n.Secret, n.URL, n.Headers)...)
 	}
-	if v := c.Venue.Live; v != nil {
-		all = append(all, v.credentials(&c.Params)...)
+	return append(all, c.venueCredentials()...)
+}
+
+func (c *Config) venueCredentials() []Credential {
+	if c.Venue.Live == nil {
+		return nil
 	}
-	return all
+	return c.Venue.Live.credentials(&c.Params)
 }
 
 // token returns the credential in a file that is sent to the URL to.

@@ -36,7 +36,7 @@ var reasons = map[reason.Code]wording{
 	},
 	reason.Cooldown:        {"cooldown has {cooldown} left", "The cooldown after a sell is running."},
 	reason.RiskLimit:       {"risk limit: {risk}", "A risk limit is breached."},
-	reason.ReduceOnly:      {"the agent is in reduce-only mode", "The operator sets this mode before it replaces the pod."},
+	reason.ReduceOnly:      {"the agent is in reduce-only mode", "The pod is about to be replaced, or the daemon started despite a fault."},
 	reason.SpecsNotProven:  {"the specs are not proven", "A Live agent buys with your own specs only after their proof. The log has its result."},
 	reason.MaxTradesPerDay: {"risk.maxTradesPerDay is reached", "The count restarts on the next UTC day."},
 	reason.InsufficientCapital: {

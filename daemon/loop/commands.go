@@ -46,6 +46,10 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
 	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident
 	obs.Unproven = l.Unproven != nil && l.Unproven()
+	if l.GuardOnly != nil {
+		l.fault = l.GuardOnly()
+		obs.ReduceOnly = obs.ReduceOnly || l.fault != nil
+	}
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)

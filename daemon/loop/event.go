@@ -23,6 +23,8 @@ type Status struct {
 	Reconciling bool
 	// DiskLow is set if free space was unknown or below the warning threshold at the last tick.
 	DiskLow bool
+	// Fault is the result of Parts.GuardOnly at the last tick.
+	Fault error
 }
 
 // TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
@@ -47,7 +49,7 @@ type Metrics interface {
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
-	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow}
+	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Fault: l.fault}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}

@@ -39,13 +39,15 @@ type Ledger interface {
 }
 
 // Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Inbox,
-// Unproven, WatchDisk, OnTick, OnIdle, Metrics and Local.
+// Unproven, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
 	Specs *engine.Set
 	// Unproven reports whether Specs still lack a proof that buys require. It must not block.
 	Unproven func() bool
+	// GuardOnly returns the fault that makes the next tick reduce-only, or nil.
+	GuardOnly func() error
 	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
 	// in milliseconds.
 	Gather func(ctx context.Context, tick uint64, ms int64) []guard.Quote
@@ -121,6 +123,8 @@ type Loop struct {
 	body       []byte // reused for the encoding of each record
 	// missingSince is when coins went missing from the account, in Unix milliseconds, or 0.
 	missingSince int64
+	// fault is the last result of GuardOnly.
+	fault error
 }
 
 // New returns a loop that resumes at the head of the recovered ledger. It writes the boot record

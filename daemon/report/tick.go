@@ -176,6 +176,9 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
 	out.Decision = clip(r.why(status))
+	if status.Fault != nil {
+		out.Decision = clip("buys are denied: " + strings.ReplaceAll(status.Fault.Error(), "\n", "; "))
+	}
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
 		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(explain.Anomaly(a))}

@@ -7,6 +7,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/proof"
 )
 
+// EnvGuardOnly names the variable by which the operator tells a daemon why it may only guard its
+// position. Such a daemon never buys, and does not start without a position.
+const EnvGuardOnly = "TAUD_GUARD_ONLY"
+
 // ProofLimits returns the limits for which the operator proves a spec's own Tau specs. They equal
 // prove.LimitsOf of the daemon's parameters, or else the daemon would not accept the proof.
 func ProofLimits(s *v1alpha1.TauDaemonSpec) proof.Limits {

@@ -1,0 +1,51 @@
+package agent
+
+import (
+	"errors"
+	"os"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// This file holds the rule for a fault that no sell depends on. Without a position it halts the
+// start. With one, the daemon starts, and buys nothing for as long as the fault lasts. A faulty
+// credential is still checked at each use, so the part that needs it fails by itself.
+
+// findFault returns why the daemon may not buy with this configuration, or nil.
+func (d *daemon) findFault(c *config.Config) error {
+	if why := os.Getenv(agentspec.EnvGuardOnly); why != "" {
+		return errors.New(why)
+	}
+	return errors.Join(c.CheckFiles(), checkSandbox(c, d.noSandbox))
+}
+
+// mayGuard reports whether there is a ledger, which may show a position, and all that a sell needs.
+func mayGuard(c *config.Config) bool {
+	entries, _ := os.ReadDir(c.Paths.LedgerDir) // an unreadable folder shows no position
+	return len(entries) > 0 && c.CheckFilesForExit() == nil
+}
+
+// requirePosition returns a halt if there is a fault, and the recovered state s has nothing to guard.
+func (d *daemon) requirePosition(s *core.State) error {
+	if d.fault == nil {
+		return nil
+	}
+	if s.Position.Qty == 0 && s.Open == nil {
+		return &loop.HaltError{Reason: loop.HaltInvalidConfig, Err: d.fault}
+	}
+	d.log.Error(d.fault, "starting to guard the position; buys are denied until this is corrected")
+	return nil
+}
+
+// guardOnly is loop.Parts.GuardOnly. It rechecks a fault, so that a corrected Secret needs no restart.
+func (d *daemon) guardOnly() error {
+	if d.fault != nil {
+		if d.fault = d.findFault(d.Config); d.fault == nil {
+			d.log.Info("the fault is corrected; buys are allowed again")
+		}
+	}
+	return d.fault
+}

@@ -1,0 +1,54 @@
+package agent
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/page"
+)
+
+// defaultListen is the address of a daemon in a pod whose configuration can't be read.
+const defaultListen = ":8080"
+
+// labels returns the values as labels of a metric.
+func labels[T ~string](values ...T) []string {
+	all := make([]string, len(values))
+	for i, v := range values {
+		all[i] = string(v)
+	}
+	return all
+}
+
+func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration) (err error) {
+	options := report.Options{
+		Listen: addr, Interval: interval, Version: d.version, Log: d.log.WithName("http"),
+		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
+	}
+	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
+	if err != nil {
+		return err
+	}
+	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
+	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only shows why it halted
+	if d.Setup != nil {
+		shown.Name, shown.LedgerDir = d.Config.Name+", "+string(d.Config.Mode), d.Config.Paths.LedgerDir
+	}
+	d.page = page.New(shown)
+	d.server.Handle("GET /{$}", d.page.Document())
+	d.server.Handle("GET /events", d.page.Events())
+	go d.page.Run(serving)
+	if d.server.NotListening() == "" {
+		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if err := d.server.Serve(serving); err != nil {
+			d.log.Error(err, "the HTTP server ended")
+		}
+	}()
+	d.stopServer = func() { stop(); <-ended }
+	return nil
+}

@@ -1,0 +1,93 @@
+package agent
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// Setup is what is read before anything is started or written.
+type Setup struct {
+	Config *config.Config
+	// Texts are the nine specs, and Specs their engines.
+	Texts   [contract.Count]core.Spec
+	Specs   *engine.Set
+	Sources []oracle.Source
+}
+
+// NewSetup checks the files that a configuration names, and reads its specs.
+func NewSetup(c *config.Config) (*Setup, error) {
+	if err := c.CheckFiles(); err != nil {
+		return nil, err
+	}
+	if err := checkSandbox(c, sandbox.Check()); err != nil {
+		return nil, err
+	}
+	return readSetup(c)
+}
+
+// readSetup is NewSetup without the checks of the files and the sandbox.
+func readSetup(c *config.Config) (*Setup, error) {
+	set, err := ReadSpecs(c)
+	if err != nil {
+		return nil, err
+	}
+	// A spec that the embedded engine rejects is rejected with every engine, before a process is
+	// started.
+	nine, err := engine.Embedded(set)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Params.CheckStallLimit(nine.LongHold()); err != nil {
+		return nil, err
+	}
+	sources, err := oracle.New(c.Oracle.Sources)
+	if err != nil {
+		return nil, err
+	}
+	return &Setup{Config: c, Texts: set, Specs: nine, Sources: sources}, nil
+}
+
+// runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,
+// TMPDIR names a small file system in memory for it. Elsewhere it is in the data folder.
+func runDir(c *config.Config) string {
+	if dir := os.Getenv("TMPDIR"); dir != "" && os.Getenv(lease.EnvPodUID) != "" {
+		return filepath.Join(dir, "taud-run")
+	}
+	return filepath.Join(c.Paths.DataDir, "taud-run")
+}
+
+// ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the
+// supporting specs, it must hold all. What the user does not supply is taken from the bundled set,
+// whose long-hold kernel serves a user's strategy.
+func ReadSpecs(c *config.Config) (set [contract.Count]core.Spec, err error) {
+	own := func(name string) bool {
+		_, err := os.Stat(filepath.Join(c.Paths.SpecsRoot, name))
+		return c.Paths.SpecsRoot != "" && !errors.Is(err, fs.ErrNotExist)
+	}
+	read := specs.FS.ReadFile
+	for id := range contract.Supporting {
+		if own(id.File()) {
+			read = func(name string) ([]byte, error) { return os.ReadFile(filepath.Join(c.Paths.SpecsRoot, name)) }
+		}
+	}
+	switch {
+	case c.Paths.KernelSpec != "":
+		return engine.ReadTexts(read, os.ReadFile, c.Paths.KernelSpec)
+	case own("kernel.tau"):
+		return engine.ReadTexts(read, os.ReadFile, filepath.Join(c.Paths.SpecsRoot, "kernel.tau"))
+	case c.Strategy.Kind() != "":
+		return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelLongHold)
+	}
+	return engine.ReadTexts(read, specs.FS.ReadFile, specs.KernelV35)
+}

@@ -1,0 +1,79 @@
+package agent
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// Strategy is a user-supplied strategy, which must be closed.
+type Strategy interface {
+	loop.Strategy
+	io.Closer
+}
+
+// NewStrategy returns the configured strategy, or nil if there is none to call. A request waits for
+// at most timeout.
+func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strategy {
+	switch s := &c.Strategy; s.Kind() {
+	case "exec":
+		return strategy.NewExec(strategy.Program{Command: s.Exec, Timeout: timeout, Pause: time.Second,
+			Log: log.WithName("strategy"), Private: privatePaths(c), Port: portOf(c.Report.Listen), Unconfined: s.Unconfined})
+	case "http":
+		if s.Image != "" {
+			return strategy.NewContainer(s.HTTP, timeout)
+		}
+		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
+	}
+	return nil
+}
+
+// portOf returns the port of a listen address, or 0 if it names none.
+func portOf(address string) uint16 {
+	port, _ := strconv.ParseUint(address[strings.LastIndexByte(address, ':')+1:], 10, 16) // the configuration has checked it
+	return uint16(port)
+}
+
+// privatePaths returns what a local strategy must not read. A Secret or a key may be a link to
+// another place, so each is listed.
+func privatePaths(c *config.Config) []string {
+	paths := []string{c.Paths.DataDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
+	for _, pattern := range []string{"*", "*/*"} {
+		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
+		for _, name := range names {
+			paths = append(paths, filepath.Join(c.Paths.SecretsDir, name))
+		}
+	}
+	return paths
+}
+
+// checkSandbox returns an error if a Live agent's program would not be confined, and the user has
+// not accepted that. lacks is the result of sandbox.Check.
+func checkSandbox(c *config.Config, lacks error) error {
+	if lacks == nil || c.Mode == config.ModePaper || len(c.Strategy.Exec) == 0 || c.Strategy.Unconfined {
+		return nil
+	}
+	return fmt.Errorf("the strategy's program cannot be confined: %w; to trust it with the keys in mode Live, set --unconfined-strategy", lacks)
+}
+
+// absentStrategy stands in for a program that may not run.
+type absentStrategy struct{}
+
+func (absentStrategy) Ask(context.Context, *strategy.Request) core.Proposal {
+	return core.Proposal{Missing: "the program was not started, because it cannot be confined"}
+}
+func (absentStrategy) WantsHistory() bool { return false }
+func (absentStrategy) Close() error       { return nil }
