@@ -60,6 +60,14 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 	if err := o.RequireProof(); err != nil {
 		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
+	o.ObserveGuard(func(why desired.Guard) (*desired.Agent, error) {
+		return desired.RenderGuard(td, r.Settings, o.Memory.Specs.Set, &r.Allowed, why)
+	})
+	if o.Guard != "" { // it has a ConfigMap of its own
+		if err := r.findConfigMaps(ctx, o); err != nil {
+			return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+		}
+	}
 	if err := r.observeRolloutSlot(ctx, o); err != nil {
 		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
@@ -169,6 +177,7 @@ func (r *Reconciler) findConfigMaps(ctx context.Context, o *plan.Observed) error
 	if err != nil {
 		return fmt.Errorf("list ConfigMaps: %w", err)
 	}
+	o.ConfigMaps = nil
 	for _, cm := range list.Items {
 		if ownership(o.TauDaemon, &cm) == ours {
 			o.ConfigMaps = append(o.ConfigMaps, cm)

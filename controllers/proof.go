@@ -95,6 +95,10 @@ func (a *applier) startProof(ctx context.Context) {
 	if !p.Start {
 		return
 	}
+	if a.o.NotAllowed != nil { // the Job would get the spec's tolerations
+		p.Status.JobUID, p.Status.Outcome, p.Status.Detail = "", "", "waiting until the operator allows the spec"
+		return
+	}
 	job := desired.BuildProofJob(a.o.TauDaemon, &a.Settings, p.Request)
 	if err := a.createProofJob(ctx, job); err != nil {
 		p.Status.JobUID, p.Status.Outcome, p.Status.Detail = "", "", fmt.Sprintf("create Job %s: %v", job.Name, err)

@@ -6,7 +6,10 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Allowed holds the operator's allow lists. The operator creates pods on behalf of editors who may
@@ -28,39 +31,49 @@ type Allowed struct {
 
 // Check returns an error with one line for each field of the spec that the lists don't allow.
 func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
+	return a.strip(td.DeepCopy(), defaultImage)
+}
+
+// strip removes from td what the lists don't allow, and returns the error of Check.
+func (a *Allowed) strip(td *v1alpha1.TauDaemon, defaultImage string) error {
 	var errs []error
-	need := func(field, entry, flag string, list []string) {
-		if entry != "" && !slices.Contains(list, entry) {
-			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
-				field, entry, flag, entry))
+	denied := func(field, entry, flag string, list []string) bool {
+		if entry == "" || slices.Contains(list, entry) {
+			return false
 		}
+		errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
+			field, entry, flag, entry))
+		return true
 	}
-	needKeys := func(field string, pairs map[string]string, flag string, list []string) {
+	stripKeys := func(field string, pairs map[string]string, flag string, list []string) {
 		for _, key := range slices.Sorted(maps.Keys(pairs)) {
-			if !slices.Contains(list, key+"="+pairs[key]) {
-				need(field, key, flag, list)
+			if !slices.Contains(list, key+"="+pairs[key]) && denied(field, key, flag, list) {
+				delete(pairs, key)
 			}
 		}
 	}
-	p := &td.Spec.Pod
-	if p.Image != defaultImage {
-		need("pod.image", p.Image, "allowed-images", a.Images)
+	s, p := &td.Spec, &td.Spec.Pod
+	if p.Image != defaultImage && denied("pod.image", p.Image, "allowed-images", a.Images) {
+		p.Image = ""
 	}
 	// Render rejects a spec whose Secrets cannot be determined.
-	if secrets, _ := secretsOf(&td.Spec); len(secrets) > 0 && td.Spec.Engine.Tau != nil {
-		need("engine.tau.image", td.Spec.Engine.Tau.Image, "allowed-tau-images", a.TauImages)
-		if claim := td.Spec.Engine.Tau.ClaimName; claim != "" {
-			need("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims)
+	if secrets, _ := secretsOf(s); len(secrets) > 0 && s.Engine.Tau != nil {
+		image, claim := denied("engine.tau.image", s.Engine.Tau.Image, "allowed-tau-images", a.TauImages), s.Engine.Tau.ClaimName
+		if claim != "" && denied("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims) || image {
+			s.Tick.Deadline = agentspec.Effective(s).Tick.Deadline // its default depends on the binary
+			s.Engine.Type, s.Engine.Tau = v1alpha1.EngineEmbedded, nil
 		}
 	}
-	need("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses)
-	for _, t := range p.Tolerations {
+	if denied("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses) {
+		p.PriorityClassName = ""
+	}
+	p.Tolerations = slices.DeleteFunc(p.Tolerations, func(t corev1.Toleration) bool {
 		if t.Key == "" {
 			errs = append(errs, errors.New("spec.pod.tolerations without a key is not allowed by the operator, because it matches every taint"))
 		}
-		need("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
-	}
-	needKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
-	needKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
+		return t.Key == "" || denied("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
+	})
+	stripKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
+	stripKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
 	return errors.Join(errs...)
 }

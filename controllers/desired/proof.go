@@ -38,10 +38,13 @@ func (a *Agent) ProofRequest(s *v1alpha1.TauDaemonSpec) *proof.Request {
 
 // MarkProven gives the daemon the digest of its proven request. Without it, a Live daemon with a
 // user's specs guards its position and never buys.
-func (t *Template) MarkProven(digest string) (err error) {
+func (t *Template) MarkProven(digest string) error { return t.setEnv(proof.EnvProven, digest) }
+
+// setEnv adds a variable to the daemon's container, and updates the template's digest.
+func (t *Template) setEnv(name, value string) (err error) {
 	for i := range t.Apply.Spec.Containers {
 		if c := &t.Apply.Spec.Containers[i]; *c.Name == ContainerName {
-			c.WithEnv(applycore.EnvVar().WithName(proof.EnvProven).WithValue(digest))
+			c.WithEnv(applycore.EnvVar().WithName(name).WithValue(value))
 		}
 	}
 	delete(t.Apply.Annotations, AnnotationTemplateDigest)
@@ -52,10 +55,13 @@ func (t *Template) MarkProven(digest string) (err error) {
 
 // BuildProofJob returns the Job that proves a request, and writes the result as its termination
 // message. The request is part of the Job's immutable template, and the pod has no volume and no
-// token. Of spec.pod it takes only the image pull secrets, so an editor cannot influence the prover.
+// token. Of spec.pod it takes only the image pull secrets, the node selector and the tolerations, so
+// an editor cannot influence the result.
 func BuildProofJob(td *v1alpha1.TauDaemon, settings *Settings, r *proof.Request) *batchv1.Job {
 	pod := corev1.PodSpec{
 		RestartPolicy:                corev1.RestartPolicyNever,
+		NodeSelector:                 td.Spec.Pod.NodeSelector,
+		Tolerations:                  td.Spec.Pod.Tolerations,
 		AutomountServiceAccountToken: ptr.To(false),
 		EnableServiceLinks:           ptr.To(false),
 		SecurityContext: &corev1.PodSecurityContext{

@@ -36,6 +36,12 @@ func (s secretKeys) add(ref *v1alpha1.SecretReference, keys ...string) {
 	}
 }
 
+// addExchange adds the keys of an exchange account. All exchanges share their names, so
+// allowed-hosts is what binds the Secret to one of them.
+func (s secretKeys) addExchange(ref *v1alpha1.SecretReference) {
+	s.add(ref, credential.APIKey, credential.PrivateKey, credential.AllowedHosts)
+}
+
 // addInserted adds the keys that the texts reference as $(KEY).
 func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) error {
 	for _, text := range texts {
@@ -53,10 +59,12 @@ func (s secretKeys) addInserted(ref *v1alpha1.SecretReference, texts ...string) 
 // secretsOf returns the Secrets of a spec. The venue's Secret is included only in mode Live, so
 // even a compromised paper pod cannot trade.
 func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
-	all := secretKeys{}
+	all, err := venueSecrets(s)
+	if err != nil {
+		return nil, err
+	}
 	for i := range s.Oracle.Sources {
 		source := &s.Oracle.Sources[i]
-		var err error
 		switch {
 		case source.HTTP != nil:
 			texts := []string{source.HTTP.URL}
@@ -80,6 +88,12 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 	} else if t != nil && t.Inbox != nil {
 		all.add(&t.Inbox.SecretRef, credential.Token, allowedInbox)
 	}
+	return all, nil
+}
+
+// venueSecrets returns the venue's part of secretsOf.
+func venueSecrets(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
+	all := secretKeys{}
 	if v := venueOf(s); v != nil && s.Mode == v1alpha1.ModeLive {
 		if err := v.addSecrets(all); err != nil {
 			return nil, err

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/credential"
 )
 
 // kraken is the liveVenue of spec.venue.kraken.
@@ -19,7 +18,7 @@ func (k kraken) account(namespace string) string {
 }
 
 func (k kraken) addSecrets(to secretKeys) error {
-	to.add(k.SecretRef, credential.APIKey, credential.PrivateKey)
+	to.addExchange(k.SecretRef)
 	return nil
 }
 

@@ -76,7 +76,7 @@ func TestEverySampleBecomesAPod(t *testing.T) {
 
 func TestALiveAgentHasItsCredentialsAndAPaperAgentNone(t *testing.T) {
 	for file, keys := range map[string]string{
-		onKraken:  "/secrets/kraken: api-key private-key",
+		onKraken:  "/secrets/kraken: allowed-hosts api-key private-key",
 		onUniswap: "/secrets/wallet: allowed-chain allowed-hosts infura key",
 	} {
 		t.Run(file, func(t *testing.T) {

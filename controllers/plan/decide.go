@@ -54,7 +54,7 @@ type Plan struct {
 type Problem struct{ Reason, Message string }
 
 // Decide returns the plan for what was observed. It is pure, and does not modify o. Its rules are
-// in this file, stop.go and update.go.
+// in this file, stop.go, update.go and guard.go.
 func Decide(o *Observed) *Plan {
 	td := o.TauDaemon
 	p := &Plan{
@@ -101,6 +101,13 @@ func decideStalled(o *Observed, p *Plan) {
 			fmt.Sprintf("%s already exists and is not owned by this resource: delete or rename it", o.Taken[0])}
 	case volume != nil:
 		p.Stalled = volume
+	case o.Guard != "":
+		p.Stalled = &Problem{ReasonGuardOnly, "the agent guards its position and buys nothing: " + string(o.Guard)}
+		if o.NotAllowed != nil {
+			p.Stalled.Message += ": " + o.NotAllowed.Error()
+		} else {
+			p.Stalled.Message += "; correct the Secrets, then delete pod " + desired.PodName(o.TauDaemon.Name)
+		}
 	case o.NotAllowed != nil:
 		p.Stalled = &Problem{ReasonNotAllowed, o.NotAllowed.Error()}
 	case o.WantedErr != nil:
@@ -110,9 +117,9 @@ func decideStalled(o *Observed, p *Plan) {
 			fmt.Sprintf("the specs may not trade Live, because their proof is %s: see the SpecsProven condition", o.Proof.Status.Outcome)}
 	}
 	// Create no children for an agent that cannot start. The exceptions are an invalid configuration
-	// and unproven specs, which may be fixed at any time.
+	// and unproven specs, which may be fixed at any time, and a position to guard.
 	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig &&
-		p.Stalled.Reason != v1alpha1.ReasonSpecsNotProven
+		p.Stalled.Reason != v1alpha1.ReasonSpecsNotProven && o.Guard == ""
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}
@@ -121,8 +128,12 @@ func decideStalled(o *Observed, p *Plan) {
 // Frozen reports whether the pod must stay as it is until the user intervenes. A paper agent whose
 // venue account is in use keeps paper trading until the account is free.
 func (o *Observed) Frozen() bool {
-	return claimProblem(o) != nil || o.NotAllowed != nil || slices.ContainsFunc(o.Taken, o.podNeeds) ||
-		o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
+	return o.cannotRun() || o.NotAllowed != nil || o.AccountUser != "" && o.mode() != v1alpha1.ModeLive
+}
+
+// cannotRun reports whether any new pod would lack its volume or another child.
+func (o *Observed) cannotRun() bool {
+	return claimProblem(o) != nil || slices.ContainsFunc(o.Taken, o.podNeeds)
 }
 
 // claimProblem returns what is wrong with the volume claim, or nil.

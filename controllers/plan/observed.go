@@ -33,6 +33,8 @@ type Observed struct {
 	NoSlot *Problem
 	// NotAllowed lists the fields of the spec that the operator's allow lists reject, or is nil.
 	NotAllowed error
+	// Guard is why Wanted is a guard-only pod instead of the rendered spec, or "": see guard.go.
+	Guard desired.Guard
 
 	// The children that are ours, or nil.
 	ServiceAccount *corev1.ServiceAccount

@@ -32,7 +32,7 @@ func RequeueAfter(o *Observed, p *Plan) time.Duration {
 	if p.Held != nil && p.Held.Reason == ReasonHoldsPosition {
 		sooner(o.waitsSince().Add(LongestWait).Sub(o.Now))
 	}
-	if Progressing(o.UpToDateBefore()) && o.ReportState.Current() == nil {
+	if Progressing(o.UpToDateBefore()) && o.ReportState.Current() == nil || o.notCreated() {
 		sooner(o.ProgressTimeLeft())
 	}
 	if o.Memory.ImageVolume.Err != nil {

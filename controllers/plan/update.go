@@ -52,8 +52,9 @@ import (
 //   - A paper agent is going live, and its venue account is in use (AccountInUse).
 //   - The API server rejects a child.
 //
-// The operator cannot predict that the next pod will lack a Secret or a node. Nothing else replaces
-// a pod. stop.go covers stopping one without a replacement.
+// The operator cannot predict that the next pod will lack a Secret or a node: guard.go covers a
+// pod that cannot start. Nothing else replaces a pod. stop.go covers stopping one without a
+// replacement.
 
 const (
 	// LongestWait is how long a new version of the daemon waits for an agent to sell its position.
@@ -106,7 +107,7 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 // NewVersion reports whether the pod is outdated without an edit by the user: the operator was
 // upgraded, or has a different daemon image.
 func (o *Observed) NewVersion() bool {
-	return o.Wanted != nil && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
+	return o.Wanted != nil && o.Guard == "" && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
 }
 
 // WhyNotInterrupt returns why the agent's own state forbids a restart now, or nil. A pod that
@@ -229,12 +230,16 @@ func decideTemplate(o *Observed, p *Plan) {
 		if o.Wanted != nil && p.Waiting == "" && !o.wouldLoseLedger() {
 			p.Template = o.Wanted.Template
 		}
-		p.Commands.ReduceOnly = o.LostLive()
+		p.Commands.ReduceOnly = o.LostLive() || o.Guard != ""
 		return
 	}
 	if o.mode() == v1alpha1.ModeLive && o.ledger() != desired.LedgerFolder(o.TauDaemon) { // also while the resource is stalled
 		p.Commands.ReduceOnly = true
 		p.Commands.Flatten = p.Commands.Flatten || o.TauDaemon.Spec.OnStop == v1alpha1.StopFlatten
+	}
+	if o.Guard != "" {
+		decideGuard(o, p)
+		return
 	}
 	if p.Frozen && o.LiveReplicas() == 0 {
 		p.Replicas = 0

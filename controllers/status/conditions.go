@@ -151,6 +151,9 @@ func updateHeld(v view) (string, string, bool) {
 
 // frozen: the spec is stalled, so the pod keeps its configuration.
 func frozen(v view) (string, string, bool) {
+	if v.o.Guard != "" {
+		return plan.ReasonGuardOnly, string(v.o.Guard), true
+	}
 	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false
 	}

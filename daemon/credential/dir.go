@@ -24,9 +24,9 @@ const (
 	Password   = "password"    // of that keystore
 )
 
-// neverSent are signing keys and the passwords that decrypt them. No request contains them, so no
-// URL and no header may reference them.
-var neverSent = []string{PrivateKey, Key, Password}
+// neverSent are a venue's keys, and the passwords that decrypt them. Only the venue's own code uses
+// them, so no URL and no header may reference them.
+var neverSent = []string{APIKey, PrivateKey, Key, Password}
 
 // File returns the file of a key, or "" without a folder.
 func (d Dir) File(key string) File {
@@ -43,8 +43,8 @@ var inserted = regexp.MustCompile(`\$\(([-._a-zA-Z0-9]+)\)`)
 func Inserted(text string) (keys []string, err error) {
 	for _, found := range inserted.FindAllStringSubmatch(text, -1) {
 		if slices.Contains(neverSent, found[1]) {
-			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s, %s and %s are for signing, and are never sent", found[0],
-				PrivateKey, Key, Password)
+			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue, and are never sent elsewhere", found[0],
+				strings.Join(neverSent, ", "))
 		}
 		keys = append(keys, found[1])
 	}

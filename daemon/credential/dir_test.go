@@ -73,6 +73,7 @@ func TestWhoeverWritesTheConfigurationCannotLearnAKey(t *testing.T) {
 		{"as the host of the Secret's own URL", "$(host)", "", "expected the host of that URL in allowed-hosts"},
 		{"as a whole URL", "$(token)", "", "expected an https URL"},
 		{"a key that signs", "https://api.example/$(key)", "", "are never sent"},
+		{"an exchange's API key", "https://api.example/", "$(api-key)", "are never sent"},
 		{"a key that signs, in a header", "https://api.example/", "$(private-key)", "are never sent"},
 		{"a keystore's password", "https://api.example/?p=$(password)", "", "are never sent"},
 		{"a key that signs as a whole URL", "$(key)", "", "are never sent"},

@@ -2927,7 +2927,8 @@ spec:
                     properties:
                       secretRef:
                         description: |-
-                          secretRef names a Secret with the keys api-key and private-key. Mode Live requires it; mode
+                          secretRef names a Secret with the keys api-key and private-key. In a cluster it also needs
+                          allowed-hosts, with the host of url. Mode Live requires it; mode
                           Paper does not mount it. Only one Live agent may use an account, and a second one becomes
                           Stalled. Two Secrets for the same account are not detected, and their agents would interfere
                           with each other.

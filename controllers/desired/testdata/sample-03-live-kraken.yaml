@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 3ed974a02ae23baab1782ff57bbc31a3417bb4ac054280330eba3d83ad40b776
+    taudaemon.io/template-digest: b19fb09ea1bbbadd60284bf4e467860d9fbbbfd91a659dbfe64758a9b863a543
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -156,6 +156,8 @@ spec:
       sources:
       - secret:
           items:
+          - key: allowed-hosts
+            path: kraken/allowed-hosts
           - key: api-key
             path: kraken/api-key
           - key: private-key
@@ -164,8 +166,6 @@ spec:
           optional: false
       - secret:
           items:
-          - key: allowed-hosts
-            path: kraken/allowed-hosts
           - key: allowed-chain
             path: kraken/allowed-chain
           - key: allowed-router

@@ -325,7 +325,8 @@ func (i *internet) account(s story, secret, asset string) *krakentest.Server {
 		LotDecimals: 8, PairDecimals: 2, Balances: map[string]fixed.Value{quote: 100_000 * fixed.One}})
 	i.accounts.Store(key, account)
 	i.accounts.Store(asset+"USD", account)
-	s.run("kubectl create secret generic " + secret + " --from-literal=private-key=c2VjcmV0 --from-literal=api-key=" + key)
+	s.run("kubectl create secret generic " + secret + " --from-literal=allowed-hosts=api.kraken.com" +
+		" --from-literal=private-key=c2VjcmV0 --from-literal=api-key=" + key)
 	return account
 }
 
