@@ -28,7 +28,7 @@ func mayGuard(c *config.Config) bool {
 	return len(entries) > 0 && c.CheckFilesForExit() == nil
 }
 
-// requirePosition returns a halt if there is a fault, and the recovered state s has nothing to guard.
+// requirePosition returns a halt if there is a fault, and the state s has nothing to guard.
 func (d *daemon) requirePosition(s *core.State) error {
 	if d.fault == nil {
 		return nil
@@ -40,7 +40,7 @@ func (d *daemon) requirePosition(s *core.State) error {
 	return nil
 }
 
-// guardOnly is loop.Parts.GuardOnly. It rechecks a fault, so that a corrected Secret needs no restart.
+// guardOnly is loop.Parts.GuardOnly. It rechecks a fault, so a corrected Secret needs no restart.
 func (d *daemon) guardOnly() error {
 	if d.fault != nil {
 		if d.fault = d.findFault(d.Config); d.fault == nil {
