@@ -24,6 +24,13 @@ type Account struct {
 	Quote fixed.Value `json:"quote"`
 	// Held is the base balance reserved by open orders. It is not part of Base and cannot be sold.
 	Held fixed.Value `json:"held,omitzero"`
+	// BaseUnit is the last decimal place to which the venue keeps the base balance, such as 0.0001;
+	// 0 if the balance is exact. A smaller shortfall against the position is rounding, not a loss.
+	BaseUnit fixed.Value `json:"base_unit,omitzero"`
+	// MarketStatus is empty while the market is open for buys. Otherwise it is the venue's status in
+	// a word or two, such as "cancel_only" or "delisted". It blocks buys, and never a sell. A closed or
+	// delisted market is not an Err: the balances are still reported.
+	MarketStatus string `json:"market_status,omitempty"`
 	// Lot holds the venue's rules for the quantity of a buy.
 	Lot Lot `json:"lot,omitzero"`
 	// ResendToken is the data that the venue needs to rebuild the same order after a crash. Only

@@ -47,6 +47,13 @@ type Fill struct {
 	Qty   fixed.Value `json:"qty"`
 	Price fixed.Value `json:"px"`
 	Fee   fixed.Value `json:"fee"`
+	// BaseFee is a fee that the venue took in coins, in base units. Qty is the quantity traded: a buy
+	// credits the account with Qty less BaseFee, and a sell debits Qty plus BaseFee.
+	BaseFee fixed.Value `json:"base_fee,omitzero"`
+	// OtherFee is a fee that the venue took in a third asset, such as BNB, valued in quote units. It
+	// is a cost of the agent like Fee, but the account's quote balance does not pay it. No fee is
+	// reported in more than one of the three fields.
+	OtherFee fixed.Value `json:"other_fee,omitzero"`
 }
 
 // Booked holds the totals of an order's fills in the ledger. A venue that reports cumulative totals
@@ -57,6 +64,9 @@ type Booked struct {
 	Qty      fixed.Value `json:"qty"`
 	Notional fixed.Value `json:"notional"`
 	Fee      fixed.Value `json:"fee"`
+	// BaseFee and OtherFee are as in Fill.
+	BaseFee  fixed.Value `json:"base_fee,omitzero"`
+	OtherFee fixed.Value `json:"other_fee,omitzero"`
 }
 
 // against returns the rounding that is worse for us: up for a buy, and down for a sell.
@@ -73,6 +83,7 @@ func (t Booked) with(side Side, fills []Fill) (Booked, error) {
 	rounding := side.against()
 	for _, f := range fills {
 		t.Qty, t.Notional, t.Fee = m.add(t.Qty, f.Qty), m.add(t.Notional, m.mul(f.Qty, f.Price, rounding)), m.add(t.Fee, f.Fee)
+		t.BaseFee, t.OtherFee = m.add(t.BaseFee, f.BaseFee), m.add(t.OtherFee, f.OtherFee)
 	}
 	return t, m.err
 }
