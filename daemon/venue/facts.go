@@ -1,0 +1,81 @@
+package venue
+
+import (
+	"context"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Inspector is a venue that reports facts for the preflight. It only reports them: package
+// preflight judges them, together with the clock, the minimums and the balances of Account.
+type Inspector interface {
+	// Inspect trades nothing and changes nothing at the venue. probe is the buy that the agent would
+	// submit now, and the venue validates it without executing it. Its Qty is 0 if there is no such
+	// buy. Inspect is called after a successful Account. It makes each request at most once, and
+	// none while the venue is backing off from a rate limit.
+	Inspect(ctx context.Context, probe Order) Facts
+}
+
+// Fact is something that a venue may know. The zero value means that the venue cannot tell, and
+// that asking again will not help.
+type Fact[T any] struct {
+	Value T
+	// Known is set if Value is valid.
+	Known bool
+	// Err is why the request for the fact failed, so that it is asked for again. It contains no
+	// credentials.
+	Err string
+}
+
+// Known returns a fact with that value.
+func Known[T any](value T) Fact[T] { return Fact[T]{Value: value, Known: true} }
+
+// Failed returns a fact whose request failed.
+func Failed[T any](err error) Fact[T] { return Fact[T]{Err: err.Error()} }
+
+// Facts is the result of Inspect.
+type Facts struct {
+	// Rights are the permissions that trading, the exchange stop and reconciliation need. A wallet
+	// has none.
+	Rights []Right
+	// MayWithdraw is whether the key can move funds out of the account.
+	MayWithdraw Fact[bool]
+	// Market is the market's status.
+	Market Fact[MarketStatus]
+	// Fee is the account's taker fee in this market.
+	Fee Fact[Fee]
+	// OpenOrders is as the result of StopOrders.OpenOrders.
+	OpenOrders Fact[[]OpenOrder]
+	// Rejection is why the venue would reject the probe, or "" if it would accept it.
+	Rejection Fact[string]
+	// Reserves are what a round trip uses up besides the quote balance.
+	Reserves []Reserve
+}
+
+// Right is a permission of an API key.
+type Right struct {
+	// Name is the permission as the exchange's website names it.
+	Name    string
+	Granted Fact[bool]
+}
+
+// MarketStatus is the status of a market.
+type MarketStatus struct {
+	// Open is set if the market accepts the agent's buys.
+	Open bool
+	// Status is the venue's term, such as "online" or "cancel_only".
+	Status string
+}
+
+// Fee holds the fee of a buy and of a sell as fractions of the notional: 0.008 is 80 bps.
+type Fee struct{ Buy, Sell fixed.Value }
+
+// Reserve is an amount that a round trip needs, such as gas or a token allowance.
+type Reserve struct {
+	// Name is a short noun phrase, such as "gas balance".
+	Name string
+	Have Fact[fixed.Value]
+	Need fixed.Value
+	// Remedy is how the user raises the amount, as an imperative clause.
+	Remedy string
+}
