@@ -31,6 +31,9 @@ type Account struct {
 	// a word or two, such as "cancel_only" or "delisted". It blocks buys, and never a sell. A closed or
 	// delisted market is not an Err: the balances are still reported.
 	MarketStatus string `json:"market_status,omitempty"`
+	// Bid is the venue's own best bid for the position; 0 if it is unknown. Venues leave it zero:
+	// package execution sets it, and only for an exit without a quorum. See venue.Bidder.
+	Bid fixed.Value `json:"bid,omitzero"`
 	// Lot holds the venue's rules for the quantity of a buy.
 	Lot Lot `json:"lot,omitzero"`
 	// ResendToken is the data that the venue needs to rebuild the same order after a crash. Only

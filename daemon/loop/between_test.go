@@ -68,10 +68,10 @@ func (g *guarded) move(price string) {
 // trade moves only the exchange's price.
 func (e *exchange) trade(price string) {
 	e.price = fixed.MustParse(price)
-	e.Market.SetPrice(e.price)
+	e.Market.SetPrice(e.price, e.price)
 }
 
-func (*exchange) SetPrice(fixed.Value) {}
+func (*exchange) SetPrice(_, _ fixed.Value) {}
 
 func (e *exchange) respond(request string, o venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
 	e.requests = append(e.requests, request)

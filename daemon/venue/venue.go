@@ -83,11 +83,19 @@ type StopOrders interface {
 	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
+// Bidder is a venue that reports its own best bid. It is asked only while a position is held and
+// the price sources have no quorum, once before each sell, so it needs no cache.
+type Bidder interface {
+	// Bid returns the price at which a sell of qty would begin to fill now, rounded down. For a
+	// pool, it is the average price of the whole swap. An error never blocks the exit.
+	Bid(ctx context.Context, qty fixed.Value) (fixed.Value, error)
+}
+
 // Simulator is a venue without a market of its own. The loop gives it every price that a quorum
 // agrees on, at ticks and between them, so that it can trigger its stop orders.
 type Simulator interface {
-	// SetPrice sets the market's last price.
-	SetPrice(price fixed.Value)
+	// SetPrice sets the market's best bid and ask.
+	SetPrice(bid, ask fixed.Value)
 }
 
 // Venue executes orders. It may also be an OrderLister or a Simulator, and have StopOrders or

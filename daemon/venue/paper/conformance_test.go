@@ -22,7 +22,7 @@ func TestConformance(t *testing.T) {
 			Move: func(bps int64) {
 				price := fixed.Value(bps) * fixed.One / 100
 				a.Price = agenttest.At(price.String())
-				r.SetPrice(price)
+				r.SetPrice(price, price)
 			},
 			Inject: map[venuetest.Fault]func(core.Action){
 				venuetest.LostReply:   func(core.Action) { r.loseReply = true },

@@ -36,7 +36,7 @@ func (v *Venue) locked() (sum fixed.Value) {
 
 // SetPrice implements venue.Simulator. A stop order whose trigger is at or above the price becomes
 // a market order at that price, however far it is below the trigger.
-func (v *Venue) SetPrice(price fixed.Value) {
+func (v *Venue) SetPrice(price, _ fixed.Value) {
 	if price <= 0 {
 		return
 	}

@@ -34,13 +34,13 @@ func TestStopRestsAndThenFillsAtTheMarket(t *testing.T) {
 		v := paper.New(c, val("10"), val("1"))
 		expectStatus(t, "placing", v.Do(t.Context(), stop), core.Pending)
 		now = now.Add(time.Hour)
-		v.SetPrice(val("95.01"))
+		v.SetPrice(val("95.01"), val("95.01"))
 		expectStatus(t, "above the trigger", v.Query(t.Context(), stop), core.Pending)
 		if got, _ := v.OpenOrders(t.Context()); !slices.Equal(got, []venue.OpenOrder{{ID: "stop", Stop: true}}) {
 			t.Fatalf("expected the stop to be listed, found %+v", got)
 		}
-		v.SetPrice(val(price))
-		v.SetPrice(val("100"))
+		v.SetPrice(val(price), val(price))
+		v.SetPrice(val("100"), val("100"))
 		expectStatus(t, "a cancel after "+price, v.Cancel(t.Context(), stop), core.Filled, fill)
 	}
 }
@@ -56,14 +56,14 @@ func TestStopLocksItsCoinsUntilItIsCancelled(t *testing.T) {
 	expectStatus(t, "a second stop", v.Do(t.Context(), second), core.Rejected)
 	expectStatus(t, "a sell", v.Do(t.Context(), venue.Order{ID: "a", Action: sell("1", "100", "99")}), core.Rejected)
 	expectStatus(t, "cancelling", v.Cancel(t.Context(), stop), core.Cancelled)
-	v.SetPrice(val("90"))
+	v.SetPrice(val("90"), val("90"))
 	expectStatus(t, "the next sell", v.Do(t.Context(), venue.Order{ID: "b", Action: sell("10", "90", "89")}), core.Filled,
 		core.Fill{Qty: val("10"), Price: val("90")})
 }
 
 func TestRejectedStopNamesItsKind(t *testing.T) {
 	v := paper.New(paper.Config{}, val("10"), 0)
-	v.SetPrice(val("95"))
+	v.SetPrice(val("95"), val("95"))
 	if got := v.Do(t.Context(), stop); got.Result != core.Rejected || !got.WouldTrigger || got.Transient {
 		t.Errorf("at the trigger: expected a rejection that would have triggered, found %+v", got)
 	}
@@ -81,6 +81,6 @@ func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
 	if got, want := v.Query(t.Context(), o), (venue.OrderStatus{Result: core.Pending}); !reflect.DeepEqual(got, want) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
-	v.SetPrice(val("90"))
+	v.SetPrice(val("90"), val("90"))
 	expectStatus(t, "below the trigger", v.Query(t.Context(), o), core.Filled, core.Fill{Qty: val("6"), Price: val("90")})
 }
