@@ -250,10 +250,10 @@ func TestExchangesAreAskedByTheRecipesOfTheDocs(t *testing.T) {
 	for market, exchanges := range map[string]string{"ETH/USD": "Bitstamp, Coinbase, Kraken", "ETH/USDT": "Binance"} {
 		for _, s := range configured(market, exchanges) {
 			recipe := "- name: " + s.Name + "\n"
-			if s.Name != "kraken" {
+			if s.HTTP.Time != "" {
 				recipe += "  maxAge: 60s\n" // the resource's default
 			}
-			recipe += "  http:\n    url: " + s.HTTP.URL + "\n    price: " + s.HTTP.Price + "\n"
+			recipe += "  http:\n    url: " + s.HTTP.URL + "\n    bid: " + s.HTTP.Bid + "\n    ask: " + s.HTTP.Ask + "\n"
 			if s.HTTP.Time != "" {
 				recipe += "    time: " + s.HTTP.Time + "\n"
 			}

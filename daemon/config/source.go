@@ -58,12 +58,13 @@ func (s Source) Kind() string {
 	return "simulated"
 }
 
-// HTTPSource polls a JSON document at every tick. Time and Volume may be empty.
+// HTTPSource polls a JSON document at every tick. It has either Price, or Bid and Ask. Time and
+// Volume may be empty.
 type HTTPSource struct {
 	// Secret has the keys that URL and Headers ask for as $(KEY).
-	Secret                   credential.Dir
-	Headers                  map[string]string
-	URL, Price, Time, Volume string
+	Secret                             credential.Dir
+	Headers                            map[string]string
+	URL, Price, Bid, Ask, Time, Volume string
 }
 
 // PythSource asks a Hermes server for a feed of the Pyth network.
@@ -151,7 +152,9 @@ func newSource(s *v1alpha1.OracleSource, m *Machine) Source {
 	switch {
 	case s.HTTP != nil:
 		h := s.HTTP
-		out.HTTP = &HTTPSource{Secret: m.secret(h.SecretRef), Headers: agentspec.Headers(h), URL: h.URL, Price: h.Price, Time: h.Time, Volume: h.Volume}
+		out.HTTP = &HTTPSource{
+			Secret: m.secret(h.SecretRef), Headers: agentspec.Headers(h), URL: h.URL, Price: h.Price, Bid: h.Bid, Ask: h.Ask, Time: h.Time, Volume: h.Volume,
+		}
 	case s.Pyth != nil:
 		p := s.Pyth
 		out.Pyth = &PythSource{
@@ -186,21 +189,20 @@ func newSource(s *v1alpha1.OracleSource, m *Machine) Source {
 	return out
 }
 
-// ticker returns the HTTP source for an exchange's public price of a market. docs/oracles.md
+// ticker returns the HTTP source for an exchange's best bid and ask in a market. docs/oracles.md
 // explains each one.
 func ticker(exchange v1alpha1.Exchange, market v1alpha1.Market) *HTTPSource {
 	base, quote, _ := strings.Cut(string(market), "/")
 	switch exchange {
 	case v1alpha1.ExchangeBinance:
-		return &HTTPSource{URL: "https://api.binance.com/api/v3/trades?symbol=" + base + quote + "&limit=1",
-			Price: "$[0].price", Time: "$[0].time"}
+		return &HTTPSource{URL: "https://api.binance.com/api/v3/ticker/bookTicker?symbol=" + base + quote, Bid: "$.bidPrice", Ask: "$.askPrice"}
 	case v1alpha1.ExchangeBitstamp:
 		return &HTTPSource{URL: "https://www.bitstamp.net/api/v2/ticker/" + strings.ToLower(base+quote) + "/",
-			Price: "$.last", Time: "$.timestamp"}
-	case v1alpha1.ExchangeCoinbase:
-		return &HTTPSource{URL: "https://api.exchange.coinbase.com/products/" + base + "-" + quote + "/ticker",
-			Price: "$.price", Time: "$.time"}
+			Bid: "$.bid", Ask: "$.ask", Time: "$.timestamp"}
+	case v1alpha1.ExchangeCoinbase: // its ticker is dated by the last trade, however far the book has moved since
+		return &HTTPSource{URL: "https://api.exchange.coinbase.com/products/" + base + "-" + quote + "/book?level=1",
+			Bid: "$.bids[0][0]", Ask: "$.asks[0][0]", Time: "$.time"}
 	}
 	// The result has a single member, keyed by Kraken's own name for the pair.
-	return &HTTPSource{URL: "https://api.kraken.com/0/public/Ticker?pair=" + krakenPair(market), Price: "$.result.*.c[0]"}
+	return &HTTPSource{URL: "https://api.kraken.com/0/public/Ticker?pair=" + krakenPair(market), Bid: "$.result.*.b[0]", Ask: "$.result.*.a[0]"}
 }

@@ -31,8 +31,8 @@ type Facts struct {
 	BuyQty       fixed.Value `json:"buy_qty,omitzero"`
 	BelowMinimum bool        `json:"below_minimum,omitempty"`
 	Affordable   bool        `json:"affordable"`
-	// Price is this tick's median, if prices are fresh and did not move too far. Otherwise it is
-	// the last good price; 0 before any.
+	// Price is this tick's median bid, if prices are fresh and did not move too far. Otherwise it
+	// is the last good price; 0 before any.
 	Price fixed.Value `json:"price"`
 	// Equity is the equity at Price.
 	Equity fixed.Value `json:"equity"`
@@ -153,6 +153,9 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 		f.Risk.NoEntry = reason.ReduceOnly
 	}
 	f.failed("buy_cost", f.sizeBuy(p, s, o, 0))
+	if s.Position.Qty == 0 && f.Fresh.OK && f.Risk.OK && f.Risk.NoEntry == "" {
+		f.Risk.NoEntry = f.unfitMarket(p)
+	}
 	f.Propose(p, s, o)
 }
 

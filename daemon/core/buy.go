@@ -24,6 +24,7 @@ import (
 // The kernel does not buy while any of these is true:
 //
 //	prices     are stale
+//	market     its price is too small for the fixed point, or its spread too wide: see market.go
 //	health     quarantine, or an anomaly now or in the last FailHoldTicks ticks
 //	position   one is open, or was sold in the previous tick
 //	orders     one is unresolved
@@ -158,7 +159,7 @@ func (f *Facts) EntryBlocked(s *State, o *Observation) reason.Code {
 
 // buy turns the kernel's buy into an action if it passes the pre-trade check.
 func (t *step) buy() {
-	price := t.Facts.Price
+	price := t.Facts.Ask()
 	why := preTradeCheck(t.buyCheck())
 	limit, err := guard.LimitAbove(price, t.p.Costs.SlippageBps)
 	if why == "" && err != nil {

@@ -10,7 +10,7 @@ import (
 // step runs no spec, advances no tick counter and never buys. It may do the following:
 //
 //   - Begin an exit, if two consecutive readings, ConfirmMS apart, breach a stop or a loss limit.
-//     A reading is judged by the median of its quorum. One without a quorum is no anomaly.
+//     A reading is judged by its quorum's median bid. One without a quorum is no anomaly.
 //   - Sell for a pending exit. A retry, and the exit for a breach, has the emergency slippage.
 //   - Place or cancel the exchange stop: see stop.go.
 //
@@ -175,7 +175,11 @@ func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bo
 		return nil
 	}
 	unforced := priced && o.Unforced || began && s.Exit == reason.TakeProfit
-	a := s.sellOrder(p, qty, !unforced, priced, o.Reading)
+	var venueBid fixed.Value
+	if o.Account != nil {
+		venueBid = o.Account.Bid
+	}
+	a := s.sellOrder(p, qty, !unforced, priced, o.Reading, venueBid)
 	a.Best = p.bestPrice(Sell, s.LastPrice)
 	return a
 }

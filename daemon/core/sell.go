@@ -37,7 +37,7 @@ import (
 //     Uniswap also needs an allowance, funds for gas, and a gas price within the configured cap. It
 //     needs the account's nonce too, so this tick must have read the account.
 //   - The market is below the limit price, and the order ends unfilled. The next try follows the
-//     median. Without a quorum, its limit falls step by step, down to a floor: see sellOrder.
+//     median. Without a quorum, it follows the venue's bid, down to a floor: see sellOrder.
 //   - The daemon has stopped or is halted. The user or the operator can halt it. It also halts if
 //     its configuration, ledger or venue is unusable. After a failed ledger write, one last sell
 //     may still be submitted: the fallback exit.
@@ -108,7 +108,7 @@ func (t *step) sell() {
 		why = reason.StopFirst
 	}
 	if t.Denied = why; why == "" {
-		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{MS: t.o.MS, Quotes: t.o.Quotes})
+		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{MS: t.o.MS, Quotes: t.o.Quotes}, t.o.Account.Bid)
 	}
 }
 
@@ -118,12 +118,13 @@ const minExitStepBps = 100
 // sellOrder returns a sell for the pending exit, and notes the try in s. If priced is true,
 // LastPrice is the current price, and the limit is the slippage below it.
 //
-// Otherwise the market may have fallen since, and the limit is the lower of two:
+// Otherwise the market may have fallen since, and the limit is the lowest of three:
 //
 //   - The slippage below a lower price that enough fresh sources confirm: see guard.FallenTo. If
 //     MaxMoveBps is set, that price counts as at most that far below LastPrice.
 //   - A limit that falls by the slippage with each try, down to ExitFloorBps below LastPrice.
-func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Reading) *Action {
+//   - The slippage below the venue's own bid, if that is known, down to the same floor.
+func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Reading, venueBid fixed.Value) *Action {
 	slippage := p.Costs.SlippageBps
 	if forced {
 		slippage = max(slippage, p.EmergencySlippageBps)
@@ -142,6 +143,10 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 	}
 	falling := min(slippage+s.SellsWithoutQuorum*max(slippage, minExitStepBps), p.ExitFloorBps)
 	a.Limit = min(below(a.Reference, slippage), below(s.LastPrice, falling))
+	if venueBid > 0 {
+		a.Reference = min(a.Reference, venueBid)
+		a.Limit = min(a.Limit, max(below(venueBid, slippage), below(s.LastPrice, p.ExitFloorBps)))
+	}
 	s.SellsWithoutQuorum++
 	return a
 }

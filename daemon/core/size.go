@@ -50,12 +50,12 @@ func (p *Params) FullEntry(equity, funds, price fixed.Value) (fixed.Value, error
 func (f *Facts) sizeBuy(p *Params, s *State, o *Observation, size fixed.Value) error {
 	var m math
 	funds, lot := min(s.Cash, o.Account.Quote), &o.Account.Lot
-	full := m.keep(p.FullEntry(f.Equity, funds, f.Price))
+	full := m.keep(p.FullEntry(f.Equity, funds, f.Ask()))
 	f.BuyQty = m.mul(full, min(cmp.Or(size, fixed.One), fixed.One), fixed.Floor)
 	if lot.Step > 0 {
 		f.BuyQty -= f.BuyQty % lot.Step
 	}
-	cost := m.keep(guard.BuyCost(p.Costs, f.BuyQty, f.Price))
+	cost := m.keep(guard.BuyCost(p.Costs, f.BuyQty, f.Ask()))
 	f.BelowMinimum = f.Price > 0 && !lot.admits(f.BuyQty, f.Price)
 	f.Affordable = m.err == nil && o.Account.Err == "" && funds >= cost && (full > 0 || f.Price == 0)
 	return m.err

@@ -21,8 +21,8 @@ type State struct {
 	// EverFresh is true if prices have been fresh since this boot, or a position was open at boot.
 	// Only then are stale prices an anomaly.
 	EverFresh bool `json:"ever_fresh"`
-	// LastPrice is the median of the last fresh tick that did not move too far, or of a later step
-	// of an exit; 0 before one.
+	// LastPrice is the median bid of the last fresh tick that did not move too far, or of a later
+	// step of an exit; 0 before one.
 	LastPrice fixed.Value `json:"last_price"`
 	// LastMedian is the median of the last fresh tick since this boot, even if it moved too far.
 	// The next move is measured from it. It is 0 before such a tick, and if there is no move limit.

@@ -156,7 +156,7 @@ func (e *Executor) Observe(ctx context.Context) Reply {
 // SetPrice gives a simulated venue the price that a quorum agrees on, if there is one.
 func (e *Executor) SetPrice(fresh *guard.FreshnessResult) {
 	if v, ok := e.Venue.(venue.Simulator); ok && fresh.OK {
-		v.SetPrice(fresh.Median, fresh.Median)
+		v.SetPrice(fresh.Median, fresh.Median+fresh.Spread)
 	}
 }
 

@@ -39,6 +39,14 @@ var reasons = map[reason.Code]wording{
 	reason.ReduceOnly:      {"the agent is in reduce-only mode", "The pod is about to be replaced, or the daemon started despite a fault."},
 	reason.SpecsNotProven:  {"the specs are not proven", "A Live agent buys with your own specs only after their proof. The log has its result."},
 	reason.MaxTradesPerDay: {"risk.maxTradesPerDay is reached", "The count restarts on the next UTC day."},
+	reason.PriceTooSmall: {
+		"the price is too small for 9 decimals: 0.000000001 is more than a quarter of the slippage limit",
+		"Rounding would move an order's limit too far. Raise `economics.slippageBpsLimit`, or trade another market. Sells are not affected.",
+	},
+	reason.SpreadTooWide: {
+		"the spread alone would breach the stop or a loss limit",
+		"A position is bought at the ask and valued at the bid, so this one would be sold at once.",
+	},
 	reason.InsufficientCapital: {
 		"insufficient capital: the agent's equity is {equity}",
 		"`economics.capital`, with the agent's gains and losses, can't pay for a buy at its limit price, with fees and gas.",
@@ -104,6 +112,11 @@ var reasons = map[reason.Code]wording{
 	reason.QuorumTooSmall: {"quorum too small", "Too few fresh sources are within the tolerance of their median."},
 	reason.SourceFailed:   {"{detail}", "The request to the source failed."},
 	reason.NoPrice:        {"no price", "No price above 0 is known."},
+	reason.CrossedBook:    {"its book is crossed: the ask is below the bid", "The source is faulty, or its market is in an auction."},
+	reason.BookTooWide: {
+		"its book is too wide to show a price",
+		"The source's spread exceeds both 5 % of its bid and `oracle.toleranceBps`.",
+	},
 	reason.PriceTooOld: {
 		"published {measured} ms ago, at most {threshold} expected",
 		"The price exceeds the source's maximum age.",

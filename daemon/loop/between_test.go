@@ -3,6 +3,7 @@ package loop_test
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -34,6 +35,8 @@ type guarded struct {
 type exchange struct {
 	*agenttest.Market
 	price fixed.Value
+	// showsBid is true if the exchange reports its price as its bid.
+	showsBid bool
 	// requests lists what the agent asked for, such as "stop 96.03", "cancel" and "sell".
 	requests []string
 	// fault, if set, responds to a request in place of the market. pass forwards the request.
@@ -72,6 +75,14 @@ func (e *exchange) trade(price string) {
 }
 
 func (*exchange) SetPrice(_, _ fixed.Value) {}
+
+func (e *exchange) Bid(ctx context.Context, qty fixed.Value) (fixed.Value, error) {
+	if !e.showsBid {
+		return 0, errors.New("no bid")
+	}
+	e.requests = append(e.requests, "bid")
+	return e.Market.Bid(ctx, qty)
+}
 
 func (e *exchange) respond(request string, o venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
 	e.requests = append(e.requests, request)

@@ -41,7 +41,8 @@ const (
 // Losses, bounds and gaps are computed from the venue's fills and the market's prices, in floating
 // point and without the daemon's code. A day runs from the last tick before it to its own last
 // tick. Every other market is calm: its daemon always runs, and no slot's move and slippage
-// together exceed the emergency slippage. A calm market gets no allowance for gaps.
+// together exceed the emergency slippage. A calm market gets no allowance for gaps. Half of the
+// markets of each kind have a changing spread, which gets no allowance either.
 func TestNoDayLosesMoreThanItsBound(t *testing.T) {
 	lives := 400
 	if testing.Short() {
@@ -108,9 +109,10 @@ type life struct {
 	now     time.Duration // since a midnight
 
 	// The market: moveBps bounds a slot's move, and drift is its mean, as a share of that.
-	price, drift     float64
-	moveBps, slipBps int64
-	temper           int // selects the strategy
+	// price is the bid, and the ask is spreadBps above it.
+	price, drift                float64
+	moveBps, slipBps, spreadBps int64
+	temper                      int // selects the strategy
 
 	// The venue's books. flow is the cash from all fills, fees and gas.
 	base, quote  fixed.Value
@@ -201,6 +203,9 @@ func (l *life) move() {
 	if !l.calm && l.one(2*slotsPerDay) {
 		l.price *= pick(l, 0.5, 0.8, 0.95, 1.1, 1.5)
 	}
+	if l.seed%4 >= 2 && l.one(10) {
+		l.spreadBps = pick[int64](l, 0, 5, 5, 30, 150, 450)
+	}
 	l.today.unread = append(l.today.unread, l.price)
 }
 
@@ -258,8 +263,10 @@ func (l *life) boot() {
 	l.must(err)
 }
 
+func (l *life) ask() float64 { return l.price * (1 + float64(l.spreadBps)/1e4) }
+
 func (l *life) quotes(ms int64) []guard.Quote {
-	q := guard.Quote{Price: decimal(l.price), Published: ms, Received: ms}
+	q := guard.Quote{Price: decimal(l.price), Ask: decimal(l.ask()), Published: ms, Received: ms}
 	return []guard.Quote{q, q, q}
 }
 
@@ -369,21 +376,22 @@ func (l *life) Account(context.Context) core.Account {
 	return core.Account{Base: l.base, Quote: l.quote, Lot: core.Lot{Step: fixed.One / 1000, MinNotional: 5 * fixed.One}}
 }
 
-// Do executes an order at once or not at all, at the market's price less slippage. Some buys are
+// Do executes an order at once or not at all, at the bid or the ask, with slippage. Some buys are
 // filled by half.
 func (l *life) Do(_ context.Context, o venue.Order) venue.OrderStatus {
 	costs := &l.config.Params.Costs
 	s, sign, feeBps := venue.OrderStatus{Result: core.Filled, Gas: costs.Gas}, fixed.Value(1), costs.FeeBpsBuy
+	best := l.ask()
 	switch {
 	case o.Side == core.Burn:
 		l.quote, l.burned, l.flow = max(l.quote-o.Qty-s.Gas, 0), l.burned+float(o.Qty), l.flow-float(s.Gas)
 		return s
 	case o.Side == core.Sell:
-		sign, feeBps = -1, costs.FeeBpsSell
+		sign, feeBps, best = -1, costs.FeeBpsSell, l.price
 	case l.one(10):
 		s.Result, o.Qty = core.Partial, o.Qty/2
 	}
-	price := decimal(l.price * (1 + float64(int64(sign)*l.slipBps)/1e4))
+	price := decimal(best * (1 + float64(int64(sign)*l.slipBps)/1e4))
 	if sign*price > sign*o.Limit {
 		return venue.OrderStatus{Result: core.Cancelled}
 	}

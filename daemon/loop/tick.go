@@ -49,6 +49,9 @@ func (l *Loop) tick(ctx context.Context) error {
 	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
 	// that no earlier step consumes it. It is extended by the duration of the last commit, to allow
 	// for the commit in step 8.
+	if !facts.Fresh.OK {
+		obs.Account.Bid = l.Executor.Bid() //nolint:contextcheck // it has a deadline of its own, so that it takes no time from the specs
+	}
 	obs.Expires = l.Executor.Expires(l.Executor.OrderLife() + l.commitTook)
 	var next core.State
 	next, *decision = core.Decide(&l.boot.Params, l.state, obs, *facts, &verdicts)

@@ -3,7 +3,8 @@
 // that number too, and links no trading code.
 //
 // The number assumes a running daemon, true fees, and an exit within the emergency slippage of the
-// price at the limit. A price gap can add up to the value of the position.
+// price at the limit. A price gap can add up to the value of the position. The spread adds
+// nothing: equity is valued at the bid, and core denies a buy whose spread would breach the limit.
 package maxloss
 
 import (

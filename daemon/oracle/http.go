@@ -20,12 +20,13 @@ import (
 
 // httpSource fetches a JSON document.
 type httpSource struct {
-	name                string
-	secret              credential.Dir
-	url                 string // may contain $(KEY), as may the headers
-	headers             map[string]string
-	price, time, volume *path // time and volume may be nil
-	client              *http.Client
+	name              string
+	secret            credential.Dir
+	url               string // may contain $(KEY), as may the headers
+	headers           map[string]string
+	price             *path // the bid, if there is an ask
+	ask, time, volume *path // each may be nil
+	client            *http.Client
 }
 
 func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
@@ -33,8 +34,8 @@ func newHTTP(name string, c config.HTTPSource) (*httpSource, error) {
 	for _, p := range []struct {
 		key, text string
 		into      **path
-	}{{"price", c.Price, &s.price}, {"time", c.Time, &s.time}, {"volume", c.Volume, &s.volume}} {
-		if p.text == "" && p.into != &s.price {
+	}{{"price", c.Price, &s.price}, {"bid", c.Bid, &s.price}, {"ask", c.Ask, &s.ask}, {"time", c.Time, &s.time}, {"volume", c.Volume, &s.volume}} {
+		if p.text == "" && (p.key != "price" || c.Bid != "") {
 			continue
 		}
 		parsed, err := parsePath(p.text)
@@ -80,9 +81,10 @@ func (s *httpSource) read(q Quote, body []byte) (Quote, *remote.Failure) {
 	if err != nil {
 		return q, remote.Failed(remote.JSON, err)
 	}
-	price, err := amountIn(document, *s.price)
-	if err == nil && price <= 0 {
-		err = fmt.Errorf("expected above 0, found %s", price)
+	var ask fixed.Value
+	price, err := priceIn(document, *s.price)
+	if err == nil && s.ask != nil {
+		ask, err = priceIn(document, *s.ask)
 	}
 	if err != nil {
 		return q, remote.Failed(remote.Price, err)
@@ -101,7 +103,7 @@ func (s *httpSource) read(q Quote, body []byte) (Quote, *remote.Failure) {
 			return q, remote.Failed(remote.Volume, err)
 		}
 	}
-	q.Price, q.Published, q.Volume = price, published, volume
+	q.Price, q.Ask, q.Published, q.Volume = price, ask, published, volume
 	return q, nil
 }
 
@@ -130,6 +132,24 @@ func describeJSONError(err error) error {
 		return fmt.Errorf("unexpected value type at %s", kind.Field)
 	}
 	return errors.New("the JSON document is truncated")
+}
+
+// priceIn returns a price above 0, rounded down. Core buys nothing where that rounding matters.
+func priceIn(document any, p path) (fixed.Value, error) {
+	price, err := amountIn(document, p)
+	if err != nil || price > 0 {
+		return price, err
+	}
+	text, _ := p.textIn(document) // amountIn has read it
+	return 0, notAPrice(text, price)
+}
+
+// notAPrice returns the error for a number whose text was read as v, which is 0 or less.
+func notAPrice(text string, v fixed.Value) error {
+	if _, err := fixed.ParseJSONNumber(text); v == 0 && errors.Is(err, fixed.ErrPrecision) {
+		return errors.New("expected at least 0.000000001, found less")
+	}
+	return fmt.Errorf("expected above 0, found %s", v)
 }
 
 func amountIn(document any, p path) (fixed.Value, error) {

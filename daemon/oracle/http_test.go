@@ -98,7 +98,7 @@ func TestABadDocumentIsAReasonAndNoPrice(t *testing.T) {
 		{"an object", `{"p":{}}`, "price: expected a number or a string at $.p, found an object"},
 		{"a switch", `{"p":true}`, "price: expected a number or a string at $.p, found a boolean"},
 		{"a price of zero", `{"p":"0.000"}`, "price: expected above 0, found 0"},
-		{"a price below the smallest unit", `{"p":1e-10}`, "price: expected above 0, found 0"},
+		{"a price below the smallest unit", `{"p":1e-10}`, "price: expected at least 0.000000001, found less"},
 		{"a negative price", `{"p":-4321.5}`, "price: expected above 0, found -4321.5"},
 		{"a price beyond the range", `{"p":1e30}`,
 			`price: at $.p: expected a decimal number with at most 9 digits after the point: fixed: outside -9223372036.854775808 to 9223372036.854775807`},

@@ -179,7 +179,7 @@ func (p *pyth) price(text, conf, expo string) (price, confidence fixed.Value, f 
 		return failed(remote.Price, "%w", err)
 	}
 	if price <= 0 {
-		return failed(remote.Price, "expected above 0, found %s", price)
+		return failed(remote.Price, "%w", notAPrice(text+"e"+expo, price))
 	}
 	confidence, err = scaled(conf, expo, true)
 	if err != nil {

@@ -75,7 +75,7 @@ func TestPythsPriceIsReadExactly(t *testing.T) {
 			"confidence: expected at most 5000 bps of 0.000000001, found 9"},
 		{"a price of zero", "0", "0", -8, 50, "", "", "price: expected above 0, found 0"},
 		{"a price below zero", "-5", "0", -8, 50, "", "", "price: expected above 0, found -0.00000005"},
-		{"a price below the smallest unit", "5", "0", -10, 50, "", "", "price: expected above 0, found 0"},
+		{"a price below the smallest unit", "5", "0", -10, 50, "", "", "price: expected at least 0.000000001, found less"},
 		{"a confidence below zero", "5", "-1", 0, 50, "", "", "confidence: expected at least 0, found -1"},
 		{"a price beyond the range", "1", "0", 12, 50, "", "",
 			`price: expected a decimal number with at most 9 digits after the point: fixed: outside -9223372036.854775808 to 9223372036.854775807`},

@@ -47,27 +47,29 @@ func TestEachExchangesRecipe(t *testing.T) {
 	}
 	file := recipes(t)
 	exchanges := map[string]struct {
-		price     string
+		bid, ask  string
 		published int64 // 0 is the time of receipt
 		refusals  []refusal
 	}{
-		"kraken": {"2466.82", 0, []refusal{
+		"kraken": {"2466.8", "2466.9", 0, []refusal{
 			{200, "", `{"error":["EQuery:Unknown asset pair"]}`, "price: expected a value at $.result, found nothing"},
 			{200, "", `{"error":["EAPI:Rate limit exceeded"]}`, "price: expected a value at $.result, found nothing"},
 		}},
-		"coinbase": {"2466.85", 1_724_826_309_833, []refusal{
+		"coinbase": {"2466.83", "2466.91", 1_724_826_309_833, []refusal{
+			{200, "", `{"bids":[],"asks":[]}`, "price: expected a value at $.bids[0], found nothing"},
 			{404, "", `{"message":"NotFound"}`, "status: expected 200, found 404"},
 			{429, "", `{"message":"Public rate limit exceeded"}`, "ratelimit: expected 200, found 429"},
 		}},
-		"binance": {"2466.79", 1_724_826_309_590, []refusal{
+		"binance": {"2466.79", "2466.8", 0, []refusal{
 			{400, "", `{"code":-1121,"msg":"Invalid symbol."}`, "status: expected 200, found 400"},
 			{429, "10", `{"code":-1003,"msg":"Too many requests."}`, "ratelimit: expected 200, found 429"},
 			{418, "120", `{"code":-1003,"msg":"Way too many requests; IP banned."}`, "ratelimit: expected 200, found 418"},
-			{200, "", `[]`, "price: expected a value at $[0], found nothing"},
+			{200, "", `{"bidPrice":"2466.79","askPrice":"0.00000000"}`, "price: expected above 0, found 0"},
+			{200, "", `{"bidPrice":"0.0000000004","askPrice":"0.0000000005"}`, "price: expected at least 0.000000001, found less"},
 		}},
-		"bitstamp": {"2466.9", 1_724_826_309_000, []refusal{
+		"bitstamp": {"2466.8", "2467.1", 1_724_826_309_000, []refusal{
 			{404, "", `{"status":"error","reason":"not found"}`, "status: expected 200, found 404"},
-			{200, "", `{"timestamp":"1724826309","last":null}`, "price: expected a number or a string at $.last, found null"},
+			{200, "", `{"timestamp":"1724826309","bid":null}`, "price: expected a number or a string at $.bid, found null"},
 		}},
 	}
 	for _, source := range file {
@@ -97,7 +99,7 @@ func TestEachExchangesRecipe(t *testing.T) {
 			}))
 			defer server.Close()
 			here := source
-			here.HTTP = &config.HTTPSource{URL: server.URL + wanted.RequestURI(), Price: source.HTTP.Price, Time: source.HTTP.Time}
+			here.HTTP = &config.HTTPSource{URL: server.URL + wanted.RequestURI(), Bid: source.HTTP.Bid, Ask: source.HTTP.Ask, Time: source.HTTP.Time}
 			sources, err := New([]config.Source{here})
 			if err != nil {
 				t.Fatal(err)
@@ -109,8 +111,8 @@ func TestEachExchangesRecipe(t *testing.T) {
 			if exchange.published == 0 {
 				exchange.published = q.Received
 			}
-			if q.Err != "" || q.Price != fixed.MustParse(exchange.price) || q.Published != exchange.published {
-				t.Errorf("expected %s at %d, found %+v", exchange.price, exchange.published, q)
+			if q.Err != "" || q.Price != fixed.MustParse(exchange.bid) || q.Ask != fixed.MustParse(exchange.ask) || q.Published != exchange.published {
+				t.Errorf("expected %s to %s at %d, found %+v", exchange.bid, exchange.ask, exchange.published, q)
 			}
 			for _, r := range exchange.refusals {
 				if q := ask(r); q.Err != r.want || q.Price != 0 {

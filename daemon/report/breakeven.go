@@ -17,13 +17,13 @@ import (
 type breakEvenView struct {
 	params        *core.Params
 	position      core.Position
-	price         fixed.Value
+	ask           fixed.Value
 	funds, buyQty fixed.Value
 }
 
 func newBreakEvenView(e *loop.TickEvent) *breakEvenView {
 	return &breakEvenView{
-		params: &e.Boot.Params, position: e.State.Position, price: e.Decision.Facts.Price,
+		params: &e.Boot.Params, position: e.State.Position, ask: e.Decision.Facts.Ask(),
 		funds: min(e.State.Cash, e.Obs.Account.Quote), buyQty: e.Decision.Facts.BuyQty,
 	}
 }
@@ -33,7 +33,7 @@ type solution struct {
 	// RoundTripBps is the cost of buying and selling at the same price, excluding gas.
 	RoundTripBps string `json:"roundTripBps"`
 	// BreakEven is the lowest median at which selling the whole position passes the profit guard.
-	// While flat, it assumes an entry at this tick's price.
+	// While flat, it assumes an entry at this tick's ask.
 	BreakEven string `json:"breakEven,omitempty"`
 	// Target is the price at which the signal sells. TargetPasses is true if the profit guard holds
 	// at that price.
@@ -62,13 +62,13 @@ func (s *breakEvenView) solve() (out solution, err error) {
 		return out, err
 	}
 	out.RoundTripBps = Hundredths(rise)
-	if s.price <= 0 {
+	if s.ask <= 0 {
 		return out, errors.New("no price yet")
 	}
 	held := s.position.Qty > 0
 	qty, cost, entry := s.position.Qty, s.position.Cost, s.position.Entry
 	if !held {
-		qty, entry = s.buyQty, s.price
+		qty, entry = s.buyQty, s.ask
 		if cost, err = guard.BuyCost(p.Costs, qty, entry); err != nil {
 			return out, fmt.Errorf("the cost of a trade: %w", err)
 		}

@@ -178,8 +178,8 @@ spec:
                   slippageBpsLimit:
                     default: 10
                     description: |-
-                      slippageBpsLimit is the distance of an order's limit price from the median, in basis points. A
-                      fill beyond it is an anomaly. Default: 10.
+                      slippageBpsLimit is the distance of an order's limit price from the median ask or bid, in basis
+                      points. A fill beyond it is an anomaly. Default: 10.
                     format: int32
                     maximum: 5000
                     minimum: 0
@@ -635,6 +635,24 @@ spec:
                         http:
                           description: http polls a JSON document.
                           properties:
+                            ask:
+                              description: ask is the path of the best ask, and is
+                                required with bid. Buys use it.
+                              maxLength: 256
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be a path in the JSON document that
+                                  begins with $, such as $.result.c[0]
+                                rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
+                            bid:
+                              description: bid is the path of the best bid, in place
+                                of price. Stops, equity and sells use it.
+                              maxLength: 256
+                              type: string
+                              x-kubernetes-validations:
+                              - message: must be a path in the JSON document that
+                                  begins with $, such as $.result.c[0]
+                                rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                             headers:
                               additionalProperties:
                                 description: HeaderValue is the value of an HTTP header.
@@ -647,7 +665,8 @@ spec:
                             price:
                               description: |-
                                 price is the path of the price in the document, such as $.result.XETHZUSD.c[0]. The value is a
-                                JSON string or number, and is parsed exactly, never as a float.
+                                JSON string or number, and is parsed exactly, never as a float. It counts as both bid and ask,
+                                so prefer those if the document has them.
                               maxLength: 256
                               type: string
                               x-kubernetes-validations:
@@ -707,7 +726,6 @@ spec:
                                   begins with $, such as $.result.c[0]
                                 rule: self.matches(r"^\$([.]([A-Za-z0-9_-]+|[*])|\[[0-9]{1,9}\]|\['[^']+'\])+$")
                           required:
-                          - price
                           - url
                           type: object
                           x-kubernetes-validations:
@@ -720,6 +738,9 @@ spec:
                             message: 'must be https with secretRef: the keys are sent
                               with every request'
                             rule: '!has(self.secretRef) || self.url.startsWith(''https://'')'
+                          - message: must have either price, or both bid and ask
+                            rule: 'has(self.price) ? !has(self.bid) && !has(self.ask)
+                              : has(self.bid) && has(self.ask)'
                         maxAge:
                           description: maxAge of this source, instead of oracle.maxAge.
                           maxLength: 20

@@ -1,6 +1,7 @@
 package guard
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -10,12 +11,13 @@ import (
 // This file holds the complete rule for stale prices. A source is excluded if any of these is true:
 //
 //   - It failed or returned no price. Quote.Err has the reason.
+//   - Its book is crossed, or its spread exceeds both 5 % of its bid and oracle.toleranceBps.
 //   - Its price is older than the maximum age.
 //   - Its publish time is ahead of the tick by more than the maximum age.
 //   - Its server's clock differs from ours by more than oracle.maxSkew, if that is set.
 //
 // A tick's prices are fresh if at least min_quorum of the remaining sources are within
-// oracle.toleranceBps of their median.
+// oracle.toleranceBps of their median. A source's price is its bid. The asks only price a buy.
 //
 // Ages are measured at the start of the tick. A buy is submitted up to one tick deadline later, so
 // its price can be that much older. The maximum age is the source's maxAge, which defaults to
@@ -37,6 +39,10 @@ func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) reason.Code {
 		return reason.SourceFailed
 	case q.Price <= 0:
 		return reason.NoPrice
+	case q.Ask != 0 && q.Ask < q.Price:
+		return reason.CrossedBook
+	case q.Ask != 0 && q.SpreadBps() > l.MaxSpreadBps():
+		return reason.BookTooWide
 	case age > limit:
 		return reason.PriceTooOld
 	case age < -limit && q.Published <= q.Received:
@@ -53,8 +59,11 @@ func (l *FreshnessLimits) WhyStale(i int, q *Quote, nowMS int64) reason.Code {
 type Quote struct {
 	// Source is the source's name.
 	Source string `json:"src"`
-	// Price in quote units for one base unit. It is above zero unless Err is set.
+	// Price in quote units for one base unit: the best bid, or the source's only price. It is above
+	// zero unless Err is set.
 	Price fixed.Value `json:"px,omitzero"`
+	// Ask is the best ask. It is zero if the source has only one price, which is then its ask too.
+	Ask fixed.Value `json:"ask,omitzero"`
 	// Confidence is the half-width of the source's confidence interval, in quote units. It is zero
 	// if the source reports none.
 	Confidence fixed.Value `json:"conf,omitzero"`
@@ -77,6 +86,9 @@ type Quote struct {
 // AgeMS returns the age of the price at nowMS. It is negative for a publish time after nowMS.
 func (q *Quote) AgeMS(nowMS int64) int64 { return minus(nowMS, q.Published) }
 
+// SpreadBps returns the distance between bid and ask, in basis points of the bid, rounded up.
+func (q *Quote) SpreadBps() int64 { return Move(0, q.Price, cmp.Or(q.Ask, q.Price)).Bps }
+
 // Clock returns the timestamps for measuring clock skew against the source.
 func (q *Quote) Clock() Clock { return Clock{Server: q.Server, Asked: q.Asked, Received: q.Received} }
 
@@ -94,13 +106,18 @@ type FreshnessLimits struct {
 	MaxSkewMS int64 `json:"max_skew_ms,omitzero"`
 }
 
+// MaxSpreadBps returns the spread beyond which a book is too thin to show the market's price.
+func (l *FreshnessLimits) MaxSpreadBps() int64 { return max(500, l.ToleranceBps) }
+
 // FreshnessResult is the result of Freshness.
 type FreshnessResult struct {
 	// OK reports whether Quorum is at least MinQuorum.
 	OK bool `json:"ok"`
-	// Median is the median price of the fresh sources. With an even number of sources, it is the
+	// Median is the median bid of the fresh sources. With an even number of sources, it is the
 	// mean of the two middle prices, rounded down. It is zero if no source is fresh.
 	Median fixed.Value `json:"median"`
+	// Spread is how far the median ask is above Median: see medianAsk.
+	Spread fixed.Value `json:"spread,omitzero"`
 	// Fresh is the number of fresh sources. Quorum is how many of them agree with the median.
 	Fresh  int `json:"fresh"`
 	Quorum int `json:"quorum"`
@@ -116,12 +133,12 @@ type FreshnessResult struct {
 // The only error is an overflow while computing the tolerance.
 func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult, error) {
 	var r FreshnessResult
-	prices := make([]fixed.Value, 0, len(quotes))
+	prices, books := make([]fixed.Value, 0, len(quotes)), false
 	for i := range quotes {
 		if l.WhyStale(i, &quotes[i], nowMS) != "" {
 			continue
 		}
-		prices = append(prices, quotes[i].Price)
+		prices, books = append(prices, quotes[i].Price), books || quotes[i].Ask != 0
 		r.Volume = max(r.Volume, quotes[i].Volume)
 	}
 	r.Fresh = len(prices)
@@ -140,10 +157,28 @@ func Freshness(l FreshnessLimits, quotes []Quote, nowMS int64) (FreshnessResult,
 			r.Quorum++
 		}
 	}
+	if books {
+		r.Spread = max(l.medianAsk(quotes, nowMS, width)-r.Median, 0)
+	}
 	if r.OK = r.Quorum >= l.MinQuorum; !r.OK {
 		r.Reason = reason.QuorumTooSmall
 	}
 	return r, nil
+}
+
+// medianAsk returns the median ask of the fresh sources, of which there must be one. With an even
+// number, it is at most width above the lower of the middle two, so that one wide book of two can't
+// set the price of a buy.
+func (l *FreshnessLimits) medianAsk(quotes []Quote, nowMS int64, width fixed.Value) fixed.Value {
+	asks := make([]fixed.Value, 0, len(quotes))
+	for i := range quotes {
+		if q := &quotes[i]; l.WhyStale(i, q, nowMS) == "" {
+			asks = append(asks, cmp.Or(q.Ask, q.Price))
+		}
+	}
+	slices.Sort(asks)
+	lower := asks[(len(asks)-1)/2]
+	return lower + min(median(asks)-lower, width)
 }
 
 // FallenTo returns a confirmed upper bound on the market price, even if the sources disagree: more

@@ -1,12 +1,12 @@
 // Package paper is the in-process simulated venue for paper trading. It has no order book. It fills
-// every order at the reference price of the decision, worsened by a configured slippage, and
+// a buy at the ask and a sell at the bid of the decision, worsened by a configured slippage, and
 // charges the configured fee and gas. It gives the same guarantees as real venues: an ID is
 // executed once, an expired order is dropped, and a fill is reported once.
 //
 // A backtest gives the venue a recorded market. An order is then filled at the first price recorded
 // after the order arrived. If that price is beyond the limit, the order is cancelled.
 //
-// A stop order rests and locks its coins until the loop reports a price at or below its trigger. It
+// A stop order rests and locks its coins until the loop reports a bid at or below its trigger. It
 // is then filled like any other order, at that price and without a limit. One that would trigger on
 // arrival is rejected.
 //

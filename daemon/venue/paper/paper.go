@@ -16,7 +16,7 @@ import (
 type Venue struct {
 	config      Config
 	base, quote fixed.Value
-	price       fixed.Value // the last one given to SetPrice; 0 before any
+	bid, ask    fixed.Value // the last ones given to SetPrice; 0 before any
 	orders      map[string]*order
 	live        []*order // in arrival order
 	ids         []string // of the last remembered orders, the oldest first
@@ -29,6 +29,7 @@ const remembered = 4096
 var (
 	_ venue.Venue      = (*Venue)(nil)
 	_ venue.StopOrders = (*Venue)(nil)
+	_ venue.Bidder     = (*Venue)(nil)
 	_ venue.Simulator  = (*Venue)(nil)
 )
 
@@ -49,6 +50,15 @@ func (v *Venue) Account(context.Context) core.Account {
 	return core.Account{Base: v.base, Quote: v.quote}
 }
 
+// Bid implements venue.Bidder: the last bid given to SetPrice. It is 0, or unknown, in a recorded
+// market, whose next price is not known before the order is submitted.
+func (v *Venue) Bid(context.Context, fixed.Value) (fixed.Value, error) {
+	if v.config.Market != nil {
+		return 0, nil
+	}
+	return v.bid, nil
+}
+
 // Do implements venue.Venue.
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	now := v.advance()
@@ -61,6 +71,9 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	f := v.config.scenario(v.drawnFrom(o.ID, now))
 	if !f.lost {
 		known := &order{Order: o, scenario: f, result: core.Pending}
+		if o.Side == core.Buy {
+			known.Reference = max(o.Reference, v.ask)
+		}
 		known.comes = now + f.late.Milliseconds()
 		v.schedule(known, now, known.comes+v.config.Latency.Milliseconds())
 		v.orders[o.ID], v.live = known, append(v.live, known)

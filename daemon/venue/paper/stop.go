@@ -16,9 +16,9 @@ func (v *Venue) acceptStop(o *order) {
 		v.reject(o, fmt.Sprintf("expected a stop order to sell a quantity above 0 at a trigger above 0, found %s %s at %s", o.Side, o.Qty, o.Trigger))
 	case o.Qty > free:
 		v.reject(o, fmt.Sprintf("insufficient balance: %s base is available", free))
-	case v.price > 0 && v.price <= o.Trigger:
+	case v.bid > 0 && v.bid <= o.Trigger:
 		o.wouldTrigger = true
-		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.price, o.Trigger))
+		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.bid, o.Trigger))
 	default:
 		o.due, o.known = never, never
 	}
@@ -34,17 +34,17 @@ func (v *Venue) locked() (sum fixed.Value) {
 	return sum
 }
 
-// SetPrice implements venue.Simulator. A stop order whose trigger is at or above the price becomes
+// SetPrice implements venue.Simulator. A stop order whose trigger is at or above the bid becomes
 // a market order at that price, however far it is below the trigger.
-func (v *Venue) SetPrice(price, _ fixed.Value) {
-	if price <= 0 {
+func (v *Venue) SetPrice(bid, ask fixed.Value) {
+	if bid <= 0 {
 		return
 	}
 	now := v.advance()
-	v.price = price
+	v.bid, v.ask = bid, ask
 	for _, o := range v.live {
-		if o.resting() && price <= o.Trigger {
-			o.triggered, o.Reference = true, price
+		if o.resting() && bid <= o.Trigger {
+			o.triggered, o.Reference = true, bid
 			v.schedule(o, now, now)
 		}
 	}

@@ -295,11 +295,7 @@ func balance(name string, r *evm.Read, decimals uint8) (fixed.Value, error) {
 	if err != nil {
 		return 0, fmt.Errorf("%s token: %w", name, err)
 	}
-	b, err := evm.FromUnits(n, decimals, fixed.Floor)
-	if err != nil {
-		return 0, fmt.Errorf("balance of the %s token: %w", name, err)
-	}
-	return b, nil
+	return venue.Balance(new(big.Rat).SetFrac(n, evm.Pow10(decimals))), nil
 }
 
 func (v *Venue) nonceCall(tag string, into *hexutil.Uint64) *evm.Call {

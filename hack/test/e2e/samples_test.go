@@ -340,11 +340,11 @@ func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch {
 	case r.Host == "www.bitstamp.net":
-		_, _ = fmt.Fprintf(w, `{"last":"%d","timestamp":"%d"}`, price, now.Unix())
+		_, _ = fmt.Fprintf(w, `{"bid":"%d","ask":"%[1]d","timestamp":"%d"}`, price, now.Unix())
 	case r.Host == "api.exchange.coinbase.com":
-		_, _ = fmt.Fprintf(w, `{"price":"%d","time":%q}`, price, now.UTC().Format(time.RFC3339Nano))
+		_, _ = fmt.Fprintf(w, `{"bids":[["%d","1",1]],"asks":[["%[1]d","1",1]],"time":%q}`, price, now.UTC().Format(time.RFC3339Nano))
 	case r.URL.Path == "/0/public/Ticker":
-		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"c":["%d","1"]}}}`, pair, price)
+		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"a":["%d","1","1"],"b":["%[2]d","1","1"]}}}`, pair, price)
 	case r.URL.Path == "/0/public/Time":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{"unixtime":%d}}`, now.Unix())
 	default:

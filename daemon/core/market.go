@@ -1,0 +1,45 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the rule for bids and asks. A buy is sized and priced from the ask. Everything
+// else uses the bid, which is Facts.Price: stops, equity, the profit guard, the signal and sells.
+
+// minSlippageUnits is the fewest units of 1e-9 that the slippage limit must span for a buy.
+const minSlippageUnits = 4
+
+// Ask returns the price of a buy: the median ask, or Price if this tick's median is not used.
+func (f *Facts) Ask() fixed.Value {
+	if !f.Fresh.OK || f.Price != f.Fresh.Median {
+		return f.Price
+	}
+	return f.Price + f.Fresh.Spread
+}
+
+// unfitMarket returns why a full entry must not be bought at this tick's prices, or "".
+//
+// A buy loses its spread at once. That loss must fit into what is left of the limits, so the spread
+// adds nothing to the bound of package maxloss.
+func (f *Facts) unfitMarket(p *Params) reason.Code {
+	// A limit of 0 counts as 1 bp, because the price itself is rounded too.
+	if f.Price < minSlippageUnits*fixed.BpsScale && int64(f.Price)*max(p.Costs.SlippageBps, 1) < minSlippageUnits*fixed.BpsScale {
+		return reason.PriceTooSmall
+	}
+	ask := f.Ask()
+	if ask == f.Price {
+		return ""
+	}
+	var m math
+	after, err := guard.Risk(p.Risk, guard.RiskFacts{
+		Equity: m.sub(f.Equity, m.mul(f.BuyQty, ask-f.Price, fixed.Ceil)), Peak: f.peak,
+		DayStart: max(f.dayStart.Equity, f.Equity), // the order of a day's last tick counts towards the next day
+	})
+	if err != nil || m.err != nil || !after.OK || f.Price <= guard.HighestStop(p.Risk.Stops, ask, ask) {
+		return reason.SpreadTooWide
+	}
+	return ""
+}

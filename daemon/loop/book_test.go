@@ -1,0 +1,113 @@
+package loop_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// showBooks makes the three sources show books such as "99.9/100". The last one is repeated.
+func showBooks(a *agenttest.Agent, books ...string) {
+	a.Sources = func(_ context.Context, _ uint64, ms int64) (quotes []guard.Quote) {
+		for i := range 3 {
+			bid, ask, _ := strings.Cut(books[min(i, len(books)-1)], "/")
+			quotes = append(quotes, guard.Quote{Source: fmt.Sprint("s", i), Price: fixed.MustParse(bid), Ask: fixed.MustParse(ask), Published: ms, Received: ms})
+		}
+		return quotes
+	}
+}
+
+// startOnBooks starts a paper agent that wants to buy, and runs its first tick.
+func startOnBooks(t *testing.T, spec string, books ...string) *agenttest.Agent {
+	a := agenttest.New(t, withStrategy, "tick: {interval: 5m}", spec)
+	a.UseMarket(paper.Config{})
+	a.Strategy = &alwaysLong{}
+	showBooks(a, books...)
+	a.Start()
+	a.Tick(1)
+	return a
+}
+
+func TestPaperBuysAtTheAskAndIsStoppedOutAtTheBid(t *testing.T) {
+	a := startOnBooks(t, "risk: {stopLossBps: 300}", "99.7/100")
+	a.Tick(1)
+	if entry, equity := a.State().Position.Entry, a.LastTick().Facts.Equity; entry != 100*fixed.One || equity != fixed.MustParse("999.7") {
+		t.Fatalf("want an entry at 100 and equity of 999.7, got %s and %s", entry, equity)
+	}
+	showBooks(a, "96.9/100") // the ask and the middle stay above the stop
+	a.Idle(15 * time.Second)
+	if cash := a.State().Cash; !a.Flat() || cash != fixed.MustParse("996.9") {
+		t.Fatalf("want a sell at 96.9 between ticks, got position %s and cash %s", a.State().Position.Qty, cash)
+	}
+	a.Market.CheckBooks()
+	a.CheckReplay()
+}
+
+func TestOneBadBookChangesNothing(t *testing.T) {
+	for _, bad := range []string{"101/99", "1/100", "99.9/9000000000", "99.9/104"} {
+		a := startOnBooks(t, "", bad, "99.9/100")
+		if entry := a.State().Position.Entry; entry != 100*fixed.One || len(a.Anomalies(0)) > 0 {
+			t.Errorf("%s: want an entry at 100 and no anomaly, got %s and %v", bad, entry, a.Anomalies(0))
+		}
+	}
+	// Of two sources, neither outvotes the other.
+	limits := guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 50, MaxAgeMS: []int64{1, 1}}
+	for _, c := range []struct{ bid, ask, spread fixed.Value }{{1200, 900, 2}, {10, 1002, 2}, {1000, 9000, 2}, {1000, 1040, 7}} {
+		r, err := guard.Freshness(limits, []guard.Quote{{Price: 1000, Ask: 1002}, {Price: c.bid, Ask: c.ask}}, 0)
+		if err != nil || !r.OK || r.Median != 1000 || r.Spread != c.spread {
+			t.Errorf("%d/%d: want a bid of 1000 and a spread of %d units, got %+v, %v", c.bid, c.ask, c.spread, r, err)
+		}
+	}
+}
+
+func TestAnUnfitMarketIsNotBought(t *testing.T) {
+	const slippage = "economics: {slippageBpsLimit: 20}"
+	for _, c := range []struct {
+		spec, book string
+		want       reason.Code
+	}{
+		{"risk: {stopLossBps: 100}", "99/100", reason.SpreadTooWide},
+		{"risk: {stopLossBps: 100}", "99.01/100", ""},
+		{"risk: {maxDailyLossBps: 20}", "98/100", reason.SpreadTooWide},
+		{"risk: {maxDailyLossBps: 21}", "98/100", ""},
+		{slippage, "0.000000001/0.000000001", reason.PriceTooSmall},
+		{slippage, "0.000000222/0.000000222", reason.PriceTooSmall},
+		{slippage, "0.000004321/0.000004321", ""},
+	} {
+		a := startOnBooks(t, c.spec, c.book)
+		if got := a.LastTick().Blocked; got != c.want || a.Holding() != (c.want == "") || len(a.Anomalies(0)) > 0 {
+			t.Errorf("%s at %s: want %q and no anomaly, got %q, position %s and %v", c.spec, c.book, c.want, got, a.State().Position.Qty, a.Anomalies(0))
+		}
+	}
+}
+
+func TestAPriceThatBecomesTooSmallIsStillSold(t *testing.T) {
+	a := startOnBooks(t, "risk: {stopLossBps: 300}", "0.00001/0.00001")
+	held := a.Holding()
+	showBooks(a, "0.0000001/0.0000001")
+	if a.Tick(1); !held || !a.Flat() {
+		t.Fatalf("want a buy and a sell, got the orders %+v", a.Market.Sent)
+	}
+}
+
+func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
+	g := startGuarded(t)
+	g.showsBid = true
+	g.expectRequests("balance", g.tick) // with a quorum, the venue is not asked
+	g.Price = agenttest.At("")
+	g.trade("80")
+	g.expectRequests("balance, bid, sell", g.tick)
+	g.expect(g.Holding() && g.LastTick().Act.Limit == 85*fixed.One, "a sell at the floor of 85, which misses")
+	g.trade("88")
+	g.expectRequests("balance, bid, sell", func() { g.Idle(time.Second) })
+	g.expect(g.Sent[len(g.Sent)-1].Limit == fixed.MustParse("86.24"), "a limit 2 % below the bid")
+	g.expectSold()
+}

@@ -1,0 +1,39 @@
+package kraken
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+// TestTheBookFallsAndNobodyTrades lets the book fall by 10 % while the last trade stays at 2000.
+func TestTheBookFallsAndNobodyTrades(t *testing.T) {
+	for name, failure := range map[string]string{"the sources show it": "", "only the exchange shows it": "deadline"} {
+		t.Run(name, func(t *testing.T) {
+			d, bid, sourceErr := newTrader(t, nil), val("2000"), ""
+			d.Spec += "risk: {stopLossBps: 500, stopCheckInterval: 1s}\n"
+			d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+				d.quote(bid+val("0.5"), val("5"), ms)
+				return []guard.Quote{{Source: "feed", Price: bid, Ask: bid + val("1"), Published: ms, Received: ms, Err: sourceErr}}
+			}
+			d.Start()
+			d.Until("a position", 10, d.Holding)
+			bid, sourceErr = val("1800"), failure
+			d.server.Fail(krakentest.Fault{
+				Method: "Ticker", Times: -1, Body: fmt.Sprintf(`{"error":[],"result":{"XETHZUSD":{"b":["%s","5","5.000"],"c":["2000","1"]}}}`, bid),
+			})
+			if failure == "" {
+				d.Idle(3 * time.Second)
+			} else {
+				d.Tick(1)
+			}
+			if orders := d.server.Orders(); !d.Flat() || len(orders) != 2 {
+				t.Fatalf("want the position sold by the first sell, got %+v", orders)
+			}
+		})
+	}
+}

@@ -1,0 +1,27 @@
+package uniswapv2
+
+import (
+	"math/big"
+	"testing"
+
+	"github.com/ethereum/go-ethereum/common"
+
+	"github.com/taudaemon/taudaemon/daemon/evm"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestTheBidIsTheAveragePriceOfTheSwap(t *testing.T) {
+	base, quote := new(big.Int).Mul(big.NewInt(901), evm.Pow10(18)), big.NewInt(2_000_000e6)
+	first := market{base: common.Address{1}, quote: common.Address{2}, baseDecimals: 18, quoteDecimals: 6}
+	second := first
+	second.base = common.Address{3}
+	for m, reserves := range map[*market][2]*big.Int{&first: {base, quote}, &second: {quote, base}} {
+		// 99 of the 100 coins remain after the fee, and bring the reserve to 1000.
+		if got, err := m.bid(reserves[0], reserves[1], 100*fixed.One, 100); err != nil || got != 2000*fixed.One {
+			t.Errorf("base %s: want 2000, got %s, %v", m.base, got, err)
+		}
+	}
+	if got, err := first.bid(new(big.Int), new(big.Int), 0, 30); err == nil {
+		t.Errorf("an empty pool: want an error, got %s", got)
+	}
+}
