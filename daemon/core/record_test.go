@@ -198,6 +198,7 @@ var (
 	})
 	anyAccount = rapid.Custom(func(t *rapid.T) core.Account {
 		return core.Account{
+			Bid:  amount.Draw(t, "bid"),
 			Base: amount.Draw(t, "base"), Quote: amount.Draw(t, "quote"), ResendToken: text.Draw(t, "ticket"), Err: text.Draw(t, "err"),
 			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"), Received: whole.Draw(t, "received"), Held: amount.Draw(t, "held"),
 			Lot: core.Lot{Step: amount.Draw(t, "step"), MinQty: amount.Draw(t, "min qty"), MinNotional: amount.Draw(t, "min notional")},
@@ -206,7 +207,7 @@ var (
 	anyQuote = rapid.Custom(func(t *rapid.T) guard.Quote {
 		return guard.Quote{
 			Source: text.Draw(t, "source"), Price: amount.Draw(t, "price"), Confidence: amount.Draw(t, "confidence"),
-			Volume: amount.Draw(t, "volume"),
+			Volume: amount.Draw(t, "volume"), Ask: amount.Draw(t, "ask"),
 			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"),
 			Published: whole.Draw(t, "published"), Received: whole.Draw(t, "received"), Err: text.Draw(t, "err"),
 		}
@@ -342,7 +343,7 @@ var (
 	anyTick = rapid.Custom(func(t *rapid.T) core.Tick {
 		facts := core.Facts{
 			Fresh: guard.FreshnessResult{OK: flag.Draw(t, "fresh"), Median: amount.Draw(t, "median"), Fresh: rapid.Int().Draw(t, "n"),
-				Quorum: rapid.Int().Draw(t, "q"),
+				Quorum: rapid.Int().Draw(t, "q"), Spread: amount.Draw(t, "spread"),
 				Volume: amount.Draw(t, "vol"), Reason: code.Draw(t, "fresh why")},
 			Move: guard.MoveResult{OK: flag.Draw(t, "move ok"), Bps: whole.Draw(t, "move")},
 			Skew: guard.SkewResult{OK: flag.Draw(t, "skew ok"), WorstMS: whole.Draw(t, "skew"), Known: rapid.Int().Draw(t, "known"),
