@@ -19,7 +19,9 @@ func showBooks(a *agenttest.Agent, books ...string) {
 	a.Sources = func(_ context.Context, _ uint64, ms int64) (quotes []guard.Quote) {
 		for i := range 3 {
 			bid, ask, _ := strings.Cut(books[min(i, len(books)-1)], "/")
-			quotes = append(quotes, guard.Quote{Source: fmt.Sprint("s", i), Price: fixed.MustParse(bid), Ask: fixed.MustParse(ask), Published: ms, Received: ms})
+			quotes = append(quotes, guard.Quote{
+				Source: fmt.Sprint("s", i), Price: fixed.MustParse(bid), Ask: fixed.MustParse(ask), Published: ms, Received: ms,
+			})
 		}
 		return quotes
 	}
