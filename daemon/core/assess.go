@@ -125,6 +125,9 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 		equity = f.peak // unknown equity is a GuardError, not a drawdown
 	} else {
 		f.dayStart = s.DayStart.at(o, equity)
+		if s.Position.Qty > 0 && s.overdrawn() {
+			f.dayStart.ExitCost = p.LossTerms().Exit(equity - s.Cash)
+		}
 		if f.dayStart.Edited {
 			f.dayStart.carry(p, s.Cash, equity)
 		}

@@ -143,6 +143,9 @@ type DayStart struct {
 	Last fixed.Value `json:"last"`
 	// Carried is the most that the day can cost if the last change of settings closed the position.
 	Carried fixed.Value `json:"carried,omitzero"`
+	// ExitCost is the most that it costs to close a position that was overdrawn at the latest tick.
+	// Such a position is worth more than the equity, so this becomes the next day's Carried.
+	ExitCost fixed.Value `json:"exit_cost,omitzero"`
 	// Edited is true from a boot with new settings until the next tick, which sets Carried.
 	Edited bool `json:"edited,omitempty"`
 }
@@ -155,9 +158,9 @@ func (d DayStart) at(o *Observation, equity fixed.Value) DayStart {
 	case dayGoesOn(d.Day, o):
 		d.Day, d.Equity = today, max(d.Equity, d.Last)
 	default:
-		d.Day, d.Equity, d.Carried = today, d.Last, 0
+		d.Day, d.Equity, d.Carried = today, d.Last, d.ExitCost
 	}
-	d.Last = equity
+	d.Last, d.ExitCost = equity, 0
 	return d
 }
 

@@ -274,6 +274,7 @@ func (l *life) quotes(ms int64) []guard.Quote {
 // belongs to the next day.
 func (l *life) tick(lastOfDay bool) {
 	status, pnl, burned := l.loop.Status(), l.pnl(l.price), l.burned
+	value := float(l.base-foreignCoins) * l.price
 	l.lease.Command.Acknowledge = status.State.Quarantine.Incident
 	l.must(l.loop.Tick(l.t.Context()))
 	shown, err := status.State.PnL(&status.Boot.Params)
@@ -281,6 +282,7 @@ func (l *life) tick(lastOfDay bool) {
 	if l.today.reported = max(l.today.reported, float(shown.MaxLoss)); lastOfDay {
 		l.judge(l.today.startPnL - pnl)
 		l.open(pnl, burned)
+		l.today.equity = max(l.today.equity, value) // a lowered capital may be less than the position
 	}
 }
 
