@@ -72,23 +72,26 @@ var mayImport = map[string][]string{
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
 	"daemon/report": {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/httpx", "daemon/lease", "daemon/ledger", "daemon/logging",
-		"daemon/explain", "daemon/loop"},
+		"daemon/explain", "daemon/loop", "daemon/preflight"},
 	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
 		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
+		"daemon/preflight",
 	},
 	// engine is the one package that knows where a spec runs.
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
 	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
 	"daemon/execution": {"daemon/config", "daemon/core/...", "daemon/fixed", "daemon/replay", "daemon/venue"},
+	// The preflight judges what any venue reports, and knows none of them.
+	"daemon/preflight": {"daemon/core/...", "daemon/execution", "daemon/explain", "daemon/fixed", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
 		"daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain",
-		"daemon/lease", "daemon/ledger", "daemon/replay", "daemon/strategy", "daemon/venue",
+		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/preflight", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.

@@ -29,6 +29,9 @@ const (
 	// ConditionSpecsProven: the specs in spec.engine.specs are proven for the agent's limits. It is
 	// present only with that field. Once the proof has ended, its reason is status.proof.outcome.
 	ConditionSpecsProven = "SpecsProven"
+	// ConditionPreflightPassed: the daemon's checks at its venue allow buys. It is present only in
+	// mode Live. While a daemon reports, its reason is a PreflightState.
+	ConditionPreflightPassed = "PreflightPassed"
 )
 
 // Condition reasons that clients may wait for.

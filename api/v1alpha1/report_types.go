@@ -84,6 +84,10 @@ type Report struct {
 	Retrying bool `json:"retrying,omitempty"`
 	// notListening is why the daemon's page or inbox can't listen. The daemon keeps trying.
 	NotListening string `json:"notListening,omitempty"`
+	// preflight is the state of a Live daemon's preflight, and absent on paper. preflightFindings
+	// summarizes the checks that did not pass.
+	Preflight         PreflightState `json:"preflight,omitempty"`
+	PreflightFindings string         `json:"preflightFindings,omitempty"`
 	// reduceOnly: the daemon has acknowledged the ReduceOnly command. After this report it buys
 	// nothing until the command is withdrawn.
 	ReduceOnly bool `json:"reduceOnly,omitempty"`

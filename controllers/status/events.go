@@ -41,6 +41,9 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	if c, yes := became(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse); yes {
 		add(warning, c.Reason, "Reject", c.Message)
 	}
+	if c, yes := became(v1alpha1.ConditionPreflightPassed, metav1.ConditionFalse); yes {
+		add(warning, "PreflightFailed", "Observe", c.Message)
+	}
 	// A held update gets an Event with its reason, and another one whenever the reason changes.
 	if was, is := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionUpToDate),
 		meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionUpToDate); is != nil && updateWaits[is.Reason] != "" &&

@@ -271,9 +271,10 @@ func chain(t *testing.T, gossip string, silent string) string {
 	wei := new(big.Int).Exp(big.NewInt(10), big.NewInt(18), nil)
 	reads := map[string]string{
 		selector("factory()", "address"): word(big.NewInt(0x40)), selector("WETH()", "address"): word(big.NewInt(0x20)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("getPair(address,address)"))[:4]): word(big.NewInt(0x50)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):               word(big.NewInt(18)),
-		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]):       word(new(big.Int).Mul(wei, big.NewInt(100_000))),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("getPair(address,address)"))[:4]):   word(big.NewInt(0x50)),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("decimals()"))[:4]):                 word(big.NewInt(18)),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("balanceOf(address)"))[:4]):         word(new(big.Int).Mul(wei, big.NewInt(100_000))),
+		"0x" + hex.EncodeToString(crypto.Keccak256([]byte("allowance(address,address)"))[:4]): word(new(big.Int).Lsh(wei, 128)),
 	}
 	answer := func(method string, params []any) any {
 		switch method {
@@ -284,6 +285,8 @@ func chain(t *testing.T, gossip string, silent string) string {
 				"baseFeePerGas": "0x1"}
 		case "eth_getTransactionCount":
 			return "0x7"
+		case "eth_getBalance":
+			return fmt.Sprintf("0x%x", wei)
 		case "eth_maxPriorityFeePerGas":
 			return "0x1"
 		case "eth_call":

@@ -254,7 +254,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
-		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly,
+		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly, Preflight: c.Mode == config.ModeLive,
 		OnIdle: func(s loop.Status) {
 			d.notifier.Changed(s.State)
 			d.reporter.Publish(s)

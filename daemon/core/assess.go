@@ -149,6 +149,9 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if o.Closed != "" {
 		f.Risk.NoEntry = reason.OutsideTradingHours
 	}
+	if o.PreflightBlocks {
+		f.Risk.NoEntry = reason.PreflightNotPassed
+	}
 	if o.Unproven {
 		f.Risk.NoEntry = reason.SpecsNotProven
 	}

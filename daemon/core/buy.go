@@ -32,6 +32,7 @@ import (
 //	time       the cooldown after a sell is running, or it is outside trading hours
 //	risk       a limit is breached, equity is 0 or less, or MaxTradesPerDay is reached
 //	commands   flatten, or reduce-only, which the operator sets before it replaces the pod
+//	preflight  of a Live agent has not passed: see package preflight
 //	funds      in cash or in the account are insufficient, or the balances are unknown
 //	size       is below the venue's minimum: see size.go
 //	the Lease  is lost or about to expire: see Loop.thinMargin

@@ -95,6 +95,8 @@ type Observation struct {
 	ReduceOnly bool `json:"reduce_only,omitempty"`
 	// Unproven blocks new entries, because a Live agent runs a user's specs that are not proven.
 	Unproven bool `json:"unproven,omitempty"`
+	// PreflightBlocks blocks new entries, because a Live agent's preflight has not passed.
+	PreflightBlocks bool `json:"preflight_blocks,omitempty"`
 	// Proposal is the strategy's response. It is nil if the strategy was not queried at this tick,
 	// and for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

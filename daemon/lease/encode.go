@@ -21,7 +21,7 @@ func encode(r v1alpha1.Report) (string, error) {
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
-		r.Decision, r.FreshSources, r.NotListening, r.Anomaly = "", "", "", nil
+		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
@@ -86,6 +86,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 	return sent.Phase != next.Phase ||
 		!reflect.DeepEqual(sent.ExchangeStop, next.ExchangeStop) || // after a crash, status must name the order that rests
 		sent.Reason != next.Reason ||
+		sent.Preflight != next.Preflight ||
 		sent.Healthy != next.Healthy ||
 		sent.Quarantine.Active != next.Quarantine.Active ||
 		sent.Quarantine.Incident != next.Quarantine.Incident ||

@@ -129,6 +129,16 @@ func makeFolder(d disk, dir string) error {
 	return d.syncDir(parent)
 }
 
+// Locked reports whether a writer has the ledger in dir open. It creates nothing.
+func Locked(dir string) bool {
+	f, err := os.Open(filepath.Join(dir, lockName))
+	if err != nil {
+		return false
+	}
+	defer func() { _ = f.Close() }() // releases the lock
+	return errors.Is(unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB), unix.EWOULDBLOCK)
+}
+
 // lockFolder takes the writer's lock. The lock lasts until the file is closed or the process
 // ends.
 func lockFolder(dir string) (*os.File, error) {

@@ -46,6 +46,7 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
 	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident
 	obs.Unproven = l.Unproven != nil && l.Unproven()
+	obs.PreflightBlocks = l.Preflight && !l.preflight.passed
 	if l.GuardOnly != nil {
 		l.fault = l.GuardOnly()
 		obs.ReduceOnly = obs.ReduceOnly || l.fault != nil

@@ -58,6 +58,9 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 // commitOutcome commits an outcome record for the Executor.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
 	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out)
+	for _, f := range out.Fills {
+		l.checkFee(out.Side, f)
+	}
 	if err == nil && l.Metrics != nil {
 		for _, f := range out.Fills {
 			l.Metrics.Fill(f)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
 )
 
 // Status is the loop's current state. It is valid until the loop continues, and must not be
@@ -25,6 +26,10 @@ type Status struct {
 	DiskLow bool
 	// Fault is the result of Parts.GuardOnly at the last tick.
 	Fault error
+	// Preflight holds the last preflight's checks. PreflightDue is set while buys wait for one that
+	// passes. Both are zero without Parts.Preflight.
+	Preflight    preflight.Result
+	PreflightDue bool
 }
 
 // TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
@@ -50,6 +55,7 @@ type Metrics interface {
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Fault: l.fault}
+	s.Preflight, s.PreflightDue = l.preflight.result, l.Preflight && !l.preflight.passed
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}

@@ -39,13 +39,15 @@ type Ledger interface {
 }
 
 // Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Inbox,
-// Unproven, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
+// Unproven, Preflight, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
 	Specs *engine.Set
 	// Unproven reports whether Specs still lack a proof that buys require. It must not block.
 	Unproven func() bool
+	// Preflight blocks buys until the preflight has passed: see preflight.go. It requires Check.
+	Preflight bool
 	// GuardOnly returns the fault that makes the next tick reduce-only, or nil.
 	GuardOnly func() error
 	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
@@ -101,8 +103,9 @@ type Loop struct {
 	facts    core.Facts
 	decision core.Decision
 
-	due      schedule
-	requests requests
+	due       schedule
+	requests  requests
+	preflight preflightState
 	// deferred is the strategy's request that waits for an exit to end, or nil.
 	deferred *strategy.Request
 	ended    error // why the loop stopped

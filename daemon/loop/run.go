@@ -152,6 +152,7 @@ func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) e
 // later calls return the same error without ticking.
 func (l *Loop) Tick(ctx context.Context) error {
 	if l.ended == nil {
+		l.runPreflight(ctx)
 		l.ended = l.exitIfLedgerFailed(l.tick(ctx)) //nolint:contextcheck // an order has a deadline of its own
 	}
 	return l.ended

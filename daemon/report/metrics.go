@@ -144,6 +144,7 @@ var (
 	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine needs a manual release.")
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
 	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning threshold, or can't be read.")
+	preflightDesc   = desc("taud_preflight", "1 for the state of a Live daemon's preflight. Pending and Failed block buys.", "state")
 	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
 	priceDesc       = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
@@ -172,7 +173,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc,
+		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc, preflightDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
 		equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
 	} {
@@ -231,6 +232,9 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 		set(anomalyDesc, 1, code)
 	}
 	set(diskDesc, bit(st.DiskLow))
+	if r.Preflight != "" {
+		set(preflightDesc, 1, string(r.Preflight))
+	}
 	set(freshDesc, bit(r.OracleFresh))
 	for _, src := range st.Sources {
 		set(sourceDesc, bit(src.OK), src.Name)

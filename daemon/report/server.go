@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/httpx"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
 )
 
 // Options configure Listen.
@@ -189,6 +190,8 @@ type Status struct {
 	Equity string `json:"equity,omitempty"`
 	// Sources are the price sources at the last tick.
 	Sources []Source `json:"sources,omitempty"`
+	// Preflight holds the checks of a Live daemon's last preflight.
+	Preflight preflight.Result `json:"preflight,omitempty"`
 	// Why explains in one sentence the last tick's signal, and why no order was submitted.
 	Why string `json:"why,omitempty"`
 	// Solver holds the break-even price and size after all costs.
@@ -203,7 +206,7 @@ func (s *Server) Status() Status {
 	out := Status{NotReady: notReady(st, f, s.loadWaiting(), now, s.limit)}
 	if st != nil {
 		out.Report, out.Equity, out.Sources, out.Why, out.Solver, out.Detail = &st.Report, st.Equity, st.Sources, st.Why, st.Solver, st.Detail
-		out.TickAgeMillis = now.Sub(st.ticked).Milliseconds()
+		out.TickAgeMillis, out.Preflight = now.Sub(st.ticked).Milliseconds(), st.Preflight
 	}
 	if f != nil && f.Margin() != math.MaxInt64 {
 		out.LeaseMarginMillis = new(f.Margin().Milliseconds())

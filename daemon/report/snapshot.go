@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
 )
 
 // Snapshot is the daemon's state after a tick, as the server shows it. Do not modify what it points
@@ -24,6 +25,8 @@ type Snapshot struct {
 	Anomalies []string
 	// DiskLow is set if the free space of the ledger's disk is below the warning threshold.
 	DiskLow bool
+	// Preflight holds the checks of a Live daemon's last preflight.
+	Preflight preflight.Result
 	// Why explains in one sentence the last tick's signal, and why no order was submitted.
 	Why string
 	// Solver is shown as JSON by /statusz: the break-even price after all costs. It is computed on

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
 )
 
 // Ledger is the subset of *ledger.Ledger that reports use.
@@ -130,6 +131,7 @@ func (r *Reporter) sources(e *loop.TickEvent) []Source {
 func (r *Reporter) Publish(status loop.Status) {
 	s := Snapshot{
 		Report: r.Report(status, v1alpha1.PhaseRunning), Equity: r.last.equity, Sources: r.last.sources, DiskLow: status.DiskLow,
+		Preflight: status.Preflight,
 	}
 	if t := r.last.record; t != nil {
 		if pnl, err := status.State.PnL(&status.Boot.Params); err == nil && pnl.DailyLimit > 0 {
@@ -168,6 +170,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 			ID: u.ID, Side: string(u.Side), Quantity: u.Qty.String(), Since: metav1.NewTime(time.UnixMilli(u.Since)), LastError: u.Err,
 		}
 	}
+	out.Preflight, out.PreflightFindings = preflightReport(status)
 	if r.last.record == nil { // no tick yet in this process
 		return out
 	}
@@ -185,6 +188,23 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	}
 	out.FreshSources = clip(freshSources(r.last.sources))
 	return out
+}
+
+// preflightReport returns the state of the preflight and its findings, or nothing on paper.
+func preflightReport(s loop.Status) (state v1alpha1.PreflightState, findings string) {
+	switch {
+	case s.Preflight.Has(preflight.Fail):
+		state = v1alpha1.PreflightFailed
+	case s.PreflightDue:
+		state = v1alpha1.PreflightPending
+	case s.Preflight.Has(preflight.Warn):
+		state = v1alpha1.PreflightWarning
+	case s.Preflight.Passed():
+		state = v1alpha1.PreflightPassed
+	default:
+		return "", ""
+	}
+	return state, clip(s.Preflight.Summary())
 }
 
 // why explains the last tick, and the last step after it.

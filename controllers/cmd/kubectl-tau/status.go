@@ -158,6 +158,9 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
 		p.printf("                 %s\n", end(td))
 	}
+	if c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionPreflightPassed); c != nil {
+		p.printf("  preflight      %s: %s\n", c.Reason, terminal.Line(c.Message))
+	}
 	if stop := td.Annotations[v1alpha1.AnnotationStop]; stop != "" {
 		p.printf("  stopped        manually (%s); undo with kubectl tau resume %s\n", terminal.Line(stop), td.Name)
 	}
@@ -183,12 +186,13 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	return p.err
 }
 
-// wrong reports whether a condition indicates a problem. A quarantine is printed separately.
+// wrong reports whether a condition indicates a problem. A quarantine and the preflight are
+// printed separately.
 func wrong(c metav1.Condition) bool {
 	switch c.Type {
 	case v1alpha1.ConditionReconciling, v1alpha1.ConditionStalled:
 		return c.Status == metav1.ConditionTrue
-	case v1alpha1.ConditionQuarantined:
+	case v1alpha1.ConditionQuarantined, v1alpha1.ConditionPreflightPassed:
 		return false
 	case v1alpha1.ConditionProtected: // an open order is printed separately, and Ready explains an Unknown
 		return c.Reason == v1alpha1.ReasonNoExchangeStop

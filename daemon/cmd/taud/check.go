@@ -25,8 +25,11 @@ import (
 
 func checkCommand() *cobra.Command {
 	var a agentFlags
+	var atVenue bool
 	c := &cobra.Command{
 		Use: "check [-- PROGRAM [ARG...]]", Short: "Validate and summarize the manifest without starting anything", Args: programArgs(0),
+		Long: "Validate and summarize the manifest without starting anything.\n" +
+			"With --venue, also run the preflight of a Live start, which trades nothing. Exit code 1: the preflight failed.",
 		RunE: func(c *cobra.Command, _ []string) error {
 			cfg, err := a.load()
 			if err != nil {
@@ -47,10 +50,14 @@ func checkCommand() *cobra.Command {
 			for _, line := range meaning(c.Context(), s) {
 				p.line("%-15s %s", line[0], line[1])
 			}
+			if atVenue {
+				return checkVenue(c.Context(), p, s)
+			}
 			return p.err
 		},
 	}
 	a.addTo(c, inputFlags, daemonFlags)
+	c.Flags().BoolVar(&atVenue, "venue", false, "also check the price sources, the key, the fee and the balance at the venue")
 	return c
 }
 

@@ -100,6 +100,9 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
 	}
+	if r.Preflight != "" {
+		p.line("preflight %s: %s", r.Preflight, r.PreflightFindings)
+	}
 	if r.NotListening != "" {
 		p.line("not listening: %s", r.NotListening)
 	}

@@ -25,6 +25,7 @@ const (
 	RiskLimit           Code = "RiskLimit"
 	ReduceOnly          Code = "ReduceOnly"
 	SpecsNotProven      Code = "SpecsNotProven"
+	PreflightNotPassed  Code = "PreflightNotPassed"
 	MaxTradesPerDay     Code = "MaxTradesPerDay"
 	PriceTooSmall       Code = "PriceTooSmall"
 	SpreadTooWide       Code = "SpreadTooWide"

@@ -38,6 +38,7 @@
     list("ledger", now.ledger, fact);
     list("guards", now.guards, check);
     list("sources", now.sources, check);
+    list("preflight", now.preflight, check);
     list("activities", now.activities, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
     at("empty").hidden = Boolean(now.picture.times);
     at("charts").className = now.picture.times ? "" : "empty";

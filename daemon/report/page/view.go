@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
@@ -29,6 +30,7 @@ type contents struct {
 	Cards      []fact           `json:"cards"`
 	Guards     []check          `json:"guards"`
 	Sources    []check          `json:"sources"`
+	Preflight  []check          `json:"preflight"`
 	Activities []activity       `json:"activities"`
 	Ledger     []fact           `json:"ledger"`
 	Picture    *picture.Picture `json:"picture"`
@@ -130,6 +132,13 @@ func (p *Page) text(whole bool) ([]byte, error) {
 func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Ledger: ledgerFacts(s)}
 	c.Level, c.State = state(s)
+	for _, each := range s.Preflight {
+		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
+		if !row.OK {
+			row.Text = string(each.Verdict) + ": " + row.Text
+		}
+		c.Preflight = append(c.Preflight, row)
+	}
 	if t := p.last; t != nil {
 		c.Why = plain(why(t))
 		c.Guards = guards(t)
@@ -157,6 +166,8 @@ func state(s *report.Status) (level, text string) {
 		return "warn", quarantined(&r.Quarantine)
 	case r.Draining:
 		return "warn", "Flattening: selling the position, buys are blocked"
+	case r.Preflight == v1alpha1.PreflightFailed:
+		return "warn", "The preflight failed: buys are blocked until it passes"
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:

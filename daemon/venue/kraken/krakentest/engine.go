@@ -103,6 +103,9 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	if need, asset := s.need(o); s.balances[asset]-s.held(asset) < need {
 		return nil, []string{"EOrder:Insufficient funds"}
 	}
+	if form.Get("validate") == "true" {
+		return map[string]any{"descr": map[string]string{"order": fmt.Sprintf("%s %s %s", side, volume, s.alternateName())}}, nil
+	}
 	s.accept(o)
 	s.match()
 	return map[string]any{

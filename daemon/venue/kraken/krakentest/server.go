@@ -65,6 +65,8 @@ type Server struct {
 	oversold fixed.Value
 	faults   []*Fault
 	log      []string
+
+	permissions []string // of the key; nil for the usual ones
 }
 
 // Level is one price level of the order book.
@@ -266,6 +268,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return // the caller is gone
 	}
+	method = methodOf(method, body)
 	fault := s.next(method)
 	if fault != nil && fault.Before != nil {
 		fault.Before()
@@ -395,10 +398,17 @@ func (s *Server) private(method string, r *http.Request, body string) (result an
 	if s.limited(method) {
 		return nil, []string{"EAPI:Rate limit exceeded"}
 	}
+	if !s.permits(method) {
+		return nil, []string{"EGeneral:Permission denied"}
+	}
 	switch method {
+	case "GetApiKeyInfo":
+		return s.keyInfo(), nil
+	case "TradeVolume":
+		return s.tradeVolume(form), nil
 	case "BalanceEx":
 		return s.balanceEx(), nil
-	case "AddOrder":
+	case "AddOrder", ValidateOrder:
 		return s.addOrder(form)
 	case "CancelOrder":
 		return s.cancelOrder(form)
@@ -418,7 +428,7 @@ func (s *Server) private(method string, r *http.Request, body string) (result an
 // limited counts the call. Orders are limited by other counters, which are not modelled; histories
 // count twice.
 func (s *Server) limited(method string) bool {
-	if s.options.Calls == 0 || method == "AddOrder" || method == "CancelOrder" {
+	if s.options.Calls == 0 || method == "AddOrder" || method == ValidateOrder || method == "CancelOrder" {
 		return false
 	}
 	now := s.options.Now()

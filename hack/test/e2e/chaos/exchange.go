@@ -109,8 +109,8 @@ func (a *account) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.lastCall = arrived
 	}
 	o := order{at: arrived}
-	if strings.HasSuffix(r.URL.Path, "/AddOrder") {
-		form, _ := url.ParseQuery(string(body)) // the exchange refuses a form that cannot be read
+	form, _ := url.ParseQuery(string(body)) // the exchange refuses a form that cannot be read
+	if strings.HasSuffix(r.URL.Path, "/AddOrder") && form.Get("validate") != "true" {
 		o.id, o.side, o.accepted = cmp.Or(form.Get("cl_ord_id"), "none"), form.Get("type"), strings.Contains(answer.Body.String(), `"txid"`)
 	}
 	a.note(o)

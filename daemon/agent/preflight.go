@@ -1,0 +1,28 @@
+package agent
+
+import (
+	"context"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/oracle"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
+)
+
+// Preflight runs the preflight once, for an agent whose ledger has that state. No daemon may be
+// using the venue's key: their nonces would collide.
+func (s *Setup) Preflight(ctx context.Context, state *core.State) (preflight.Result, error) {
+	v, err := newLiveVenue(s.Config)
+	if err != nil {
+		return nil, err
+	}
+	a := preflight.Agent{Params: &s.Config.Params, State: state, MS: time.Now().UnixMilli()}
+	priceCtx, cancel := context.WithTimeout(ctx, s.Config.Tick.Deadline)
+	defer cancel()
+	if a.Quotes = oracle.Gather(priceCtx, s.Sources, 1, a.MS); v == nil {
+		return preflight.Paper(a), ctx.Err()
+	}
+	venueCtx, cancel := context.WithTimeout(ctx, s.Config.Tick.Deadline)
+	defer cancel()
+	return preflight.Live(venueCtx, a, v), ctx.Err()
+}

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
+)
+
+// checkVenue prints the preflight, and returns a wrongError if it failed.
+func checkVenue(ctx context.Context, p *printer, s *agent.Setup) error {
+	p.line("")
+	result, err := preflightOf(ctx, p, s)
+	if err != nil {
+		return err
+	}
+	for _, c := range result {
+		p.line("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
+	}
+	if !result.Passed() {
+		return wrongError{errors.New("the preflight failed: the agent would not buy")}
+	}
+	p.line("the preflight passed; it traded nothing")
+	return p.err
+}
+
+// preflightOf runs the preflight, unless a Live daemon is running. A request with that daemon's key
+// could overtake its nonce and get an exit rejected, so the daemon's own result is returned.
+func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Result, error) {
+	c := s.Config
+	head, err := replay.Head(c.Paths.LedgerDir) //nolint:contextcheck // it is whole or nothing
+	if err != nil {
+		return nil, fmt.Errorf("reading the position from the ledger: %w", err)
+	}
+	var status report.Status
+	if body, err := askStatus(ctx, c.Report.Listen); err != nil || json.Unmarshal(body, &status) != nil {
+		status = report.Status{}
+	}
+	sameManifest := status.Report != nil && status.Report.ConfigDigest == "sha256:"+c.Digest
+	paperLedger := head.Boot != nil && head.Boot.Mode == string(config.ModePaper)
+	if c.Mode == config.ModeLive && (sameManifest || !paperLedger && ledger.Locked(c.Paths.LedgerDir)) {
+		switch {
+		case !sameManifest:
+			return nil, errors.New("a daemon is using this ledger and its key, and does not report this manifest at --listen; " +
+				"restart it to run the preflight, or stop it and check again")
+		case status.Preflight == nil || status.Report.Preflight == v1alpha1.PreflightPending:
+			return nil, errors.New("a daemon is using this key, and runs its preflight once no position is held and no order is open; " +
+				"check again then")
+		}
+		p.line("a daemon is using this key, so this is the result of its last preflight")
+		return status.Preflight, nil
+	}
+	if head.Boot == nil || head.Boot.Market == c.Venue.Market() {
+		return s.Preflight(ctx, &head.State)
+	}
+	result, err := s.Preflight(ctx, &core.State{})
+	return append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail,
+		Text: c.Paths.LedgerDir + " belongs to another mode, market or account; name a new folder with --ledger-dir"}), err
+}

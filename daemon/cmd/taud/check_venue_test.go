@@ -1,0 +1,141 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// newcomer follows docs/live.md with a real taud.
+type newcomer struct {
+	t           *testing.T
+	dir, listen string
+	// sources is the spec of the prices and the strategy.
+	sources string
+}
+
+func newNewcomer(t *testing.T) *newcomer {
+	free, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer free.Close()
+	return &newcomer{t: t, dir: t.TempDir(), listen: free.Addr().String(), sources: configtest.Eager + fmt.Sprintf(`
+tick: {interval: 1s, deadline: 20s}
+oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}]}
+economics: {tradeQuantity: "0.02"}
+risk: {maxPositionTicks: 1000}
+`, prices(t))}
+}
+
+func (n *newcomer) write(spec ...string) {
+	put(n.t, n.dir, "agent.yaml", configtest.Admitted(append([]string{n.sources}, spec...)...))
+}
+
+func (n *newcomer) flags(ledger string) []string {
+	return []string{"--admitted", "--config", filepath.Join(n.dir, "agent.yaml"), "--listen", n.listen, "--ledger-dir", filepath.Join(n.dir, ledger)}
+}
+
+// check runs taud check --venue, and expects an exit code and lines of output.
+func (n *newcomer) check(ledger string, want int, lines ...string) {
+	n.t.Helper()
+	code, stdout, stderr := command(n.t, append([]string{"check", "--venue"}, n.flags(ledger)...)...)
+	output := strings.Join(strings.Fields(stdout+stderr), " ")
+	if code != want || slices.ContainsFunc(lines, func(line string) bool { return !strings.Contains(output, line) }) {
+		n.t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", want, lines, code, stdout, stderr)
+	}
+	_, preflight, _ := strings.Cut(stdout, "\n\n")
+	n.t.Log("\n" + preflight + stderr)
+}
+
+// run starts taud run, waits for a buy, and returns a function that stops it.
+func (n *newcomer) run(ledger string) (stop func()) {
+	n.t.Helper()
+	var output bytes.Buffer
+	daemon := taud(n.t, append([]string{"run"}, n.flags(ledger)...)...)
+	daemon.Stdout, daemon.Stderr = &output, &output
+	if err := daemon.Start(); err != nil {
+		n.t.Fatal(err)
+	}
+	waitFor(n.t, "a buy", func() bool {
+		return strings.Contains(n.get("/metrics"), `taud_orders_total{result="filled",side="buy"} 1`)
+	})
+	return func() {
+		n.t.Helper()
+		if err := daemon.Process.Signal(syscall.SIGTERM); err != nil {
+			n.t.Fatal(err)
+		}
+		if err := daemon.Wait(); err != nil {
+			n.t.Fatalf("%v: %s", err, &output)
+		}
+	}
+}
+
+// get returns a page of the daemon, or "" if it does not listen yet.
+func (n *newcomer) get(path string) string {
+	request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, "http://"+n.listen+path, nil)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return ""
+	}
+	defer response.Body.Close()
+	body, _ := io.ReadAll(response.Body) // the caller asks again
+	return string(body)
+}
+
+func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	n := newNewcomer(t)
+	n.write()
+	n.check("paper", exitGood, "unknown venue it is simulated", "ok prices 1 of 1 sources agree on 2,000")
+	n.run("paper")()
+
+	exchange := krakentest.New(krakentest.Options{
+		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,
+		Balances: map[string]fixed.Value{"ZUSD": 200 * fixed.One},
+	})
+	level := []krakentest.Level{{Price: 2000 * fixed.One, Qty: 50 * fixed.One}}
+	exchange.SetBook(level, level)
+	server := httptest.NewServer(exchange)
+	t.Cleanup(server.Close)
+	put(t, secretOf(n.dir), credential.APIKey, apiKey)
+	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
+	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
+	live := fmt.Sprintf(krakenVenue, server.URL) + "economics: {capital: '200'}\n"
+	n.write(live)
+	n.check("paper", exitWrong, "failed fee", "feeBpsBuy: 80", "failed ledger", "--ledger-dir")
+	n.write(live, "economics: {feeBpsBuy: 80, feeBpsSell: 80}")
+	n.check("live", exitGood, "ok permissions", "ok test order", "covers the capital of 200")
+	if orders := exchange.Orders(); len(orders) > 0 {
+		t.Fatalf("expected no order, found %+v", orders)
+	}
+
+	stop := n.run("live")
+	n.check("live", exitGood, "the result of its last preflight", "ok fee")
+	if count := strings.Count(strings.Join(exchange.Log(), "\n"), "GetApiKeyInfo"); count != 3 {
+		t.Errorf("expected the preflights of two checks and the daemon, and none beside the daemon, found %d", count)
+	}
+	if metrics := n.get("/metrics"); !strings.Contains(metrics, `taud_preflight{state="Passed"} 1`) {
+		t.Errorf("expected the preflight's metric, found\n%s", metrics)
+	}
+	stop()
+	n.check("live", exitGood, "in cash that trading has left of the capital of 200")
+}

@@ -1,0 +1,313 @@
+package preflight
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/execution"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// probeID is the client order ID of the order that is validated. The ID of a real order is a
+	// hash, so none has this one.
+	probeID = "00000000000040008000000000000001"
+	// probeLife is how long that order is valid.
+	probeLife = 30 * time.Second
+	// maxSkew is the clock difference at which the check fails. It is the default Lease's duration,
+	// so the machine's time cannot be trusted for fencing or for the age of a price.
+	maxSkew = 30 * time.Second
+)
+
+// Agent is what a preflight knows of the agent.
+type Agent struct {
+	Params *core.Params
+	// State is the ledger's, and the zero State for a new agent.
+	State *core.State
+	// Quotes has one quote for each source. MS is when they were requested, in Unix milliseconds.
+	Quotes []guard.Quote
+	MS     int64
+}
+
+// run is one preflight in progress.
+type run struct {
+	Agent
+	result Result
+	// price is 0 without a quorum.
+	price fixed.Value
+}
+
+func (r *run) add(name string, v Verdict, format string, args ...any) {
+	r.result = append(r.result, Check{name, v, fmt.Sprintf(format, args...)})
+}
+
+// Paper returns the checks that need no venue.
+func Paper(a Agent) Result {
+	r := &run{Agent: a}
+	r.add("venue", Unknown, "it is simulated, so no key, fee, minimum or balance was checked; check again with mode: Live")
+	r.prices()
+	r.size(core.Lot{}, fixed.Max)
+	return r.result
+}
+
+// Live returns the checks of the agent against v. It calls Account, and Inspect if that succeeded.
+func Live(ctx context.Context, a Agent, v venue.Venue) Result {
+	r := &run{Agent: a}
+	r.prices()
+	account := v.Account(ctx)
+	if account.Err != "" {
+		r.add("account", Fail, "%s; check the venue's URL, the key, and its permission to query funds", account.Err)
+		return r.result
+	}
+	r.clock(account.Clock())
+	probe := venue.Order{ID: probeID, Action: core.Action{Side: core.Buy, Reference: r.price, Expires: a.MS + probeLife.Milliseconds()}}
+	qty, cost := r.size(account.Lot, account.Quote)
+	r.balance(&account, cost)
+	if limit, err := guard.LimitAbove(r.price, a.Params.Costs.SlippageBps); err == nil && cost <= account.Quote {
+		probe.Qty, probe.Limit = qty, limit
+	}
+	var facts venue.Facts
+	if inspector, ok := v.(venue.Inspector); ok {
+		facts = inspector.Inspect(ctx, probe)
+	}
+	r.key(&facts)
+	r.market(facts.Market)
+	r.fee(facts.Fee)
+	r.openOrders(facts.OpenOrders)
+	r.reserves(facts.Reserves)
+	r.validation(&probe, facts.Rejection)
+	return r.result
+}
+
+// known reports whether f has a value. If not, it adds the check, with advice for a venue that
+// cannot tell.
+func known[T any](r *run, name string, f venue.Fact[T], advice string) bool {
+	switch {
+	case f.Err != "":
+		r.add(name, Fail, "the request failed: %s; try again", f.Err)
+	case !f.Known:
+		r.add(name, Unknown, "the venue does not report it; %s", advice)
+	}
+	return f.Known && f.Err == ""
+}
+
+func amount(v fixed.Value) string { return explain.Amount(v.String()) }
+
+func (r *run) prices() {
+	limits := r.Params.Freshness
+	var stale []string
+	for i := range r.Quotes {
+		if why := explain.Source(&limits, i, &r.Quotes[i], r.MS); why != "" {
+			stale = append(stale, fmt.Sprintf("%s (%s)", r.Quotes[i].Source, why))
+		}
+	}
+	fresh, err := guard.Freshness(limits, r.Quotes, r.MS)
+	text := fmt.Sprintf("%d of %d sources agree", fresh.Quorum, len(r.Quotes))
+	if len(stale) > 0 {
+		text += ", not " + strings.Join(stale, ", ")
+	}
+	if err != nil || !fresh.OK {
+		r.add("prices", Fail, "%s, and %d must; check spec.oracle and the network", text, limits.MinQuorum)
+		return
+	}
+	if r.price = fresh.Median; len(stale) > 0 {
+		r.add("prices", Warn, "%s; fix or replace that in spec.oracle.sources", text)
+		return
+	}
+	r.add("prices", Pass, "%s on %s", text, amount(r.price))
+}
+
+func (r *run) clock(c guard.Clock) {
+	const fix = "synchronize this machine's clock with NTP"
+	if c.Server == 0 {
+		r.add("clock", Unknown, "the venue does not report its time; %s", fix)
+		return
+	}
+	ahead, direction := c.AheadMS(), "behind"
+	if ahead < 0 {
+		ahead, direction = -ahead, "ahead of"
+	}
+	verdict := Warn
+	switch {
+	case ahead <= execution.MaxVenueSkew.Milliseconds():
+		r.add("clock", Pass, "within %v of the venue's", execution.MaxVenueSkew)
+		return
+	case ahead > maxSkew.Milliseconds():
+		verdict = Fail
+	}
+	r.add("clock", verdict, "at least %d s %s the venue's; %s", ahead/1000, direction, fix)
+}
+
+// cash returns the agent's own money: its capital, with its gains and losses, less the position.
+func (r *run) cash() fixed.Value { return r.State.CashWith(r.Params.Capital) }
+
+// afterExit returns funds plus the position's value. The next buy comes after the exit.
+func (r *run) afterExit(funds fixed.Value) fixed.Value {
+	value, err := r.State.Position.Qty.Mul(r.price, fixed.Floor)
+	if err == nil {
+		funds, err = funds.Add(value)
+	}
+	if err != nil {
+		return fixed.Max
+	}
+	return funds
+}
+
+// size checks a full entry against the venue's minimums and the agent's cash. It returns the
+// quantity and its cost, or zeros if there is no such buy.
+func (r *run) size(lot core.Lot, balance fixed.Value) (qty, cost fixed.Value) {
+	const name = "order size"
+	if r.price == 0 {
+		r.add(name, Unknown, "there is no price; fix the sources first")
+		return 0, 0
+	}
+	p, equity, field := r.Params, r.afterExit(r.cash()), "spec.economics.tradeQuantity"
+	if p.TradeShareBps > 0 {
+		field = "spec.economics.tradeShareBps"
+	}
+	qty, err := p.FullEntry(equity, min(equity, r.afterExit(balance)), r.price)
+	if lot.Step > 0 {
+		qty -= qty % lot.Step
+	}
+	value, errValue := qty.Mul(r.price, fixed.Floor)
+	cost, errCost := guard.BuyCost(p.Costs, qty, r.price)
+	text := fmt.Sprintf("%s, worth %s,", qty, amount(value))
+	switch err = cmp.Or(err, errValue, errCost); {
+	case err != nil:
+		r.add(name, Fail, "%v; lower %s", err, field)
+	case qty == 0 && p.TradeShareBps > 0:
+		r.add(name, Fail, "the funds pay for no buy; deposit more, or raise spec.economics.capital or %s", field)
+	case qty == 0 || qty < lot.MinQty:
+		r.add(name, Fail, "%s is below the venue's minimum quantity of %s; raise %s", text, max(lot.MinQty, lot.Step), field)
+	case value < lot.MinNotional:
+		r.add(name, Fail, "%s is below the venue's minimum value of %s; raise %s", text, amount(lot.MinNotional), field)
+	case cost > equity:
+		r.add(name, Fail, "%s costs more than the agent's equity of %s; lower %s, or raise spec.economics.capital", text, amount(equity), field)
+	case lot.MinQty == 0 && lot.MinNotional == 0:
+		r.add(name, Pass, "%s is within the capital; no minimum is known", text)
+		return qty, cost
+	case value-value/10 < lot.MinNotional:
+		r.add(name, Warn, "%s could not be sold after a fall of 10 %%, because the venue's minimum value is %s; raise %s", text,
+			amount(lot.MinNotional), field)
+		return qty, cost
+	default:
+		r.add(name, Pass, "%s meets the minimum quantity of %s and value of %s", text, lot.MinQty, amount(lot.MinNotional))
+		return qty, cost
+	}
+	return 0, 0
+}
+
+// balance compares the account with what the ledger expects. cost is that of the next buy.
+func (r *run) balance(a *core.Account, cost fixed.Value) {
+	const name = "balance"
+	cash, position := r.cash(), r.State.Position.Qty
+	expected := "the capital of " + amount(r.Params.Capital)
+	if cash != r.Params.Capital {
+		expected = fmt.Sprintf("the %s in cash that trading has left of %s", amount(cash), expected)
+	}
+	switch coins := a.Base + a.Held; {
+	case coins+a.BaseUnit < position:
+		r.add(name, Warn, "the account holds %s coins, and the ledger a position of %s; unless the exchange stop has sold them, return them",
+			coins, position)
+	case r.afterExit(a.Quote) < cost:
+		r.add(name, Fail, "%s does not pay for a buy of %s; deposit %s to cover %s", amount(a.Quote), amount(cost), amount(cash-a.Quote), expected)
+	case a.Quote < cash-cash/1000: // the venue rounds, and may take fees in another asset
+		r.add(name, Warn, "%s is less than %s, on which the loss limits are based; deposit %s, or lower spec.economics.capital",
+			amount(a.Quote), expected, amount(cash-a.Quote))
+	default:
+		r.add(name, Pass, "%s covers %s", amount(a.Quote), expected)
+	}
+}
+
+func (r *run) key(f *venue.Facts) {
+	const name = "permissions"
+	var all, missing, unknown []string
+	failure := ""
+	for _, right := range f.Rights {
+		all, failure = append(all, right.Name), cmp.Or(failure, right.Granted.Err)
+		if !right.Granted.Known {
+			unknown = append(unknown, right.Name)
+		} else if !right.Granted.Value {
+			missing = append(missing, right.Name)
+		}
+	}
+	switch {
+	case len(missing) > 0:
+		r.add(name, Fail, "the key lacks %s; grant that in the key's settings at the exchange", strings.Join(missing, ", "))
+	case len(unknown) > 0:
+		known(r, name, venue.Fact[bool]{Err: failure}, "make sure that the key has "+strings.Join(unknown, ", "))
+	case len(all) > 0:
+		r.add(name, Pass, "the key has %s", strings.Join(all, ", "))
+	}
+	switch {
+	case !f.MayWithdraw.Known: // it would only warn, so a failed request does not block either
+		r.add("withdrawals", Unknown, "the venue did not report it; make sure that the key can't withdraw")
+	case f.MayWithdraw.Value && len(all) == 0:
+		r.add("withdrawals", Warn, "a wallet's key can move all its funds; keep no more in it than the agent needs")
+	case f.MayWithdraw.Value:
+		r.add("withdrawals", Warn, "the key may withdraw, which the agent never does; remove that permission at the exchange")
+	default:
+		r.add("withdrawals", Pass, "the key can't withdraw")
+	}
+}
+
+func (r *run) market(f venue.Fact[venue.MarketStatus]) {
+	switch {
+	case !known(r, "market", f, "make sure that the market is open"):
+	case f.Value.Open:
+		r.add("market", Pass, "%s", f.Value.Status)
+	default:
+		r.add("market", Fail, "its status is %s; wait until it opens, or choose another market", f.Value.Status)
+	}
+}
+
+func (r *run) openOrders(f venue.Fact[[]venue.OpenOrder]) {
+	const name = "open orders"
+	if !known(r, name, f, "make sure that nothing else trades on this account") {
+		return
+	}
+	foreign := 0
+	for _, o := range f.Value {
+		if own := r.State.Open; own == nil || o.ID != own.ID {
+			foreign++
+		}
+	}
+	if foreign == 0 {
+		r.add(name, Pass, "no other client has one in this market")
+		return
+	}
+	r.add(name, Warn, "%d in this market are not the agent's, and can lock or move its funds; cancel them, or use a dedicated account", foreign)
+}
+
+func (r *run) reserves(all []venue.Reserve) {
+	for _, each := range all {
+		switch {
+		case !known(r, each.Name, each.Have, fmt.Sprintf("a round trip needs %s", each.Need)):
+		case each.Have.Value < each.Need:
+			r.add(each.Name, Fail, "%s is less than the %s that a round trip needs; %s", each.Have.Value, each.Need, each.Remedy)
+		default:
+			r.add(each.Name, Pass, "it covers the %s that a round trip needs", each.Need)
+		}
+	}
+}
+
+func (r *run) validation(probe *venue.Order, f venue.Fact[string]) {
+	const name = "test order"
+	switch {
+	case probe.Qty == 0:
+		r.add(name, Unknown, "no buy is possible now, so none was validated; see the order size and the balance")
+	case !known(r, name, f, "watch the first buy"):
+	case f.Value != "":
+		r.add(name, Fail, "the venue would reject a buy of %s at %s: %s; correct that at the venue or in the manifest", probe.Qty,
+			amount(probe.Limit), f.Value)
+	default:
+		r.add(name, Pass, "the venue validated a buy of %s at %s, and traded nothing", probe.Qty, amount(probe.Limit))
+	}
+}

@@ -1,0 +1,62 @@
+package preflight
+
+import (
+	"slices"
+	"strings"
+)
+
+// Verdict is the outcome of one check.
+type Verdict string
+
+// The verdicts. Only Fail blocks buys.
+const (
+	Pass    Verdict = "ok"
+	Unknown Verdict = "unknown"
+	Warn    Verdict = "warning"
+	Fail    Verdict = "failed"
+)
+
+// Check is one line of a preflight.
+type Check struct {
+	Name    string  `json:"name"`
+	Verdict Verdict `json:"verdict"`
+	// Text is what was found and, unless the check passed, what to do.
+	Text string `json:"text"`
+}
+
+// Result holds the checks of one preflight. It is empty if none has run.
+type Result []Check
+
+// Has reports whether a check has that verdict.
+func (r Result) Has(v Verdict) bool {
+	return slices.ContainsFunc(r, func(c Check) bool { return c.Verdict == v })
+}
+
+// Passed reports whether a preflight has run, and no check failed.
+func (r Result) Passed() bool { return len(r) > 0 && !r.Has(Fail) }
+
+// Summary returns the failures, then the warnings, then the names of the unknown checks, in one
+// line.
+func (r Result) Summary() string {
+	var parts, unknown []string
+	for _, v := range []Verdict{Fail, Warn, Unknown} {
+		for _, c := range r {
+			switch {
+			case c.Verdict != v:
+			case v == Unknown:
+				unknown = append(unknown, c.Name)
+			default:
+				parts = append(parts, c.Name+": "+c.Text)
+			}
+		}
+	}
+	switch {
+	case len(r) == 0:
+		return "it runs once no position is held and no order is open"
+	case len(unknown) > 0:
+		parts = append(parts, "unknown: "+strings.Join(unknown, ", "))
+	case len(parts) == 0:
+		return "every check passed"
+	}
+	return strings.Join(parts, ". ")
+}

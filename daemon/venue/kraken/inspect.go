@@ -1,0 +1,127 @@
+package kraken
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+var _ venue.Inspector = (*Venue)(nil)
+
+// neededRights are the permissions that the agent uses, as GetApiKeyInfo and the website name them.
+var neededRights = []struct{ id, name string }{
+	{"query-funds", "Query Funds"},
+	{"query-open-trades", "Query Open Orders & Trades"},
+	{"query-closed-trades", "Query Closed Orders & Trades"},
+	{"modify-trades", "Create & Modify Orders"},
+	{"close-trades", "Cancel/Close Orders"},
+}
+
+// Inspect implements venue.Inspector. It costs three calls of the rate limit.
+func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) {
+	// The response also holds the key itself, which is never decoded.
+	key := ask[struct {
+		Permissions []string `json:"permissions"`
+	}](ctx, v, "GetApiKeyInfo", nil)
+	granted := func(id string) venue.Fact[bool] {
+		return venue.Fact[bool]{Value: slices.Contains(key.Value.Permissions, id), Known: key.Known && key.Value.Permissions != nil, Err: key.Err}
+	}
+	for _, right := range neededRights {
+		f.Rights = append(f.Rights, venue.Right{Name: right.name, Granted: granted(right.id)})
+	}
+	f.MayWithdraw, f.Market, f.Fee = granted("withdraw-funds"), v.marketStatus(ctx), v.takerFee(ctx)
+	if open, err := v.OpenOrders(ctx); err != nil {
+		f.OpenOrders = venue.Failed[[]venue.OpenOrder](err)
+	} else {
+		f.OpenOrders = venue.Known(open)
+	}
+	if probe.Qty > 0 {
+		f.Rejection = v.validate(ctx, probe)
+	}
+	return f
+}
+
+// refused reports whether the exchange rejected a request for a reason that will last.
+func (f *failure) refused() bool { return f.rejected && !f.limited && !f.transient && !f.replay }
+
+// ask calls a private method. If the exchange refuses the method, it cannot tell.
+func ask[T any](ctx context.Context, v *Venue, method string, form url.Values) venue.Fact[T] {
+	if err := v.checkRateLimit(); err != nil {
+		return venue.Failed[T](err)
+	}
+	var result T
+	switch f := v.paused(v.client.private(ctx, method, form, &result)); {
+	case f == nil:
+		return venue.Known(result)
+	case f.refused():
+		return venue.Fact[T]{}
+	default:
+		return venue.Failed[T](f)
+	}
+}
+
+func (v *Venue) marketStatus(ctx context.Context) venue.Fact[venue.MarketStatus] {
+	err := v.checkRateLimit()
+	if err == nil {
+		err = v.fetchPair(ctx)
+	}
+	switch status := v.pair.Status; {
+	case err != nil:
+		return venue.Failed[venue.MarketStatus](err)
+	case status == "":
+		return venue.Fact[venue.MarketStatus]{}
+	case !slices.Contains([]string{"online", "cancel_only", "post_only", limitOnly, "reduce_only"}, status):
+		return venue.Known(venue.MarketStatus{Status: "undocumented"})
+	default:
+		return venue.Known(venue.MarketStatus{Open: status == "online", Status: status})
+	}
+}
+
+// takerFee returns the account's fee tier in the pair. Every order of ours takes liquidity.
+func (v *Venue) takerFee(ctx context.Context) venue.Fact[venue.Fee] {
+	volume := ask[struct {
+		Fees map[string]struct {
+			Percent amount `json:"fee"`
+		} `json:"fees"`
+	}](ctx, v, "TradeVolume", url.Values{"pair": {v.pair.name}})
+	if !volume.Known || len(volume.Value.Fees) != 1 {
+		return venue.Fact[venue.Fee]{Err: volume.Err}
+	}
+	var fee venue.Fee
+	for _, tier := range volume.Value.Fees { // under whichever of the pair's names
+		percent, err := tier.Percent.up()
+		if err != nil {
+			return venue.Failed[venue.Fee](fmt.Errorf("expected a fee in percent, found %s", tier.Percent.words()))
+		}
+		fee = venue.Fee{Buy: percent / 100, Sell: percent / 100}
+	}
+	return venue.Known(fee)
+}
+
+// validate submits the order with the parameter validate, so that it never reaches the matching
+// engine.
+func (v *Venue) validate(ctx context.Context, o venue.Order) venue.Fact[string] {
+	if err := v.checkRateLimit(); err != nil {
+		return venue.Failed[string](err)
+	}
+	form, err := v.form(o)
+	if err != nil {
+		return venue.Known(err.Error())
+	}
+	form.Set("validate", "true")
+	var p placed
+	switch f := v.paused(v.client.private(ctx, "AddOrder", form, &p)); {
+	case f == nil && len(p.TxIDs) > 0:
+		return venue.Failed[string](errors.New("the exchange returned an order ID for a validation, so check the account's orders"))
+	case f == nil:
+		return venue.Known("")
+	case f.refused():
+		return venue.Known(f.text)
+	default:
+		return venue.Failed[string](f)
+	}
+}

@@ -1,0 +1,73 @@
+package uniswapv2
+
+import (
+	"context"
+	"fmt"
+	"math/big"
+
+	"github.com/ethereum/go-ethereum/common/hexutil"
+
+	"github.com/taudaemon/taudaemon/daemon/evm"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+var _ venue.Inspector = (*Venue)(nil)
+
+// nativeDecimals are those of the native coin of every EVM chain.
+const nativeDecimals = 18
+
+// Inspect implements venue.Inspector. Account has verified the chain ID and found the pool. A
+// pool's fee is in its bytecode, so it is unknown. Nothing is signed.
+func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
+	m := &v.market
+	var (
+		native         hexutil.Big
+		nonce, pending hexutil.Uint64
+	)
+	gas := &evm.Call{Method: "eth_getBalance", Args: []any{m.account, evm.Latest}, Result: &native}
+	mined, waiting := v.nonceCall(evm.Latest, &nonce), v.nonceCall("pending", &pending)
+	base, quote, pool := v.allowanceCall(m.base), v.allowanceCall(m.quote), evm.ContractCall(m.base, evm.BalanceOf, *v.pair)
+	_ = v.client.Do(ctx, gas, mined, waiting, &base.Call, &quote.Call, &pool.Call) // each call has its error
+
+	f := venue.Facts{MayWithdraw: venue.Known(true)}
+	switch coins := amountOf(pool.Uint, m.baseDecimals); {
+	case !coins.Known:
+		f.Market.Err = coins.Err
+	case coins.Value <= probe.Qty:
+		f.Market = venue.Known(venue.MarketStatus{Status: fmt.Sprintf("illiquid: the pool holds %s of the base token", coins.Value)})
+	default:
+		f.Market = venue.Known(venue.MarketStatus{Open: true, Status: fmt.Sprintf("pool %s on chain %d", v.pair.Hex(), v.config.ChainID)})
+	}
+	if mined.Err == nil && waiting.Err == nil && pending == nonce { // a pending transaction may or may not be an order
+		f.OpenOrders = venue.Known([]venue.OpenOrder(nil))
+	}
+
+	// As in enough: the buy at today's gas price, and its exit at the highest.
+	wei := new(big.Int).Mul(new(big.Int).SetUint64(v.need+fallbackGas), v.maxGasPrice())
+	wei.Add(wei, new(big.Int).Mul(new(big.Int).SetUint64(v.need), v.last.price))
+	needGas := amountOf(func() (*big.Int, error) { return wei, nil }, nativeDecimals).Value
+	value, _ := probe.Qty.Mul(probe.Limit, fixed.Ceil) // the preflight has computed the larger cost
+	needQuote, _ := fixed.MulDiv(value, bpsScale, fixed.Value(bpsScale-v.config.FeeBpsBuy), fixed.Ceil)
+	f.Reserves = []venue.Reserve{
+		{Name: "gas balance", Have: amountOf(func() (*big.Int, error) { return native.ToInt(), gas.Err }, nativeDecimals), Need: needGas,
+			Remedy: "send the native coin to the account, or lower spec.venue.uniswapV2.maxGasPriceGwei"},
+		{Name: "quote allowance", Have: amountOf(quote.Uint, m.quoteDecimals), Need: needQuote, Remedy: "run taud approve --quote AMOUNT"},
+		{Name: "base allowance", Have: amountOf(base.Uint, m.baseDecimals), Need: probe.Qty, Remedy: "run taud approve --base AMOUNT"},
+	}
+	return f
+}
+
+// amountOf converts what read returns from a token's units. An amount beyond the fixed point, such
+// as an unlimited allowance, covers any need, and is fixed.Max.
+func amountOf(read func() (*big.Int, error), decimals uint8) venue.Fact[fixed.Value] {
+	units, err := read()
+	if err != nil {
+		return venue.Failed[fixed.Value](err)
+	}
+	amount, err := evm.FromUnits(units, decimals, fixed.Floor)
+	if err != nil {
+		return venue.Known(fixed.Max)
+	}
+	return venue.Known(amount)
+}
