@@ -30,6 +30,7 @@
 //	terminal    escapes untrusted text where it is printed
 //	lease       leader election and fencing
 //	execution   submits, polls, cancels and reconciles orders; the fallback exit
+//	preflight   checks the manifest against the venue before the first buy
 //	loop        the nine steps of a tick, around core; emits a TickEvent
 //
 // Built on the loop and the core:

@@ -40,8 +40,8 @@ type Agent struct {
 type run struct {
 	Agent
 	result Result
-	// price is 0 without a quorum.
-	price fixed.Value
+	// price is the bid. Both are 0 without a quorum.
+	price, ask fixed.Value
 }
 
 func (r *run) add(name string, v Verdict, format string, args ...any) {
@@ -67,15 +67,18 @@ func Live(ctx context.Context, a Agent, v venue.Venue) Result {
 		return r.result
 	}
 	r.clock(account.Clock())
-	probe := venue.Order{ID: probeID, Action: core.Action{Side: core.Buy, Reference: r.price, Expires: a.MS + probeLife.Milliseconds()}}
+	probe := venue.Order{ID: probeID, Action: core.Action{Side: core.Buy, Reference: r.ask, Expires: a.MS + probeLife.Milliseconds()}}
 	qty, cost := r.size(account.Lot, account.Quote)
 	r.balance(&account, cost)
-	if limit, err := guard.LimitAbove(r.price, a.Params.Costs.SlippageBps); err == nil && cost <= account.Quote {
+	if limit, err := guard.LimitAbove(r.ask, a.Params.Costs.SlippageBps); err == nil && cost <= account.Quote {
 		probe.Qty, probe.Limit = qty, limit
 	}
 	var facts venue.Facts
 	if inspector, ok := v.(venue.Inspector); ok {
 		facts = inspector.Inspect(ctx, probe)
+	}
+	if account.MarketStatus != "" {
+		facts.Market = venue.Known(venue.MarketStatus{Status: account.MarketStatus})
 	}
 	r.key(&facts)
 	r.market(facts.Market)
@@ -117,7 +120,7 @@ func (r *run) prices() {
 		r.add("prices", Fail, "%s, and %d must; check spec.oracle and the network", text, limits.MinQuorum)
 		return
 	}
-	if r.price = fresh.Median; len(stale) > 0 {
+	if r.price, r.ask = fresh.Median, fresh.Median+fresh.Spread; len(stale) > 0 {
 		r.add("prices", Warn, "%s; fix or replace that in spec.oracle.sources", text)
 		return
 	}
@@ -172,12 +175,12 @@ func (r *run) size(lot core.Lot, balance fixed.Value) (qty, cost fixed.Value) {
 	if p.TradeShareBps > 0 {
 		field = "spec.economics.tradeShareBps"
 	}
-	qty, err := p.FullEntry(equity, min(equity, r.afterExit(balance)), r.price)
+	qty, err := p.FullEntry(equity, min(equity, r.afterExit(balance)), r.ask)
 	if lot.Step > 0 {
 		qty -= qty % lot.Step
 	}
 	value, errValue := qty.Mul(r.price, fixed.Floor)
-	cost, errCost := guard.BuyCost(p.Costs, qty, r.price)
+	cost, errCost := guard.BuyCost(p.Costs, qty, r.ask)
 	text := fmt.Sprintf("%s, worth %s,", qty, amount(value))
 	switch err = cmp.Or(err, errValue, errCost); {
 	case err != nil:

@@ -3285,8 +3285,8 @@ spec:
               conditions:
                 description: |-
                   conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True, Protected only with exchangeStop, and SpecsProven only
-                  with spec.engine.specs.
+                  and Stalled are present only while True, Protected only with exchangeStop, SpecsProven only
+                  with spec.engine.specs, and PreflightPassed only in mode Live.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -104,6 +104,15 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	}
 }
 
+func TestStatusShowsThePreflightOnce(t *testing.T) {
+	td := quarantined()
+	td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionPreflightPassed, Reason: "Failed", Message: "fee: too low"}}
+	out, err := run(t, nil, []client.Object{td}, "status", "eth")
+	if err != nil || !strings.Contains(out, "  preflight      Failed: fee: too low\n") || strings.Count(out, "too low") != 1 {
+		t.Errorf("expected one line about the preflight, found %q, %v", out, err)
+	}
+}
+
 func TestStatusShowsTheExchangeStopOrThatItIsMissing(t *testing.T) {
 	for _, test := range []struct {
 		state        v1alpha1.ExchangeStopState

@@ -7,8 +7,8 @@ spec:
   economics:
     burnShareBps: 0
     capital: "200"
-    feeBpsBuy: 40
-    feeBpsSell: 40
+    feeBpsBuy: 80
+    feeBpsSell: 80
     gasUnitCost: "0"
     minProfit: "0"
     slippageBpsLimit: 20
@@ -52,7 +52,7 @@ spec:
       bandBps: 50
       bandWindow: 20
       minVolume: "0"
-      targetBps: 200
+      targetBps: 300
       trendWindow: 1
       volumeWindow: 1
   tick:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: b19fb09ea1bbbadd60284bf4e467860d9fbbbfd91a659dbfe64758a9b863a543
+    taudaemon.io/template-digest: 15b4314febed5875c313718d964fc94c2b190545eb440c4d1f625afc32b104cc
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-8fbbf368fb
+      name: eth-usd-taud-e8a6489518
     name: config
   - name: data
     persistentVolumeClaim:

@@ -14,9 +14,6 @@ import (
 
 var _ venue.Inspector = (*Venue)(nil)
 
-// nativeDecimals are those of the native coin of every EVM chain.
-const nativeDecimals = 18
-
 // Inspect implements venue.Inspector. Account has verified the chain ID and found the pool. A
 // pool's fee is in its bytecode, so it is unknown. Nothing is signed.
 func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {

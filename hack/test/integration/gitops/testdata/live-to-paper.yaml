@@ -25,6 +25,12 @@ status:
     status: "True"
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: no Live daemon has reported yet
+    observedGeneration: 3
+    reason: Pending
+    status: Unknown
+    type: PreflightPassed
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: no quarantine
     observedGeneration: 3
     reason: AsReported
