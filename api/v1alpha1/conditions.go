@@ -13,8 +13,8 @@ const (
 	ConditionStalled = "Stalled"
 	// ConditionUpToDate: the pod runs the current generation of the spec.
 	ConditionUpToDate = "UpToDate"
-	// ConditionHealthy: at the last reported tick all invariants held, with no stall and no anomaly,
-	// and no quarantine waits for a manual release.
+	// ConditionHealthy: at the last reported tick all invariants held, with known balances, no stall
+	// and no anomaly, and no quarantine waits for a manual release.
 	ConditionHealthy = "Healthy"
 	// ConditionQuarantined: the daemon takes on no risk.
 	ConditionQuarantined = "Quarantined"

@@ -48,8 +48,8 @@ type Report struct {
 	Engine string `json:"engine,omitempty"`
 	// tick last committed.
 	Tick int64 `json:"tick"`
-	// healthy: at the last tick all invariants held, with no stall and no anomaly, and no quarantine
-	// waits for a manual release.
+	// healthy: at the last tick all invariants held, with known balances, no stall and no anomaly, and
+	// no quarantine waits for a manual release.
 	Healthy bool `json:"healthy"`
 	// oracleFresh: the last tick had a quorum of fresh sources.
 	OracleFresh bool `json:"oracleFresh"`

@@ -99,7 +99,7 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 			case r.Anomaly != nil:
 				return false, asReason(r.Anomaly.Code, plan.ReasonAsReported), r.Anomaly.Detail
 			}
-			return false, plan.ReasonAsReported, "the last reported tick had an anomaly"
+			return false, plan.ReasonAsReported, "the last reported tick had an anomaly, or could not read the balances"
 		}),
 		reported(v, v1alpha1.ConditionQuarantined, func(r *v1alpha1.Report) (bool, string, string) {
 			if r.Quarantine.Active {

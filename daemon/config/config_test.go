@@ -61,7 +61,7 @@ economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimi
 strategy: {signal: {bandWindow: 30, bandBps: -10, targetBps: 80, trendWindow: 0, volumeWindow: 4, minVolume: "1"}}
 risk: {maxPositionTicks: 3, maxPositionQuantity: "4.5", maxDrawdownBps: 500, emergencySlippageBps: 300, cooldownTicks: 6,
   maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16, stopCheckInterval: 17s,
-  exchangeStop: {offsetBps: 18}, exitFloorBps: 19}
+  exchangeStop: {offsetBps: 18}, exitFloorBps: 19, balanceTimeout: 20s}
 economics: {capital: "1000"}
 venue: {paper: {slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
 oracle:
@@ -85,7 +85,7 @@ oracle:
 	value := fixed.MustParse
 	expect(t, "params", c.Params, core.Params{
 		FailHoldTicks: 5, ClearTicks: 7, ManualRelease: true, MaxMoveBps: 500, CooldownTicks: 6, EmergencySlippageBps: 300, MostGainBps: 1000,
-		StopOffsetBps: 18, ExitFloorBps: 19,
+		StopOffsetBps: 18, ExitFloorBps: 19, BalanceTimeoutMS: 20_000,
 		Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
 		HeldMaxAgeMS: []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
 		Costs:        guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},

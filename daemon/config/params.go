@@ -44,6 +44,7 @@ func newParams(s *v1alpha1.TauDaemonSpec, strategyKind string) core.Params {
 		BurnShareBps:         optional(economics.BurnShareBps),
 		EmergencySlippageBps: optional(risk.EmergencySlippageBps),
 		ExitFloorBps:         optional(risk.ExitFloorBps),
+		BalanceTimeoutMS:     risk.BalanceTimeout.Value().Milliseconds(),
 		MostGainBps:          mostGainBps,
 		CooldownTicks:        uint64(optional(risk.CooldownTicks)),
 		Risk: guard.RiskLimits{

@@ -52,9 +52,9 @@ const (
 	// BalanceLow: the account holds less than the position.
 	BalanceLow Code = "BalanceLow"
 	// PositionGone: an exit is pending, and all or part of the position is still missing from the
-	// account. Always Manual.
+	// account, or its market stays closed. Always Manual.
 	PositionGone Code = "PositionGone"
-	// VenueUnreachable: the venue's balances could not be read.
+	// VenueUnreachable: the venue's balances have been unknown for Params.BalanceTimeoutMS.
 	VenueUnreachable Code = "VenueUnreachable"
 	// ClockStep: the wall clock jumped relative to the monotonic clock.
 	ClockStep Code = "ClockStep"

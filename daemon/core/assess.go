@@ -41,6 +41,8 @@ type Facts struct {
 	// Foreign is the account's balance in excess of the position, in base units. It is computed
 	// only while no order is unresolved, and is never sold.
 	Foreign fixed.Value `json:"foreign,omitzero"`
+	// Rounding is the shortfall that this tick deducts from the position: see account.go.
+	Rounding fixed.Value `json:"rounding,omitzero"`
 	// Want is the strategy's effective target position; empty for the built-in signal. WantWhy
 	// explains why it differs from the proposal.
 	Want    Want        `json:"want,omitempty"`
@@ -63,7 +65,7 @@ func Assess(p *Params, s *State, o *Observation) (f Facts) {
 	f.anomalies = append(f.anomalies, s.OutcomeAnomalies...)
 	riskReleased := f.release(o.Release)
 	f.guards(p, s, o, riskReleased)
-	f.reconcile(s, o)
+	f.reconcile(p, s, o)
 	if o.Lease == LeaseMarginThin && p.ExitOnLeaseRisk && !s.Protected() {
 		f.raise(Anomaly{Code: LeaseThin})
 	}
@@ -146,6 +148,7 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 			f.Risk.Drawdown, f.Risk.DrawdownBps = true, max(why.DrawdownBps, f.Risk.DrawdownBps)
 		}
 	}
+	f.Risk.NoEntry = cmp.Or(o.Account.noEntry(), f.Risk.NoEntry)
 	if o.Closed != "" {
 		f.Risk.NoEntry = reason.OutsideTradingHours
 	}
@@ -194,13 +197,14 @@ func (f *Facts) moved(p *Params, s *State) bool {
 // reconcile compares the position according to the kernel, the ledger and the venue. The kernel
 // considers itself flat as soon as it sells. That mismatch is not an anomaly if the exit was only
 // waiting for startup reconciliation. Nor is it one if the kernel has yet to learn of an exit that
-// began between ticks. A working exchange stop suspends neither comparison.
-func (f *Facts) reconcile(s *State, o *Observation) {
+// began between ticks, or of a buy that was cancelled unfilled. A working exchange stop suspends
+// neither comparison.
+func (f *Facts) reconcile(p *Params, s *State, o *Observation) {
 	open := unresolved(s, o)
 	if s.Protected() {
 		open = o.Reconciling != ""
 	}
-	waited := o.Reconciled && s.Exit != "" || s.StoppedOut.Reason != ""
+	waited := o.Reconciled && s.Exit != "" || s.StoppedOut.Reason != "" || s.BuyUnfilled
 	if held := s.Position.Qty > 0; !open && !waited && s.Kernel.Holding != held {
 		why := reason.KernelHolding
 		if held {
@@ -208,15 +212,5 @@ func (f *Facts) reconcile(s *State, o *Observation) {
 		}
 		f.raise(Anomaly{Code: PositionMismatch, Reason: why, Args: Args{Qty: s.Position.Qty}})
 	}
-	switch {
-	case o.Account.Err != "":
-		f.raise(Anomaly{Code: VenueUnreachable, Detail: o.Account.Err})
-	case o.StopUnlisted:
-	case !open && o.Account.Base < s.Position.Qty:
-		f.raise(Anomaly{Code: BalanceLow, Args: Args{Qty: s.Position.Qty, Found: o.Account.Base}})
-	case !open && o.Account.Base > s.Position.Qty:
-		var err error
-		f.Foreign, err = o.Account.Base.Sub(s.Position.Qty)
-		f.failed("foreign_balance", err)
-	}
+	f.compareBalance(p, s, o, open)
 }

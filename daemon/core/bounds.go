@@ -22,6 +22,8 @@ const (
 	maxText = 512
 	// maxShortText is for texts of which a record has many.
 	maxShortText = 256
+	// maxStatusText is for a market's status, which is a word or two.
+	maxStatusText = 32
 	// maxEngineText leaves room for the diagnostics of the Tau binary.
 	maxEngineText = 1536
 )
@@ -70,6 +72,7 @@ func clip(text string, limit int) string {
 func (o *Observation) Clip() {
 	clipQuotes(o.Quotes)
 	o.Account.Err, o.Reconciling, o.Release, o.Closed = Clip(o.Account.Err), Clip(o.Reconciling), Clip(o.Release), Clip(o.Closed)
+	o.Account.MarketStatus = clip(o.Account.MarketStatus, maxStatusText)
 	for i := range o.Pushed {
 		o.Pushed[i].Clip()
 	}
@@ -91,7 +94,7 @@ func (o *StepObservation) Clip() {
 	clipQuotes(o.First.Quotes)
 	clipQuotes(o.Reading.Quotes)
 	if o.Reconciling = Clip(o.Reconciling); o.Account != nil {
-		o.Account.Err = Clip(o.Account.Err)
+		o.Account.Err, o.Account.MarketStatus = Clip(o.Account.Err), clip(o.Account.MarketStatus, maxStatusText)
 	}
 }
 
@@ -126,6 +129,7 @@ func (b *Boot) Clip() {
 	for _, text := range []*string{&b.Version, &b.Name, &b.PodUID, &b.Engine, &b.Kept, &b.Baseline.Err} {
 		*text = Clip(*text)
 	}
+	b.Baseline.MarketStatus = clip(b.Baseline.MarketStatus, maxStatusText)
 }
 
 // Clip bounds the outcome's texts and the number of its fills. Surplus fills become one.
@@ -143,12 +147,12 @@ func (out *Outcome) Clip() {
 // or their sum overflows, so is the result.
 func merged(side Side, fills []Fill) Fill {
 	total, err := Booked{}.with(side, fills)
-	if err != nil || slices.ContainsFunc(fills, func(f Fill) bool { return f.Qty <= 0 || f.Price < 0 || f.Fee < 0 }) {
+	if err != nil || slices.ContainsFunc(fills, Fill.invalid) {
 		return Fill{}
 	}
 	price, err := fixed.MulDiv(total.Notional, fixed.One, total.Qty, side.against())
 	if err != nil {
 		return Fill{}
 	}
-	return Fill{Qty: total.Qty, Price: price, Fee: total.Fee}
+	return Fill{Qty: total.Qty, Price: price, Fee: total.Fee, BaseFee: total.BaseFee, OtherFee: total.OtherFee}
 }

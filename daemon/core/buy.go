@@ -34,6 +34,7 @@ import (
 //	commands   flatten, or reduce-only, which the operator sets before it replaces the pod
 //	preflight  of a Live agent has not passed: see package preflight
 //	funds      in cash or in the account are insufficient, or the balances are unknown
+//	market     the venue reports that it is not open
 //	size       is below the venue's minimum: see size.go
 //	the Lease  is lost or about to expire: see Loop.thinMargin
 //
@@ -109,7 +110,8 @@ type buyCheck struct {
 	CashIsLower bool
 	// BelowMinimum is true if the venue accepts no order as small as the buy.
 	BelowMinimum bool
-	// NoEntry is guard.RiskResult.NoEntry, which covers the daily trade limit and reduce-only mode.
+	// NoEntry is guard.RiskResult.NoEntry, which covers the daily trade limit, reduce-only mode,
+	// unknown balances and a closed market.
 	NoEntry reason.Code
 	// Closed is true outside trading hours.
 	Closed bool
@@ -186,8 +188,8 @@ func (t *step) recordBlocked() {
 	t.Blocked = c.blocked()
 }
 
-// riskAllowsEntry reports whether all risk limits hold, and neither the daily trade limit, trading
-// hours nor reduce-only mode blocks an entry.
+// riskAllowsEntry reports whether all risk limits hold, and nothing that only restricts entries,
+// such as trading hours, applies.
 func (f *Facts) riskAllowsEntry() bool { return f.Risk.OK && f.Risk.NoEntry == "" }
 
 // entryInputs returns the inputs of spec 07. RiskOK also carries every entry condition that has no

@@ -68,51 +68,53 @@ func TestNothingMeansNoBuy(t *testing.T) {
 	}
 }
 
-func TestPlanSell(t *testing.T) {
+func TestHowMuchASellOffers(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		exit sellCheck
-		want fixed.Value
-		why  reason.Code
+		name    string
+		account *Account
+		want    fixed.Value
 	}{
-		{"all of the position", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 10, ""},
-		{"only the excess", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 3, LeaseNotLost: true}, 3, ""},
-		{"never more than the position", sellCheck{Position: 10, Balance: 50, BalanceKnown: true, Quantity: 30, LeaseNotLost: true}, 10, ""},
-		{"a balance above the position is foreign", sellCheck{Position: 10, Balance: 50, BalanceKnown: true, Quantity: 10, LeaseNotLost: true},
-			10, ""},
-		{"never more than the venue has", sellCheck{Position: 10, Balance: 4, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 4, ""},
-		{"an unknown balance does not block", sellCheck{Position: 10, Quantity: 10, LeaseNotLost: true}, 10, ""},
-		{"no position", sellCheck{Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, reason.NoPosition},
-		{"a position below zero is none", sellCheck{Position: -1, Quantity: 10, LeaseNotLost: true}, 0, reason.NoPosition},
-		{"no Lease", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10}, 0, reason.LeaseLost},
-		{"another order of ours", sellCheck{Position: 10, Balance: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true, Unresolved: true}, 0,
-			reason.OrderUnresolved},
-		{"an empty venue", sellCheck{Position: 10, BalanceKnown: true, Quantity: 10, LeaseNotLost: true}, 0, reason.NoBalance},
+		{"all of the position", &Account{Base: 10}, 10},
+		{"a balance above the position is foreign", &Account{Base: 50}, 10},
+		{"never more than the venue has", &Account{Base: 4}, 4},
+		{"an unknown balance does not cap it", &Account{Base: 4, Err: "timeout"}, 10},
+		{"nor one that was not requested", nil, 10},
+		{"nor an empty one", &Account{}, 10},
+		{"nor a negative one", &Account{Base: -1}, 10},
+		{"nor dust below the step", &Account{Base: 1, Lot: Lot{Step: 2}}, 10},
+		{"nor dust below the minimum", &Account{Base: 4, Lot: Lot{MinQty: 5}}, 10},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			got, why := planSell(c.exit)
-			if got != c.want || why != c.why {
-				t.Fatalf("expected %s %q, found %s %q", c.want, c.why, got, why)
-			}
-		})
+		if got := c.account.Sellable(10, fixed.One); got != c.want {
+			t.Errorf("%s: expected %s, found %s", c.name, c.want, got)
+		}
 	}
 }
 
-func TestOnlyLeasePositionAnOrderOfOursOrAnEmptyVenueBlockASell(t *testing.T) {
+func TestOnlyTheLeaseOrAnOrderOfOursBlocksASell(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		amount := rapid.Int64Range(-5, 20)
-		e := sellCheck{
-			Position: fixed.Value(amount.Draw(t, "position")), Balance: fixed.Value(amount.Draw(t, "balance")),
-			Quantity:     fixed.Value(rapid.Int64Range(1, 20).Draw(t, "quantity")),
-			BalanceKnown: rapid.Bool().Draw(t, "known"), Unresolved: rapid.Bool().Draw(t, "open"), LeaseNotLost: rapid.Bool().Draw(t, "lease"),
+		s := State{Position: Position{Qty: fixed.Value(rapid.Int64Range(1, 20).Draw(t, "position"))}}
+		o := Observation{
+			Lease:       rapid.SampledFrom([]LeaseState{LeaseHeld, LeaseMarginThin, LeaseLost}).Draw(t, "lease"),
+			Reconciling: rapid.SampledFrom([]string{"", "exit"}).Draw(t, "reconciling"),
+			Account: Account{
+				Base: fixed.Value(rapid.Int64Range(-5, 20).Draw(t, "balance")), Err: rapid.SampledFrom([]string{"", "timeout"}).Draw(t, "error"),
+				MarketStatus: rapid.SampledFrom([]string{"", Delisted}).Draw(t, "status"),
+			},
 		}
-		got, why := planSell(e)
-		blocked := e.Position <= 0 || !e.LeaseNotLost || e.Unresolved || e.BalanceKnown && e.Balance <= 0
-		if blocked != (why != "") || blocked != (got == 0) {
-			t.Fatalf("%+v: blocked=%t, found %s %q", e, blocked, got, why)
+		if rapid.Bool().Draw(t, "open") {
+			s.Open = &Intent{}
 		}
-		if got > e.Position && !blocked || got > e.Quantity || !blocked && e.BalanceKnown && got > e.Balance {
-			t.Fatalf("%+v: sold %s", e, got)
+		var want reason.Code
+		if o.Lease == LeaseLost {
+			want = reason.LeaseLost
+		} else if s.Open != nil || o.Reconciling != "" {
+			want = reason.OrderUnresolved
+		}
+		if why := sellBlocked(&s, &o); why != want {
+			t.Fatalf("%+v: expected %q, found %q", o, want, why)
+		}
+		if a, got := &o.Account, o.Account.Sellable(s.Position.Qty, fixed.One); got <= 0 || got > s.Position.Qty || a.Err == "" && a.Base > 0 && got > a.Base {
+			t.Fatalf("%+v: offered %s of %s", a, got, s.Position.Qty)
 		}
 	})
 }

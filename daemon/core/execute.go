@@ -163,17 +163,10 @@ func (s *State) stopOut(why guard.RiskResult) {
 	}
 }
 
-// sellBetweenTicks returns the sell for the pending exit, or nil if there is nothing to sell. Only
-// the first try of a take-profit, or of a tick's unforced exit, has the normal slippage.
+// sellBetweenTicks returns the sell for the pending exit. Only the first try of a take-profit, or
+// of a tick's unforced exit, has the normal slippage.
 func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bool) *Action {
-	c := sellCheck{Position: s.Position.Qty, Quantity: s.Position.Qty, LeaseNotLost: true}
-	if a := o.Account; a != nil {
-		c.Balance, c.BalanceKnown = a.Base, a.Err == ""
-	}
-	qty, why := planSell(c)
-	if why != "" {
-		return nil
-	}
+	qty := o.Account.Sellable(s.Position.Qty, s.LastPrice)
 	unforced := priced && o.Unforced || began && s.Exit == reason.TakeProfit
 	var venueBid fixed.Value
 	if o.Account != nil {

@@ -115,5 +115,8 @@ func (s *State) applyFallback(out *Outcome) error {
 	s.flag(&intent, out)
 	s.rememberResolution(&intent, out)
 	s.Rearm = false // the sell that set it is no longer the last one
-	return s.book(&a, out)
+	if err := s.book(&a, out); err != nil || len(out.Fills) == 0 {
+		return err
+	}
+	return s.round(Sell)
 }

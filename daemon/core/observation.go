@@ -18,6 +18,9 @@ const (
 	LeaseLost LeaseState = "lost"
 )
 
+// Delisted is the Account.MarketStatus of a market that the venue no longer lists.
+const Delisted = "delisted"
+
 // Account holds the balances that the venue reports.
 type Account struct {
 	Base  fixed.Value `json:"base"`
@@ -28,7 +31,7 @@ type Account struct {
 	// 0 if the balance is exact. A smaller shortfall against the position is rounding, not a loss.
 	BaseUnit fixed.Value `json:"base_unit,omitzero"`
 	// MarketStatus is empty while the market is open for buys. Otherwise it is the venue's status in
-	// a word or two, such as "cancel_only" or "delisted". It blocks buys, and never a sell. A closed or
+	// a word or two, such as "cancel_only" or Delisted. It blocks buys, and never a sell. A closed or
 	// delisted market is not an Err: the balances are still reported.
 	MarketStatus string `json:"market_status,omitempty"`
 	// Bid is the venue's own best bid for the position; 0 if it is unknown. Venues leave it zero:

@@ -56,6 +56,11 @@ type Fill struct {
 	OtherFee fixed.Value `json:"other_fee,omitzero"`
 }
 
+// invalid reports whether no order can have had this fill.
+func (f Fill) invalid() bool {
+	return f.Qty <= 0 || f.Price < 0 || f.Fee < 0 || f.OtherFee < 0 || f.BaseFee < 0 || f.BaseFee >= f.Qty
+}
+
 // Booked holds the totals of an order's fills in the ledger. A venue that reports cumulative totals
 // subtracts it to get the new fills.
 type Booked struct {
@@ -172,6 +177,13 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 		intent.Ambiguous = out.Result == Ambiguous
 		intent.Qty -= filled(out.Fills) // the unfilled remainder
 		s.Open = &intent
+		return nil
+	}
+	if intent.Booked.Qty > 0 {
+		return s.round(intent.Side)
+	}
+	if intent.Side == Buy && out.Result == Cancelled {
+		s.BuyUnfilled = s.Kernel.Holding
 	}
 	return nil
 }
@@ -273,9 +285,9 @@ func filled(fills []Fill) fixed.Value {
 
 // fill books one fill. Costs are rounded up and proceeds are rounded down.
 func (s *State) fill(side Side, f Fill) error {
-	if f.Qty <= 0 || f.Price < 0 || f.Fee < 0 {
-		return fmt.Errorf("expected a fill with a quantity above 0 and a price and fee not below it, found %s at %s, fee %s", f.Qty, f.Price,
-			f.Fee)
+	if f.invalid() {
+		return fmt.Errorf("expected a fill with a quantity above 0 and above its fee in coins, and no negative price or fee, "+
+			"found %s at %s, fees %s in quote, %s in coins and %s in another asset", f.Qty, f.Price, f.Fee, f.BaseFee, f.OtherFee)
 	}
 	if side == Buy {
 		return s.bought(f)
@@ -285,7 +297,7 @@ func (s *State) fill(side Side, f Fill) error {
 
 func (s *State) bought(f Fill) error {
 	var m math
-	cost := m.add(m.mul(f.Qty, f.Price, fixed.Ceil), f.Fee)
+	cost, credited := m.add(m.mul(f.Qty, f.Price, fixed.Ceil), m.add(f.Fee, f.OtherFee)), f.Qty-f.BaseFee
 	if s.Position.Qty == 0 {
 		s.TradePnL = 0
 		s.Position.EntryTick = s.Tick
@@ -295,9 +307,9 @@ func (s *State) bought(f Fill) error {
 	}
 	// The entry price of several fills is their average, weighted by quantity.
 	before := s.Position.Qty
-	s.Position.Qty = m.add(before, f.Qty)
+	s.Position.Qty = m.add(before, credited)
 	s.Position.Entry = m.add(m.mulDiv(s.Position.Entry, before, s.Position.Qty, fixed.Ceil),
-		m.mulDiv(f.Price, f.Qty, s.Position.Qty, fixed.Ceil))
+		m.mulDiv(f.Price, credited, s.Position.Qty, fixed.Ceil))
 	s.Position.Cost = m.add(s.Position.Cost, cost)
 	s.Cash = m.sub(s.Cash, cost)
 	return m.err
@@ -308,13 +320,17 @@ func (s *State) sold(f Fill) error {
 		return fmt.Errorf("expected a sell of at most the position of %s, found a fill of %s", s.Position.Qty, f.Qty)
 	}
 	var m math
-	proceeds := m.sub(m.mul(f.Qty, f.Price, fixed.Floor), f.Fee)
+	// A fee in coins that the position does not cover came from other coins in the account. It costs
+	// the agent their value.
+	covered := min(f.BaseFee, s.Position.Qty-f.Qty)
+	debited, fees := f.Qty+covered, m.add(m.add(f.Fee, f.OtherFee), m.mul(f.BaseFee-covered, f.Price, fixed.Ceil))
+	proceeds := m.sub(m.mul(f.Qty, f.Price, fixed.Floor), fees)
 	basis := s.Position.Cost
-	if f.Qty < s.Position.Qty {
-		basis = m.mulDiv(s.Position.Cost, f.Qty, s.Position.Qty, fixed.Ceil)
+	if debited < s.Position.Qty {
+		basis = m.mulDiv(s.Position.Cost, debited, s.Position.Qty, fixed.Ceil)
 	}
 	profit := m.sub(proceeds, basis)
-	s.Position.Qty = m.sub(s.Position.Qty, f.Qty)
+	s.Position.Qty = m.sub(s.Position.Qty, debited)
 	s.Position.Cost = m.sub(s.Position.Cost, basis)
 	s.TradePnL = m.add(s.TradePnL, profit)
 	s.RealizedPnL = m.add(s.RealizedPnL, profit)

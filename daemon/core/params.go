@@ -43,6 +43,8 @@ type Params struct {
 	// ExitFloorBps is how far below the last good price an exit's limit may fall while there is no
 	// quorum: see sellOrder.
 	ExitFloorBps int64 `json:"exit_floor_bps,omitzero"`
+	// BalanceTimeoutMS is how long the balances may be unknown before that is an anomaly.
+	BalanceTimeoutMS int64 `json:"balance_timeout_ms,omitzero"`
 	// StopOffsetBps is how far the exchange stop rests below the daemon's highest stop; 0: no
 	// exchange stop.
 	StopOffsetBps int64 `json:"stop_offset_bps,omitzero"`

@@ -201,6 +201,7 @@ var (
 			Bid:  amount.Draw(t, "bid"),
 			Base: amount.Draw(t, "base"), Quote: amount.Draw(t, "quote"), ResendToken: text.Draw(t, "ticket"), Err: text.Draw(t, "err"),
 			Server: whole.Draw(t, "server"), Asked: whole.Draw(t, "asked"), Received: whole.Draw(t, "received"), Held: amount.Draw(t, "held"),
+			BaseUnit: amount.Draw(t, "unit"), MarketStatus: text.Draw(t, "status"),
 			Lot: core.Lot{Step: amount.Draw(t, "step"), MinQty: amount.Draw(t, "min qty"), MinNotional: amount.Draw(t, "min notional")},
 		}
 	})
@@ -226,22 +227,22 @@ var (
 			ManualReasons: text.Draw(t, "reasons"),
 		}
 	})
+	anyFill = rapid.Custom(func(t *rapid.T) core.Fill {
+		return core.Fill{Qty: amount.Draw(t, "qty"), Price: amount.Draw(t, "price"), Fee: amount.Draw(t, "fee"),
+			BaseFee: amount.Draw(t, "base fee"), OtherFee: amount.Draw(t, "other fee")}
+	})
 	anyOutcome = rapid.Custom(func(t *rapid.T) core.Outcome {
-		fill := rapid.Custom(func(t *rapid.T) core.Fill {
-			return core.Fill{Qty: amount.Draw(t, "qty"), Price: amount.Draw(t, "price"), Fee: amount.Draw(t, "fee")}
-		})
 		return core.Outcome{
 			Intent: counts.Draw(t, "intent"), ID: text.Draw(t, "id"), Side: core.Side(text.Draw(t, "side")),
 			Result: core.Result(text.Draw(t, "result")),
-			Fills:  rapid.SliceOfN(fill, 0, 3).Draw(t, "fills"), Gas: amount.Draw(t, "gas"), Reason: text.Draw(t, "reason"),
+			Fills:  rapid.SliceOfN(anyFill, 0, 3).Draw(t, "fills"), Gas: amount.Draw(t, "gas"), Reason: text.Draw(t, "reason"),
 			Stop: flag.Draw(t, "stop"), WouldTrigger: flag.Draw(t, "would trigger"), Transient: flag.Draw(t, "transient"),
 			Replay: flag.Draw(t, "replay"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"),
 			Resolution: rapid.Ptr(anyResolution, true).Draw(t, "resolution"),
 		}
 	})
 	anyResolution = rapid.Custom(func(t *rapid.T) core.Resolution {
-		return core.Resolution{ID: text.Draw(t, "id"), By: text.Draw(t, "by"),
-			Total: core.Fill{Qty: amount.Draw(t, "qty"), Price: amount.Draw(t, "price"), Fee: amount.Draw(t, "fee")}}
+		return core.Resolution{ID: text.Draw(t, "id"), By: text.Draw(t, "by"), Total: anyFill.Draw(t, "total")}
 	})
 	anyFallback = rapid.Custom(func(t *rapid.T) core.FallbackExit {
 		return core.FallbackExit{Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"), Qty: amount.Draw(t, "qty"), Limit: amount.Draw(t, "limit"),
@@ -265,7 +266,7 @@ var (
 				MaxTradesPerDay: counts.Draw(t, "trades"), MaxDailyLossBps: whole.Draw(t, "daily loss")},
 			Signal: signal.Params{BandWindow: rapid.Int().Draw(t, "bw"), BandBps: whole.Draw(t, "band"), TargetBps: whole.Draw(t, "target"),
 				TrendWindow: rapid.Int().Draw(t, "tw"), VolumeWindow: rapid.Int().Draw(t, "vw"), MinVolume: amount.Draw(t, "mv")},
-			ExitFloorBps: whole.Draw(t, "floor"), StopOffsetBps: whole.Draw(t, "offset"),
+			ExitFloorBps: whole.Draw(t, "floor"), StopOffsetBps: whole.Draw(t, "offset"), BalanceTimeoutMS: whole.Draw(t, "balance timeout"),
 			ExitOnLeaseRisk: flag.Draw(t, "exit"), HoldIsProgress: flag.Draw(t, "progress"),
 			HeldMaxAgeMS: rapid.SliceOfN(whole, 0, 4).Draw(t, "held ages"),
 			Strategy:     core.StrategyParams{Kind: text.Draw(t, "strategy"), SilentTicks: counts.Draw(t, "silent")},
@@ -310,8 +311,9 @@ var (
 			OutcomeAnomalies: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "pending"), Released: text.Draw(t, "ack"), Halted: text.Draw(t, "halted"),
 			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
 			StoppedOut: rapid.Make[guard.RiskResult]().Draw(t, "stopped out"), SellsWithoutQuorum: whole.Draw(t, "sells"),
-			Rearm: flag.Draw(t, "rearm"),
-			Specs: [9]string{3: text.Draw(t, "spec")},
+			Rearm: flag.Draw(t, "rearm"), BuyUnfilled: flag.Draw(t, "unfilled"), BalancesUnknownSince: whole.Draw(t, "unknown since"),
+			Precision: rapid.Make[core.Precision]().Draw(t, "precision"),
+			Specs:     [9]string{3: text.Draw(t, "spec")},
 		}
 		if flag.Draw(t, "resolved") {
 			s.Resolved = []core.ResolvedOrder{
@@ -321,7 +323,7 @@ var (
 		if flag.Draw(t, "open") {
 			s.Open = &core.Intent{Action: anyAction.Draw(t, "action"), Seq: counts.Draw(t, "seq"), ID: text.Draw(t, "id"),
 				Tick: counts.Draw(t, "at"), Ambiguous: flag.Draw(t, "ambiguous"), Stop: rapid.Make[core.StopStatus]().Draw(t, "stop"),
-				Booked: core.Booked{Qty: amount.Draw(t, "booked"), Notional: amount.Draw(t, "notional"), Fee: amount.Draw(t, "fee")}}
+				Booked: rapid.Make[core.Booked]().Draw(t, "booked")}
 		}
 		return s
 	})
@@ -362,8 +364,8 @@ var (
 			Echo: flag.Draw(t, "echo"), EchoLeft: counts.Draw(t, "echo left"),
 			Affordable: flag.Draw(t, "affordable"), BuyQty: amount.Draw(t, "buy qty"), BelowMinimum: flag.Draw(t, "below minimum"),
 			Price: amount.Draw(t, "price"), Equity: amount.Draw(t, "equity"), TicksHeld: counts.Draw(t, "ticks held"),
-			Foreign: amount.Draw(t, "foreign"),
-			Want:    core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
+			Foreign: amount.Draw(t, "foreign"), Rounding: amount.Draw(t, "rounding"),
+			Want: core.Want(text.Draw(t, "want")), WantWhy: code.Draw(t, "want why"), Counted: text.Draw(t, "counted"),
 		}
 		tick := core.Tick{
 			Tick: counts.Draw(t, "tick"), Facts: &facts, In: rapid.StringMatching("[01]{6}").Draw(t, "in"),

@@ -22,8 +22,8 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		qty, price, fee, want string
 	}{
 		{buy, "0", "0", "0", "cancelled []"},
-		{buy, "2", "100", "0.2", "filled [{2 100 0.2}]"},
-		{buy, "0.5", "101", "0", "partial [{0.5 101 0}]"},
+		{buy, "2", "100", "0.2", "filled [{2 100 0.2 0 0}]"},
+		{buy, "0.5", "101", "0", "partial [{0.5 101 0 0 0}]"},
 		{buy, "2.1", "100", "0", "quantity must be"},
 		{buy, "-1", "100", "0", "quantity must be"},
 		{buy, "2", "101.1", "0", "price must be 90 to 101"},
@@ -32,11 +32,11 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		{buy, "2", "100", "201", "fee must be 0 to 200"},
 		{sell, "2", "98", "0", "price must be 99 to 110"},
 		{sell, "2", "1000", "0", "price must be 99 to 110"},
-		{stop, "2", "60", "0", "filled [{2 60 0}]"},
+		{stop, "2", "60", "0", "filled [{2 60 0 0 0}]"},
 		{stop, "2", "970", "0", "price must be"},
 		{half, "0", "0", "0", "the 1 already booked"},
 		{half, "1", "99", "0.1", "partial []"},
-		{half, "2", "100", "0.3", "filled [{1 101 0.2}]"},
+		{half, "2", "100", "0.3", "filled [{1 101 0.2 0 0}]"},
 		{burn, "2", "0", "0", "filled []"},
 		{burn, "1", "0", "0", "a burn must have the quantity 2"},
 	} {

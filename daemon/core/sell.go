@@ -30,8 +30,8 @@ import (
 //   - The Lease is lost. It may also expire just before the order is submitted.
 //   - An earlier order is unresolved. An open buy or an expired sell is cancelled first.
 //   - The exchange stop is kept, or must be placed again first: see stop.go.
-//   - The venue reports no balance to sell. The user can then write the position off: see
-//     writeoff.go.
+//   - The venue rejects the order because the coins are missing or the market is closed. The user
+//     can then write the position off: see writeoff.go.
 //   - The venue rejects the order, for example because its Secret does not allow it. A position
 //     below the minimum order size stays in the account as dust and is booked as sold at zero.
 //     Uniswap also needs an allowance, funds for gas, and a gas price within the configured cap. It
@@ -46,42 +46,27 @@ import (
 // profit guard only decides whether to burn. After an unusually slow commit, or when the Lease is
 // about to expire, the order may expire before the venue executes it. The next tick then retries.
 
-// planSell returns how much can be sold now: the minimum of quantity, position and balance. If that
-// is 0, it also returns the reason.
-func planSell(c sellCheck) (fixed.Value, reason.Code) {
+// sellBlocked returns why a position cannot be sold now, or "". A Lease that is about to expire
+// blocks nothing.
+func sellBlocked(s *State, o *Observation) reason.Code {
 	switch {
-	case c.Position <= 0:
-		return 0, reason.NoPosition
-	case !c.LeaseNotLost:
-		return 0, reason.LeaseLost
-	case c.Unresolved:
-		return 0, reason.OrderUnresolved
+	case o.Lease == LeaseLost:
+		return reason.LeaseLost
+	case unresolved(s, o):
+		return reason.OrderUnresolved
+	case s.Rearm:
+		return reason.StopFirst
 	}
-	q := min(c.Quantity, c.Position)
-	if c.BalanceKnown && c.Balance < q {
-		q = c.Balance
-	}
-	if q <= 0 {
-		return 0, reason.NoBalance
-	}
-	return q, ""
+	return ""
 }
 
-// sellCheck is the input of planSell.
-type sellCheck struct {
-	// Position is the net of the ledger's fills, in base units.
-	Position fixed.Value
-	// Balance is the account's base balance, if BalanceKnown. An unknown balance does not block the
-	// sell.
-	Balance      fixed.Value
-	BalanceKnown bool
-	// Quantity is the amount to sell, at most Position.
-	Quantity fixed.Value
-	// Unresolved is true if an order is unresolved, as defined in doc.go. If it is a live buy, the
-	// tick cancels it first.
-	Unresolved bool
-	// LeaseNotLost is true if the Lease is held, even if it is about to expire.
-	LeaseNotLost bool
+// cutsLoss reports whether a breach means that the price is falling, so that a sell must not miss.
+func cutsLoss(breach reason.Code) bool {
+	switch breach {
+	case reason.StopLoss, reason.TrailingStop, reason.MaxDailyLoss, reason.MaxDrawdown, reason.NoEquity:
+		return true
+	}
+	return false
 }
 
 // sell plans an exit. A forced exit needs no fresh price and uses the emergency slippage. The
@@ -89,7 +74,7 @@ type sellCheck struct {
 // work.
 func (t *step) sell() {
 	s, f := t.next, &t.Facts
-	forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0
+	forced := !f.Fresh.OK || f.failing() || len(t.Anomalies) > 0 || cutsLoss(f.Risk.Reason) || cutsLoss(f.Risk.Stop)
 	switch open := s.Open; {
 	case open == nil || open.Stop.State == StopPendingCancel:
 	case open.Trigger > 0:
@@ -100,14 +85,8 @@ func (t *step) sell() {
 	case open.Side == Buy || open.Side == Sell && t.o.MS > open.Expires:
 		t.Cancel = open.ID
 	}
-	qty, why := planSell(sellCheck{
-		Position: s.Position.Qty, Balance: t.o.Account.Base, BalanceKnown: t.o.Account.Err == "", Quantity: s.Position.Qty,
-		Unresolved: unresolved(s, t.o), LeaseNotLost: t.o.Lease != LeaseLost,
-	})
-	if why == "" && s.Rearm {
-		why = reason.StopFirst
-	}
-	if t.Denied = why; why == "" {
+	if t.Denied = sellBlocked(s, t.o); t.Denied == "" {
+		qty := t.o.Account.Sellable(s.Position.Qty, s.LastPrice)
 		t.Action = s.sellOrder(t.p, qty, forced, f.Fresh.OK, Reading{MS: t.o.MS, Quotes: t.o.Quotes}, t.o.Account.Bid)
 	}
 }
@@ -207,10 +186,11 @@ func (t *step) exitReason() reason.Code {
 // failing reports whether the failure echo is on or the agent is quarantined.
 func (f *Facts) failing() bool { return f.Echo || f.quarantine.Active }
 
-// exitInputs returns the inputs of spec 08. entryPrice is an output of 07.
+// exitInputs returns the inputs of spec 08. entryPrice is an output of 07. After an unfilled buy,
+// RiskBreached lets the kernel leave.
 func (f *Facts) exitInputs(s *State, o *Observation, entryPrice bool) contract.ExitInputs {
 	return contract.ExitInputs{
-		Holding: s.Kernel.Holding, AboveTarget: f.Market.AboveTarget, RiskBreached: !f.Risk.OK || o.Flatten, EntryPrice: entryPrice,
+		Holding: s.Kernel.Holding, AboveTarget: f.Market.AboveTarget, RiskBreached: !f.Risk.OK || o.Flatten || s.BuyUnfilled, EntryPrice: entryPrice,
 		ProfitOK: f.Profit.OK, Fresh: f.Fresh.OK, Position: s.Position.Qty > 0, FailureEcho: f.Echo, Quarantined: f.quarantine.Active,
 	}
 }

@@ -42,6 +42,14 @@ type State struct {
 	// StoppedOut is the breach that began an exit between ticks, until the specs have been told of
 	// it. Its Reason is empty if there is none.
 	StoppedOut guard.RiskResult `json:"stopped_out,omitzero"`
+	// BuyUnfilled is true if the kernel's buy was cancelled without a fill, until the specs have been
+	// told to leave the position that the kernel believes it holds.
+	BuyUnfilled bool `json:"buy_unfilled,omitempty"`
+	// BalancesUnknownSince is the Unix time in milliseconds of the first of the consecutive ticks that
+	// could not read the balances; 0 if the last tick read them.
+	BalancesUnknownSince int64 `json:"balances_unknown_since,omitzero"`
+	// Precision is what rounding is judged by: see account.go.
+	Precision Precision `json:"precision,omitzero"`
 	// SellsWithoutQuorum counts the exit's consecutive sells that had no fresh price.
 	SellsWithoutQuorum int64 `json:"sells_without_quorum,omitzero"`
 	// Rearm is true if the exchange stop must be placed before the next sell.

@@ -15,7 +15,7 @@ type Decision struct {
 	Facts Facts
 	// Anomalies of this tick, in the order in which they were found.
 	Anomalies []Anomaly
-	// Healthy is true if the tick had no anomaly.
+	// Healthy is true if the tick had no anomaly, and knew the balances.
 	Healthy bool
 	// Action is submitted once this tick's record is durable; nil for none.
 	Action *Action
@@ -50,12 +50,13 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 			next.LastMedian = f.Fresh.Median
 		}
 	}
+	next.noteAccount(o, f.Rounding)
 	next.markVerified(o.Verified)
 	if o.Release != "" {
 		next.Released = o.Release
 	}
 	if v.Err == "" {
-		next.Kernel, next.Words, next.StoppedOut = v.Out, v.Words, guard.RiskResult{}
+		next.Kernel, next.Words, next.StoppedOut, next.BuyUnfilled = v.Out, v.Words, guard.RiskResult{}, false
 	}
 
 	d.Facts, d.Anomalies = f, f.anomalies
@@ -67,7 +68,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 	t.requireExit()
 	t.act()
 
-	d.Healthy = len(d.Anomalies) == 0
+	d.Healthy = len(d.Anomalies) == 0 && o.Account.Err == ""
 	next.Echo = s.Echo.Next(len(d.Anomalies), p.FailHoldTicks)
 	next.LateAnomaly = len(d.Anomalies) > len(f.anomalies)
 	if v.Err == "" {

@@ -1,10 +1,13 @@
 package core
 
+import "slices"
+
 // This file holds the complete rule for a position that is missing from the account, for example
 // because the user sold or withdrew it at the exchange. The daemon can never sell such a position.
 //
 //  1. The account holds less than the position. That raises BalanceLow, so an exit becomes pending
-//     and sells the available balance.
+//     and sells the available balance. If there is none, the whole position is offered, and the
+//     venue decides.
 //  2. Coins that stay missing for GoneAfterMS raise PositionGone, which starts a new incident that
 //     requires a manual release. Coins that reappear are sold. Coins reserved by another order do
 //     not count as missing.
@@ -13,10 +16,31 @@ package core
 //
 // The actual proceeds are unknown, so the coins are booked as sold at the last good price, capped
 // at the entry price. Nothing is burned for that trade.
+//
+// The same incident is raised for coins that can't be sold, because their market stays closed while
+// the exit is pending: see UnsellableAfterMS. They stay in the account, and are written off at zero.
 
 // GoneAfterMS is how long coins must be missing before PositionGone is raised, in milliseconds. A
 // venue's balances can lag a buy by several seconds.
 const GoneAfterMS = 60_000
+
+// UnsellableAfterMS returns how long an exit must be pending in the account's closed market before
+// PositionGone is raised, in milliseconds. A maintenance of under an hour needs no user.
+func (a *Account) UnsellableAfterMS() int64 {
+	if a.MarketStatus == Delisted {
+		return GoneAfterMS
+	}
+	return 60 * 60_000
+}
+
+// Unsellable returns a position whose exit is pending in a closed market, as the fill that would
+// write it off. Otherwise, or if that is unknown, it returns the zero Fill.
+func Unsellable(s *State, o *Observation) Fill {
+	if s.Exit == "" || unresolved(s, o) || o.Account.Err != "" || o.Account.MarketStatus == "" {
+		return Fill{}
+	}
+	return Fill{Qty: s.Position.Qty}
+}
 
 // Missing returns the part of a pending exit that is not in the account, as the fill that would
 // write it off. It returns the zero Fill if nothing is missing, or if that is unknown.
@@ -41,6 +65,8 @@ func (s State) writeOff(missing Fill) State {
 		return s
 	}
 	next.BurnArmed = false
+	// The rejected sells of these coins must not start the next quarantine.
+	next.OutcomeAnomalies = slices.DeleteFunc(slices.Clone(s.OutcomeAnomalies), func(a Anomaly) bool { return a.Code == OrderRejected })
 	next.closeIfFlat()
 	return next
 }

@@ -70,14 +70,8 @@ func (e *Executor) ExitWithoutLedger(halted bool) string {
 	if exit == nil {
 		return e.kept("no exit was authorized")
 	}
-	qty := min(exit.Qty, e.State.Position.Qty)
-	if account := e.Venue.Account(queryCtx); account.Err == "" {
-		qty = min(qty, account.Base)
-	}
-	if qty <= 0 {
-		return e.kept("the venue holds nothing to sell")
-	}
-	return e.submitFallback(exit, qty)
+	account := e.Venue.Account(queryCtx)
+	return e.submitFallback(exit, account.Sellable(min(exit.Qty, e.State.Position.Qty), exit.Reference))
 }
 
 // fallbackLife returns the fallback exit's time to live. After a crash it blocks other orders for

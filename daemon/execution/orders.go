@@ -132,7 +132,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 		r.fallback = &status
 	}
 	if e.State.Open != nil {
-		r.open = new(e.queryOpen(ctx))
+		r.open = new(e.readOpen(ctx))
 	}
 	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 && e.Clock.Wall().UnixMilli() >= e.startup.listUntil {
 		r.listed = true
@@ -145,7 +145,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 // concurrently with other reads. Pass the result to Apply.
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
-	r.Account = e.Venue.Account(ctx)
+	r.Account = e.readAccount(ctx)
 	if e.State.Stop() != nil && r.open.Result == core.Pending && r.Account.Err == "" && r.Account.Base < e.State.Position.Qty {
 		r.open = new(e.queryOpen(ctx)) // the stop may have filled between the two requests
 	}

@@ -188,6 +188,10 @@ func (v *values) lookupInTick(name string) string {
 		return "quarantined until the end of this tick"
 	case name == "hours":
 		return v.obs.Closed
+	case name == "account error":
+		return v.obs.Account.Err
+	case name == "market status":
+		return v.obs.Account.MarketStatus
 	case name == "orders":
 		return v.obs.Reconciling
 	case name == "cooldown":

@@ -100,6 +100,7 @@ func record(t *testing.T) {
 		func(o *core.Observation) { o.Flatten = true },
 		func(o *core.Observation) { o.Reconciling = "5e1f" },
 		func(o *core.Observation) { o.Account.Quote = fixed.One },
+		func(o *core.Observation) { o.Account.MarketStatus = "post_only" },
 		func(o *core.Observation) { o.Lease = core.LeaseLost },
 	} {
 		r.tick(core.Long, 100, edit)

@@ -108,6 +108,8 @@ func result(t *core.Tick) string {
 		return "cancelling a live order before the exit: " + Reason(t.Exit)
 	case t.Exit != "":
 		return fmt.Sprintf("an exit of %s is pending (%s), but %s", amount(t.Position), Reason(t.Exit), InTick(t.Denied, t))
+	case t.Position > 0 && t.Obs.Account.Err != "":
+		return fmt.Sprintf("the position of %s is held, but %s", amount(t.Position), InTick(reason.BalancesUnknown, t))
 	case t.Position > 0:
 		return fmt.Sprintf("the position of %s is held", amount(t.Position))
 	}
@@ -152,10 +154,10 @@ func blocked(t *core.Tick) string {
 		return t.Obs.Closed
 	}
 	wanted := f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
-	if !wanted && f.WantWhy != "" {
+	if !wanted && f.WantWhy != "" && t.Obs.Account.Err == "" {
 		return InTick(f.WantWhy, t)
 	}
-	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && f.Risk.OK && !t.Obs.Flatten {
+	if !wanted && f.Fresh.OK && !t.Quarantine.Active && f.Affordable && f.Risk.OK && !t.Obs.Flatten && t.Obs.Account.MarketStatus == "" {
 		return ""
 	}
 	return cmp.Or(InTick(cmp.Or(t.Blocked, t.Denied), t), "the kernel did not buy")

@@ -49,6 +49,11 @@ var reasons = map[reason.Code]wording{
 		"the spread alone would breach the stop or a loss limit",
 		"A position is bought at the ask and valued at the bid, so this one would be sold at once.",
 	},
+	reason.BalancesUnknown: {
+		"the balances are unknown: {account error}",
+		"The venue did not return them. A position is kept until `risk.balanceTimeout` has passed.",
+	},
+	reason.MarketClosed: {"the market is not open: its status is {market status}", "The venue's status of the market restricts buys only."},
 	reason.InsufficientCapital: {
 		"insufficient capital: the agent's equity is {equity}",
 		"`economics.capital`, with the agent's gains and losses, can't pay for a buy at its limit price, with fees and gas.",
@@ -96,7 +101,6 @@ var reasons = map[reason.Code]wording{
 
 	reason.NoPosition: {"there is no position", "There is nothing to sell, and no profit to compute."},
 	reason.LeaseLost:  {"the Lease is lost", "Only the leader may submit orders."},
-	reason.NoBalance:  {"the account holds nothing to sell", "The coins are missing, or reserved by another order."},
 	reason.StopKept: {
 		"the Lease is about to expire, so the exchange stop is kept",
 		"The daemon might lose the Lease between the cancel and the sell. Only a flatten command overrides this.",
@@ -161,7 +165,7 @@ var reasons = map[reason.Code]wording{
 		"the kernel holds a position that must be sold: {exit}",
 		"Core sells the position regardless of the specs.",
 	},
-	reason.KernelHolding: {"the kernel is holding, but the ledger has no position", "A buy was not filled."},
+	reason.KernelHolding: {"the kernel is holding, but the ledger has no position", "A buy was denied or rejected, or the fallback exit sold the position."},
 	reason.KernelNotHolding: {
 		"the kernel is flat, but the ledger has a position of {qty}",
 		"A sell was not filled, or a buy was filled late.",
@@ -212,8 +216,8 @@ var anomalies = map[core.Code]wording{
 		"the account holds {found}, but the position is {qty}",
 		"the account holds less than the agent bought",
 	},
-	core.PositionGone:     {"{detail}", "the account lacks coins that must be sold"},
-	core.VenueUnreachable: {"{detail}", "the account's balances could not be read"},
+	core.PositionGone:     {"{detail}", "coins that must be sold are missing, or their market stays closed"},
+	core.VenueUnreachable: {"{detail}", "the account's balances stay unknown"},
 	core.ClockStep:        {"{detail}", "the wall clock jumped"},
 	core.TickOverrun:      {"{detail}", "a tick missed its deadline"},
 	core.LeaseThin:        {"the Lease has time left for little more than an exit", "the Lease is about to expire"},

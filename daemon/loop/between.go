@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 const (
@@ -40,7 +39,7 @@ func (l *Loop) afterTick(obs *core.Observation, d *core.Decision, begun time.Dur
 		l.due.resting = append(l.due.resting, obs.Quotes[i].Err != "")
 	}
 	if l.state.Open == nil || d.Action == nil && d.Cancel == "" {
-		tried := d.Action != nil && d.Action.Side == core.Sell || d.Denied == reason.NoBalance
+		tried := d.Action != nil && d.Action.Side == core.Sell
 		_, err = l.Executor.Execute(core.StepObservation{
 			Reading: core.Reading{MS: obs.MS, Quotes: obs.Quotes}, Flatten: obs.Flatten, NoSell: tried, Unforced: d.Unforced,
 		})

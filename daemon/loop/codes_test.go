@@ -32,7 +32,10 @@ type lab struct {
 	silent  bool
 	skew    time.Duration // of the wall clock
 	slow    time.Duration // what the sources take
-	engines [contract.Count]*faultyEngine
+	// failedQueries is how many of the next queries fail. cancels: a cancel reaches the market.
+	failedQueries int
+	cancels       bool
+	engines       [contract.Count]*faultyEngine
 }
 
 // faulty is the market with the lab's faults.
@@ -49,13 +52,18 @@ func (f *faulty) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 func (f *faulty) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
-	if f.lab.silent {
+	if f.lab.failedQueries--; f.lab.silent || f.lab.failedQueries >= 0 {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "no answer"}
 	}
 	return f.Market.Query(ctx, o)
 }
 
-func (f *faulty) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus { return f.Query(ctx, o) }
+func (f *faulty) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if f.lab.cancels {
+		return f.Market.Cancel(ctx, o)
+	}
+	return f.Query(ctx, o)
+}
 
 func (f *faulty) Account(ctx context.Context) core.Account {
 	a := f.Market.Account(ctx)
@@ -85,10 +93,14 @@ func (e *faultyEngine) Step(ctx context.Context, in, out []uint64) error {
 
 func newLab(t *testing.T, edit ...string) *lab {
 	l := &lab{Agent: agenttest.New(t, edit...)}
-	m := l.UseMarket(paper.Config{})
-	m.Foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.Time.Wall() }}, 0, fixed.MustParse("1000"))
+	l.useOwnMarket()
 	l.start()
 	return l
+}
+
+func (l *lab) useOwnMarket() {
+	m := l.UseMarket(paper.Config{})
+	m.Foreign, m.Venue = 0, paper.New(paper.Config{Now: func() time.Time { return l.Time.Wall() }}, 0, fixed.MustParse("1000"))
 }
 
 func (l *lab) start() {
@@ -183,7 +195,7 @@ var faults = []fault{
 	{name: "a stall", code: core.Stalled, inject: func(l *lab) { l.flip(contract.LivenessMonitor) }},
 	{name: "half of the position is gone", code: core.BalanceLow, held: true,
 		inject: func(l *lab) { l.account = func(a *core.Account) { a.Base /= 2 } }},
-	{name: "no balances", code: core.VenueUnreachable,
+	{name: "no balances", code: core.VenueUnreachable, edit: []string{"risk: {balanceTimeout: 0s}"},
 		inject: func(l *lab) { l.account = func(a *core.Account) { *a = core.Account{Err: "no route"} } }},
 	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
 	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
@@ -235,7 +247,6 @@ var orderFaults = []fault{
 	}},
 	{name: "an id that was used", code: core.ReplayAlert,
 		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "duplicate", Replay: true}) }},
-	{name: "cancelled", code: core.PositionMismatch, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Cancelled}) }},
 }
 
 // answers lets the venue answer without doing anything.
@@ -246,6 +257,7 @@ func (l *lab) answers(a venue.OrderStatus) {
 func TestEveryCodeHasItsFault(t *testing.T) {
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true} // in tests of their own
 	known[core.OrderUnrecorded], known[core.ResolutionContradicted] = true, true
+	known[core.PositionMismatch] = true // TestAMissedSellIsAnAnomaly
 	for _, f := range slices.Concat(faults, orderFaults) {
 		known[f.code] = true
 	}

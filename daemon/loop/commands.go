@@ -147,7 +147,7 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 		r.Done, r.releases = true, true
 		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d", q.Incident, q.Reason, l.state.Tick+1))
 	case c.Incident == "" && q.Reason == core.PositionGone:
-		text = append(text, "no incident released: the account lacks coins, and only a release with --incident "+q.Incident+" writes them off")
+		text = append(text, "no incident released: coins are missing or can't be sold, and only a release with --incident "+q.Incident+" writes them off")
 	case c.Incident != "" && q.Active:
 		text = append(text, fmt.Sprintf("no incident released: expected %s (%s), found %s", q.Incident, q.Reason, c.Incident))
 	case c.Incident != "":
@@ -159,22 +159,31 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 	return r
 }
 
-// checkPosition raises PositionGone for coins that stay missing from the account, or writes them
-// off if the user has released that incident. See core/writeoff.go.
+// checkPosition raises PositionGone for coins that stay missing from the account or can't be sold,
+// or writes them off if the user has released that incident. See core/writeoff.go.
 func (l *Loop) checkPosition(obs *core.Observation) error {
-	missing := core.Missing(&l.state, obs)
-	if missing.Qty == 0 {
-		l.missingSince = 0
-		return nil
+	s, account := &l.state, &obs.Account
+	if s.Exit == "" || account.Err == "" && account.MarketStatus == "" {
+		l.closedSince = 0
+	} else if account.Err == "" {
+		l.closedSince = cmp.Or(l.closedSince, obs.MS)
 	}
-	l.missingSince = cmp.Or(l.missingSince, obs.MS)
+	lost, why := core.Missing(s, obs), ""
+	if lost.Qty > 0 {
+		if l.missingSince = cmp.Or(l.missingSince, obs.MS); obs.MS-l.missingSince >= core.GoneAfterMS {
+			why = fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back", lost.Qty, s.Position.Qty)
+		}
+	} else if l.missingSince = 0; l.closedSince != 0 && obs.MS-l.closedSince >= account.UnsellableAfterMS() {
+		lost = core.Unsellable(s, obs)
+		why = fmt.Sprintf("the market's status is %q, so %s coins can't be sold: wait for it to open", account.MarketStatus, lost.Qty)
+	}
 	switch {
-	case l.state.Quarantine.WrittenOffBy(obs.Release) && l.requests.halt == "":
-		l.Log.Info("coins that the account lacks are written off", "qty", missing.Qty.String(), "price", missing.Price.String())
-		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: missing})
-	case obs.MS-l.missingSince >= core.GoneAfterMS:
-		l.raise(core.PositionGone, fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back, or release this incident "+
-			"by its name to write them off", missing.Qty, l.state.Position.Qty))
+	case lost.Qty == 0:
+	case s.Quarantine.WrittenOffBy(obs.Release) && l.requests.halt == "":
+		l.Log.Info("coins that can't be sold are written off", "qty", lost.Qty.String(), "price", lost.Price.String())
+		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: lost})
+	case why != "":
+		l.raise(core.PositionGone, why+", or release this incident by its name to write them off")
 	}
 	return nil
 }

@@ -177,10 +177,6 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 		says    string
 	}{
 		"the Lease is lost": {func(r *agenttest.Agent) { r.Lease.TimeLeft = -1 }, "the Lease is lost"},
-		"the venue holds nothing": {func(r *agenttest.Agent) {
-			r.Market.Foreign = 0
-			r.Market.Venue = paper.New(paper.Config{}, 0, 0)
-		}, "the venue holds nothing to sell"},
 		"an order of an earlier process may be live": {func(r *agenttest.Agent) {
 			r.Loop.Executor.Reconcile(&replay.Replayer{State: *r.State()}, false)
 		}, "startup reconciliation is still waiting"},
@@ -211,14 +207,17 @@ func TestTheAuthorisedExitIsKeptBackWhereItMightBeOneTooMany(t *testing.T) {
 }
 
 func TestTheAuthorisedExitSellsAtMostWhatTheVenueHolds(t *testing.T) {
-	r := holdingAgent(t)
-	r.Market.Foreign, r.Market.Venue = 0, paper.New(paper.Config{}, fixed.MustParse("0.25"), 0)
-	if err := r.TryTick(1); err == nil {
-		t.Fatal("the ledger did not fail")
-	}
-	last := r.Market.Sent[len(r.Market.Sent)-1]
-	if last.Qty != fixed.MustParse("0.25") || last.Side != core.Sell || !last.Forced || last.Expires == 0 {
-		t.Fatalf("%+v", last)
+	// With an empty balance the whole position is offered, and the venue decides.
+	for balance, offered := range map[string]string{"0.25": "0.25", "0": "1"} {
+		r := holdingAgent(t)
+		r.Market.Foreign, r.Market.Venue = 0, paper.New(paper.Config{}, fixed.MustParse(balance), 0)
+		if err := r.TryTick(1); err == nil {
+			t.Fatal("the ledger did not fail")
+		}
+		last := r.Market.Sent[len(r.Market.Sent)-1]
+		if last.Qty != fixed.MustParse(offered) || last.Side != core.Sell || !last.Forced || last.Expires == 0 {
+			t.Fatalf("with a balance of %s: %+v", balance, last)
+		}
 	}
 }
 

@@ -126,6 +126,8 @@ type Loop struct {
 	body       []byte // reused for the encoding of each record
 	// missingSince is when coins went missing from the account, in Unix milliseconds, or 0.
 	missingSince int64
+	// closedSince is when a pending exit first met the closed market, in Unix milliseconds, or 0.
+	closedSince int64
 	// fault is the last result of GuardOnly.
 	fault error
 }
@@ -195,9 +197,6 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, l.Config.Params, "sha256:"+l.Config.Digest
 	l.boot.Baseline = l.Executor.Venue.Account(ctx)
-	if first && l.boot.Baseline.Err != "" {
-		return &HaltError{HaltVenueUnreachable, fmt.Errorf("a first boot needs the venue's balances: %s", l.boot.Baseline.Err)}
-	}
 	if first {
 		if err := l.checkNoStop(ctx); err != nil {
 			return err

@@ -32,7 +32,7 @@ const (
 	balanceWhole   = iota
 	balanceHalf    // one unit less than the position
 	balanceEmpty   // nothing remains
-	balanceUnknown // the venue did not respond
+	balanceUnknown // the venue did not respond, and balanceTimeout has not passed
 )
 const (
 	leaseHeld = iota
@@ -163,8 +163,8 @@ func (o conditions) canExit(cancellable bool) bool {
 
 // calm reports whether nothing happens that is an anomaly by itself.
 func (o conditions) calm(m market) bool {
-	return o.event == noAnomaly && o.risk == riskFine && o.balance == balanceWhole && o.lease == leaseHeld && o.verdict == verdictGiven &&
-		m.fresh == fresh && !o.reconciling
+	return o.event == noAnomaly && o.risk == riskFine && (o.balance == balanceWhole || o.balance == balanceUnknown) &&
+		o.lease == leaseHeld && o.verdict == verdictGiven && m.fresh == fresh && !o.reconciling
 }
 
 // allConditions returns all conditions, the simplest ones first. So a trace uses the simplest ones.

@@ -117,6 +117,21 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				}
 				return next, d
 			}}, Trapped, tiny},
+		{"an empty balance blocks sells",
+			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
+				core.Decision) {
+				next, d := core.Decide(p, s, o, f, v)
+				if sells(&d) && o.Account.Err == "" && o.Account.Base == 0 {
+					return withheld(next, d)
+				}
+				return next, d
+			}}, Stops, small},
+		{"the kernel is not told of an unfilled buy",
+			Coordinator{Consult: func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts {
+				hidden := *s
+				hidden.BuyUnfilled = false
+				return core.Consult(p, &hidden, o, f, specs)
+			}}, Release, tiny},
 		{"a stall is counted while idle",
 			Coordinator{Consult: func(p *core.Params, s *core.State, o *core.Observation, f *core.Facts, specs core.Specs) core.Verdicts {
 				return core.Consult(p, s, o, f, lying{specs, contract.LivenessMonitor, func(in []uint64) { in[0] = 1 }})

@@ -58,7 +58,8 @@ var statements = [disciplines]struct {
 	},
 	Release: {
 		"quarantine ends",
-		"without new anomalies, every Auto quarantine ends within clearTicks + failHoldTicks; nothing stalls while no position is held",
+		"without new anomalies, every Auto quarantine ends within clearTicks + failHoldTicks; nothing stalls while no position is held; " +
+			"a buy that is cancelled unfilled is no anomaly, and the kernel leaves at the next tick",
 		AutoQuarantine,
 	},
 	Agreement: {

@@ -37,6 +37,8 @@
 // move and clock skew are each an external anomaly with the bits of such a tick. Trading hours and
 // the daily trade limit block a buy just as insufficient funds do. A pushed flat stays in effect
 // until the position is closed, which is the same as a strategy proposing flat at every tick.
+// A closed market blocks a buy in the same way. Balances that stay unknown past their timeout are
+// unknown balances with an external anomaly. Fees and rounding change only amounts.
 // StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
 //
 // # Abstractions, and why they are sound

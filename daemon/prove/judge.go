@@ -24,6 +24,8 @@ type trade struct {
 	stillLong bool
 	// An exit began between ticks, and the specs have given no verdict since.
 	stoppedOut bool
+	// The kernel's buy was cancelled without a fill, and the specs have given no verdict since.
+	unfilled bool
 }
 
 // kernelHold is the number of ticks that V35 holds a position at most.
@@ -49,7 +51,7 @@ func (mem history) next(e *evidence) history {
 	if e.verdicts.Err != "" {
 		return mem
 	}
-	mem.stoppedOut = false
+	mem.stoppedOut, mem.unfilled = false, false
 	switch out := &e.verdicts.Out; {
 	case out.Buy:
 		mem.bought, mem.held = true, 1
@@ -169,6 +171,8 @@ func (j *judgement) tick(mem trade, e *evidence) {
 
 	j.expect(Stops, !e.stopHit() || exitPending, "a stop is hit, and the exit is not ordered in the same tick")
 	j.expect(Stops, !buy || !mem.stillLong || e.targetChanged(), "a buy is submitted after a stop, and the strategy has not changed its target since")
+	able := held && s.Open == nil && !s.Rearm && e.obs.Reconciling == "" && e.obs.Lease != core.LeaseLost
+	j.expect(Stops, !able || !exitPending || e.obs.Account.Base > 0 || submitted == core.Sell, "an empty balance keeps a sell from being submitted")
 	j.expect(Stops, !mem.stoppedOut || !buy, "a buy is submitted at the tick after an exit between ticks")
 	j.expect(Profit, !mem.stoppedOut || s.BurnArmed || !e.after.BurnArmed, "a burn is armed for an exit that began between ticks")
 	j.cancel(s, d.Cancel, e.obs.Lease, e.obs.Flatten, e.obs.Reconciling != "")
@@ -179,6 +183,7 @@ func (j *judgement) tick(mem trade, e *evidence) {
 			j.expect(Agreement, false, string(a.Code)+": "+explain.Anomaly(a))
 		case core.PositionMismatch:
 			j.expect(Stops, !mem.stoppedOut, "an exit that began between ticks is an anomaly at the next tick")
+			j.expect(Release, !mem.unfilled, "a buy that was cancelled unfilled is an anomaly at the next tick")
 		case core.Stalled:
 			j.expect(Release, held, "a stall while nothing is held")
 		}
@@ -212,6 +217,7 @@ func (j *judgement) kernel(mem trade, e *evidence) {
 	holds := s.Position.Qty > 0 && out.Holding && !out.Sell
 	j.expect(Stops, !holds || !e.stopHit(), "a stop is hit, and the kernel does not sell in the same tick")
 	j.expect(Stops, !mem.stoppedOut || !mem.bought || out.Sell, "an exit began between ticks, and the kernel does not sell at the next one")
+	j.expect(Release, !mem.unfilled || exited, "a buy was cancelled unfilled, and the kernel does not leave at the next tick")
 	j.expect(Timeout, !holds || f.TicksHeld < e.params.Risk.MaxPositionTicks, "a position is above its age limit, and the kernel holds it")
 
 	j.expect(Exclusivity, !(out.Buy && out.Sell), "the kernel buys and sells at once")

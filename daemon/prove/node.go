@@ -52,6 +52,7 @@ type book struct {
 	stop        uint8 // the state of the open order, if it is an exchange stop
 	rearm       bool
 	breach      bool // core has yet to tell the specs of an exit that began between ticks
+	buyUnfilled bool // core has yet to let the kernel leave after a buy that was cancelled unfilled
 	ambiguous   bool
 	armed       bool
 	profitable  bool // whether the last trade made a profit, if a burn waits for it
@@ -92,8 +93,8 @@ func (n *node) situation(holdOnLeaseRisk, whole bool) situation {
 	return situation{
 		qty: n.qty, open: n.openSide != 0, openSell: sides[n.openSide] == core.Sell && n.stop == noStop, armed: n.armed,
 		cancellable: n.cancellable(), working: n.stop == stopWorking, breach: n.breach,
-		differs: (n.openSide == 0 || n.stop == stopWorking) && !n.breach && n.holding != (n.qty > 0), everFresh: n.everFresh,
-		quarantined: n.quarantined, riskHalted: n.riskHalted, pending: n.pending, holdOnLeaseRisk: holdOnLeaseRisk,
+		differs:   (n.openSide == 0 || n.stop == stopWorking) && !n.breach && !n.buyUnfilled && n.holding != (n.qty > 0),
+		everFresh: n.everFresh, quarantined: n.quarantined, riskHalted: n.riskHalted, pending: n.pending, holdOnLeaseRisk: holdOnLeaseRisk,
 		whole: whole, stopped: n.stopped,
 	}
 }
@@ -107,7 +108,7 @@ func (x *explorer) template(b *book) core.State {
 		Tick: nowTick, EverFresh: b.everFresh,
 		Kernel: contract.KernelOutputs{Holding: b.holding, Sell: b.sold, Nonce: b.nonce, HasBurned: b.burned},
 		Cash:   cash, Capital: cash, Peak: 1, BurnArmed: b.armed, TradePnL: -unit, Config: bootDigest, Specs: x.digests,
-		Strategy: core.StrategyState{Stopped: b.stopped}, Rearm: b.rearm,
+		Strategy: core.StrategyState{Stopped: b.stopped}, Rearm: b.rearm, BuyUnfilled: b.buyUnfilled,
 	}
 	if b.breach {
 		s.StoppedOut = stoppedOut
@@ -178,7 +179,7 @@ func (x *explorer) toNode(in *setting, n *node, s *core.State, phase uint8, mem 
 	*n = node{
 		book{
 			phase: phase, specs: all, everFresh: s.EverFresh, priced: s.LastPrice > 0, qty: units(s.Position.Qty), exitPending: s.Exit != "",
-			armed: s.BurnArmed, rearm: s.Rearm, breach: s.StoppedOut.Reason != "",
+			armed: s.BurnArmed, rearm: s.Rearm, breach: s.StoppedOut.Reason != "", buyUnfilled: s.BuyUnfilled,
 			pending: class(s.OutcomeAnomalies), holding: s.Kernel.Holding, sold: s.Kernel.Sell, nonce: s.Kernel.Nonce, burned: s.Kernel.HasBurned,
 			stopped: s.Strategy.Stopped, trade: mem.trade,
 		},

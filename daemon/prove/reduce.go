@@ -47,10 +47,9 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	}
 	// A tick treats anomalies of outcomes and anomalies of the shell alike.
 	o.event = max(o.event, s.pending)
-	// An unknown balance is an anomaly. There are then no funds for a buy, and the whole position
-	// is offered.
+	// With an unknown balance there are no funds for a buy, and the whole position is offered.
 	if o.balance == balanceUnknown {
-		o.event, o.noFunds, o.balance = max(o.event, autoAnomaly), true, balanceWhole
+		o.noFunds, o.balance = true, balanceWhole
 	}
 	// A Lease about to expire blocks a buy, just as insufficient funds do. Depending on the
 	// settings, it is also an anomaly. It blocks nothing else, except the cancel of an exchange stop.

@@ -158,6 +158,7 @@ func (j *judgement) outcome(after *core.State, out *core.Outcome) {
 func (mem history) afterOutcome(before *core.State, out *core.Outcome) history {
 	ends := len(out.Fills) > 0 || out.Result == core.Rejected && !out.Transient
 	mem.stoppedOut = mem.stoppedOut || out.Stop && ends && before.Exit == ""
+	mem.unfilled = mem.unfilled || mem.bought && out.Side == core.Buy && out.Result == core.Cancelled && before.Position.Qty == 0
 	return mem
 }
 

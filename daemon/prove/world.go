@@ -57,7 +57,7 @@ func newWorld(l Limits) *world {
 			FailHoldTicks: l.FailHoldTicks, ClearTicks: l.ClearTicks, ManualRelease: l.ManualRelease, ExitOnLeaseRisk: !l.HoldOnLeaseRisk,
 			Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000}},
 			Costs:     guard.Costs{SlippageBps: 100}, TradeQty: full, BurnShareBps: 1000, EmergencySlippageBps: stopSettings.Slippage,
-			StopOffsetBps: stopSettings.Offset, MostGainBps: 1000,
+			StopOffsetBps: stopSettings.Offset, MostGainBps: 1000, BalanceTimeoutMS: nowMS,
 			CooldownTicks: l.CooldownTicks, Capital: cash,
 			Risk: guard.RiskLimits{MaxPositionTicks: l.MaxPositionTicks, MaxPositionQty: full, MaxDrawdownBps: 5000,
 				Stops: guard.StopLimits{TrailingBps: stopSettings.Trailing}},

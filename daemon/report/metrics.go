@@ -139,7 +139,7 @@ var (
 	exitPendingDesc = desc("taud_exit_pending", "1 while an exit is pending.")
 	unresolvedDesc  = desc("taud_unresolved_order_age_seconds", "Time for which an order has had no final status.", "id", "side")
 	tickDesc        = desc("taud_tick", "Number of the last tick in this ledger.")
-	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, no stall and no anomaly, and no manual release is due.")
+	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, known balances, no stall and no anomaly, and no manual release is due.")
 	quarantineDesc  = desc("taud_quarantine", "1 while the agent is quarantined and does not buy.")
 	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine needs a manual release.")
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")

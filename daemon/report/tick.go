@@ -68,7 +68,7 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	for _, a := range d.Anomalies {
 		metrics.Anomaly(string(a.Code))
 	}
-	metrics.Tick(e.Took, d.Healthy)
+	metrics.Tick(e.Took, len(d.Anomalies) == 0)
 	r.Publish(e.Status)
 }
 

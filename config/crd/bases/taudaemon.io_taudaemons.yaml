@@ -2383,6 +2383,21 @@ spec:
                   risk limits what the strategy may do. A change needs a new pod, so with updatePolicy OnQuiet or
                   Manual an open position keeps the old limits.
                 properties:
+                  balanceTimeout:
+                    default: 15m
+                    description: |-
+                      balanceTimeout is how long the venue's balances may be unknown before a position is sold and the
+                      agent is quarantined. Until then nothing is bought, and stops and limits apply as usual. 0s sells
+                      at the first tick that can't read them. Default: 15m.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be from 0s to 168h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('168h')
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                   cooldownTicks:
                     default: 8
                     description: |-

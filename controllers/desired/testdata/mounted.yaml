@@ -57,6 +57,7 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
+    balanceTimeout: 15m
     cooldownTicks: 0
     emergencySlippageBps: 200
     exitFloorBps: 1500

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 15b4314febed5875c313718d964fc94c2b190545eb440c4d1f625afc32b104cc
+    taudaemon.io/template-digest: 4999bc9c3e1140ce7924cd1812c1646cef4743821dbcda45b8a39c0cb8123352
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-e8a6489518
+      name: eth-usd-taud-ec48945b87
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 85cfe2553895de6256d41dcd34a3ff755c6d177a6ba8433c04433c4c4e72e751
+    taudaemon.io/template-digest: 25e724b51ad4d26f34a4e1d4065bb7f0bfe5d98adf99d85c43118dba95570a7e
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-d1a80fb375
+      name: eth-usdc-taud-9d9775f1d3
     name: config
   - name: data
     persistentVolumeClaim:

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 210540977dca56f4aa38795e088309e40ae4170e5c8c84aa6f0180f9d5ef4646
+    taudaemon.io/template-digest: 5c1d1412820032d8db5f239b2f3b9fc4c01df09529cd92d1185e548d974386dd
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -125,7 +125,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-22f597a34b
+      name: eth-model-taud-405e48048a
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 7a888ee29fcf1d86e1e1eb8dffca2de7f2c635022a0181aa9c258848e4427b22
+    taudaemon.io/template-digest: 7e8477880736a92676d8a488cce85cc2d76b9e33f4a455bae9bc38882c178bc8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -132,7 +132,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-bdd6af31f3
+      name: eth-alerts-taud-a77ae5dd16
     name: config
   - name: data
     persistentVolumeClaim:

@@ -35,6 +35,7 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
+    balanceTimeout: 15m
     cooldownTicks: 8
     emergencySlippageBps: 200
     exitFloorBps: 1500

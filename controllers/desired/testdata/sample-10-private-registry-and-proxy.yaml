@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 25599f8d3be470bf7db5ca27cbe35fe486363e4011708ac043f2e4f90cb9645d
+    taudaemon.io/template-digest: c348e7ed551899306205df161cefbfe71811fed046d0caf505c974348ea9340a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -133,7 +133,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-ea691c7844
+      name: eth-usd-taud-fb8a128e12
     name: config
   - name: data
     persistentVolumeClaim:

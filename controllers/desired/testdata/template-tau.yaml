@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: c97e5d9160a136481be78157fc51ae7c8dace47d21e508fc357172ad23a85472
+    taudaemon.io/template-digest: 704f45f9204eac47e8b7ebcb9cc1bca1bbe4e4a788255b2b6b837b5b0135d141
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -136,7 +136,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-e3a8b90e46
+      name: eth-usd-taud-643697ca93
     name: config
   - name: data
     persistentVolumeClaim:

@@ -184,7 +184,7 @@ func TestSettings(t *testing.T) {
 	for s, want := range map[manifest.Setting]string{
 		{Key: "risk.stopLossBps", Value: "10000"}:       "a.yaml: spec.risk.stopLossBps: should be less than or equal to 9999, got 10000",
 		{Key: "risk.stopLossBps", Value: ""}:            "--set risk.stopLossBps: expected a value, or null",
-		{Key: "risk.stop_loss_bps", Value: "1"}:         `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; expected one of [cooldownTicks`,
+		{Key: "risk.stop_loss_bps", Value: "1"}:         `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; expected one of [balanceTimeout`,
 		{Key: "oracle.sources[1].name", Value: "b"}:     "expected an index into a list of length 1, found [1]",
 		{Key: "economics.tradeQuantity", Value: "1e3"}:  "must be a decimal number",
 		{Key: "economics", Value: "{tradeQuantity: 1}"}: "must be of type string",
@@ -234,7 +234,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 			FailHoldTicks: 2, ClearTicks: 10, CooldownTicks: 8, TradeQty: ten, EmergencySlippageBps: 200, MostGainBps: 1000, ExitOnLeaseRisk: true,
 			Freshness: guard.FreshnessLimits{MinQuorum: 3, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}},
 			Costs:     guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10},
-			Capital:   fixed.MustParse("100000"), ExitFloorBps: 1500,
+			Capital:   fixed.MustParse("100000"), ExitFloorBps: 1500, BalanceTimeoutMS: 900_000,
 			Risk:   guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: ten, MaxDrawdownBps: 200},
 			Signal: signal.Params{BandWindow: 20, BandBps: 50, TargetBps: 100, TrendWindow: 1, VolumeWindow: 1},
 		}},

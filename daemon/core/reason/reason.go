@@ -26,6 +26,8 @@ const (
 	ReduceOnly          Code = "ReduceOnly"
 	SpecsNotProven      Code = "SpecsNotProven"
 	PreflightNotPassed  Code = "PreflightNotPassed"
+	BalancesUnknown     Code = "BalancesUnknown"
+	MarketClosed        Code = "MarketClosed"
 	MaxTradesPerDay     Code = "MaxTradesPerDay"
 	PriceTooSmall       Code = "PriceTooSmall"
 	SpreadTooWide       Code = "SpreadTooWide"
@@ -70,7 +72,6 @@ const (
 const (
 	NoPosition    Code = "NoPosition"
 	LeaseLost     Code = "LeaseLost"
-	NoBalance     Code = "NoBalance"
 	StopKept      Code = "StopKept"
 	StopFirst     Code = "StopFirst"
 	NothingToBurn Code = "NothingToBurn"

@@ -131,7 +131,7 @@ func (a *agent) trade() {
 				t.Facts.Want, t.Obs.Proposal = core.Long, &core.Proposal{Want: core.Long, Why: "it rises"}
 				t.Act = &core.Action{Side: core.Buy, Qty: fixed.One, Limit: 103 * fixed.One, Reason: "the kernel buys"}
 			case 6, 7:
-				t.Position, t.Exit, t.Denied = fixed.One, reason.FailureEcho, reason.NoBalance
+				t.Position, t.Exit, t.Denied = fixed.One, reason.FailureEcho, reason.LeaseLost
 				t.Quarantine = core.Quarantine{Active: true, Incident: "q6", Reason: core.OracleStale, Since: 6, Manual: true}
 			default:
 				if tick >= 3 {

@@ -243,8 +243,10 @@ func guards(t *core.Tick) []check {
 		{"Position", t.Position == 0, "none yet"},
 		{"Strategy", m.BelowBand && m.TrendUp && m.VolumeHigh, "wants to buy"},
 	}
-	funds := strings.TrimSuffix("insufficient for a buy: "+t.Obs.Account.Err, ": ")
-	if f.Affordable {
+	funds := "insufficient for a buy"
+	if t.Obs.Account.Err != "" {
+		funds = "unknown"
+	} else if f.Affordable {
 		funds = explain.InTick(reason.BelowMinimum, t)
 	}
 	for i, no := range []string{

@@ -307,7 +307,9 @@ func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 		"maintenance":            {Body: "<html>maintenance</html>"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			d := startTrader(t)
+			d := newTrader(t, nil)
+			d.Spec += "\nrisk: {balanceTimeout: 0s}\n"
+			d.Start()
 			d.Until("a position", 10, d.Holding)
 			fault.Method, fault.Times, fault.Unexecuted = "BalanceEx", -1, true
 			d.server.Fail(fault)

@@ -119,6 +119,7 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
+  balanceTimeout: 30m
   cooldownTicks: 8
   emergencySlippageBps: 200
   exchangeStop:

@@ -30,6 +30,7 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
+  balanceTimeout: 15m
   cooldownTicks: 8
   emergencySlippageBps: 200
   exitFloorBps: 1500

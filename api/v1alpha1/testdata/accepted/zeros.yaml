@@ -34,6 +34,7 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
+  balanceTimeout: 15m
   cooldownTicks: 0
   emergencySlippageBps: 0
   exitFloorBps: 1500

@@ -48,6 +48,7 @@ spec:
     trailingStopBps: 500
     takeProfitBps: 800
     stopCheckInterval: 10s
+    balanceTimeout: 30m
     exchangeStop: {offsetBps: 100}
     exitFloorBps: 1500
     cooldownTicks: 8

@@ -131,7 +131,7 @@ func troubles(o *outside) []trouble {
 			agent: "stuck", cause: "the exchange is away while it holds a position",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: EXCHANGE, secretRef: {name: kraken}}},
 			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}},
-			  economics: {capital: "100000"}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000, maxDailyLossBps: 9000},
+			  economics: {capital: "100000"}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000, maxDailyLossBps: 9000, balanceTimeout: 0s},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonExitPending", "TauDaemonNoExitPossible"},
 			begin: func(t *testing.T, _ *agent) {

@@ -84,6 +84,9 @@ func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string
 				if c.needs != "" && v.Inject[c.needs] == nil {
 					t.Fatalf("the venue must inject %q, or state why it is impossible", c.needs)
 				}
+				if c.needs == Outage {
+					v.Spec += "\nrisk: {balanceTimeout: 0s}\n" // the case is an outage that has lasted too long
+				}
 				v.Start()
 				if side == core.Sell {
 					v.Until("a position", patience, v.Holding)
