@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptrace"
@@ -73,8 +74,24 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 	return c.send(request, into)
 }
 
-// private calls a signed method, once.
+// private calls a signed method. If the exchange rejects the nonce, the call is repeated with a
+// higher one. An order is never repeated: a proxy may have delivered it twice, and the rejection may
+// be that of the copy. The balances are queried instead, to find a nonce for the next order.
 func (c *client) private(ctx context.Context, method string, form url.Values, into any) *failure {
+	for {
+		f := c.signed(ctx, method, form, into)
+		if f == nil || !f.staleNonce || !c.nonces.raise() {
+			return f
+		}
+		if method == "AddOrder" {
+			_ = c.private(ctx, "BalanceEx", nil, new(balances))
+			return f
+		}
+	}
+}
+
+// signed calls a signed method, once.
+func (c *client) signed(ctx context.Context, method string, form url.Values, into any) *failure {
 	fresh, err := readCredentials(c.url, c.keyFile, c.secretFile)
 	var denied *credential.DeniedError
 	switch {
@@ -83,12 +100,10 @@ func (c *client) private(ctx context.Context, method string, form url.Values, in
 	case errors.As(err, &denied):
 		return &failure{text: err.Error()}
 	}
-	if form == nil {
-		form = url.Values{}
-	}
 	nonce := strconv.FormatInt(c.nonces.next(c.now()), 10)
-	form.Set("nonce", nonce)
-	path, body := "/0/private/"+method, form.Encode()
+	values := url.Values{"nonce": {nonce}}
+	maps.Copy(values, form)
+	path, body := "/0/private/"+method, values.Encode()
 	// The transport repeats a POST on another connection only if it wrote nothing to the first one.
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, c.url+path, strings.NewReader(body))
 	if err != nil {

@@ -2,8 +2,10 @@ package kraken
 
 import (
 	"fmt"
-	"slices"
+	"regexp"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -24,10 +26,16 @@ type failure struct {
 	transient bool
 	// gone reports that the order does not exist or is already closed.
 	gone bool
-	// tooSmall reports that the order is below the exchange's minimum size.
-	tooSmall bool
+	// undocumented reports that the exchange responded only with errors that we do not know.
+	undocumented bool
+	// unlisted reports that the exchange does not know what a query names.
+	unlisted bool
+	// staleNonce reports that the key has been used with a higher nonce.
+	staleNonce bool
+	// until is the end of a rate limit on the exchange's clock, if the error names one.
+	until time.Time
 
-	// text is our own wording or a documented error of the exchange, never text from a response.
+	// text is our own wording, a documented error of the exchange, or one that venue.Quotable allows.
 	text string
 }
 
@@ -60,16 +68,15 @@ var (
 		"EOrder:Margin position size exceeded", "EOrder:Order minimum not met", "EOrder:Orders limit exceeded", "EOrder:Positions limit exceeded",
 		"EOrder:Reduce only", "EOrder:Scheduled orders limit exceeded", "EOrder:Tick size check failed", "EOrder:Trading agreement required",
 		"EQuery:Unknown asset pair", "EService:Market in cancel_only mode", "EService:Market in post_only mode",
-		limitOnlyMode,
-		restrictedMode, "ETrade:Invalid request",
+		"EService:Market in limit_only mode", restrictedMode, "ETrade:Invalid request",
+		// Errors of these categories concern the key, the account or the request, and precede matching.
+		"EAPI:", "EAccount:", unknownName, "ETrade:",
 	}
-	// minimums are the rejections of an order below the minimum size.
-	minimums = []string{"EOrder:Cost minimum not met", "EOrder:Order minimum not met"}
 	// limits are rate-limit errors. Further calls would prolong the limit.
 	limits = []string{
 		"EAPI:Rate limit exceeded", "EAuth:Rate limit exceeded", "EAuth:Too many requests", "EGeneral:Temporary lockout",
 		"EGeneral:Too many requests",
-		"EOrder:Domain rate limit exceeded", "EOrder:Rate limit exceeded", "EService:Throttled",
+		"EOrder:Domain rate limit exceeded", "EOrder:Rate limit exceeded", throttled,
 	}
 	// gone are returned when canceling an order that is closed or never existed.
 	gone = []string{"EOrder:Invalid order", "EOrder:Unknown order"}
@@ -84,39 +91,55 @@ const (
 	invalidNonce   = "EAPI:Invalid nonce"
 	lateDeadline   = "EGeneral:Invalid arguments:deadline" // as after a slow request
 	restrictedMode = "EService:Market in"
-	limitOnlyMode  = restrictedMode + " limit_only mode"
+	unknownName    = "EQuery:"
+	throttled      = "EService:Throttled"
 )
+
+// errorCode matches the severity and the category with which the exchange's errors begin.
+var errorCode = regexp.MustCompile(`^E[A-Z][A-Za-z]+:`)
 
 // classify returns the combined meaning of a response's errors, or nil if there are none. Errors
 // that begin with W are warnings. One uncertain error makes the whole response uncertain.
 func classify(list []string) *failure {
 	f := &failure{sent: true, rejected: true}
 	var texts []string
+	unknown := 0
 	for _, each := range list {
 		if strings.HasPrefix(each, "W") {
 			continue
 		}
+		each = strings.ReplaceAll(each, ": ", ":") // the exchange writes both
 		text := begins(each, limits)
 		switch {
 		case strings.Contains(each, "uplicate"): // the order exists
-			text, f.rejected, f.replay = "a duplicate client order ID", false, true
+			texts, f.rejected, f.replay = append(texts, "a duplicate client order ID"), false, true
+			continue
 		case text != "":
 			f.limited = true
+			if seconds, err := strconv.ParseUint(strings.TrimPrefix(each, throttled+":"), 10, 33); err == nil {
+				f.until = time.Unix(int64(seconds), 0)
+			}
 		case begins(each, gone) != "":
 			text, f.gone, f.rejected = begins(each, gone), true, false
 		case begins(each, rejections) != "":
 			text = begins(each, rejections)
-			f.replay = f.replay || text == invalidNonce
+			f.staleNonce = f.staleNonce || text == invalidNonce
+			f.replay = f.replay || f.staleNonce
 			f.transient = f.transient || strings.HasPrefix(text, restrictedMode) || text == lateDeadline
-			f.tooSmall = f.tooSmall || slices.Contains(minimums, text)
+			f.unlisted = f.unlisted || strings.HasPrefix(text, unknownName)
 		default:
 			f.rejected = false
 			if text = begins(each, uncertain); text == "" {
+				unknown++
 				text = fmt.Sprintf("an undocumented error of %d bytes", len(each))
 			}
 		}
+		if errorCode.MatchString(each) && venue.Quotable(each) {
+			text = each
+		}
 		texts = append(texts, text)
 	}
+	f.undocumented = unknown == len(texts)
 	if texts == nil {
 		return nil
 	}

@@ -37,7 +37,7 @@ func FuzzAnswer(f *testing.F) {
 			if _, err := x.OpenTime.down(); err != nil {
 				plain(t, body, err.Error())
 			}
-			a := settle(o, &x, 8)
+			a := settle(o, &x)
 			plain(t, body, a.Reason)
 			switch {
 			case len(a.Fills) > 1 || len(a.Fills) == 1 && !a.Result.Final():
@@ -50,10 +50,10 @@ func FuzzAnswer(f *testing.F) {
 				t.Fatalf("%q: found %+v", body, a)
 			}
 		}
-		var balances map[string]balance
-		if decode(body, &balances) == nil {
-			for _, b := range balances {
-				if v, _, err := b.split(); err == nil && v < 0 {
+		var all balances
+		if decode(body, &all) == nil {
+			for name := range all {
+				if v, _, err := all.split(name); err == nil && v < 0 {
 					t.Fatalf("%q: a balance of %s", body, v)
 				}
 			}

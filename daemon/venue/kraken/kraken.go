@@ -3,13 +3,10 @@ package kraken
 import (
 	"context"
 	"fmt"
-	"net/url"
-	"regexp"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -20,6 +17,10 @@ const (
 	// limitedPause is how long queries are suspended after a rate-limit error. Orders are not
 	// delayed.
 	limitedPause = 10 * time.Second
+	// longestPause is the longest pause that a throttling error may name. A later end is ignored.
+	longestPause = 5 * time.Minute
+	// optionalTimeout bounds a request that an exit can do without.
+	optionalTimeout = 2 * time.Second
 	// missingPause is the delay before querying again for an order that the exchange did not list.
 	// A query costs up to 3 of the lowest tier's 15 calls, and the budget refills by only one call
 	// every 3 s.
@@ -47,14 +48,18 @@ type Venue struct {
 	client *client
 	begun  time.Time
 
-	pair        *pair // the exchange's metadata; nil until fetched
+	pair        *pair            // the exchange's description; nil until fetched
+	pairAt      time.Time        // when it was fetched; zero when it must be fetched again
+	assets      map[string]asset // by canonical name
+	assetsAt    time.Time
+	clock       reading
 	account     core.Account
 	accountAt   time.Time // when it was read; zero when it must be read again
 	pausedUntil time.Time
 	stop        openStop
 	listing     *listing             // of OrdersSince, while it is incomplete
 	earlier     *listing             // the orders of the day of the first buy under max-daily-buys
-	sent        []string             // the last client order IDs
+	sent        []submission         // the last orders
 	retryAt     map[string]time.Time // when to query again for an order that the exchange did not list
 }
 
@@ -65,13 +70,13 @@ var (
 )
 
 // New reads the credentials and makes no request. An error names a credential's file and never
-// shows its content. Nonces and deadlines come from now, the wall clock.
+// shows its content. now is the wall clock.
 func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
 	client, err := newClient(c.URL, c.KeyFile, c.SecretFile, now)
 	if err != nil {
 		return nil, err
 	}
-	return &Venue{config: c, client: client, begun: now(), retryAt: map[string]time.Time{}}, nil
+	return &Venue{config: c, client: client, begun: now(), assets: map[string]asset{}, retryAt: map[string]time.Time{}}, nil
 }
 
 // Name implements venue.Venue.
@@ -105,33 +110,37 @@ func (v *Venue) within(t time.Time, d time.Duration) bool {
 	return !t.IsZero() && 0 <= age && age < d
 }
 
+// read returns the account. Only the balances are essential: without a new reading, the clock is
+// reported as unknown, and the earlier description of the pair applies.
 func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 	if err := v.learnPair(ctx); err != nil {
 		return a, err
 	}
-	a.Lot = v.pair.lot()
-	a.Asked = v.client.now().UnixMilli()
-	if a.Server, err = v.serverTime(ctx); err != nil {
+	err = v.readBalances(ctx, &a)
+	if v.checkRateLimit() != nil {
 		return a, err
 	}
-	a.Received = v.client.now().UnixMilli()
-	var balances map[string]balance
-	if f := v.paused(v.client.private(ctx, "BalanceEx", nil, &balances)); f != nil {
-		return a, fmt.Errorf("balances: %w", f)
+	// An exit needs the clock and the description even if the balances are unknown.
+	asked := v.client.now()
+	if server, err := v.readClock(ctx); err == nil {
+		a.Asked, a.Server, a.Received = asked.UnixMilli(), server.UnixMilli(), v.client.now().UnixMilli()
 	}
-	if a.Base, a.Held, err = balances[v.pair.Base].split(); err != nil {
-		return a, fmt.Errorf("balance of the base asset: %w", err)
+	v.refreshPair(ctx)
+	a.Lot, a.BaseUnit = v.pair.lot(), v.pair.baseUnit
+	if v.pair.Status != online {
+		a.MarketStatus = v.pair.Status
 	}
-	if a.Quote, _, err = balances[v.pair.Quote].split(); err != nil {
-		return a, fmt.Errorf("balance of the quote asset: %w", err)
-	}
-	return a, nil
+	return a, err
 }
 
 // paused starts the rate-limit pause if f is a rate-limit error. It returns f.
 func (v *Venue) paused(f *failure) *failure {
 	if f != nil && f.limited {
-		v.pausedUntil = v.client.now().Add(limitedPause)
+		now, pause := v.client.now(), limitedPause
+		if named := f.until.Sub(v.clock.project(now)); named <= longestPause {
+			pause = max(pause, named)
+		}
+		v.pausedUntil = now.Add(pause)
 	}
 	return f
 }
@@ -142,60 +151,4 @@ func (v *Venue) checkRateLimit() error {
 		return fmt.Errorf("rate limited: no requests until %s", v.pausedUntil.UTC().Format(time.TimeOnly))
 	}
 	return nil
-}
-
-// serverTime returns the exchange's clock in Unix milliseconds. Its resolution is one second.
-func (v *Venue) serverTime(ctx context.Context) (int64, error) {
-	var t serverTime
-	if f := v.paused(v.client.public(ctx, "Time", nil, &t)); f != nil {
-		return 0, fmt.Errorf("time: %w", f)
-	}
-	const farthest = 1 << 40 // 34,000 years
-	if t.UnixTime <= 0 || t.UnixTime > farthest {
-		return 0, fmt.Errorf("time: expected Unix seconds, found %d", t.UnixTime)
-	}
-	return t.UnixTime * 1000, nil
-}
-
-// asset matches an asset's name.
-var asset = regexp.MustCompile(`^[\w.-]{1,32}$`)
-
-// learnPair fetches the pair's metadata, unless that has succeeded before.
-func (v *Venue) learnPair(ctx context.Context) error {
-	if v.pair != nil {
-		return nil
-	}
-	return v.fetchPair(ctx)
-}
-
-// fetchPair fetches the pair's canonical name, assets, precision and status. After an error, the
-// earlier metadata stays in use.
-func (v *Venue) fetchPair(ctx context.Context) error {
-	var pairs map[string]pair
-	if f := v.paused(v.client.public(ctx, "AssetPairs", url.Values{"pair": {v.config.Pair}}, &pairs)); f != nil {
-		return fmt.Errorf("pair %s: %w", v.config.Pair, f)
-	}
-	if len(pairs) != 1 {
-		return fmt.Errorf("pair %s: expected one description, found %d", v.config.Pair, len(pairs))
-	}
-	for name, p := range pairs {
-		if !asset.MatchString(p.Base) || !asset.MatchString(p.Quote) || p.Base == p.Quote || p.LotDecimals < 0 || p.PairDecimals < 0 ||
-			p.LotMultiplier > 1 {
-			return fmt.Errorf("pair %s: expected two assets, decimals from 0 and a lot multiplier of 1, found something else", v.config.Pair)
-		}
-		p.name, p.LotDecimals, p.PairDecimals = name, min(p.LotDecimals, fixed.Digits), min(p.PairDecimals, fixed.Digits)
-		if p.tick, _ = p.TickSize.exact(); p.tick < step(p.PairDecimals) { // tick_size is optional
-			p.tick = step(p.PairDecimals)
-		}
-		v.pair = &p
-	}
-	return nil
-}
-
-// remember keeps the ID of an order that is about to be sent.
-func (v *Venue) remember(id string) {
-	if len(v.sent) == remembered {
-		v.sent = v.sent[1:]
-	}
-	v.sent = append(v.sent, id)
 }

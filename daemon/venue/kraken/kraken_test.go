@@ -45,7 +45,7 @@ func TestBalancesAreNotReadMoreOftenThanTheExchangeTakes(t *testing.T) {
 	}
 	m.do(m.order(core.Buy, "0.01", "2001"))
 	m.venue.Account(m.ctx())
-	if got := m.calls(); got != "BalanceEx BalanceEx AddOrder QueryOrders BalanceEx" {
+	if got := m.calls(); got != "BalanceEx BalanceEx AddOrder QueryOrders BalanceEx BalanceEx" {
 		t.Errorf("expected a read after an order, found %q", got)
 	}
 	m.clock.Advance(-time.Hour) // a clock that was set back must not keep an old balance for an hour
@@ -79,17 +79,10 @@ func TestWhatCannotBeReadIsAnErrorUntilItCan(t *testing.T) {
 		}, "expected one description, found 2"},
 		"a server that errs": {func(m *market) { m.server.Fail(krakentest.Fault{Method: "AssetPairs", Status: 503}) },
 			"expected status 200, found 503"},
-		"no time": {func(m *market) {
-			m.server.Fail(krakentest.Fault{Method: "Time", Body: `{"error":[],"result":{"rfc1123":"x"}}`})
-		}, "time: expected Unix seconds, found 0"},
 		"balances of no form": {func(m *market) {
 			m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"many"}}}`})
 		},
 			"balance of the base asset: "},
-		"a negative balance": {func(m *market) {
-			m.server.Fail(krakentest.Fault{Method: "BalanceEx", Body: `{"error":[],"result":{"XETH":{"balance":"-1"}}}`})
-		},
-			"balance of the base asset: the amount is negative"},
 		"a wrong key": {func(m *market) { put(m.t, m.config.KeyFile, "other") }, "balances: EAPI:Invalid key"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -284,7 +277,11 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 		"an internal error": {krakentest.Fault{Errors: []string{"EGeneral:Internal error"}}, core.Ambiguous,
 			"EGeneral:Internal error", false},
 		"an error that nobody knows": {krakentest.Fault{Errors: []string{"EOrder:Something new"}}, core.Ambiguous,
-			"an undocumented error of 20 bytes", false},
+			"EOrder:Something new", false},
+		"an unknown error with a key": {krakentest.Fault{Errors: []string{"EOrder:" + testKey}}, core.Ambiguous,
+			"an undocumented error of 31 bytes", false},
+		"an unknown error without a code": {krakentest.Fault{Errors: []string{"Something new"}}, core.Ambiguous,
+			"an undocumented error of 13 bytes", false},
 		"a certain error beside one": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds", "EService:Timeout"}},
 			core.Ambiguous, "EOrder:Insufficient funds, EService:Timeout", false},
 		"an error beside a result": {krakentest.Fault{Body: `{"error":["EOrder:Insufficient funds"],"result":{"txid":["O1"]}}`},
@@ -539,7 +536,7 @@ func TestEachErrorOfARead(t *testing.T) {
 			true},
 		"unavailable":            {krakentest.Fault{Errors: []string{"EService:Unavailable"}}, "balances: EService:Unavailable", false},
 		"busy":                   {krakentest.Fault{Errors: []string{"EService:Busy"}}, "balances: EService:Busy", false},
-		"a nonce that was used":  {krakentest.Fault{Errors: []string{"EAPI:Invalid nonce"}}, "balances: EAPI:Invalid nonce", false},
+		"a nonce that was used":  {krakentest.Fault{Times: len(nonceScales), Errors: []string{"EAPI:Invalid nonce"}}, "balances: EAPI:Invalid nonce", false},
 		"a key that was revoked": {krakentest.Fault{Errors: []string{"EAPI:Invalid key"}}, "balances: EAPI:Invalid key", false},
 		"no right to ask": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}},
 			"balances: EGeneral:Permission denied", false},
@@ -686,23 +683,6 @@ func TestARedirectIsNotFollowed(t *testing.T) {
 	m.venue.client.url = redirect.URL
 	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Ambiguous || got.Reason != "expected status 200, found 308" {
 		t.Errorf("found %+v", got)
-	}
-}
-
-func TestANonceThatIsBehindTheExchangesIsAReplayUntilTheClockIsPastIt(t *testing.T) {
-	m := newMarket(t, nil)
-	m.venue.Account(m.ctx())
-	m.clock.Advance(-time.Minute) // and the process restarts
-	m.restart()
-	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Rejected || !got.Replay {
-		t.Errorf("found %+v", got)
-	}
-	if got := m.venue.Account(m.ctx()); got.Err != "balances: EAPI:Invalid nonce" {
-		t.Errorf("found %+v", got)
-	}
-	m.clock.Advance(time.Minute + time.Second)
-	if got := m.do(m.order(core.Buy, "0.01", "2005")); got.Result != core.Filled {
-		t.Errorf("past it: found %+v", got)
 	}
 }
 

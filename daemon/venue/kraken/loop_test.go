@@ -136,26 +136,6 @@ func (d *trader) checkSecrets() {
 	}
 }
 
-func TestConformance(t *testing.T) {
-	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
-		d := newTrader(t, nil)
-		t.Cleanup(d.checkSecrets)
-		price := val("2000")
-		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(price, val("5"), ms) }
-		fail := func(f krakentest.Fault) func(core.Action) { return func(core.Action) { d.server.Fail(f) } }
-		return &venuetest.Venue{
-			Agent: d.Agent, Books: d.books, Heal: d.server.Heal,
-			Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); d.quote(price, val("5"), 0) },
-			Inject: map[venuetest.Fault]func(core.Action){
-				venuetest.LostReply:   fail(krakentest.Fault{Method: "AddOrder", Cut: true}),
-				venuetest.PartialFill: func(a core.Action) { d.quote(a.Reference, a.Qty/2, 0) },
-				venuetest.Rejection:   fail(krakentest.Fault{Method: "AddOrder", Errors: []string{"EOrder:Insufficient funds"}, Unexecuted: true}),
-				venuetest.Outage:      fail(krakentest.Fault{Times: -1, Cut: true, Unexecuted: true}),
-			},
-		}
-	}, nil)
-}
-
 // TestTheShortestTicksThatTheConfigurationTakesTrade: an order lives at most twice the tick's
 // deadline, and the exchange must take that.
 func TestTheShortestTicksThatTheConfigurationTakesTrade(t *testing.T) {

@@ -4,39 +4,34 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"math"
 	"net/url"
-	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // Do implements venue.Venue. It submits the order once, then polls its status.
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	if slices.Contains(v.sent, o.ID) {
+	if _, sent := v.deadlineOf(o.ID); sent {
 		return v.Query(ctx, o)
 	}
 	form, unsent := v.prepare(ctx, o)
 	if form == nil {
 		return unsent
 	}
-	v.remember(o.ID)
+	deadline, err := v.deadline(o.Expires)
+	if err != nil {
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Transient: true}
+	}
+	form.Set("deadline", deadline.UTC().Format("2006-01-02T15:04:05.000Z"))
+	v.remember(submission{o.ID, deadline})
+	knewBalances := !v.accountAt.IsZero()
 	v.accountAt = time.Time{}
 	var p placed
 	if f := v.paused(v.client.private(ctx, "AddOrder", form, &p)); f != nil {
-		if o.Side == core.Sell && f.rejected && f.tooSmall {
-			return v.writeOffDust(ctx, o, f)
-		}
-		if f.text == limitOnlyMode {
-			v.pair.Status = limitOnly // the next stop order has a limit
-		}
-		return v.track(o, "", f.orderStatus())
+		return v.track(o, "", v.failed(ctx, o, form, f))
 	}
 	if len(p.TxIDs) != 1 || p.TxIDs[0] == "" {
 		return v.track(o, "", venue.OrderStatus{Result: core.Ambiguous,
@@ -50,20 +45,29 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if !shown {
 		status = venue.OrderStatus{Result: core.Pending, Reason: "accepted; its status is not known yet"}
 	}
+	if o.Side == core.Buy && knewBalances && len(status.Fills) == 1 && status.Fills[0].BaseFee == 0 {
+		v.findFeeInCoins(ctx, v.account, &status.Fills[0])
+	}
 	return v.track(o, p.TxIDs[0], status)
 }
 
-// prepare returns the order's AddOrder parameters. If it must not be submitted, they are nil, and
-// the status is the rejection.
+// prepare returns the order's AddOrder parameters, without a deadline. If it must not be submitted,
+// they are nil, and the status is the reason.
 func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.OrderStatus) {
 	unsent := func(err error, transient bool) (url.Values, venue.OrderStatus) {
 		return nil, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Transient: transient}
 	}
-	if o.Trigger > 0 && v.pair != nil && v.pair.Status != "online" {
+	if o.Trigger > 0 && v.pair != nil && v.pair.Status != online {
 		_ = v.fetchPair(ctx) // the restriction may have ended; otherwise the last known status applies
 	}
 	if err := v.learnPair(ctx); err != nil {
 		return unsent(err, true)
+	}
+	if v.clock.at.IsZero() {
+		_, _ = v.readClock(ctx) // otherwise our own clock has to do
+	}
+	if lot := step(v.pair.LotDecimals); o.Side == core.Sell && 0 < o.Qty && o.Qty < lot {
+		return nil, dust(o, fmt.Sprintf("below the exchange's quantity step of %s", lot))
 	}
 	form, err := v.form(o)
 	if err != nil {
@@ -74,24 +78,41 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.O
 			return unsent(err, false)
 		}
 	}
-	deadline, err := v.deadline(o.Expires)
-	if err != nil {
-		return unsent(err, true)
-	}
-	form.Set("deadline", deadline)
 	return form, venue.OrderStatus{}
 }
 
-// writeOffDust handles a sell that the exchange rejected as too small. The coins are written off as
-// dust only if the pair's metadata agrees. That is fetched again, because the minimum may change.
-func (v *Venue) writeOffDust(ctx context.Context, o venue.Order, f *failure) venue.OrderStatus {
+// failed returns the status of an order whose submission failed. If the exchange refused it, in
+// whatever words, the descriptions of the pair and its assets are fetched again, and so is the
+// clock. A sell is dust if it is below the minimums then.
+func (v *Venue) failed(ctx context.Context, o venue.Order, form url.Values, f *failure) venue.OrderStatus {
+	status := f.orderStatus()
+	if !f.rejected && !f.undocumented {
+		return status
+	}
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+	defer cancel()
+	v.assetsAt = time.Time{}
 	if err := v.fetchPair(ctx); err != nil {
-		return f.orderStatus()
+		return status
 	}
-	if why := v.pair.tooSmall(o.Qty, o.Reference); why != "" {
-		return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s is left as dust: %s", o.Qty, why)}
+	_, _ = v.readClock(ctx) // otherwise the earlier reading applies
+	if o.Side != core.Sell || f.replay {
+		return status
 	}
-	return f.orderStatus()
+	qty, _ := floorTo(o.Qty, step(v.pair.LotDecimals)) // it is above 0
+	if why := v.pair.tooSmall(qty, o.Reference); why != "" && v.pair.Status != notListed {
+		return dust(o, why)
+	}
+	// The next try may succeed if the market reopens, or if the new description changes the order.
+	if again, err := v.form(o); err == nil && f.rejected {
+		again.Set("deadline", form.Get("deadline"))
+		status.Transient = status.Transient || v.pair.Status != online || again.Encode() != form.Encode()
+	}
+	return status
+}
+
+func dust(o venue.Order, why string) venue.OrderStatus {
+	return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s is left as dust: %s", o.Qty, why)}
 }
 
 // form returns the order as AddOrder parameters, without a deadline. An error means that it must
@@ -133,20 +154,6 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	return form, err
 }
 
-// deadline returns the time from which the exchange must reject the order. It is no later than
-// expires, in Unix milliseconds. With 0 it is the latest that the exchange accepts.
-func (v *Venue) deadline(expires int64) (string, error) {
-	now := v.client.now()
-	until := now.Add(maxLead)
-	if expires != 0 && expires < until.UnixMilli() {
-		until = time.UnixMilli(expires)
-	}
-	if lead := until.Sub(now); lead < minLead {
-		return "", fmt.Errorf("it expires in %v, but the exchange needs a deadline at least %v ahead", lead.Round(time.Millisecond), minLead)
-	}
-	return until.UTC().Format("2006-01-02T15:04:05.000Z"), nil
-}
-
 // poll queries an order by the exchange's ID until it is closed, at most once after each delay. It
 // reports whether the exchange showed the order.
 func (v *Venue) poll(ctx context.Context, o venue.Order, txid string, delays []time.Duration) (last venue.OrderStatus, shown bool) {
@@ -167,7 +174,7 @@ func (v *Venue) poll(ctx context.Context, o venue.Order, txid string, delays []t
 		if x.ClientID != "" && normal(x.ClientID) != o.ID {
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange has the order under another client order ID"}, true
 		}
-		if last, shown = settle(o, &x, v.pair.LotDecimals), true; last.Result != core.Pending {
+		if last, shown = settle(o, &x), true; last.Result != core.Pending {
 			break
 		}
 	}
@@ -243,7 +250,7 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 		return "", v.absent(ctx, o)
 	case 1:
 		for txid, x := range found {
-			return txid, settle(o, &x, v.pair.LotDecimals)
+			return txid, settle(o, &x)
 		}
 	}
 	return "", venue.OrderStatus{Result: core.Ambiguous, Reason: fmt.Sprintf("the exchange has %d orders under our ID", len(found)), Replay: true}
@@ -252,20 +259,14 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 // absent returns the status of an order that the exchange does not list. The order may still be in
 // flight until its deadline has passed and the exchange's lists have had time to catch up. After
 // that it is not found.
-//
-// An order with an unknown deadline (0) can only have been sent by an earlier process. So the time
-// counts from when this process began.
 func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
-	at, from := v.client.now().UnixMilli(), v.begun.UnixMilli()
 	if o.Expires != 0 {
-		var err error
-		if at, err = v.serverTime(ctx); err != nil {
+		if _, err := v.readClock(ctx); err != nil && v.clock.at.IsZero() {
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange does not list the order, and its server time is unknown: " +
 				err.Error()}
 		}
-		from = o.Expires
 	}
-	if left := time.Duration(from-at)*time.Millisecond + listsLag; left > 0 {
+	if left := v.lifeLeft(o.ID, o.Expires) + listsLag; left > 0 {
 		pause := min(left, missingPause)
 		if o.Expires == 0 { // it was most likely never sent, and startup needs the calls
 			pause = left
@@ -320,88 +321,4 @@ func (v *Venue) openInPair(ctx context.Context) (map[string]order, error) {
 	}
 	maps.DeleteFunc(open.Open, func(_ string, x order) bool { return !v.pair.lists(&x) })
 	return open.Open, nil
-}
-
-// maxPages bounds how many pages of closed orders one call reads. A page has 50 orders.
-const maxPages = 40
-
-// listing is the progress of OrdersSince.
-type listing struct {
-	since int64 // Unix milliseconds
-	seen  int64 // closed orders read so far, of any pair
-	ids   []string
-	buys  []credential.Buy
-}
-
-// add notes the client order IDs of the pair's orders that were placed since l.since.
-func (l *listing) add(p *pair, list map[string]order) error {
-	for _, x := range list {
-		if x.ClientID == "" || !p.lists(&x) {
-			continue
-		}
-		opened, err := x.OpenTime.down()
-		if err != nil {
-			return fmt.Errorf("an order's opentm: %w", err)
-		}
-		if id := normal(x.ClientID); int64(opened/(fixed.One/1000)) >= l.since && !slices.Contains(l.ids, id) {
-			l.ids = append(l.ids, id)
-			if x.Descr.Side == string(core.Buy) {
-				cost, err := x.Cost.down()
-				if err != nil {
-					cost = math.MaxInt64 // it denies buys, and must not hold up the reconciliation of an exit
-				}
-				l.buys = append(l.buys, credential.Buy{ID: id, Cost: cost})
-			}
-		}
-	}
-	return nil
-}
-
-// OrdersSince implements venue.OrderLister. It omits orders without a client order ID, and those of
-// other pairs: they are not ours.
-//
-// On a shared account, the list may take more calls than the rate limit allows at once. So after an
-// error, the next call for the same time resumes at the page that failed. Pages are newest first:
-// an order that closes meanwhile makes others appear twice, but none is skipped.
-func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
-	l, err := v.list(ctx, ms)
-	if err != nil {
-		return nil, err
-	}
-	return l.ids, nil
-}
-
-// list implements OrdersSince.
-func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
-	if v.listing == nil || v.listing.since != ms {
-		open, err := v.openInPair(ctx)
-		if err != nil {
-			return nil, err
-		}
-		begun := &listing{since: ms}
-		if err := begun.add(v.pair, open); err != nil {
-			return nil, err
-		}
-		v.listing = begun
-	}
-	if err := v.checkRateLimit(); err != nil {
-		return nil, err
-	}
-	l := v.listing
-	start := strconv.FormatInt(max(ms/1000-1, 0), 10) // the exchange's start is exclusive
-	for range maxPages {
-		var closed closedOrders
-		form := url.Values{"start": {start}, "closetime": {"open"}, "ofs": {strconv.FormatInt(l.seen, 10)}}
-		if f := v.paused(v.client.private(ctx, "ClosedOrders", form, &closed)); f != nil {
-			return nil, fmt.Errorf("closed orders: %w", f)
-		}
-		if err := l.add(v.pair, closed.Closed); err != nil {
-			return nil, err
-		}
-		if l.seen += int64(len(closed.Closed)); len(closed.Closed) == 0 || l.seen >= closed.Count {
-			v.listing = nil
-			return l, nil
-		}
-	}
-	return nil, fmt.Errorf("closed orders: read %d since %s, and there are more", l.seen, start)
 }

@@ -14,7 +14,7 @@ import (
 // once the exchange has closed the order, and those of a stop order also while it is open. If x
 // does not match the order that we submitted, the result is ambiguous and needs manual
 // investigation.
-func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
+func settle(o venue.Order, x *order) venue.OrderStatus {
 	unclear := func(format string, args ...any) venue.OrderStatus {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
 	}
@@ -27,17 +27,12 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	case !stop && (x.Descr.Side != string(o.Side) || x.Descr.Type != "limit"):
 		return unclear("expected a limit %s, found another order", o.Side)
 	}
-	sent, err := floorTo(o.Qty, step(quantityDecimals))
-	if err != nil {
-		return unclear("%v", err)
-	}
-	volume, err := x.Volume.exact()
+	sent, err := x.Volume.exact()
 	// A fallback exit, whose deadline is not known, sold at most what the account held.
-	exit := o.Expires == 0 && 0 < volume && volume < sent
-	if err != nil || volume != sent && !exit {
-		return unclear("expected a quantity of %s, found %s", sent, x.Volume.words())
+	exit := o.Expires == 0 && sent < o.Qty
+	if err != nil || sent == 0 || !truncates(sent, o.Qty) && !exit {
+		return unclear("expected a quantity of %s, found %s", o.Qty, x.Volume.words())
 	}
-	sent = volume
 	open := x.Status == "pending" || x.Status == "open"
 	switch {
 	case open && !stop:
@@ -45,8 +40,8 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	case !open && x.Status != "closed" && x.Status != "canceled" && x.Status != "expired":
 		return unclear("undocumented order status")
 	}
-	if !hasFlag(x.Flags, "fciq") {
-		return unclear("expected the fee in the quote currency, but the flag fciq is missing")
+	if hasFlag(x.Flags, "fciq") == hasFlag(x.Flags, "fcib") {
+		return unclear("expected the currency of the fee, as one of the flags fciq and fcib")
 	}
 	executed, err := x.Executed.exact()
 	if err != nil || executed > sent || executed < o.Booked.Qty {
@@ -72,6 +67,17 @@ func settle(o venue.Order, x *order, quantityDecimals int64) venue.OrderStatus {
 	return a
 }
 
+// truncates reports whether sent is qty rounded down to some number of decimals. The pair's
+// precision may have changed since the order was submitted.
+func truncates(sent, qty fixed.Value) bool {
+	for decimals := range int64(fixed.Digits + 1) {
+		if sent == qty-qty%step(decimals) {
+			return true
+		}
+	}
+	return false
+}
+
 // stillOpen is the reason of an order that the exchange lists as open.
 const stillOpen = "open at the exchange"
 
@@ -94,6 +100,12 @@ func newFill(o venue.Order, x *order, executed fixed.Value) (f core.Fill, err er
 	var m sums
 	cost, fee := m.keep(read(x.Cost)), m.keep(x.Fee.up())
 	f.Qty = m.sub(executed, o.Booked.Qty)
+	if hasFlag(x.Flags, "fcib") && fee > 0 {
+		// The exchange took coins, and reports their value rounded. Booking the most that they can
+		// be keeps the position within the balance.
+		coins := m.keep(fixed.MulDiv(m.add(fee, x.Fee.lastPlace()), executed, cost, fixed.Ceil))
+		f.BaseFee, fee = max(m.sub(coins, o.Booked.BaseFee), 0), 0
+	}
 	notional := m.sub(cost, o.Booked.Notional)
 	// cash is what a buy paid or a sell received with this fill, fees included.
 	cash := m.sub(m.add(cost, sign*fee), m.add(o.Booked.Notional, sign*o.Booked.Fee))

@@ -75,7 +75,7 @@ func TestWhatTheExchangeSaysOfAnOrder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o, x := bought()
 			test.change(&o, &x)
-			if got := settle(o, &x, 8); !reflect.DeepEqual(got, test.want) {
+			if got := settle(o, &x); !reflect.DeepEqual(got, test.want) {
 				t.Errorf("expected %+v\nfound    %+v", test.want, got)
 			}
 		})
@@ -104,8 +104,8 @@ func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
 		"a cost that is none":    {func(_ *venue.Order, x *order) { x.Cost = "free" }, "not a decimal number"},
 		"a cost below nothing":   {func(_ *venue.Order, x *order) { x.Cost = "-1" }, "is negative"},
 		"a fee below nothing":    {func(_ *venue.Order, x *order) { x.Fee = "-0.1" }, "is negative"},
-		"a fee in base": {func(_ *venue.Order, x *order) { x.Flags = "fcib" },
-			"expected the fee in the quote currency, but the flag fciq is missing"},
+		"a fee in no currency": {func(_ *venue.Order, x *order) { x.Flags = "post" },
+			"expected the currency of the fee"},
 		"a cost below what was told": {func(o *venue.Order, _ *order) {
 			o.Booked = core.Booked{Qty: val("0.01"), Notional: val("50")}
 		}, "are inconsistent with the earlier fills"},
@@ -114,7 +114,7 @@ func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o, x := bought()
 			test.change(&o, &x)
-			if got := settle(o, &x, 8); got.Result != core.Ambiguous || !strings.Contains(got.Reason, test.want) || got.Fills != nil {
+			if got := settle(o, &x); got.Result != core.Ambiguous || !strings.Contains(got.Reason, test.want) || got.Fills != nil {
 				t.Errorf("expected it ambiguous for %q, found %+v", test.want, got)
 			}
 		})
@@ -153,7 +153,7 @@ func TestWhatIsBookedIsTheExchangesCash(t *testing.T) {
 		tell := func(qty, cost, fee fixed.Value) {
 			x.Executed, x.Cost, x.Fee = amount(qty.String()), amount(pad(cost, places)), amount(fee.String())
 			o.Booked = told
-			a := settle(o, &x, lot)
+			a := settle(o, &x)
 			if len(a.Fills) != 1 {
 				t.Fatalf("expected one fill, found %+v", a)
 			}

@@ -47,10 +47,32 @@ func (c credentials) sign(path, nonce, body string) string {
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
+// nonceScales are the ways to count a nonce from the Unix time, in rising order. A key accepts only
+// nonces above the highest that it has seen, for good. So the daemon begins with the usual
+// milliseconds, and moves up only if another program or a wrong clock has left them behind.
+var nonceScales = []struct{ unit, ahead time.Duration }{
+	{time.Millisecond, 0}, {time.Microsecond, 0}, {time.Nanosecond, 0},
+	{time.Nanosecond, 25 * time.Hour},             // beyond any time zone
+	{time.Nanosecond, 150 * 365 * 24 * time.Hour}, // within an int64 until the year 2112
+}
+
 // nonces generates strictly increasing numbers.
-type nonces struct{ last int64 }
+type nonces struct {
+	last  int64
+	scale int // an index of nonceScales
+}
 
 func (n *nonces) next(now time.Time) int64 {
-	n.last = max(n.last+1, now.UnixMilli())
+	s := nonceScales[n.scale]
+	n.last = max(n.last+1, now.Add(s.ahead).UnixNano()/int64(s.unit))
 	return n.last
+}
+
+// raise moves to the next scale, and reports whether there was one.
+func (n *nonces) raise() bool {
+	if n.scale == len(nonceScales)-1 {
+		return false
+	}
+	n.scale++
+	return true
 }

@@ -16,9 +16,6 @@ import (
 // they then cost as many calls as the balances alone do otherwise.
 const stopAge = 2 * balanceAge
 
-// limitOnly is the status of a pair that accepts no market orders.
-const limitOnly = "limit_only"
-
 // openStop is our stop order while it is not known to be final. The zero value means none.
 type openStop struct {
 	id string
@@ -103,7 +100,7 @@ func (v *Venue) resting(o venue.Order) bool {
 // its status does. The coins then still count for listsLag, while the status is read again.
 func (v *Venue) withStop(a core.Account) core.Account {
 	ours := min(a.Held, v.stop.locked)
-	a.Base, a.Held = a.Base+ours, a.Held-ours
+	a.Base, a.Held = venue.AddBalances(a.Base, ours), a.Held-ours
 	locked, _ := floorTo(v.stop.locked, step(v.pair.LotDecimals)) // it is never negative
 	if a.Base >= locked {
 		v.stop.uncoveredAt = time.Time{}

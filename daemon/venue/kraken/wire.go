@@ -1,14 +1,17 @@
 package kraken
 
 import (
-	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/big"
+	"slices"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // amount is a decimal as the exchange writes it: a JSON string or a number. It is kept as text and
@@ -103,9 +106,16 @@ type (
 		Balance amount `json:"balance"`
 		Held    amount `json:"hold_trade"`
 	}
+	// balances are by asset. An account that never had a deposit has none.
+	balances map[string]balance
+	asset    struct {
+		AlternateName string `json:"altname"`
+		Decimals      *int64 `json:"decimals"`
+	}
 	pair struct {
-		name string      // the pair's name in orders
-		tick fixed.Value // every price is a multiple of it
+		name     string      // the pair's name in orders
+		tick     fixed.Value // every price is a multiple of it
+		baseUnit fixed.Value // see core.Account.BaseUnit
 
 		Base          string `json:"base"`
 		Quote         string `json:"quote"`
@@ -117,6 +127,7 @@ type (
 		TickSize      amount `json:"tick_size"`
 		Status        string `json:"status"`
 		AlternateName string `json:"altname"`
+		WebSocketName string `json:"wsname"`
 	}
 	placed struct {
 		TxIDs []string `json:"txid"`
@@ -148,10 +159,18 @@ func decode(body []byte, into any) *failure {
 		return &failure{sent: true, text: "the response has no error list"}
 	}
 	f := classify(*envelope.Errors)
-	hasResult := len(envelope.Result) > 0 && !bytes.Equal(envelope.Result, []byte("null")) && !bytes.Equal(envelope.Result, []byte("{}"))
+	hasResult := !slices.Contains([]string{"", "null", "{}", "[]"}, string(envelope.Result))
 	if f != nil {
-		f.rejected = f.rejected && !hasResult // an error together with a result is not a definite rejection
+		if hasResult { // an error together with a result is not a definite rejection
+			f.rejected, f.undocumented = false, false
+		}
 		return f
+	}
+	switch into.(type) {
+	case *balances, *map[string]pair:
+		if !hasResult && len(*envelope.Errors) == 0 {
+			return nil // an empty list
+		}
 	}
 	if err := json.Unmarshal(envelope.Result, into); err != nil || !hasResult {
 		return &failure{sent: true, text: fmt.Sprintf("the result does not have the documented format of %T", into)}
@@ -188,19 +207,33 @@ func (p *pair) lists(x *order) bool {
 // normal returns a client order ID in our format. The exchange may return it as a long UUID.
 func normal(id string) string { return strings.ToLower(strings.ReplaceAll(id, "-", "")) }
 
-// split returns the part of the balance that is available, and the part held by open orders. Both
-// are 0 for an asset that the exchange does not list.
-func (b balance) split() (free, held fixed.Value, err error) {
-	if b == (balance{}) {
-		return 0, 0, nil
+// split returns the part of the balances under these names that is available, and the part held by
+// open orders. An order may be held under one name against coins under another. A name that the
+// exchange does not list counts as 0.
+func (all balances) split(names ...string) (free, held fixed.Value, err error) {
+	var total, holds big.Rat
+	for _, name := range names {
+		b, listed := all[name]
+		if !listed {
+			continue
+		}
+		if err := cmp.Or(b.Balance.addTo(&total), cmp.Or(b.Held, "0").addTo(&holds)); err != nil {
+			return 0, 0, err
+		}
 	}
-	total, err := b.Balance.down()
-	if err != nil || b.Held == "" {
-		return total, 0, err
+	if holds.Sign() < 0 {
+		holds.SetInt64(0)
 	}
-	if held, err = b.Held.up(); err != nil {
-		return 0, 0, err
+	free = venue.Balance(new(big.Rat).Sub(&total, &holds))
+	return free, venue.Balance(&total) - free, nil
+}
+
+// addTo adds the amount to sum exactly, however large it is.
+func (a amount) addTo(sum *big.Rat) error {
+	if _, err := venue.ParseBalance(string(a)); err != nil {
+		return err
 	}
-	free = max(total-held, 0)
-	return free, total - free, nil
+	exact, _ := new(big.Rat).SetString(string(a)) // ParseBalance has checked it
+	sum.Add(sum, exact)
+	return nil
 }

@@ -12,6 +12,13 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
 )
 
+const (
+	noClock   = "the simulator runs on the daemon's clock"
+	noServer  = "the simulator has no server and no key"
+	noAccount = "the simulator's balances come from the ledger, and its fees are in quote units"
+	noRules   = "the simulator's market has no rules that change"
+)
+
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		a := agenttest.New(t)
@@ -29,21 +36,31 @@ func TestConformance(t *testing.T) {
 				venuetest.PartialFill: func(core.Action) { r.Config().PartialBps = fixed.BpsScale },
 				venuetest.Rejection:   func(core.Action) { r.Config().RejectBps = fixed.BpsScale },
 				venuetest.Outage:      func(core.Action) { r.down = true },
+
+				venuetest.FailedBalanceRead: func(core.Action) { r.failRead = true },
+				venuetest.HigherFee:         func(core.Action) { r.Config().FeeBpsBuy, r.Config().FeeBpsSell = 20, 20 },
 			},
 		}
-	}, nil)
+	}, map[venuetest.Fault]string{
+		venuetest.FailedClockRead: noClock, venuetest.ClockAhead: noClock, venuetest.ClockBehind: noClock,
+		venuetest.Throttled: noServer, venuetest.UnknownError: noServer, venuetest.SharedKey: noServer,
+		venuetest.EarnBalance: noAccount, venuetest.RoundedBalance: noAccount, venuetest.FeeInCoins: noAccount,
+		venuetest.HugeBalance: noAccount, venuetest.EmptyAccount: noAccount,
+		venuetest.RaisedMinimum: noRules, venuetest.CoarserTick: noRules, venuetest.MarketClosed: noRules, venuetest.Delisted: noRules,
+	})
 }
 
 // remote is the paper venue behind a connection that can fail.
 type remote struct {
 	*agenttest.Market
-	down, loseReply bool
+	down, loseReply, failRead bool
 }
 
 var noReply = venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 
 func (r *remote) Account(ctx context.Context) core.Account {
-	if r.down {
+	if r.down || r.failRead {
+		r.failRead = false
 		return core.Account{Err: "no reply"}
 	}
 	return r.Market.Account(ctx)

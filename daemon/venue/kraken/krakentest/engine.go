@@ -12,12 +12,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-const (
-	// costDecimals is the precision to which costs and fees are rounded.
-	costDecimals = 5
-	// orderMinimum is the minimum order quantity.
-	orderMinimum = fixed.One / 500
-)
+// costDecimals is the precision to which costs and fees are rounded.
+const costDecimals = 5
 
 // held returns how much of an asset the open sell orders lock.
 func (s *Server) held(asset string) (sum fixed.Value) {
@@ -29,19 +25,11 @@ func (s *Server) held(asset string) (sum fixed.Value) {
 	return sum
 }
 
-func (s *Server) balanceEx() map[string]any {
-	all := map[string]any{}
-	for asset, v := range s.balances {
-		all[asset] = map[string]string{"balance": decimal(v, 10), "hold_trade": decimal(s.held(asset), 10)}
-	}
-	return all
-}
-
 // addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop order to sell.
 func (s *Server) addOrder(form url.Values) (any, []string) {
 	invalid := func(what string) (any, []string) { return nil, []string{"EGeneral:Invalid arguments:" + what} }
 	volume, err := fixed.Parse(form.Get("volume"))
-	if err != nil || volume <= 0 || volume%step(s.options.LotDecimals) != 0 {
+	if err != nil || volume <= 0 || volume%step(s.rules.LotDecimals) != 0 {
 		return invalid("volume")
 	}
 	price, err := fixed.Parse(form.Get("price"))
@@ -63,22 +51,22 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	default:
 		return invalid("ordertype: this server takes IOC limit orders and GTC stop orders")
 	}
-	id, side, now := form.Get("cl_ord_id"), form.Get("type"), s.options.Now()
+	id, side, now := form.Get("cl_ord_id"), form.Get("type"), s.now()
 	switch {
-	case form.Get("pair") != s.options.Pair:
+	case !s.lists(form.Get("pair")):
 		return nil, []string{"EQuery:Unknown asset pair"}
 	case side != "sell" && (side != "buy" || trigger > 0):
 		return invalid("type")
-	case s.status != "online" && (s.status != "limit_only" || limit == 0):
-		return nil, []string{"EService:Market in " + s.status + " mode"}
+	case s.rules.Status != "online" && (s.rules.Status != "limit_only" || limit == 0):
+		return nil, []string{"EService:Market in " + s.rules.Status + " mode"}
 	case form.Has("userref"):
 		return invalid("userref and cl_ord_id")
-	case limit%s.options.TickSize != 0 || trigger%s.options.TickSize != 0:
+	case limit%s.rules.TickSize != 0 || trigger%s.rules.TickSize != 0:
 		return nil, []string{"EOrder:Tick size check failed"}
 	case !isShortUUID(id):
 		return invalid("cl_ord_id")
-	case volume < orderMinimum:
-		return nil, []string{"EOrder:Order minimum not met"}
+	case volume < s.rules.OrderMinimum:
+		return nil, []string{"EGeneral:Invalid arguments:volume minimum not met"}
 	case cost(volume, price) < s.options.CostMinimum:
 		return nil, []string{"EOrder:Cost minimum not met"}
 	}
@@ -116,14 +104,14 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 
 // accept adds an order to the account. It is open and in the server's pair by default.
 func (s *Server) accept(o *Order) {
-	o.TxID, o.Opened = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1), s.options.Now()
+	o.TxID, o.Opened = fmt.Sprintf("OTEST%d-AAAAA-AAAAAA", len(s.orders)+1), s.now()
 	o.Status, o.Pair, o.Type = cmp.Or(o.Status, "open"), cmp.Or(o.Pair, s.options.Pair), cmp.Or(o.Type, "limit")
 	s.orders = append(s.orders, o)
 }
 
 // end closes an order.
 func (s *Server) end(o *Order, status, reason string) {
-	o.Status, o.Reason, o.Closed = status, reason, s.options.Now()
+	o.Status, o.Reason, o.Closed = status, reason, s.now()
 }
 
 // match triggers the stop orders that the market has reached, and executes the orders that are due.
@@ -172,7 +160,11 @@ func (s *Server) execute(o *Order) {
 		fee := s.fee(paid)
 		o.Executed, o.Cost, o.Fee = o.Executed+qty, o.Cost+paid, o.Fee+fee
 		if o.Side == "buy" {
-			s.balances[s.options.Base] += qty
+			if s.rules.FeeInCoins {
+				coins, _ := qty.MulBps(s.rules.FeeBps, fixed.Floor) // a test's numbers are in range
+				qty, fee = qty-coins, 0
+			}
+			s.balances[s.options.Base] += qty - qty%step(min(s.rules.BaseDecimals, fixed.Digits))
 			s.balances[s.options.Quote] -= paid + fee
 		} else {
 			own := max(0, s.balances[s.options.Base]-max(0, s.options.Foreign-s.oversold))
@@ -203,7 +195,7 @@ func (s *Server) cancelOrder(form url.Values) (any, []string) {
 
 // shown returns the orders that are visible in responses.
 func (s *Server) shown() []*Order {
-	now := s.options.Now()
+	now := s.now()
 	return slices.DeleteFunc(slices.Clone(s.orders[:max(0, len(s.orders)-s.hidden)]), func(o *Order) bool {
 		return s.lag > 0 && (now.Sub(o.Opened) < s.lag || now.Sub(o.Closed) < s.lag)
 	})
@@ -318,7 +310,7 @@ func cost(qty, price fixed.Value) fixed.Value {
 }
 
 func (s *Server) fee(cost fixed.Value) fixed.Value {
-	exact, _ := cost.MulBps(s.options.FeeBps, fixed.Floor)
+	exact, _ := cost.MulBps(s.rules.FeeBps, fixed.Floor)
 	return round(exact)
 }
 

@@ -61,7 +61,7 @@ type Server struct {
 	hold     bool
 	hidden   int // how many of the newest orders the lists do not show yet
 	lag      time.Duration
-	status   string // of the pair
+	rules    Rules
 	oversold fixed.Value
 	faults   []*Fault
 	log      []string
@@ -116,7 +116,10 @@ func New(o Options) *Server {
 	if o.TickSize == 0 {
 		o.TickSize = step(o.PairDecimals)
 	}
-	s := &Server{options: o, secret: secret, status: "online", balances: map[string]fixed.Value{}, callsAt: o.Now()}
+	s := &Server{options: o, secret: secret, balances: map[string]fixed.Value{}, callsAt: o.Now()}
+	s.rules = Rules{
+		Status: "online", TickSize: o.TickSize, OrderMinimum: fixed.One / 500, LotDecimals: o.LotDecimals, BaseDecimals: 10, FeeBps: o.FeeBps,
+	}
 	for asset, v := range o.Balances {
 		s.balances[asset] = v
 	}
@@ -140,7 +143,7 @@ func (s *Server) SetBook(bids, asks []Level) {
 func (s *Server) SetStatus(status string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.status = status
+	s.rules.Status = status
 }
 
 // Place adds an order of another client to the account, and returns its TxID. It is listed and
@@ -339,30 +342,6 @@ func write(w http.ResponseWriter, result any, errs []string) {
 	_ = json.NewEncoder(w).Encode(map[string]any{"error": []string{}, "result": result})
 }
 
-// alternateName returns the pair's name without the prefixes of its assets, such as ETHUSD.
-func (s *Server) alternateName() string {
-	return strings.TrimPrefix(s.options.Base, "X") + strings.TrimPrefix(s.options.Quote, "Z")
-}
-
-func (s *Server) public(method string, query url.Values) (any, []string) {
-	switch method {
-	case "Time":
-		now := s.options.Now()
-		return map[string]any{"unixtime": now.Unix(), "rfc1123": now.UTC().Format(time.RFC1123)}, nil
-	case "AssetPairs":
-		other := s.alternateName()
-		if name := query.Get("pair"); name != s.options.Pair && name != other {
-			return nil, []string{"EQuery:Unknown asset pair"}
-		}
-		return map[string]any{s.options.Pair: map[string]any{
-			"altname": other, "base": s.options.Base, "quote": s.options.Quote, "pair_decimals": s.options.PairDecimals,
-			"lot_decimals": s.options.LotDecimals, "lot_multiplier": 1, "cost_decimals": costDecimals, "ordermin": orderMinimum.String(),
-			"costmin": s.options.CostMinimum.String(), "tick_size": s.options.TickSize.String(), "status": s.status,
-		}}, nil
-	}
-	return nil, []string{"EGeneral:Unknown method"}
-}
-
 // private authenticates a private call and dispatches it.
 func (s *Server) private(method string, r *http.Request, body string) (result any, errs []string) {
 	form, err := url.ParseQuery(body)
@@ -431,7 +410,7 @@ func (s *Server) limited(method string) bool {
 	if s.options.Calls == 0 || method == "AddOrder" || method == ValidateOrder || method == "CancelOrder" {
 		return false
 	}
-	now := s.options.Now()
+	now := s.options.Now() // a jump of Rules.Skew frees no calls
 	s.calls = max(0, s.calls-now.Sub(s.callsAt).Seconds()*s.options.CallsPerSecond)
 	s.callsAt = now
 	cost := 1.0

@@ -73,6 +73,7 @@ func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string
 		}
 		runStops(t, open)
 	})
+	runReports(t, open, impossible)
 	for _, c := range cases {
 		for _, side := range c.sides {
 			t.Run(c.name+"/"+string(side), func(t *testing.T) {

@@ -1,0 +1,101 @@
+package kraken
+
+import (
+	"context"
+	"fmt"
+	"time"
+)
+
+// slowReading is the round trip above which a reading of the clock is too coarse to replace an
+// estimate that it does not contradict.
+const slowReading = time.Second
+
+// reading relates the exchange's clock to ours: at our time at, the exchange's was at least server.
+// The zero value means that the clock was never read.
+type reading struct{ server, at time.Time }
+
+// project returns the earliest time that the exchange's clock can show at our time now. It counts
+// on the monotonic clock, so a step of our wall clock does not affect it.
+func (r reading) project(now time.Time) time.Time {
+	if r.at.IsZero() {
+		return now
+	}
+	return r.server.Add(now.Sub(r.at))
+}
+
+// readClock returns the exchange's time, which has whole seconds, and updates v.clock.
+func (v *Venue) readClock(ctx context.Context) (time.Time, error) {
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+	defer cancel()
+	var t serverTime
+	asked := v.client.now()
+	if f := v.paused(v.client.public(ctx, "Time", nil, &t)); f != nil {
+		return time.Time{}, fmt.Errorf("time: %w", f)
+	}
+	const farthest = 1 << 33 // the year 2242
+	if t.UnixTime <= 0 || t.UnixTime > farthest {
+		return time.Time{}, fmt.Errorf("time: expected Unix seconds, found %d", t.UnixTime)
+	}
+	r := reading{server: time.Unix(t.UnixTime, 0), at: v.client.now()}
+	took, ahead := r.at.Sub(asked), v.clock.project(r.at).Sub(r.server)
+	if v.clock.at.IsZero() || took <= slowReading || ahead < 0 || ahead >= took+time.Second {
+		v.clock = r
+	}
+	return r.server, nil
+}
+
+// deadline returns the time on the exchange's clock from which it must reject the order. In real
+// time that is no later than expires, in Unix milliseconds on our clock. With 0 it is the latest
+// that the exchange accepts.
+func (v *Venue) deadline(expires int64) (time.Time, error) {
+	now, lead := v.client.now(), maxLead
+	if expires != 0 {
+		lead = min(lead, time.UnixMilli(expires).Sub(now))
+	}
+	if lead < minLead {
+		return time.Time{}, fmt.Errorf("it expires in %v, but the exchange needs a deadline at least %v ahead", lead.Round(time.Millisecond), minLead)
+	}
+	return v.clock.project(now).Add(lead), nil
+}
+
+// lifeLeft returns how long the exchange may still accept an order; it is negative afterwards.
+//
+// For an order of this process, the deadline is known. An earlier process had a clock of its own.
+// Its order has expired once both our clock and the exchange's are past expires, and at the latest
+// maxLead after this process began. With an unknown expiry (0), the time counts from that beginning.
+func (v *Venue) lifeLeft(id string, expires int64) time.Duration {
+	now := v.client.now()
+	server := v.clock.project(now)
+	if deadline, ok := v.deadlineOf(id); ok {
+		return deadline.Sub(server)
+	}
+	if expires == 0 {
+		return v.begun.Sub(now)
+	}
+	at := time.UnixMilli(expires)
+	return min(max(at.Sub(now), at.Sub(server)), v.begun.Add(maxLead).Sub(now))
+}
+
+// submission is an order that this process has sent, with its deadline on the exchange's clock.
+type submission struct {
+	id       string
+	deadline time.Time
+}
+
+// remember keeps an order that is about to be sent.
+func (v *Venue) remember(s submission) {
+	if len(v.sent) == remembered {
+		v.sent = v.sent[1:]
+	}
+	v.sent = append(v.sent, s)
+}
+
+// deadlineOf returns the deadline of an order, if this process has sent it.
+func (v *Venue) deadlineOf(id string) (time.Time, bool) {
+	for _, s := range v.sent {
+		if s.id == id {
+			return s.deadline, true
+		}
+	}
+	return time.Time{}, false
+}

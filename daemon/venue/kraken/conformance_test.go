@@ -1,0 +1,64 @@
+package kraken
+
+import (
+	"context"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
+)
+
+func TestConformance(t *testing.T) {
+	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
+		d := newTrader(t, nil)
+		d.server.Change(func(r *rules) { r.BaseDecimals = 6 })
+		t.Cleanup(d.checkSecrets)
+		price := val("2000")
+		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(price, val("5"), ms) }
+		return &venuetest.Venue{
+			Agent: d.Agent, Books: d.books, Inject: d.faults(),
+			Heal: func() {
+				d.server.Heal()
+				d.server.Change(func(r *rules) { r.Status, r.Delisted, r.Empty, r.OrderMinimum = online, false, false, val("0.002") })
+			},
+			Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); d.quote(price, val("5"), 0) },
+		}
+	}, nil)
+}
+
+type rules = krakentest.Rules
+
+func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
+	fail := func(f krakentest.Fault) func(core.Action) { return func(core.Action) { d.server.Fail(f) } }
+	refuse := func(method, text string) func(core.Action) {
+		return fail(krakentest.Fault{Method: method, Errors: []string{text}, Unexecuted: true})
+	}
+	change := func(f func(*rules)) func(core.Action) { return func(core.Action) { d.server.Change(f) } }
+	return map[venuetest.Fault]func(core.Action){
+		venuetest.LostReply:   fail(krakentest.Fault{Method: "AddOrder", Cut: true}),
+		venuetest.PartialFill: func(a core.Action) { d.quote(a.Reference, a.Qty/2, 0) },
+		venuetest.Rejection:   refuse("AddOrder", "EOrder:Insufficient funds"),
+		venuetest.Outage:      fail(krakentest.Fault{Times: -1, Cut: true, Unexecuted: true}),
+
+		venuetest.FailedBalanceRead: fail(krakentest.Fault{Method: "BalanceEx", Status: 502}),
+		venuetest.FailedClockRead:   fail(krakentest.Fault{Method: "Time", Times: -1, Status: 502}),
+		venuetest.Throttled:         refuse("BalanceEx", "EService: Throttled: 1700000000"),
+		venuetest.UnknownError:      refuse("AddOrder", "EOrder:"+venuetest.UnknownWords),
+		venuetest.EarnBalance:       change(func(r *rules) { r.Earn = true }),
+		venuetest.FeeInCoins:        change(func(r *rules) { r.FeeInCoins = true }),
+		venuetest.HigherFee:         change(func(r *rules) { r.FeeBps *= 2 }),
+		venuetest.HugeBalance:       change(func(r *rules) { r.ExtraBase = 9_300_000_000 }),
+		venuetest.EmptyAccount:      change(func(r *rules) { r.Empty = true }),
+		venuetest.CoarserTick:       change(func(r *rules) { r.TickSize = val("7") }),
+		venuetest.MarketClosed:      change(func(r *rules) { r.Status = "cancel_only" }),
+		venuetest.Delisted:          change(func(r *rules) { r.Delisted = true }),
+		venuetest.ClockAhead:        change(func(r *rules) { r.Skew = venuetest.Skew }),
+		venuetest.ClockBehind:       change(func(r *rules) { r.Skew = -venuetest.Skew }),
+		venuetest.SharedKey:         func(core.Action) { d.server.UseNonce(d.Clock.Now().UnixNano()) },
+		venuetest.RaisedMinimum:     func(a core.Action) { d.server.Change(func(r *rules) { r.OrderMinimum = 2 * a.Qty }) },
+		venuetest.RoundedBalance:    func(a core.Action) { d.quote(a.Reference, val("0.05678912"), 0) },
+	}
+}

@@ -1,0 +1,124 @@
+package krakentest
+
+import (
+	"math/big"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Rules are the facts that the exchange may change at any time. See Server.Change.
+type Rules struct {
+	// Status is as for SetStatus. A Delisted pair is unknown to every method.
+	Status   string
+	Delisted bool
+	// TickSize is the step between prices, and OrderMinimum the minimum quantity of an order.
+	TickSize, OrderMinimum fixed.Value
+	// LotDecimals is the precision of an order's quantity. BaseDecimals is that of the base balance:
+	// what a buy fills beyond it is not credited.
+	LotDecimals, BaseDecimals int
+	// FeeBps is the fee. With FeeInCoins, a buy pays it in the base asset, whatever its flags.
+	FeeBps     int64
+	FeeInCoins bool
+	// Earn lists the balances under the assets' short names with ".F", as Kraken Rewards does.
+	Earn bool
+	// Empty lists no balance at all.
+	Empty bool
+	// ExtraBase is a number of whole coins that is added to the listed base balance. The sum may be
+	// beyond fixed.Max.
+	ExtraBase int64
+	// Skew is added to the exchange's clock.
+	Skew time.Duration
+}
+
+// Change changes the exchange's rules.
+func (s *Server) Change(change func(*Rules)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change(&s.rules)
+}
+
+// UseNonce uses the key with that nonce, as another program would.
+func (s *Server) UseNonce(nonce int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nonce = max(s.nonce, nonce)
+}
+
+func (s *Server) now() time.Time { return s.options.Now().Add(s.rules.Skew) }
+
+// shortName returns an asset's name without its legacy prefix, such as XBT for XXBT.
+func shortName(asset string) string {
+	if len(asset) == 4 && (asset[0] == 'X' || asset[0] == 'Z') {
+		return asset[1:]
+	}
+	return asset
+}
+
+// alternateName returns the pair's name without the prefixes of its assets, such as ETHUSD.
+func (s *Server) alternateName() string {
+	return shortName(s.options.Base) + shortName(s.options.Quote)
+}
+
+// lists reports whether the exchange has a pair of that name.
+func (s *Server) lists(name string) bool {
+	return !s.rules.Delisted && (name == s.options.Pair || name == s.alternateName())
+}
+
+func (s *Server) public(method string, query url.Values) (any, []string) {
+	switch method {
+	case "Time":
+		now := s.now()
+		return map[string]any{"unixtime": now.Unix(), "rfc1123": now.UTC().Format("Mon, 02 Jan 06 15:04:05 -0700")}, nil
+	case "Assets":
+		return s.assets(strings.Split(query.Get("asset"), ","))
+	case "AssetPairs":
+		if !s.lists(query.Get("pair")) {
+			return nil, []string{"EQuery:Unknown asset pair"}
+		}
+		return map[string]any{s.options.Pair: map[string]any{
+			"altname": s.alternateName(), "wsname": shortName(s.options.Base) + "/" + shortName(s.options.Quote),
+			"base": s.options.Base, "quote": s.options.Quote, "pair_decimals": s.options.PairDecimals,
+			"lot_decimals": s.rules.LotDecimals, "lot_multiplier": 1, "cost_decimals": costDecimals, "ordermin": s.rules.OrderMinimum.String(),
+			"costmin": s.options.CostMinimum.String(), "tick_size": s.rules.TickSize.String(), "status": s.rules.Status,
+		}}, nil
+	}
+	return nil, []string{"EGeneral:Unknown method"}
+}
+
+func (s *Server) assets(names []string) (any, []string) {
+	all := map[string]any{}
+	for _, name := range names {
+		asset, decimals := s.options.Base, s.rules.BaseDecimals
+		if shortName(name) != shortName(asset) {
+			asset, decimals = s.options.Quote, costDecimals
+		}
+		if shortName(name) != shortName(asset) {
+			return nil, []string{"EQuery:Unknown asset"}
+		}
+		all[asset] = map[string]any{"aclass": "currency", "altname": shortName(asset), "decimals": decimals, "status": "enabled"}
+	}
+	return all, nil
+}
+
+func (s *Server) balanceEx() map[string]any {
+	all := map[string]any{}
+	if s.rules.Empty {
+		return all
+	}
+	for asset, v := range s.balances {
+		total := big.NewRat(int64(v), fixed.Scale)
+		if asset == s.options.Base {
+			total.Add(total, big.NewRat(s.rules.ExtraBase, 1))
+		}
+		balance := total.FloatString(10)
+		if s.rules.Earn {
+			all[shortName(asset)+".F"] = map[string]string{"balance": balance, "hold_trade": decimal(0, 10)}
+			balance = decimal(0, 10)
+		}
+		all[asset] = map[string]string{"balance": balance, "hold_trade": decimal(s.held(asset), 10)}
+	}
+	return all
+}

@@ -1,0 +1,103 @@
+package kraken
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/url"
+	"slices"
+	"strconv"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// maxPages bounds how many pages of closed orders one call reads. A page has 50 orders.
+const maxPages = 40
+
+// listing is the progress of OrdersSince.
+type listing struct {
+	since int64 // Unix milliseconds
+	from  int64 // the same on the exchange's clock
+	seen  int64 // closed orders read so far, of any pair
+	ids   []string
+	buys  []credential.Buy
+}
+
+// add notes the client order IDs of the pair's orders that were placed since l.since.
+func (l *listing) add(p *pair, list map[string]order) error {
+	for _, x := range list {
+		if x.ClientID == "" || !p.lists(&x) {
+			continue
+		}
+		opened, err := x.OpenTime.down()
+		if err != nil {
+			return fmt.Errorf("an order's opentm: %w", err)
+		}
+		if id := normal(x.ClientID); int64(opened/(fixed.One/1000)) >= l.from && !slices.Contains(l.ids, id) {
+			l.ids = append(l.ids, id)
+			if x.Descr.Side == string(core.Buy) {
+				cost, err := x.Cost.down()
+				if err != nil {
+					cost = math.MaxInt64 // it denies buys, and must not hold up the reconciliation of an exit
+				}
+				l.buys = append(l.buys, credential.Buy{ID: id, Cost: cost})
+			}
+		}
+	}
+	return nil
+}
+
+// OrdersSince implements venue.OrderLister. It omits orders without a client order ID, and those of
+// other pairs: they are not ours.
+//
+// On a shared account, the list may take more calls than the rate limit allows at once. So after an
+// error, the next call for the same time resumes at the page that failed. Pages are newest first:
+// an order that closes meanwhile makes others appear twice, but none is skipped.
+func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
+	l, err := v.list(ctx, ms)
+	if err != nil {
+		return nil, err
+	}
+	return l.ids, nil
+}
+
+// list implements OrdersSince.
+func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
+	if v.listing == nil || v.listing.since != ms {
+		open, err := v.openInPair(ctx)
+		if err != nil {
+			return nil, err
+		}
+		now := v.client.now()
+		begun := &listing{since: ms, from: ms}
+		if skew := v.clock.project(now).Sub(now); skew.Abs() > optionalTimeout { // less may be the reading's own error
+			begun.from += skew.Milliseconds()
+		}
+		if err := begun.add(v.pair, open); err != nil {
+			return nil, err
+		}
+		v.listing = begun
+	}
+	if err := v.checkRateLimit(); err != nil {
+		return nil, err
+	}
+	l := v.listing
+	start := strconv.FormatInt(max(l.from/1000-1, 0), 10) // the exchange's start is exclusive
+	for range maxPages {
+		var closed closedOrders
+		form := url.Values{"start": {start}, "closetime": {"open"}, "ofs": {strconv.FormatInt(l.seen, 10)}}
+		if f := v.paused(v.client.private(ctx, "ClosedOrders", form, &closed)); f != nil {
+			return nil, fmt.Errorf("closed orders: %w", f)
+		}
+		if err := l.add(v.pair, closed.Closed); err != nil {
+			return nil, err
+		}
+		if l.seen += int64(len(closed.Closed)); len(closed.Closed) == 0 || l.seen >= closed.Count {
+			v.listing = nil
+			return l, nil
+		}
+	}
+	return nil, fmt.Errorf("closed orders: read %d since %s, and there are more", l.seen, start)
+}

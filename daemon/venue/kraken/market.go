@@ -1,0 +1,164 @@
+package kraken
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// pairAge is how long the description of an online pair is used, and assetsAge that of its
+	// assets. Public calls do not count against the key's rate limit.
+	pairAge   = time.Minute
+	assetsAge = time.Hour
+)
+
+// Statuses of a pair. The last is ours.
+const (
+	online = "online"
+	// limitOnly accepts no market orders.
+	limitOnly = "limit_only"
+	notListed = "delisted"
+)
+
+// assetName matches the name of an asset.
+var assetName = regexp.MustCompile(`^[\w.-]{1,32}$`)
+
+// learnPair fetches the pair's description, unless that has succeeded before.
+func (v *Venue) learnPair(ctx context.Context) error {
+	if v.pair != nil {
+		return nil
+	}
+	return v.fetchPair(ctx)
+}
+
+// refreshPair fetches the known description again if it is old, or if the pair is restricted. It
+// gives up early, because the earlier description still serves.
+func (v *Venue) refreshPair(ctx context.Context) {
+	age := pairAge
+	if v.pair.Status != online {
+		age = balanceAge
+	}
+	if !v.within(v.pairAt, age) {
+		ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+		defer cancel()
+		_ = v.fetchPair(ctx)
+	}
+}
+
+// fetchPair fetches the pair's canonical name, assets, precision, minimums and status. After an
+// error, the earlier description stays in use.
+func (v *Venue) fetchPair(ctx context.Context) error {
+	v.pairAt = time.Time{}
+	var pairs map[string]pair
+	f := v.paused(v.client.public(ctx, "AssetPairs", url.Values{"pair": {v.config.Pair}}, &pairs))
+	switch {
+	case (f != nil && f.unlisted || f == nil && len(pairs) == 0) && v.delist(ctx):
+		v.pairAt = v.client.now()
+		return nil
+	case f != nil:
+		return fmt.Errorf("pair %s: %w", v.config.Pair, f)
+	case len(pairs) != 1:
+		return fmt.Errorf("pair %s: expected one description, found %d", v.config.Pair, len(pairs))
+	}
+	for name, p := range pairs {
+		if !assetName.MatchString(p.Base) || !assetName.MatchString(p.Quote) || p.Base == p.Quote || p.LotDecimals < 0 || p.PairDecimals < 0 ||
+			p.LotMultiplier > 1 {
+			return fmt.Errorf("pair %s: expected two assets, decimals from 0 and a lot multiplier of 1, found something else", v.config.Pair)
+		}
+		p.name, p.LotDecimals, p.PairDecimals = name, min(p.LotDecimals, fixed.Digits), min(p.PairDecimals, fixed.Digits)
+		if p.tick, _ = p.TickSize.exact(); p.tick < step(p.PairDecimals) { // tick_size is optional
+			p.tick = step(p.PairDecimals)
+		}
+		if p.Status = cmp.Or(p.Status, online); !venue.Quotable(p.Status) { // so is status
+			p.Status = "restricted"
+		}
+		if !v.within(v.assetsAt, assetsAge) {
+			v.fetchAssets(ctx, p.Base, p.Quote)
+		}
+		if base, ok := v.assets[p.Base]; ok && base.Decimals != nil && 0 <= *base.Decimals && *base.Decimals < fixed.Digits {
+			p.LotDecimals, p.baseUnit = min(p.LotDecimals, *base.Decimals), step(*base.Decimals)
+		}
+		v.pair, v.pairAt = &p, v.client.now()
+	}
+	return nil
+}
+
+// fetchAssets fetches the short names and the decimals of assets, and returns the canonical name if
+// the exchange describes exactly one. Trading does not need them, so an error only keeps the
+// earlier ones.
+func (v *Venue) fetchAssets(ctx context.Context, names ...string) (only string) {
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+	defer cancel()
+	var assets map[string]asset
+	if v.paused(v.client.public(ctx, "Assets", url.Values{"asset": {strings.Join(names, ",")}}, &assets)) != nil || len(assets) != len(names) {
+		return ""
+	}
+	for name, a := range assets {
+		v.assets[name], only = a, name
+	}
+	if len(names) > 1 {
+		v.assetsAt, only = v.client.now(), ""
+	}
+	return only
+}
+
+// delist notes that the exchange does not list the pair. The balances must still be reported, so
+// that the user can write a position off. A process that never saw the pair looks its assets up by
+// their names in the manifest. delist reports whether the assets are known.
+func (v *Venue) delist(ctx context.Context) bool {
+	if base, quote, ok := strings.Cut(v.config.Market, "/"); ok && v.pair == nil {
+		p := pair{name: v.config.Pair, tick: 1, LotDecimals: fixed.Digits, Base: v.fetchAssets(ctx, base), Quote: v.fetchAssets(ctx, quote)}
+		if p.Base != "" && p.Quote != "" {
+			v.pair = &p
+		}
+	}
+	if v.pair != nil {
+		v.pair.Status = notListed
+	}
+	return v.pair != nil
+}
+
+// findFeeInCoins corrects the only fill of a buy if the exchange took its fee in coins. The flag
+// fciq is only a preference, and the order's totals are in quote units either way. So the balances
+// before and after the buy decide: the quote balance did not pay the fee, and the coins lack it.
+func (v *Venue) findFeeInCoins(ctx context.Context, before core.Account, f *core.Fill) {
+	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
+	defer cancel()
+	var after core.Account
+	if v.checkRateLimit() != nil || v.readBalances(ctx, &after) != nil {
+		return
+	}
+	var m sums
+	paid := m.sub(m.sub(before.Quote, after.Quote), m.keep(f.Qty.Mul(f.Price, fixed.Ceil)))
+	lack := m.sub(f.Qty, m.sub(after.Base, before.Base))
+	worth := m.keep(m.sub(lack, v.pair.baseUnit).Mul(f.Price, fixed.Floor))
+	if m.err == nil && -f.Fee/2 < paid && paid < f.Fee/2 && 0 < lack && lack < f.Qty && worth/2 < f.Fee {
+		f.Fee, f.BaseFee = max(paid, 0), lack
+	}
+}
+
+// readBalances fills in the balances. An asset's balance includes what Kraken Rewards holds under
+// its short name with ".F", which orders spend as usual. Staked coins (.S, .M, .B) cannot be sold.
+func (v *Venue) readBalances(ctx context.Context, a *core.Account) (err error) {
+	var all balances
+	if f := v.paused(v.client.private(ctx, "BalanceEx", nil, &all)); f != nil {
+		return fmt.Errorf("balances: %w", f)
+	}
+	base, quote, _ := strings.Cut(v.pair.WebSocketName, "/")
+	if a.Base, a.Held, err = all.split(v.pair.Base, cmp.Or(v.assets[v.pair.Base].AlternateName, base, v.pair.Base)+".F"); err != nil {
+		return fmt.Errorf("balance of the base asset: %w", err)
+	}
+	if a.Quote, _, err = all.split(v.pair.Quote, cmp.Or(v.assets[v.pair.Quote].AlternateName, quote, v.pair.Quote)+".F"); err != nil {
+		return fmt.Errorf("balance of the quote asset: %w", err)
+	}
+	return nil
+}
