@@ -23,15 +23,19 @@
 // An order that the exchange does not list may still be in flight, and the exchange's lists may
 // lag. So it counts as not found only 10 s after its deadline, by the exchange's own clock.
 //
-// A nonce is the Unix time in milliseconds, and strictly increasing. So nonces survive a restart,
-// unless the clock is set back by more than the restart takes. Then the exchange rejects every
-// request (EAPI:Invalid nonce) until the clock has caught up, which stops buying and is reported.
-// The API key must not be shared with another client.
+// A deadline is counted on the exchange's clock. The estimate of that clock is a lower bound, so in
+// real time an order does not outlive Order.Expires, whichever clock is wrong (see clock.go).
+//
+// The pair's description is fetched again every minute, and after every rejection. It decides
+// whether a sell is dust; the wording of the rejection does not (see market.go).
+//
+// A nonce is the Unix time in milliseconds, and strictly increasing. If another program or a wrong
+// clock has moved the key's nonce ahead, the count moves to a larger scale (see sign.go).
 //
 // The credentials are read from their files at every signed request, so a rotation takes effect
 // immediately. While the files cannot be read, the last good ones are used. They are sent only to
-// the hosts that their owner allows, by default api.kraken.com (see package credential). No error
-// quotes the exchange's response.
+// the hosts that their owner allows, by default api.kraken.com (see package credential). An error
+// of the exchange is quoted only if it is too short to hold a key (see venue.Quotable).
 //
 // # Limitations
 //

@@ -117,15 +117,13 @@ func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
 		return a, err
 	}
 	err = v.readBalances(ctx, &a)
-	if v.checkRateLimit() != nil {
-		return a, err
+	if v.checkRateLimit() == nil { // an exit needs these even if the balances are unknown
+		asked := v.client.now()
+		if server, err := v.readClock(ctx); err == nil {
+			a.Asked, a.Server, a.Received = asked.UnixMilli(), server.UnixMilli(), v.client.now().UnixMilli()
+		}
+		v.refreshPair(ctx)
 	}
-	// An exit needs the clock and the description even if the balances are unknown.
-	asked := v.client.now()
-	if server, err := v.readClock(ctx); err == nil {
-		a.Asked, a.Server, a.Received = asked.UnixMilli(), server.UnixMilli(), v.client.now().UnixMilli()
-	}
-	v.refreshPair(ctx)
 	a.Lot, a.BaseUnit = v.pair.lot(), v.pair.baseUnit
 	if v.pair.Status != online {
 		a.MarketStatus = v.pair.Status

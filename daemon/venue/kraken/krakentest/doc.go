@@ -5,6 +5,7 @@
 // immediate-or-cancel orders against the book. Stop orders rest and lock their coins until the book
 // reaches their trigger. It honours deadlines, and enforces rate limits. The account can hold coins
 // and orders of other clients, the lists can lag, and any call can be made to fail in any way.
+// [Rules] holds what the exchange may change while a client trades.
 //
 // It was written from the exchange's documentation. It is not the exchange.
 package krakentest

@@ -74,6 +74,11 @@ func (s *Server) public(method string, query url.Values) (any, []string) {
 		return map[string]any{"unixtime": now.Unix(), "rfc1123": now.UTC().Format("Mon, 02 Jan 06 15:04:05 -0700")}, nil
 	case "Assets":
 		return s.assets(strings.Split(query.Get("asset"), ","))
+	case "Ticker":
+		if !s.lists(query.Get("pair")) || len(s.bids) == 0 {
+			return nil, []string{"EQuery:Unknown asset pair"}
+		}
+		return map[string]any{s.options.Pair: map[string]any{"b": []string{decimal(s.bids[0].Price, costDecimals), "1", "1.000"}}}, nil
 	case "AssetPairs":
 		if !s.lists(query.Get("pair")) {
 			return nil, []string{"EQuery:Unknown asset pair"}

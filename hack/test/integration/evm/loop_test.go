@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/big"
+	"net/http"
 	"slices"
 	"strings"
 	"testing"
@@ -105,6 +106,13 @@ func (a *trader) books() venuetest.Books {
 	return b
 }
 
+const (
+	exact        = "a token has one exact balance for every address"
+	noRules      = "a pool has no minimum, tick size or status, and is never removed"
+	poolFee      = "the pool's fee is fixed, and part of the swap's price"
+	notCorrected = "not corrected: a block's time cannot tell a wrong clock from a stalled or lying node"
+)
+
 func TestConformance(t *testing.T) {
 	venuetest.Run(t, func(t *testing.T) *venuetest.Venue {
 		a := newTrader(startUniswap(t))
@@ -122,11 +130,23 @@ func TestConformance(t *testing.T) {
 				venuetest.LostReply: func(core.Action) { p.on(loseReply, "eth_sendRawTransaction") },
 				venuetest.Rejection: func(core.Action) { p.on(gateway, "eth_estimateGas") },
 				venuetest.Outage:    func(core.Action) { p.on(cut) },
+
+				venuetest.FailedBalanceRead: func(core.Action) { p.refuseNext.Store(http.StatusBadGateway) },
+				venuetest.Throttled:         func(core.Action) { p.refuseNext.Store(http.StatusTooManyRequests) },
+				venuetest.SharedKey:         func(core.Action) { a.sends(a.trader, a.quote, approve.Pack(addressOf(a.owner), one)) },
 			},
 		}
 	}, map[venuetest.Fault]string{
 		venuetest.PartialFill: "a swap is atomic: it fills completely or reverts",
 		venuetest.StopTrigger: "a pool has no stop orders",
+
+		venuetest.EarnBalance: exact, venuetest.RoundedBalance: exact, venuetest.EmptyAccount: exact,
+		venuetest.RaisedMinimum: noRules, venuetest.CoarserTick: noRules, venuetest.MarketClosed: noRules, venuetest.Delisted: noRules,
+		venuetest.FeeInCoins: poolFee, venuetest.HigherFee: poolFee,
+		venuetest.ClockAhead: notCorrected, venuetest.ClockBehind: notCorrected,
+		venuetest.FailedClockRead: "the newest block comes in one batch with the balances",
+		venuetest.HugeBalance:     "not simulated on the chain: package uniswapv2 tests it",
+		venuetest.UnknownError:    "a node's message is never quoted, because the key in its URL may be of any form",
 	})
 }
 

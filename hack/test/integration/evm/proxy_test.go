@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 )
 
@@ -33,6 +34,8 @@ type proxy struct {
 	// hooks are called once, by the method of a request. The node has answered then, but the caller
 	// has no response yet.
 	hooks map[string]func()
+	// refuseNext, if not 0, is the HTTP status of the next request, which the node does not get.
+	refuseNext atomic.Int32
 }
 
 // standing returns a proxy for another server.
@@ -52,6 +55,10 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		return // the caller has closed the connection
+	}
+	if status := p.refuseNext.Swap(0); status != 0 {
+		w.WriteHeader(int(status))
+		return
 	}
 	methods := methodsOf(body)
 	f := p.of(methods)
