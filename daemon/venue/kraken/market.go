@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,12 +22,11 @@ const (
 	assetsAge = time.Hour
 )
 
-// Statuses of a pair. The last is ours.
+// Statuses of a pair.
 const (
 	online = "online"
 	// limitOnly accepts no market orders.
 	limitOnly = "limit_only"
-	notListed = "delisted"
 )
 
 // assetName matches the name of an asset.
@@ -122,7 +122,7 @@ func (v *Venue) delist(ctx context.Context) bool {
 		}
 	}
 	if v.pair != nil {
-		v.pair.Status = notListed
+		v.pair.Status = core.Delisted
 	}
 	return v.pair != nil
 }
@@ -146,18 +146,24 @@ func (v *Venue) findFeeInCoins(ctx context.Context, before core.Account, f *core
 	}
 }
 
-// readBalances fills in the balances. An asset's balance includes what Kraken Rewards holds under
-// its short name with ".F", which orders spend as usual. Staked coins (.S, .M, .B) cannot be sold.
+// namesOf returns the names of the balances that orders in an asset can spend. Kraken Rewards holds
+// coins under the asset's short name with ".F". Staked coins (.S, .M, .B) cannot be sold. short is
+// used if the asset's description is unknown.
+func (v *Venue) namesOf(name, short string) []string {
+	return slices.Compact([]string{name, name + ".F", cmp.Or(v.assets[name].AlternateName, short, name) + ".F"})
+}
+
+// readBalances fills in the balances.
 func (v *Venue) readBalances(ctx context.Context, a *core.Account) (err error) {
 	var all balances
 	if f := v.paused(v.client.private(ctx, "BalanceEx", nil, &all)); f != nil {
 		return fmt.Errorf("balances: %w", f)
 	}
 	base, quote, _ := strings.Cut(v.pair.WebSocketName, "/")
-	if a.Base, a.Held, err = all.split(v.pair.Base, cmp.Or(v.assets[v.pair.Base].AlternateName, base, v.pair.Base)+".F"); err != nil {
+	if a.Base, a.Held, err = all.split(v.namesOf(v.pair.Base, base)...); err != nil {
 		return fmt.Errorf("balance of the base asset: %w", err)
 	}
-	if a.Quote, _, err = all.split(v.pair.Quote, cmp.Or(v.assets[v.pair.Quote].AlternateName, quote, v.pair.Quote)+".F"); err != nil {
+	if a.Quote, _, err = all.split(v.namesOf(v.pair.Quote, quote)...); err != nil {
 		return fmt.Errorf("balance of the quote asset: %w", err)
 	}
 	return nil

@@ -100,7 +100,7 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, form url.Values, f *f
 		return status
 	}
 	qty, _ := floorTo(o.Qty, step(v.pair.LotDecimals)) // it is above 0
-	if why := v.pair.tooSmall(qty, o.Reference); why != "" && v.pair.Status != notListed {
+	if why := v.pair.tooSmall(qty, o.Reference); why != "" && v.pair.Status != core.Delisted {
 		return dust(o, why)
 	}
 	// The next try may succeed if the market reopens, or if the new description changes the order.

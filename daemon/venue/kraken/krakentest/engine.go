@@ -266,7 +266,8 @@ func (s *Server) describe(o *Order) map[string]any {
 	body := map[string]any{
 		"refid": nil, "userref": nil, "status": o.Status, "opentm": jsonSeconds(o.Opened), "starttm": 0, "expiretm": 0,
 		"descr": map[string]string{
-			"pair": pair, "type": o.Side, "ordertype": o.Type, "leverage": "none",
+			"pair": pair, "type": o.Side, "ordertype": o.Type, "leverage": "none", "close": "",
+			"order": fmt.Sprintf("%s %s %s @ %s %s", o.Side, o.Volume, pair, o.Type, price),
 			"price": decimal(price, s.options.PairDecimals), "price2": decimal(price2, s.options.PairDecimals),
 		},
 		"vol": decimal(o.Volume, s.options.LotDecimals), "vol_exec": decimal(o.Executed, s.options.LotDecimals),
@@ -277,7 +278,10 @@ func (s *Server) describe(o *Order) map[string]any {
 		body["cl_ord_id"] = id
 	}
 	if o.Status != "open" {
-		body["reason"], body["closetm"] = o.Reason, jsonSeconds(cmp.Or(o.Closed, o.Opened))
+		body["reason"], body["closetm"] = nil, jsonSeconds(cmp.Or(o.Closed, o.Opened))
+	}
+	if o.Reason != "" {
+		body["reason"] = o.Reason
 	}
 	return body
 }

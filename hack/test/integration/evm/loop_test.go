@@ -145,7 +145,7 @@ func TestConformance(t *testing.T) {
 		venuetest.FeeInCoins: poolFee, venuetest.HigherFee: poolFee,
 		venuetest.ClockAhead: notCorrected, venuetest.ClockBehind: notCorrected,
 		venuetest.FailedClockRead: "the newest block comes in one batch with the balances",
-		venuetest.HugeBalance:     "not simulated on the chain: package uniswapv2 tests it",
+		venuetest.HugeBalance:     "not simulated on the chain: venue.Balance caps it, and has its own test",
 		venuetest.UnknownError:    "a node's message is never quoted, because the key in its URL may be of any form",
 	})
 }
