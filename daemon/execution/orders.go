@@ -344,7 +344,6 @@ func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderSt
 	*e.State = next.Authorized(seq)
 	e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
 		"position", next.Position.Qty.String())
-	e.warnOfFee(out)
 	e.OnOutcome(out.Side, out.Result)
 	return nil
 }

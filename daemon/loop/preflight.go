@@ -80,9 +80,11 @@ func (l *Loop) logPreflight(r preflight.Result) {
 // risen, so the next buy waits for another preflight.
 func (l *Loop) checkFee(side core.Side, f core.Fill) {
 	warning, tooHigh := preflight.FillFee(l.boot.Params.Costs, side, f)
-	if !l.Preflight || !tooHigh {
+	if !tooHigh {
 		return
 	}
 	logging.Warn(l.Log, warning.Text)
-	l.preflight = preflightState{result: preflight.Result{warning}, feePaid: preflight.Result{warning}}
+	if l.Preflight {
+		l.preflight = preflightState{result: preflight.Result{warning}, feePaid: preflight.Result{warning}}
+	}
 }

@@ -69,16 +69,10 @@ func (v *Venue) marketStatus(ctx context.Context) venue.Fact[venue.MarketStatus]
 	if err == nil {
 		err = v.fetchPair(ctx)
 	}
-	switch status := v.pair.Status; {
-	case err != nil:
+	if err != nil {
 		return venue.Failed[venue.MarketStatus](err)
-	case status == "":
-		return venue.Fact[venue.MarketStatus]{}
-	case !slices.Contains([]string{"online", "cancel_only", "post_only", limitOnly, "reduce_only"}, status):
-		return venue.Known(venue.MarketStatus{Status: "undocumented"})
-	default:
-		return venue.Known(venue.MarketStatus{Open: status == "online", Status: status})
 	}
+	return venue.Known(venue.MarketStatus{Open: v.pair.Status == online, Status: v.pair.Status})
 }
 
 // takerFee returns the account's fee tier in the pair. Every order of ours takes liquidity.
