@@ -29,7 +29,7 @@ func (s *Server) SetPermissions(permissions ...string) {
 func (s *Server) SetFee(bps int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.options.FeeBps = bps
+	s.rules.FeeBps = bps
 }
 
 func (s *Server) granted() []string {
@@ -58,11 +58,11 @@ func (s *Server) keyInfo() map[string]any {
 // tradeVolume lists fees, in percent, only for a pair that the request names.
 func (s *Server) tradeVolume(form url.Values) map[string]any {
 	result := map[string]any{"currency": "ZUSD", "volume": "0.0000"}
-	if pair := form.Get("pair"); pair == s.options.Pair || pair == s.alternateName() {
+	if s.lists(form.Get("pair")) {
 		tier := func(bps int64) map[string]any {
 			return map[string]any{s.options.Pair: map[string]any{"fee": decimal(fixed.Value(bps)*fixed.One/100, 4)}}
 		}
-		result["fees"], result["fees_maker"] = tier(s.options.FeeBps), tier(s.options.FeeBps/2)
+		result["fees"], result["fees_maker"] = tier(s.rules.FeeBps), tier(s.rules.FeeBps/2)
 	}
 	return result
 }
