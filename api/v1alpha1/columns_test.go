@@ -27,6 +27,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		ObservedGeneration: 1,
 		State:              v1alpha1.StateQuarantined,
 		Mode:               v1alpha1.ModePaper,
+		Environment:        "Paper",
 		Conditions: []metav1.Condition{
 			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuarantined, LastTransitionTime: metav1.Now()},
 			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionFalse, Reason: "OracleStale", LastTransitionTime: metav1.Now()},

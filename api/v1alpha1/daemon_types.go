@@ -16,7 +16,7 @@ type TickSpec struct {
 	Interval Duration `json:"interval,omitempty"`
 
 	// deadline of one tick, from fetching prices to writing the ledger. Missing it is an anomaly. If
-	// absent, it is the interval, clamped to between 1s and 5s. With venue.kraken it is 5s, with
+	// absent, it is the interval, clamped to between 1s and 5s. With an exchange it is 5s, with
 	// venue.uniswapV2 30s. With engine.tau.protocol File and runs All it is 30s.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('10ms') && duration(self) <= duration('150s')",message="must be from 10ms to 150s: the Lease is at least four times as long, and at most 10m"
 	// +optional

@@ -18,10 +18,28 @@ const livePrefix = "live"
 // be lost.
 func LedgerFolder(td *v1alpha1.TauDaemon) string {
 	folder := strings.ToLower(string(td.Spec.Mode))
+	if e := td.Spec.Venue.Exchange(); e != nil && e.Testnet && td.Spec.Mode == v1alpha1.ModeLive {
+		folder = testnetFolder
+	}
 	if td.Spec.Market != "" {
 		folder += "-" + strings.ReplaceAll(string(td.Spec.Market), "/", "-")
 	}
 	return folder
+}
+
+// Testnet is status.environment of an agent that trades on an exchange's testnet.
+const Testnet = "Testnet"
+
+// testnetFolder begins the name of a testnet's ledger. A market is in uppercase, so no real
+// ledger's name begins with it.
+const testnetFolder = "live-testnet"
+
+// EnvironmentOf returns status.environment for the ledger in a folder.
+func EnvironmentOf(folder string) string {
+	if strings.HasPrefix(folder, testnetFolder) {
+		return Testnet
+	}
+	return string(ModeOf(folder))
 }
 
 // ModeOf returns the mode of the ledger in a folder.

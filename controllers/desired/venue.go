@@ -8,8 +8,8 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// liveVenue is the operator's view of a venue that trades real money. Each one has a file
-// venue_NAME.go and a case in venueOf. Nothing else in the operator distinguishes venues.
+// liveVenue is the operator's view of a venue that trades real money. Each kind has a file
+// venue_KIND.go and a case in venueOf. Nothing else in the operator distinguishes venues.
 type liveVenue interface {
 	// account names the account for Account, or returns "" if the spec names none.
 	account(namespace string) string
@@ -30,8 +30,8 @@ type venueNeeds struct {
 // venueOf returns the venue that mode Live trades on, or nil if the spec names none.
 func venueOf(s *v1alpha1.TauDaemonSpec) liveVenue {
 	switch v := s.Venue; {
-	case v.Kraken != nil:
-		return kraken{v.Kraken}
+	case v.Exchange() != nil:
+		return exchange{v.Exchange()}
 	case v.UniswapV2 != nil:
 		return uniswapV2{v.UniswapV2}
 	}

@@ -29,7 +29,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 		// While the running mode is uncertain, assume Live, so that the API server keeps rejecting
 		// changes of the venue.
 		if mode := desired.ModeOf(p.Template.Ledger); done.Err == nil || mode == v1alpha1.ModeLive {
-			s.Mode = mode
+			s.Mode, s.Environment = mode, desired.EnvironmentOf(p.Template.Ledger)
 		}
 	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {

@@ -34,6 +34,9 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 	shown := page.Options{Name: "TauDaemon", Status: d.server.Status} // without a configuration, the page only shows why it halted
 	if d.Setup != nil {
 		shown.Name, shown.LedgerDir = d.Config.Name+", "+string(d.Config.Mode), d.Config.Paths.LedgerDir
+		if d.Config.Venue.Testnet {
+			shown.Name += " on the testnet"
+		}
 	}
 	d.page = page.New(shown)
 	d.server.Handle("GET /{$}", d.page.Document())

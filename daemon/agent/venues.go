@@ -16,8 +16,10 @@ import (
 // credentials, and makes no request.
 func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	switch v := c.Venue.Live.(type) {
-	case *config.KrakenVenue:
-		return kraken.New(*v, loop.SystemClock().Wall)
+	case *config.ExchangeVenue:
+		if v.Name == "kraken" {
+			return kraken.New(*v, loop.SystemClock().Wall)
+		}
 	case *config.UniswapV2Venue:
 		return UniswapV2Venue(v, &c.Params)
 	}

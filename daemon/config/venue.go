@@ -15,11 +15,13 @@ type Venue struct {
 	Paper PaperVenue
 	// Live is the venue that trades with real money, or nil on paper.
 	Live LiveVenue
+	// Testnet is set if Live is an exchange's testnet, whose funds have no value.
+	Testnet bool
 
 	symbol v1alpha1.Market // spec.market
 }
 
-// LiveVenue is a venue that trades with real money, such as a *KrakenVenue.
+// LiveVenue is a venue that trades with real money, such as an *ExchangeVenue.
 type LiveVenue interface {
 	// Server returns the URL that the daemon calls. The URL may carry a key.
 	Server() string
@@ -55,7 +57,7 @@ type PaperVenue struct {
 	PartialBps, RejectBps, AmbiguousBps int64
 }
 
-// newVenue returns the venue of a spec. Each live venue has a file venue_NAME.go and a case here.
+// newVenue returns the venue of a spec. Each kind of live venue has a file and a case here.
 func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	p := &s.Venue.Paper
 	v := Venue{Kind: "paper", symbol: s.Market, Paper: PaperVenue{
@@ -64,8 +66,9 @@ func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	}}
 	switch {
 	case s.Mode != v1alpha1.ModeLive:
-	case s.Venue.Kraken != nil:
-		v.Kind, v.Live = "kraken", newKraken(s.Venue.Kraken, s.Market, m)
+	case s.Venue.Exchange() != nil:
+		e := s.Venue.Exchange()
+		v.Kind, v.Testnet, v.Live = e.Field, e.Testnet, newExchange(e, s.Market, m)
 	case s.Venue.UniswapV2 != nil:
 		v.Kind, v.Live = "uniswapV2", newUniswapV2(s.Venue.UniswapV2, m)
 	}

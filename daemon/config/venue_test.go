@@ -44,10 +44,12 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 	tuned.Router, tuned.BurnAddress, tuned.NativePrice = "0x11", "0xdEaD", fixed.MustParse("2500")
 	tuned.Confirmations, tuned.GasMarginBps, tuned.MaxGasPriceGwei = 2, 0, 7
 	for spec, want := range map[string]config.LiveVenue{
-		onKraken: &config.KrakenVenue{
+		onKraken: &config.ExchangeVenue{
+			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
 			Market: "ETH/USD", BuysFile: "/agent/data/buys.json"},
-		kraken("url: 'https://kraken.example'"): &config.KrakenVenue{
+		kraken("url: 'https://kraken.example'"): &config.ExchangeVenue{
+			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
 			Market: "ETH/USD", BuysFile: "/agent/data/buys.json"},
 		uniswap("router: null"): &pair,
@@ -79,7 +81,7 @@ func TestTheNameOfAMarketNeverChanges(t *testing.T) {
 // TestAnUnsafeLiveAgentIsRejectedInGo: a pod does not evaluate the CRD's rules.
 func TestAnUnsafeLiveAgentIsRejectedInGo(t *testing.T) {
 	const (
-		needsVenue  = "spec.mode: Live needs either venue.kraken"
+		needsVenue  = "spec.mode: Live needs either an exchange"
 		needsOrigin = "spec.venue.kraken.url: must be https:// and a host without a path, got "
 		needsMarket = "spec.oracle.sources[0]: must be a real market with mode Live"
 	)

@@ -19,7 +19,7 @@ type Dir string
 const (
 	Token      = "token"       // of a price source
 	APIKey     = "api-key"     // of an exchange
-	PrivateKey = "private-key" // of an exchange, in base64
+	PrivateKey = "private-key" // of an exchange; it signs requests
 	Key        = "key"         // of an account on a chain, in hex or as a keystore
 	Password   = "password"    // of that keystore
 )

@@ -105,7 +105,7 @@ func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []strin
 	for i := range agents {
 		td, position := &agents[i], position(&agents[i])
 		cells := map[string]string{
-			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": string(td.Status.Mode), "STATE": string(td.Status.State),
+			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": cmp.Or(td.Status.Environment, string(td.Status.Mode)), "STATE": string(td.Status.State),
 			"POSITION": position.Quantity, "PNL": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
 		}
 		row := make([]string, len(columns))

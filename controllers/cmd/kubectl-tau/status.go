@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/terminal"
@@ -115,6 +116,9 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 	p.printf("%s: %s", td.Name, s.State)
 	if s.Mode != "" {
 		p.printf(", mode %s", s.Mode)
+	}
+	if s.Environment == desired.Testnet {
+		p.printf(" on the testnet")
 	}
 	if td.Spec.Market != "" {
 		p.printf(", market %s", td.Spec.Market)

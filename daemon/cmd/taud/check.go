@@ -65,6 +65,9 @@ func checkCommand() *cobra.Command {
 func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	c := s.Config
 	orders := "on the " + c.Venue.Kind + " venue, with real money"
+	if c.Venue.Testnet {
+		orders = "on the " + c.Venue.Kind + " testnet, without real money"
+	}
 	if c.Mode == config.ModePaper {
 		orders = "paper trading: orders are simulated"
 	}
@@ -189,7 +192,7 @@ func orderSize(ctx context.Context, s *agent.Setup) string {
 	if share := s.Config.Params.TradeShareBps; share > 0 {
 		text = percent(share) + " of equity"
 	}
-	if k, ok := s.Config.Venue.Live.(*config.KrakenVenue); ok {
+	if k, ok := s.Config.Venue.Live.(*config.ExchangeVenue); ok {
 		text += " on " + k.Pair
 	}
 	if worth, source := buyWorth(ctx, s); source != "" {

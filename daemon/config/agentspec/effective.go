@@ -75,7 +75,7 @@ func sourceCount(s *v1alpha1.TauDaemonSpec) int32 {
 func deadline(s *v1alpha1.TauDaemonSpec) time.Duration {
 	d := min(max(s.Tick.Interval.Value(), shortestDeadline), usualDeadline)
 	switch {
-	case s.Venue.Kraken != nil:
+	case s.Venue.Exchange() != nil:
 		d = usualDeadline
 	case s.Venue.UniswapV2 != nil:
 		d = chainDeadline

@@ -133,18 +133,18 @@ func (p *Problems) checkLive(s *v1alpha1.TauDaemonSpec) {
 			p.Add(fmt.Sprintf("spec.oracle.sources[%d]", i), "must be a real market with mode Live: replay and simulated are for Paper")
 		}
 	}
-	switch k, u := s.Venue.Kraken, s.Venue.UniswapV2; {
-	case k != nil && u == nil && k.SecretRef != nil:
-		if !origin.MatchString(k.URL) || !isURL(k.URL) || !credential.Private(k.URL) {
-			p.Add("spec.venue.kraken.url", "must be https:// and a host without a path, got %s", showURL(k.URL))
+	switch e, u := s.Venue.Exchange(), s.Venue.UniswapV2; {
+	case e != nil && u == nil && e.SecretRef != nil:
+		if !origin.MatchString(e.URL) || !isURL(e.URL) || !credential.Private(e.URL) {
+			p.Add("spec.venue."+e.Field+".url", "must be https:// and a host without a path, got %s", showURL(e.URL))
 		}
 		if share := s.Economics.BurnShareBps; share != nil && *share != 0 {
-			p.Add("spec.economics.burnShareBps", "must be 0 with venue.kraken, where nothing can be burned, got %d", *share)
+			p.Add("spec.economics.burnShareBps", "must be 0 with venue.%s, where nothing can be burned, got %d", e.Field, *share)
 		}
-	case u != nil && k == nil && u.SecretRef != nil && u.Account != "":
+	case u != nil && e == nil && u.SecretRef != nil && u.Account != "":
 		p.checkNode("spec.venue.uniswapV2", u.RPCURL, u.SecretRef)
 	default:
-		p.Add("spec.mode", "Live needs either venue.kraken with a secretRef, or venue.uniswapV2 with a secretRef and an account")
+		p.Add("spec.mode", "Live needs either an exchange in venue with a secretRef, or venue.uniswapV2 with a secretRef and an account")
 	}
 }
 

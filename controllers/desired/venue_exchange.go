@@ -1,0 +1,29 @@
+package desired
+
+import (
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// exchange is the liveVenue of every exchange that takes an API key.
+type exchange struct{ *v1alpha1.ExchangeAccount }
+
+// account names the Secret. The operator never sees a key, so one Secret stands for one account.
+func (e exchange) account(namespace string) string {
+	if e.SecretRef == nil {
+		return ""
+	}
+	name := e.Field
+	if e.Testnet {
+		name += " testnet"
+	}
+	return fmt.Sprintf("%s, Secret %s/%s", name, namespace, e.SecretRef.Name)
+}
+
+func (e exchange) addSecrets(to secretKeys) error {
+	to.addExchange(e.SecretRef)
+	return nil
+}
+
+func (exchange) needs() venueNeeds { return venueNeeds{} }

@@ -1,0 +1,81 @@
+package config
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+)
+
+// KrakenHost is where Kraken's keys may be sent if their Secret has no allowed-hosts.
+const KrakenHost = v1alpha1.KrakenHost
+
+func newExchange(e *v1alpha1.ExchangeAccount, market v1alpha1.Market, m *Machine) *ExchangeVenue {
+	dir := m.secret(e.SecretRef)
+	pair := strings.ReplaceAll(string(market), "/", "")
+	if e.Field == "kraken" {
+		pair = krakenPair(market)
+	}
+	return &ExchangeVenue{
+		Name: e.Field, URL: e.URL, Host: e.Host, Testnet: e.Testnet, Pair: pair,
+		KeyFile: dir.File(credential.APIKey), SecretFile: dir.File(credential.PrivateKey),
+		Market: string(market), BuysFile: m.buysFile(),
+	}
+}
+
+// krakenPair returns a market as Kraken's requests name it. Kraken has its own names for two
+// assets.
+func krakenPair(market v1alpha1.Market) string {
+	own := map[string]string{"BTC": "XBT", "DOGE": "XDG"}
+	base, quote, _ := strings.Cut(string(market), "/")
+	return cmp.Or(own[base], base) + cmp.Or(own[quote], quote)
+}
+
+// ExchangeVenue is the spot market of an exchange that takes an API key, over its REST interface.
+type ExchangeVenue struct {
+	// Name is the exchange's field in the spec, such as kraken.
+	Name string
+	// URL of the interface, without a path.
+	URL string
+	// Host is where the keys may be sent if their Secret has no allowed-hosts.
+	Host string
+	// Testnet is set if the account's funds have no value.
+	Testnet bool
+	// Pair as the exchange's requests name it, such as ETHUSD.
+	Pair string
+	// KeyFile and SecretFile hold the API key and the private key.
+	KeyFile, SecretFile credential.File
+	// Market is the pair as the manifest and the Secret name it, such as ETH/USD.
+	Market string
+	// BuysFile records the day's buys.
+	BuysFile string
+}
+
+// KrakenVenue is the ExchangeVenue that package kraken takes.
+type KrakenVenue = ExchangeVenue
+
+// Budget returns the limits that the key's owner sets on buys.
+func (e *ExchangeVenue) Budget() credential.Budget {
+	return credential.Budget{Key: e.KeyFile, Market: e.Market, Journal: e.BuysFile}
+}
+
+// Server implements LiveVenue.
+func (e *ExchangeVenue) Server() string { return e.URL }
+
+func (e *ExchangeVenue) market() string {
+	if e.Testnet {
+		return e.Name + " testnet " + e.URL + " " + e.Pair
+	}
+	return e.Name + " " + e.URL + " " + e.Pair
+}
+
+func (e *ExchangeVenue) credentials(*core.Params) []Credential {
+	key := "spec.venue." + e.Name + ".secretRef"
+	apiKey := token(key, e.KeyFile, e.URL, e.Host)
+	sendable := apiKey.Check
+	apiKey.Check = func() error { return cmp.Or(sendable(), e.KeyFile.NoWallet(), e.Budget().Check()) }
+	apiKey.CheckExit = sendable
+	return []Credential{apiKey, token(key, e.SecretFile, e.URL, e.Host)}
+}
