@@ -60,6 +60,8 @@ var mayImport = map[string][]string{
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
+	// Only this package knows Binance's client library.
+	"daemon/venue/binance": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
 	"daemon/sandbox":       nil,
@@ -153,7 +155,7 @@ var notLinkedInto = map[string][]string{
 	},
 	// The operator cannot trade. Of core it links only the contract of the specs: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
-		module + "daemon/oracle", module + "daemon/loop", module + "daemon/prove"},
+		module + "daemon/oracle", module + "daemon/loop", module + "daemon/prove", "github.com/adshao/go-binance"},
 }
 
 // pkg is a package and its imports, by import path.

@@ -20,7 +20,7 @@
 //	tau/process runs the user's Tau binary; tau/shadow compares two engines
 //	engine      assigns each spec to an engine
 //	oracle      price sources: http, pyth, chainlink, uniswapV2, recorded, simulated
-//	venue       the exchanges' APIs: paper, kraken, uniswapv2
+//	venue       the exchanges' APIs: paper, binance, kraken, uniswapv2
 //	ledger      records, hash chain, Merkle tree, proofs, backup
 //	replay      replays a ledger, for crash recovery and for audits
 //	command     manual requests on the daemon's machine: halt, flatten, release

@@ -40,6 +40,7 @@ var sampleLines = map[string]int{
 	"14-restore-a-ledger/2-resume.yaml":              7,
 	"15-tau-binary/from-image.yaml":                  9,
 	"15-tau-binary/from-claim.yaml":                  10,
+	"16-binance-testnet/agent.yaml":                  12,
 }
 
 // TestTheSamplesAreAccepted applies every sample to the API server, as its reader would. It counts

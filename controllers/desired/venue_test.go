@@ -141,6 +141,25 @@ func TestTheOwnersLimitsComeWithEachSecret(t *testing.T) {
 	}
 }
 
+func TestTestnetHasItsOwnLedgerAndAccount(t *testing.T) {
+	var accounts, markets []string
+	for testnet, want := range map[bool]string{true: "live-testnet-ETH-USDT Live Testnet", false: "live-ETH-USDT Live Live"} {
+		td := fromSample(t, "16-binance-testnet/agent.yaml")
+		td.Spec.Venue.Binance.Testnet, td.Spec.Venue.Binance.URL = testnet, "https://proxy.test"
+		folder, agent := desired.LedgerFolder(td), render(t, td)
+		if got := fmt.Sprint(folder, " ", desired.ModeOf(folder), " ", desired.EnvironmentOf(folder)); got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
+		if got, keys := secretFiles(t, agent), "/secrets/binance-testnet: allowed-hosts api-key private-key"; got != keys {
+			t.Errorf("want %q, got %q", keys, got)
+		}
+		accounts, markets = append(accounts, desired.AccountDigest(td)), append(markets, configOf(t, agent).Venue.Market())
+	}
+	if accounts[0] == accounts[1] || markets[0] == markets[1] {
+		t.Errorf("want two accounts and two markets, got %q and %q", accounts, markets)
+	}
+}
+
 func TestAnAccountIsToldByWhatTheVenueKnowsItBy(t *testing.T) {
 	account := func(file string, changes ...func(*v1alpha1.TauDaemon)) string {
 		td := fromSample(t, file)

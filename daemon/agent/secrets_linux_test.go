@@ -14,11 +14,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -97,7 +99,7 @@ func TestNoOutputDependsOnASecret(t *testing.T) {
 	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../hack/test/harness/faketau").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	var exchange atomic.Pointer[krakentest.Server]
+	var exchange atomic.Pointer[http.Handler]
 	mux := http.NewServeMux()
 	mux.HandleFunc("/strategy", func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Tick uint64 }
@@ -107,7 +109,7 @@ func TestNoOutputDependsOnASecret(t *testing.T) {
 	mux.HandleFunc("/source/", func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"p":%q}`, r.URL.Path+guesses())
 	})
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { exchange.Load().ServeHTTP(w, r) })
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { (*exchange.Load()).ServeHTTP(w, r) })
 	server := httptest.NewServer(mux)
 	defer server.Close()
 	common := fmt.Sprintf(`tick: {interval: 1m, deadline: 30s}
@@ -133,10 +135,22 @@ oracle:
 			})
 			s.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
 				Errors: []string{"EOrder:Insufficient funds of " + k.apiKey + guesses()}})
-			exchange.Store(s)
+			exchange.Store(new(http.Handler(s)))
 			put(t, secret, credential.APIKey, k.apiKey)
 			put(t, secret, credential.PrivateKey, k.apiSecret)
 			return fmt.Sprintf(krakenVenue, server.URL)
+		}, `"result":"rejected"`},
+		"binance": {func(t *testing.T, k keys, secret string) string {
+			s := binancetest.New(k.apiKey, k.apiSecret, time.Now)
+			s.With(func(s *binancetest.State) {
+				s.Balances["USDT"], s.MinNotional, s.Bid = fixed.MustParse("100000"), 0, fixed.MustParse("100")
+				s.Faults = []binancetest.Fault{{Request: "POST /api/v3/order", Lasting: true, Status: http.StatusBadRequest,
+					Body: fmt.Sprintf(`{"code":-2010,"msg":%q}`, k.apiKey+guesses())}}
+			})
+			exchange.Store(new(http.Handler(s)))
+			put(t, secret, credential.APIKey, k.apiKey)
+			put(t, secret, credential.PrivateKey, k.apiSecret)
+			return strings.NewReplacer("kraken", "binance", "ETH/USD", "ETH/USDT").Replace(fmt.Sprintf(krakenVenue, server.URL))
 		}, `"result":"rejected"`},
 		"wallet": {func(t *testing.T, k keys, secret string) string {
 			key, err := crypto.HexToECDSA(k.wallet)

@@ -7,6 +7,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/daemon/venue/uniswapv2"
@@ -17,7 +18,10 @@ import (
 func newLiveVenue(c *config.Config) (venue.Venue, error) {
 	switch v := c.Venue.Live.(type) {
 	case *config.ExchangeVenue:
-		if v.Name == "kraken" {
+		switch v.Name {
+		case "binance":
+			return binance.New(*v, loop.SystemClock().Wall)
+		case "kraken":
 			return kraken.New(*v, loop.SystemClock().Wall)
 		}
 	case *config.UniswapV2Venue:

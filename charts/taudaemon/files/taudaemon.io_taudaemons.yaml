@@ -20,7 +20,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - jsonPath: .status.mode
+    - jsonPath: .status.environment
       name: Mode
       type: string
     - jsonPath: .status.state
@@ -445,8 +445,8 @@ spec:
                 type: string
               market:
                 description: |-
-                  market that the agent trades, such as ETH/USD. oracle.exchanges and venue.kraken need it. It
-                  can't change while the agent is Live.
+                  market that the agent trades, such as ETH/USD. oracle.exchanges and a venue that is an exchange
+                  need it. It can't change while the agent is Live.
                 maxLength: 33
                 type: string
                 x-kubernetes-validations:
@@ -2912,7 +2912,7 @@ spec:
                   deadline:
                     description: |-
                       deadline of one tick, from fetching prices to writing the ledger. Missing it is an anomaly. If
-                      absent, it is the interval, clamped to between 1s and 5s. With venue.kraken it is 5s, with
+                      absent, it is the interval, clamped to between 1s and 5s. With an exchange it is 5s, with
                       venue.uniswapV2 30s. With engine.tau.protocol File and runs All it is 30s.
                     maxLength: 20
                     type: string
@@ -2958,6 +2958,57 @@ spec:
                 description: venue is where orders go in mode Live. It may also be
                   set in mode Paper.
                 properties:
+                  binance:
+                    description: binance is the spot market of the exchange Binance,
+                      or its testnet.
+                    properties:
+                      secretRef:
+                        description: |-
+                          secretRef names a Secret with the keys api-key and private-key, which is the secret key of an
+                          HMAC API key. In a cluster it also needs allowed-hosts, with the host of url. Mode Live requires
+                          it; mode Paper does not mount it. Only one Live agent may use an account, and a second one
+                          becomes Stalled. Two Secrets for the same account are not detected.
+                        properties:
+                          name:
+                            description: name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: 'must be a valid object name: lowercase letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
+                              rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
+                        required:
+                        - name
+                        type: object
+                      testnet:
+                        default: false
+                        description: |-
+                          testnet selects the Spot Test Network, whose funds have no value. It has its own API keys, and
+                          the agent keeps a separate ledger for it. Default: false.
+                        type: boolean
+                      url:
+                        description: |-
+                          url of the REST API, https and without a path. If absent, it is https://api.binance.com, or
+                          https://testnet.binance.vision with testnet.
+                        maxLength: 256
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be https:// and a host without a path, such
+                            as https://api.binance.com
+                          rule: self.matches(r'^https://[^\s/?#@]+$')
+                    type: object
+                    x-kubernetes-validations:
+                    - fieldPath: .url
+                      message: 'must be the testnet with testnet: true, and only then;
+                        omit it to get the right one'
+                      rule: '!has(self.url) || !self.url.lowerAscii().contains(self.testnet
+                        ? ''.binance.'' : ''testnet.binance.'') || self.testnet &&
+                        self.url == ''https://testnet.binance.vision'''
                   kraken:
                     description: kraken is the spot market of the exchange Kraken.
                     properties:
@@ -3203,19 +3254,20 @@ spec:
                       rule: self.base.lowerAscii() != self.quote.lowerAscii()
                 type: object
                 x-kubernetes-validations:
-                - message: 'must set at most one of kraken and uniswapV2: create a
-                    TauDaemon for each venue'
-                  rule: '!has(self.kraken) || !has(self.uniswapV2)'
+                - message: 'must set at most one of binance, kraken and uniswapV2:
+                    create a TauDaemon for each venue'
+                  rule: '(has(self.binance) ? 1 : 0) + (has(self.kraken) ? 1 : 0)
+                    + (has(self.uniswapV2) ? 1 : 0) <= 1'
             required:
             - economics
             type: object
             x-kubernetes-validations:
             - fieldPath: .mode
-              message: Live needs venue.kraken with a secretRef, or venue.uniswapV2
-                with a secretRef and an account
-              rule: self.mode != 'Live' || has(self.venue.kraken) && has(self.venue.kraken.secretRef)
-                || has(self.venue.uniswapV2) && has(self.venue.uniswapV2.secretRef)
-                && has(self.venue.uniswapV2.account)
+              message: Live needs venue.binance or venue.kraken with a secretRef,
+                or venue.uniswapV2 with a secretRef and an account
+              rule: self.mode != 'Live' || has(self.venue.binance) && has(self.venue.binance.secretRef)
+                || has(self.venue.kraken) && has(self.venue.kraken.secretRef) || has(self.venue.uniswapV2)
+                && has(self.venue.uniswapV2.secretRef) && has(self.venue.uniswapV2.account)
             - fieldPath: .oracle
               message: 'must set exchanges or sources with mode Live: only mode Paper
                 falls back to simulated prices'
@@ -3241,9 +3293,10 @@ spec:
                 % of equity a day'
               rule: self.mode != 'Live' || has(self.risk.maxDailyLossBps)
             - fieldPath: .market
-              message: is required with oracle.exchanges and with venue.kraken, such
-                as ETH/USD
-              rule: has(self.market) || size(self.oracle.exchanges) == 0 && !has(self.venue.kraken)
+              message: is required with oracle.exchanges, venue.binance and venue.kraken,
+                such as ETH/USD
+              rule: has(self.market) || size(self.oracle.exchanges) == 0 && !has(self.venue.binance)
+                && !has(self.venue.kraken)
             - fieldPath: .oracle.exchanges
               message: 'must not include Binance for a USD market: it quotes USDT.
                 Remove Binance, or trade a USDT market'
@@ -3270,6 +3323,9 @@ spec:
               message: must not be set with venue.uniswapV2, which has no stop orders
               rule: '!has(self.risk.exchangeStop) || !has(self.venue.uniswapV2)'
             - fieldPath: .economics.burnShareBps
+              message: must be 0 with venue.binance, where nothing can be burned
+              rule: '!has(self.venue.binance) || self.economics.burnShareBps == 0'
+            - fieldPath: .economics.burnShareBps
               message: must be 0 with venue.kraken, where nothing can be burned
               rule: '!has(self.venue.kraken) || self.economics.burnShareBps == 0'
             - fieldPath: .lease.duration
@@ -3278,6 +3334,11 @@ spec:
               rule: '!has(self.tick.deadline) || !has(self.lease.duration) || duration(self.lease.duration)
                 >= duration(self.tick.deadline) + duration(self.tick.deadline) + duration(self.tick.deadline)
                 + duration(self.tick.deadline)'
+            - fieldPath: .tick.deadline
+              message: must be at least 5s with venue.binance; omit it to get a valid
+                default
+              rule: '!has(self.tick.deadline) || !has(self.venue.binance) || duration(self.tick.deadline)
+                >= duration(''5s'')'
             - fieldPath: .tick.deadline
               message: must be at least 5s with venue.kraken; omit it to get a valid
                 default
@@ -3484,6 +3545,15 @@ spec:
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                     type: object
                 type: object
+              environment:
+                description: |-
+                  environment is Testnet while mode Live runs on an exchange's testnet, and otherwise the same as
+                  mode. kubectl get shows it as MODE.
+                enum:
+                - Paper
+                - Testnet
+                - Live
+                type: string
               exchangeStop:
                 description: |-
                   exchangeStop last reported: the stop order that spec.risk.exchangeStop keeps at the exchange. It
@@ -3811,6 +3881,18 @@ spec:
           rule: oldSelf.spec.mode != 'Live' && !(has(oldSelf.status) && has(oldSelf.status.mode)
             && oldSelf.status.mode == 'Live') || has(self.spec.market) == has(oldSelf.spec.market)
             && (!has(self.spec.market) || self.spec.market == oldSelf.spec.market)
+        - fieldPath: .spec.venue.binance
+          message: can't be added, removed or given another testnet, url or secretRef
+            while the agent is Live, because its position is there. Set mode to Paper
+            and wait until status.mode is Paper, or create another TauDaemon
+          rule: oldSelf.spec.mode != 'Live' && !(has(oldSelf.status) && has(oldSelf.status.mode)
+            && oldSelf.status.mode == 'Live') || has(self.spec.venue.binance) == has(oldSelf.spec.venue.binance)
+            && (!has(self.spec.venue.binance) || self.spec.venue.binance.testnet ==
+            oldSelf.spec.venue.binance.testnet && has(self.spec.venue.binance.url)
+            == has(oldSelf.spec.venue.binance.url) && (!has(self.spec.venue.binance.url)
+            || self.spec.venue.binance.url == oldSelf.spec.venue.binance.url) && has(self.spec.venue.binance.secretRef)
+            == has(oldSelf.spec.venue.binance.secretRef) && (!has(self.spec.venue.binance.secretRef)
+            || self.spec.venue.binance.secretRef.name == oldSelf.spec.venue.binance.secretRef.name))
         - fieldPath: .spec.venue.kraken
           message: can't be added, removed or given another url or secretRef while
             the agent is Live, because its position is there. Set mode to Paper and

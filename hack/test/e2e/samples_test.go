@@ -43,6 +43,7 @@ var stories = map[string]func(story, *internet){
 	"13-pause-at-night":             pauseAtNight,
 	"14-restore-a-ledger":           restoreALedger,
 	"15-tau-binary":                 tauBinary,
+	"16-binance-testnet":            binanceTestnet,
 }
 
 // TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -68,6 +69,9 @@ func TestTheSamplesRun(t *testing.T) {
 	}
 	_ = told.Wait() // a story fails its own test
 }
+
+// binanceTestnet only has the manifest admitted, because the cluster has no double of Binance.
+func binanceTestnet(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
 
 func firstTry(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")

@@ -1,0 +1,150 @@
+package binance
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// fresh is how long balances and the clock's offset are used. Reading both costs 21 of the
+	// exchange's 6000 request weight a minute.
+	fresh = time.Second
+	// listsLag is how long the exchange's queries may lag behind its matching engine.
+	listsLag = 10 * time.Second
+)
+
+// Venue trades one symbol. It is not safe for concurrent use.
+type Venue struct {
+	*client
+	base, quote string
+	begun       time.Time
+
+	symbol    symbol
+	account   core.Account
+	accountAt time.Time   // when it was read; zero when it must be read again
+	takerRate fixed.Value // of the account, before discounts
+	stop      openStop
+	sent      []string         // the last client order IDs
+	buysDay   time.Time        // the day of the first buy under max-daily-buys
+	buys      []credential.Buy // those that the exchange listed for that day
+}
+
+var (
+	_ venue.Venue       = (*Venue)(nil)
+	_ venue.StopOrders  = (*Venue)(nil)
+	_ venue.OrderLister = (*Venue)(nil)
+	_ venue.Bidder      = (*Venue)(nil)
+	_ venue.Inspector   = (*Venue)(nil)
+)
+
+// New reads the credentials and makes no request. An error names a credential's file and never
+// shows its content. now is the wall clock.
+func New(c config.ExchangeVenue, now func() time.Time) (*Venue, error) {
+	client, err := newClient(c, now)
+	if err != nil {
+		return nil, err
+	}
+	v := &Venue{client: client, begun: now(), symbol: symbol{tick: unit, lot: core.Lot{Step: unit}}}
+	v.base, v.quote, _ = strings.Cut(c.Market, "/")
+	return v, nil
+}
+
+// Name implements venue.Venue.
+func (*Venue) Name() string { return "binance" }
+
+// within reports whether t is set, and less than d in the past.
+func (v *Venue) within(t time.Time, d time.Duration) bool {
+	age := v.now().Sub(t)
+	return !t.IsZero() && 0 <= age && age < d
+}
+
+// spare returns an error if the rest of this minute's request weight is kept for exits. Every
+// program behind our IP address counts.
+func (v *Venue) spare() error {
+	if limit := v.symbol.weightPerMinute; limit > 0 && v.weightMinute == v.minute() && v.weight >= limit-limit/5 {
+		return fmt.Errorf("this IP address has used %d of this minute's request weight of %d, and the rest is kept for exits", v.weight, limit)
+	}
+	return nil
+}
+
+// Account implements venue.Venue. It returns the balances that no open order holds, except for our
+// stop, and the exchange's clock if it can be read.
+func (v *Venue) Account(ctx context.Context) core.Account {
+	if !v.within(v.accountAt, fresh) {
+		a, err := v.read(ctx)
+		if err != nil {
+			return core.Account{Err: err.Error()}
+		}
+		v.account, v.accountAt = a, v.now()
+	}
+	return v.withStop(v.account)
+}
+
+func (v *Venue) read(ctx context.Context) (a core.Account, err error) {
+	if err := v.spare(); err != nil {
+		return a, err
+	}
+	if err := v.learn(ctx); err != nil {
+		return a, err
+	}
+	a.Lot, a.MarketStatus = v.symbol.lot, v.symbol.closed()
+	asked := v.now().UnixMilli()
+	if server, err := v.sync(ctx); err == nil {
+		a.Server, a.Asked, a.Received = server, asked, v.syncedAt.UnixMilli()
+	}
+	account, err := call(ctx, v.client, v.api.NewGetAccountService().OmitZeroBalances(true).Do)
+	if err == nil && account.Balances == nil { // an empty account has an empty list
+		err = errMalformed
+	}
+	if err != nil {
+		return a, fmt.Errorf("balances: %w", err)
+	}
+	var m amounts
+	for _, b := range account.Balances {
+		switch b.Asset {
+		case v.base:
+			a.Base, a.Held = m.keep(venue.ParseBalance(b.Free)), m.keep(venue.ParseBalance(b.Locked))
+		case v.quote:
+			a.Quote = m.keep(venue.ParseBalance(b.Free))
+		}
+	}
+	if m.err != nil {
+		return a, fmt.Errorf("balances: %w", m.err)
+	}
+	if !account.CanTrade {
+		a.MarketStatus = cmp.Or(a.MarketStatus, "account restricted")
+	}
+	v.takerRate = new(amounts).parse(account.CommissionRates.Taker)
+	return a, nil
+}
+
+// Bid implements venue.Bidder.
+func (v *Venue) Bid(ctx context.Context, _ fixed.Value) (fixed.Value, error) {
+	return v.bid(ctx, v.config.Pair)
+}
+
+func (v *Venue) bid(ctx context.Context, pair string) (fixed.Value, error) {
+	tickers, err := call(ctx, v.client, v.api.NewListBookTickersService().Symbol(pair).Do)
+	if err != nil {
+		return 0, err
+	}
+	if len(tickers) != 1 || tickers[0] == nil {
+		return 0, errMalformed
+	}
+	var m amounts
+	bid := m.parse(tickers[0].BidPrice)
+	if bid == 0 {
+		return 0, cmp.Or(m.err, errors.New("the order book has no bid"))
+	}
+	return bid, nil
+}

@@ -1,0 +1,246 @@
+package binancetest
+
+import (
+	"cmp"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Order is an order that the exchange accepted. Its orderId is its place in State.Orders, from 1.
+type Order struct {
+	// PlacedAs is the client order ID of the submission. ClientID is that until a cancel replaces it.
+	PlacedAs, ClientID              string
+	Side, Type, TimeInForce, Status string
+	Qty, Price, Trigger             fixed.Value
+	Executed, Cost                  fixed.Value
+	Trades                          []Trade
+	// Time is in Unix milliseconds.
+	Time int64
+}
+
+// Trade is one execution of an order.
+type Trade struct {
+	ID, Time        int64
+	Qty, Price, Fee fixed.Value
+	FeeAsset        string
+}
+
+// Open reports whether the order rests.
+func (o *Order) Open() bool { return o.Status == "NEW" || o.Status == "PARTIALLY_FILLED" }
+
+// times returns a product with eight decimals.
+func times(a, b fixed.Value) fixed.Value {
+	product, _ := a.Mul(b, fixed.Floor) // a test's amounts are small
+	return product - product%10
+}
+
+func (s *State) average() fixed.Value { return cmp.Or(s.Average, s.Bid) }
+
+func (s *State) locked(asset string) (sum fixed.Value) {
+	for _, o := range s.Orders {
+		if o.Open() && o.Side == "SELL" && asset == s.Base {
+			sum += o.Qty - o.Executed
+		}
+	}
+	return sum
+}
+
+var (
+	legalAmount = regexp.MustCompile(`^\d{1,20}(\.\d{1,8})?$`)
+	legalID     = regexp.MustCompile(`^[\w-]{1,36}$`)
+)
+
+// parse returns the order of a request, or the error for one that never reaches the matching engine.
+func (s *State) parse(p url.Values) (*Order, any) {
+	id := cmp.Or(p.Get("newClientOrderId"), "generated"+strconv.Itoa(len(s.Orders)))
+	o := &Order{PlacedAs: id, ClientID: id, Side: p.Get("side"), Type: p.Get("type"), TimeInForce: p.Get("timeInForce"), Status: "NEW", Time: s.ms()}
+	for name, into := range map[string]*fixed.Value{"quantity": &o.Qty, "price": &o.Price, "stopPrice": &o.Trigger} {
+		if p.Has(name) && !legalAmount.MatchString(p.Get(name)) || !legalID.MatchString(id) {
+			return nil, apiError{-1100, "Illegal characters found in a parameter."}
+		}
+		*into, _ = fixed.Parse(p.Get(name)) // 0 if it is absent
+	}
+	limited, price := o.Type != "STOP_LOSS", cmp.Or(o.Price, s.average())
+	filter := ""
+	switch {
+	case limited != p.Has("price") || limited != p.Has("timeInForce") || (o.Type == "LIMIT") == p.Has("stopPrice"):
+		return nil, apiError{-1128, "Combination of optional parameters invalid."}
+	case o.Price%s.Tick != 0 || o.Trigger%s.Tick != 0 || limited && o.Price == 0:
+		filter = "PRICE_FILTER"
+	case o.Qty%s.Step != 0 || o.Qty < s.MinQty || o.Qty > s.MaxQty:
+		filter = "LOT_SIZE"
+	case o.Side == "SELL" && price < times(s.average(), s.SellFloor) || price > 5*s.average():
+		filter = "PERCENT_PRICE_BY_SIDE"
+	case times(o.Qty, price) < s.MinNotional:
+		filter = "NOTIONAL"
+	default:
+		return o, nil
+	}
+	return nil, apiError{-1013, "Filter failure: " + filter}
+}
+
+func (s *State) test(p url.Values) any {
+	if _, failed := s.parse(p); failed != nil {
+		return failed
+	}
+	return object{}
+}
+
+func (s *State) place(p url.Values) any {
+	o, failed := s.parse(p)
+	switch {
+	case failed != nil:
+		return failed
+	case s.Status != "TRADING":
+		return apiError{-2010, "Market is closed."}
+	case o.Type == "STOP_LOSS" && !s.MarketStops:
+		return apiError{-2010, "Stop loss orders are not supported for this symbol."}
+	case slices.ContainsFunc(s.Orders, func(x *Order) bool { return x.Open() && x.ClientID == o.ClientID }):
+		return apiError{-2010, "Duplicate order sent."}
+	case o.Trigger >= s.Bid && o.Trigger > 0:
+		return apiError{-2010, "Stop price would trigger immediately."}
+	case o.Side == "BUY" && times(o.Qty, o.Price) > s.Balances[s.Quote] || o.Side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base):
+		return apiError{-2010, "Account has insufficient balance for requested action."}
+	}
+	if s.Orders = append(s.Orders, o); o.Trigger == 0 {
+		s.match(o)
+	}
+	fills := []object{}
+	for _, t := range o.Trades {
+		fills = append(fills, object{"price": text(t.Price), "qty": text(t.Qty), "commission": text(t.Fee), "commissionAsset": t.FeeAsset, "tradeId": t.ID})
+	}
+	return s.describe(o, object{"transactTime": o.Time, "workingTime": o.Time, "fills": fills})
+}
+
+// trigger executes the stop orders that the bid has reached.
+func (s *State) trigger() {
+	for _, o := range s.Orders {
+		if o.Open() && o.Trigger >= s.Bid && s.Status == "TRADING" {
+			s.match(o)
+		}
+	}
+}
+
+func (s *State) match(o *Order) {
+	price, left := s.Bid, min(o.Qty-o.Executed, s.Depth-s.Depth%s.Step)
+	if o.Side == "BUY" {
+		price = s.Ask
+	}
+	if o.Side == "BUY" && price > o.Price || o.Side == "SELL" && price < o.Price {
+		left = 0
+	}
+	for left > 0 {
+		qty := min(left, cmp.Or(s.Slice, left))
+		left -= qty
+		s.trade(o, qty, price)
+	}
+	switch {
+	case o.Executed == o.Qty:
+		o.Status = "FILLED"
+	case s.SelfTrade:
+		o.Status = "EXPIRED_IN_MATCH"
+	case o.TimeInForce != "GTC":
+		o.Status = "EXPIRED"
+	case o.Executed > 0:
+		o.Status = "PARTIALLY_FILLED"
+	}
+}
+
+func (s *State) trade(o *Order, qty, price fixed.Value) {
+	cost, rate, sign := times(qty, price), fixed.Value(s.FeeBps)*fixed.One/10_000, fixed.Value(1)
+	if o.Side == "SELL" {
+		sign = -1
+	}
+	s.trades++
+	t := Trade{ID: s.trades, Time: s.ms(), Qty: qty, Price: price, Fee: times(cost, rate), FeeAsset: s.Quote}
+	if inBNB, err := t.Fee.Div(s.BNBPrice, fixed.Floor); err == nil && inBNB <= s.Balances["BNB"] {
+		t.Fee, t.FeeAsset = inBNB-inBNB%10, "BNB"
+	} else if o.Side == "BUY" && !s.FeeInQuote {
+		t.Fee, t.FeeAsset = times(qty, rate), s.Base
+	}
+	s.Balances[s.Base] += sign * qty
+	s.Balances[s.Quote] -= sign * cost
+	s.Balances[t.FeeAsset] -= t.Fee
+	o.Executed, o.Cost, o.Trades = o.Executed+qty, o.Cost+cost, append(o.Trades, t)
+}
+
+func (s *State) number(o *Order) int64 { return int64(slices.Index(s.Orders, o) + 1) }
+
+// describe returns the fields that every description of an order has, and more.
+func (s *State) describe(o *Order, more object) object {
+	all := object{
+		"symbol": s.Base + s.Quote, "orderId": s.number(o), "orderListId": -1, "clientOrderId": o.ClientID, "price": text(o.Price),
+		"origQty": text(o.Qty), "executedQty": text(o.Executed), "cummulativeQuoteQty": text(o.Cost), "origQuoteOrderQty": text(0),
+		"status": o.Status, "timeInForce": cmp.Or(o.TimeInForce, "GTC"), "type": o.Type, "side": o.Side, "selfTradePreventionMode": "EXPIRE_MAKER",
+	}
+	maps.Copy(all, more)
+	return all
+}
+
+func (s *State) visible(ms int64) bool { return s.Lag == 0 || s.ms()-ms >= s.Lag.Milliseconds() }
+
+// list describes the orders that queries show and that match.
+func (s *State) list(match func(*Order) bool) []object {
+	all := []object{}
+	for _, o := range s.Orders {
+		if s.visible(o.Time) && match(o) {
+			all = append(all, s.describe(o, object{"stopPrice": text(o.Trigger), "icebergQty": text(0), "time": o.Time, "updateTime": o.Time,
+				"isWorking": o.Trigger == 0 || o.Executed > 0, "workingTime": o.Time}))
+		}
+	}
+	return all
+}
+
+func (s *State) query(p url.Values) any {
+	found := s.list(func(o *Order) bool {
+		return o.ClientID == p.Get("origClientOrderId") || s.number(o) == integer(p, "orderId", 0)
+	})
+	if len(found) == 0 {
+		return apiError{-2013, "Order does not exist."}
+	}
+	return found[len(found)-1]
+}
+
+func (s *State) cancel(p url.Values) any {
+	for _, o := range s.Orders {
+		if id := o.ClientID; o.Open() && id == p.Get("origClientOrderId") {
+			o.Status, o.ClientID = "CANCELED", cmp.Or(p.Get("newClientOrderId"), "generated")
+			return s.describe(o, object{"origClientOrderId": id, "transactTime": s.ms()})
+		}
+	}
+	return apiError{-2011, "Unknown order sent."}
+}
+
+func (s *State) openOrders(url.Values) any { return s.list((*Order).Open) }
+
+func (s *State) allOrders(p url.Values) any {
+	all := s.list(func(o *Order) bool {
+		return o.Time >= integer(p, "startTime", 0) && s.number(o) >= integer(p, "orderId", 0)
+	})
+	n := min(len(all), int(integer(p, "limit", 500)))
+	if p.Has("startTime") || p.Has("orderId") {
+		return all[:n]
+	}
+	return all[len(all)-n:]
+}
+
+func (s *State) myTrades(p url.Values) any {
+	all := []object{}
+	for i, o := range s.Orders {
+		for _, t := range o.Trades {
+			if int64(i+1) == integer(p, "orderId", 0) && t.ID >= integer(p, "fromId", 0) && s.visible(t.Time) {
+				all = append(all, object{
+					"symbol": s.Base + s.Quote, "id": t.ID, "orderId": i + 1, "orderListId": -1, "price": text(t.Price), "qty": text(t.Qty),
+					"quoteQty": text(times(t.Qty, t.Price)), "commission": text(t.Fee), "commissionAsset": t.FeeAsset, "time": t.Time,
+					"isBuyer": o.Side == "BUY", "isMaker": false, "isBestMatch": true,
+				})
+			}
+		}
+	}
+	return all[:min(len(all), int(integer(p, "limit", 500)))]
+}

@@ -1,0 +1,314 @@
+// Package binancetest is a fake of Binance's spot REST API for one symbol. It checks signatures,
+// timestamps, request weights and filters, keeps balances, fills orders and triggers stops. It
+// shares no code with package binance. docs/tested.md lists what it was compared with.
+package binancetest
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// State is the exchange. A test reads and changes it through Server.With.
+type State struct {
+	Key, Secret string
+	Base, Quote string
+	Now         func() time.Time
+	// Skew is added to Now.
+	Skew time.Duration
+	// Testnet has no /sapi endpoints.
+	Testnet bool
+	// MayTrade and MayWithdraw are the key's permissions.
+	MayTrade, MayWithdraw bool
+
+	// Status is the symbol's. With "" the exchange does not know the symbol.
+	Status                                  string
+	Tick, Step, MinQty, MaxQty, MinNotional fixed.Value
+	// SellFloor is askMultiplierDown. It refers to Average, or to Bid if that is 0.
+	SellFloor, Average fixed.Value
+	// MarketStops allows STOP_LOSS orders.
+	MarketStops bool
+	// The book has Depth at Bid and at Ask. An order is filled in trades of at most Slice, if set.
+	Bid, Ask, Depth, Slice fixed.Value
+	// SelfTrade makes an order meet one of the same account after Depth.
+	SelfTrade bool
+
+	// Balances include what stop orders lock.
+	Balances map[string]fixed.Value
+	// Listed, if set, replaces the free balances that the account lists.
+	Listed func(free map[string]string)
+	// FeeBps is taken in BNB, at BNBPrice, while that is set and the account has enough. Otherwise it
+	// is taken from what a trade receives, or with FeeInQuote always in the quote asset.
+	FeeBps     int64
+	BNBPrice   fixed.Value
+	FeeInQuote bool
+
+	// Orders are in the order of their arrival.
+	Orders []*Order
+	// Lag is how long a new order or trade is missing from queries.
+	Lag time.Duration
+	// Weight is what the IP address has used of WeightLimit in this minute.
+	Weight, WeightLimit int64
+	// Faults apply to the first matching request each.
+	Faults []Fault
+	// Log has the method and path of every request.
+	Log []string
+
+	minute, trades int64
+}
+
+// Fault replaces the response to a request.
+type Fault struct {
+	// Request is a method and a path, such as "POST /api/v3/order". Empty matches every request.
+	Request string
+	// Lasting keeps the fault in place after its first use.
+	Lasting bool
+	// Executed lets the exchange process the request first.
+	Executed bool
+	// Delay passes on the exchange's clock before the request arrives. The response is the real one.
+	Delay time.Duration
+	// Status is the HTTP status. With 0, and without Delay, the connection is cut.
+	Status     int
+	Body       string
+	RetryAfter int
+}
+
+// Server is the exchange's http.Handler. It is safe for concurrent use.
+type Server struct {
+	mu    sync.Mutex
+	state State
+}
+
+// New returns an exchange that trades ETH for USDT around 2000, with a fee of 10 bps. The account
+// has 1000 USDT.
+func New(key, secret string, now func() time.Time) *Server {
+	val := fixed.MustParse
+	return &Server{state: State{
+		Key: key, Secret: secret, Base: "ETH", Quote: "USDT", Now: now, MayTrade: true, Status: "TRADING", MarketStops: true,
+		Tick: val("0.01"), Step: val("0.0001"), MinQty: val("0.0001"), MaxQty: val("9000"), MinNotional: val("5"), SellFloor: val("0.2"),
+		Bid: val("1999.5"), Ask: val("2000.5"), Depth: val("5"), FeeBps: 10, WeightLimit: 6000,
+		Balances: map[string]fixed.Value{"USDT": val("1000")},
+	}}
+}
+
+// With calls f between requests. Then it triggers the stop orders that the bid has reached.
+func (s *Server) With(f func(*State)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f(&s.state)
+	s.state.trigger()
+}
+
+type object = map[string]any
+
+// apiError is the body of a response with status 400.
+type apiError struct {
+	Code    int    `json:"code"`
+	Message string `json:"msg"`
+}
+
+var endpoints = map[string]struct {
+	weight int64
+	signed bool
+	serve  func(*State, url.Values) any
+}{
+	"GET /api/v3/time":                     {1, false, func(s *State, _ url.Values) any { return object{"serverTime": s.ms()} }},
+	"GET /api/v3/exchangeInfo":             {20, false, (*State).exchangeInfo},
+	"GET /api/v3/avgPrice":                 {2, false, (*State).averagePrice},
+	"GET /api/v3/ticker/bookTicker":        {2, false, (*State).bookTicker},
+	"GET /api/v3/account":                  {20, true, (*State).account},
+	"GET /api/v3/account/commission":       {20, true, (*State).commission},
+	"GET /sapi/v1/account/apiRestrictions": {0, true, (*State).restrictions},
+	"POST /api/v3/order":                   {1, true, (*State).place},
+	"POST /api/v3/order/test":              {1, true, (*State).test},
+	"GET /api/v3/order":                    {4, true, (*State).query},
+	"DELETE /api/v3/order":                 {1, true, (*State).cancel},
+	"GET /api/v3/openOrders":               {6, true, (*State).openOrders},
+	"GET /api/v3/allOrders":                {20, true, (*State).allOrders},
+	"GET /api/v3/myTrades":                 {5, true, (*State).myTrades},
+}
+
+// ServeHTTP implements http.Handler.
+func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body) // a truncated body fails its signature
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x, name := &s.state, r.Method+" "+r.URL.Path
+	x.Log = append(x.Log, name)
+	i := slices.IndexFunc(x.Faults, func(f Fault) bool { return f.Request == "" || f.Request == name })
+	var fault Fault
+	if i >= 0 {
+		if fault = x.Faults[i]; !fault.Lasting {
+			x.Faults = slices.Delete(x.Faults, i, i+1)
+		}
+	}
+	x.Skew += fault.Delay
+	if i < 0 || fault.Delay > 0 {
+		status, result := x.serve(w.Header(), r, r.URL.RawQuery+string(body))
+		x.Skew -= fault.Delay
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(status)
+		_ = json.NewEncoder(w).Encode(result)
+		return
+	}
+	if fault.Executed {
+		x.serve(w.Header(), r, r.URL.RawQuery+string(body))
+	}
+	if fault.Status == 0 {
+		panic(http.ErrAbortHandler)
+	}
+	if fault.RetryAfter > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(fault.RetryAfter))
+	}
+	w.WriteHeader(fault.Status)
+	_, _ = io.WriteString(w, fault.Body)
+}
+
+func (s *State) ms() int64 { return s.Now().Add(s.Skew).UnixMilli() }
+
+func (s *State) serve(header http.Header, r *http.Request, payload string) (status int, result any) {
+	e, ok := endpoints[r.Method+" "+r.URL.Path]
+	if !ok || s.Testnet && strings.HasPrefix(r.URL.Path, "/sapi") {
+		return http.StatusNotFound, nil
+	}
+	if minute := s.ms() / 60_000; minute != s.minute {
+		s.minute, s.Weight = minute, 0
+	}
+	s.Weight += e.weight
+	header.Set("X-Mbx-Used-Weight-1m", strconv.FormatInt(s.Weight, 10))
+	if s.Weight > s.WeightLimit {
+		header.Set("Retry-After", strconv.FormatInt(60-s.ms()/1000%60, 10))
+		return http.StatusTooManyRequests, apiError{-1003, fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)}
+	}
+	p, _ := url.ParseQuery(payload)
+	signed, signature, _ := strings.Cut(payload, "&signature=")
+	mac := hmac.New(sha256.New, []byte(s.Secret))
+	_, _ = mac.Write([]byte(signed))
+	age, window := s.ms()-integer(p, "timestamp", 0), integer(p, "recvWindow", 5000)
+	switch symbol := p.Get("symbol"); {
+	case e.signed && (r.Header.Get("X-Mbx-Apikey") != s.Key || r.Method != http.MethodGet && !s.MayTrade):
+		return http.StatusUnauthorized, apiError{-2015, "Invalid API-key, IP, or permissions for action."}
+	case e.signed && signature != hex.EncodeToString(mac.Sum(nil)):
+		result = apiError{-1022, "Signature for this request is not valid."}
+	case window > 60_000:
+		result = apiError{-1131, "recvWindow must be less than 60000."}
+	case e.signed && (age <= -1000 || age > window):
+		result = apiError{-1021, "Timestamp for this request is outside of the recvWindow."}
+	case symbol != "" && (symbol != s.Base+s.Quote || s.Status == "") && (symbol != "BNB"+s.Quote || s.BNBPrice == 0):
+		result = apiError{-1121, "Invalid symbol."}
+	default:
+		result = e.serve(s, p)
+	}
+	if _, failed := result.(apiError); failed {
+		return http.StatusBadRequest, result
+	}
+	return http.StatusOK, result
+}
+
+func integer(p url.Values, name string, absent int64) int64 {
+	if n, err := strconv.ParseInt(p.Get(name), 10, 64); err == nil {
+		return n
+	}
+	return absent
+}
+
+// text formats an amount as the exchange does, with eight decimals.
+func text(v fixed.Value) string {
+	return fmt.Sprintf("%d.%08d", int64(v/fixed.One), int64(v%fixed.One/10))
+}
+
+func (s *State) exchangeInfo(url.Values) any {
+	types := []string{"LIMIT", "LIMIT_MAKER", "MARKET", "STOP_LOSS_LIMIT", "TAKE_PROFIT_LIMIT"}
+	if s.MarketStops {
+		types = append(types, "STOP_LOSS")
+	}
+	return object{
+		"timezone": "UTC", "serverTime": s.ms(), "exchangeFilters": []object{},
+		"rateLimits": []object{{"rateLimitType": "REQUEST_WEIGHT", "interval": "MINUTE", "intervalNum": 1, "limit": s.WeightLimit}},
+		"symbols": []object{{
+			"symbol": s.Base + s.Quote, "status": s.Status, "baseAsset": s.Base, "quoteAsset": s.Quote, "orderTypes": types,
+			"baseAssetPrecision": 8, "quotePrecision": 8, "quoteAssetPrecision": 8, "baseCommissionPrecision": 8, "quoteCommissionPrecision": 8,
+			"icebergAllowed": true, "ocoAllowed": true, "otoAllowed": true, "quoteOrderQtyMarketAllowed": true, "allowTrailingStop": true,
+			"cancelReplaceAllowed": true, "isSpotTradingAllowed": true, "isMarginTradingAllowed": false,
+			"permissions": []string{}, "permissionSets": [][]string{{"SPOT"}},
+			"defaultSelfTradePreventionMode": "EXPIRE_MAKER", "allowedSelfTradePreventionModes": []string{"EXPIRE_TAKER", "EXPIRE_MAKER"},
+			"filters": []object{
+				{"filterType": "PRICE_FILTER", "minPrice": text(s.Tick), "maxPrice": "1000000.00000000", "tickSize": text(s.Tick)},
+				{"filterType": "LOT_SIZE", "minQty": text(s.MinQty), "maxQty": text(s.MaxQty), "stepSize": text(s.Step)},
+				{"filterType": "MARKET_LOT_SIZE", "minQty": text(0), "maxQty": "92141578000.00000000", "stepSize": text(0)},
+				{"filterType": "PERCENT_PRICE_BY_SIDE", "bidMultiplierUp": "5", "bidMultiplierDown": "0.2", "askMultiplierUp": "5",
+					"askMultiplierDown": s.SellFloor.String(), "avgPriceMins": 5},
+				{"filterType": "NOTIONAL", "minNotional": text(s.MinNotional), "applyMinToMarket": true, "maxNotional": "9000000.00000000",
+					"applyMaxToMarket": false, "avgPriceMins": 5},
+				{"filterType": "MAX_NUM_ALGO_ORDERS", "maxNumAlgoOrders": 5},
+			},
+		}},
+	}
+}
+
+func (s *State) averagePrice(url.Values) any {
+	return object{"mins": 5, "price": text(s.average()), "closeTime": s.ms()}
+}
+
+func (s *State) bookTicker(p url.Values) any {
+	bid, ask := s.Bid, s.Ask
+	if p.Get("symbol") != s.Base+s.Quote {
+		bid, ask = s.BNBPrice, s.BNBPrice
+	}
+	return object{"symbol": p.Get("symbol"), "bidPrice": text(bid), "bidQty": text(s.Depth), "askPrice": text(ask), "askQty": text(s.Depth)}
+}
+
+func rates(bps int64) object {
+	rate := text(fixed.Value(bps) * fixed.One / 10_000)
+	return object{"maker": rate, "taker": rate, "buyer": text(0), "seller": text(0)}
+}
+
+func (s *State) account(url.Values) any {
+	free, balances := map[string]string{}, []object{}
+	for asset, total := range s.Balances {
+		if total > 0 {
+			free[asset] = text(total - s.locked(asset))
+		}
+	}
+	if s.Listed != nil {
+		s.Listed(free)
+	}
+	for asset, amount := range free {
+		balances = append(balances, object{"asset": asset, "free": amount, "locked": text(s.locked(asset))})
+	}
+	return object{
+		"makerCommission": s.FeeBps, "takerCommission": s.FeeBps, "buyerCommission": 0, "sellerCommission": 0, "commissionRates": rates(s.FeeBps),
+		"canTrade": true, "canWithdraw": true, "canDeposit": true, "brokered": false, "requireSelfTradePrevention": false, "preventSor": false,
+		"updateTime": s.ms(), "accountType": "SPOT", "balances": balances, "permissions": []string{"SPOT"}, "uid": 7,
+	}
+}
+
+func (s *State) commission(p url.Values) any {
+	if p.Has("recvWindow") {
+		return apiError{-1104, "Not all sent parameters were read."}
+	}
+	return object{
+		"symbol": s.Base + s.Quote, "standardCommission": rates(s.FeeBps), "specialCommission": rates(0), "taxCommission": rates(0),
+		"discount": object{"enabledForAccount": s.BNBPrice > 0, "enabledForSymbol": true, "discountAsset": "BNB", "discount": text(fixed.One)},
+	}
+}
+
+func (s *State) restrictions(url.Values) any {
+	return object{
+		"ipRestrict": true, "createTime": 1_700_000_000_000, "enableReading": true, "enableSpotAndMarginTrading": s.MayTrade,
+		"enableWithdrawals": s.MayWithdraw, "enableInternalTransfer": false, "permitsUniversalTransfer": false, "enableMargin": false,
+		"enableFutures": false, "enableVanillaOptions": false, "enablePortfolioMarginTrading": false, "tradingAuthorityExpirationTime": 0,
+	}
+}

@@ -1,0 +1,238 @@
+package binance
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/httpx"
+)
+
+const (
+	// maxResponseBytes bounds a response. The longest, 1000 orders, has about 500 KiB.
+	maxResponseBytes = 2 << 20
+	// requestTimeout is for a caller whose context has no deadline.
+	requestTimeout = 30 * time.Second
+	// idleTimeout is how long an idle connection may be reused. If the exchange closed it during a
+	// submission, the order's status would be unknown.
+	idleTimeout = 15 * time.Second
+	// An order needs a recvWindow of at least minWindow, and the exchange accepts at most maxWindow.
+	minWindow = 250 * time.Millisecond
+	maxWindow = time.Minute
+	// usualPause applies to a rate limit without Retry-After. maxPause is the exchange's longest ban.
+	usualPause = 10 * time.Second
+	maxPause   = 72 * time.Hour
+)
+
+// client is the transport of the library's requests. It signs a request and sends it once. It makes
+// one call at a time.
+type client struct {
+	api         *sdk.Client
+	config      config.ExchangeVenue
+	now         func() time.Time
+	next        http.RoundTripper
+	key, secret credential.Hidden[string] // the last ones that were read successfully
+
+	// offset is the exchange's clock less ours, in milliseconds. It is measured when the response
+	// arrives, so it is never too high, and an expiry on the exchange's clock is never too late.
+	offset   int64
+	syncedAt time.Time
+	// expires is the expiry of the order that is being submitted, in Unix milliseconds; otherwise 0.
+	expires     int64
+	pausedUntil time.Time
+	// weight is the request weight that our IP address has used in weightMinute.
+	weight, weightMinute int64
+	// body is the last successful response, for the fields that the library lacks.
+	body []byte
+}
+
+func newClient(c config.ExchangeVenue, now func() time.Time) (*client, error) {
+	next := httpx.NewClient().Transport
+	if t, ok := next.(*http.Transport); ok {
+		t.IdleConnTimeout = idleTimeout
+	}
+	cl := &client{api: sdk.NewClient("", ""), config: c, now: now, next: next}
+	cl.api.BaseURL, cl.api.HTTPClient = c.URL, &http.Client{Transport: cl, Timeout: requestTimeout}
+	return cl, cl.readKeys()
+}
+
+// readKeys reads both credentials, and keeps the earlier ones after an error.
+func (c *client) readKeys() error {
+	key, errKey := c.config.KeyFile.Token(c.config.URL, c.config.Host)
+	secret, errSecret := c.config.SecretFile.Token(c.config.URL, c.config.Host)
+	if err := cmp.Or(errKey, errSecret); err != nil {
+		return err
+	}
+	c.key, c.secret = key, secret
+	return nil
+}
+
+// sync measures the offset, and returns the exchange's clock in Unix milliseconds.
+func (c *client) sync(ctx context.Context) (int64, error) {
+	ctx, cancel := briefly(ctx)
+	defer cancel()
+	server, err := c.api.NewServerTimeService().Do(ctx)
+	if err != nil {
+		return 0, failureOf(err)
+	}
+	const farthest = 1 << 50 // 35,000 years
+	if server <= 0 || server > farthest {
+		return 0, errMalformed
+	}
+	c.syncedAt = c.now()
+	c.offset = server - c.syncedAt.UnixMilli()
+	return server, nil
+}
+
+// briefly returns the context of an optional request. It leaves most of the time to what follows.
+func briefly(ctx context.Context) (context.Context, context.CancelFunc) {
+	left := requestTimeout
+	if deadline, ok := ctx.Deadline(); ok {
+		left = time.Until(deadline)
+	}
+	return context.WithTimeout(ctx, left/4)
+}
+
+// call makes a request that may be repeated, so never an order. If the exchange rejects its
+// timestamp, call measures the clock and tries once more. An error is a *failure.
+func call[T any](ctx context.Context, c *client, do func(context.Context, ...sdk.RequestOption) (T, error)) (T, error) {
+	result, err := do(ctx)
+	if hasCode(err, codeTimestamp) {
+		if _, errSync := c.sync(ctx); errSync == nil {
+			result, err = do(ctx)
+		}
+	}
+	if err != nil {
+		return result, failureOf(err)
+	}
+	return result, nil
+}
+
+// minute returns the exchange's current interval of request weight.
+func (c *client) minute() int64 { return (c.now().UnixMilli() + c.offset) / time.Minute.Milliseconds() }
+
+// RoundTrip implements http.RoundTripper. Any status but 200 is an error, so no redirect is
+// followed. Every error is a *failure. A request counts as sent once it has a connection.
+func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
+	var sent atomic.Bool
+	request, err := c.prepare(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{
+		GotConn: func(httptrace.GotConnInfo) { sent.Store(true) },
+	}), r)
+	if err != nil {
+		return nil, &failure{text: err.Error()}
+	}
+	response, err := c.next.RoundTrip(request)
+	if err != nil {
+		return nil, &failure{sent: sent.Load(), text: httpx.Cause(err).Error()}
+	}
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes+1))
+	_ = response.Body.Close()
+	if used, err := strconv.ParseInt(response.Header.Get("X-Mbx-Used-Weight-1m"), 10, 64); err == nil {
+		c.weight, c.weightMinute = used, c.minute()
+	}
+	switch {
+	case response.StatusCode != http.StatusOK:
+		f := classify(response.StatusCode, body)
+		if f.limited {
+			c.pause(response.Header.Get("Retry-After"))
+		}
+		return nil, f
+	case err != nil:
+		return nil, &failure{sent: true, text: httpx.Cause(err).Error()}
+	case len(body) > maxResponseBytes:
+		return nil, &failure{sent: true, text: fmt.Sprintf("the response exceeds %d bytes", maxResponseBytes)}
+	}
+	c.body, response.Body = body, io.NopCloser(bytes.NewReader(body))
+	return response, nil
+}
+
+func (c *client) pause(retryAfter string) {
+	pause := usualPause
+	if seconds, err := strconv.ParseInt(retryAfter, 10, 32); err == nil && seconds > 0 {
+		pause = min(time.Duration(seconds)*time.Second, maxPause)
+	}
+	c.pausedUntil = c.now().Add(pause)
+}
+
+// prepare returns the request to send for the library's request r.
+func (c *client) prepare(ctx context.Context, r *http.Request) (*http.Request, error) {
+	params := r.URL.Query()
+	if r.Body != nil {
+		text, err := io.ReadAll(r.Body)
+		form, errForm := url.ParseQuery(string(text))
+		if err := cmp.Or(err, errForm, r.Body.Close()); err != nil {
+			return nil, err
+		}
+		for name, values := range form {
+			params[name] = values
+		}
+	}
+	if c.now().Before(c.pausedUntil) {
+		return nil, fmt.Errorf("rate limited: no requests until %s", c.pausedUntil.UTC().Format(time.DateTime))
+	}
+	header, payload := http.Header{"Accept": {"application/json"}, "User-Agent": {"taud"}}, params.Encode()
+	if params.Has("signature") {
+		if err := c.readKeys(); errors.As(err, new(*credential.DeniedError)) {
+			return nil, err
+		}
+		if err := c.stamp(params); err != nil {
+			return nil, err
+		}
+		params.Del("signature")
+		payload = params.Encode() + "&signature=" + sign(c.secret.Reveal(), params.Encode())
+		header.Set("X-Mbx-Apikey", c.key.Reveal())
+	}
+	target, body := c.config.URL+r.URL.Path, io.Reader(nil)
+	if r.Method == http.MethodPost {
+		body = strings.NewReader(payload)
+		header.Set("Content-Type", "application/x-www-form-urlencoded")
+	} else if payload != "" {
+		target += "?" + payload
+	}
+	request, err := http.NewRequestWithContext(ctx, r.Method, target, body)
+	if err != nil {
+		return nil, errors.New("invalid URL")
+	}
+	request.Header, request.GetBody = header, nil // without GetBody, net/http cannot send an order again
+	return request, nil
+}
+
+// stamp sets timestamp and recvWindow from one reading of the clock. So their sum is at most the
+// order's expiry on the exchange's clock, however long this process is suspended.
+func (c *client) stamp(params url.Values) error {
+	now := c.now().UnixMilli()
+	params.Set("timestamp", strconv.FormatInt(now+c.offset, 10))
+	if c.expires == 0 { // the default is 5 s, and not every endpoint takes the parameter
+		return nil
+	}
+	window := min(c.expires-now, maxWindow.Milliseconds())
+	if window < minWindow.Milliseconds() {
+		return fmt.Errorf("it expires in %d ms, but needs at least %v to reach the exchange", window, minWindow)
+	}
+	params.Set("recvWindow", strconv.FormatInt(window, 10))
+	return nil
+}
+
+// sign returns the signature of a request: HMAC-SHA256 of its parameters, in hex.
+func sign(secret, payload string) string {
+	mac := hmac.New(sha256.New, []byte(secret))
+	_, _ = mac.Write([]byte(payload)) // never fails
+	return hex.EncodeToString(mac.Sum(nil))
+}

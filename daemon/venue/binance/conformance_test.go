@@ -1,0 +1,104 @@
+package binance_test
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/venuetest"
+)
+
+const liveSpec = configtest.Eager + configtest.Live + `
+market: ETH/USDT
+quarantine: {clearTicks: 3}
+tick: {interval: 5s, deadline: 5s}
+oracle: {maxAge: 1.5s, sources: [{name: feed, http: {url: "https://feed.example", price: $.p}}]}
+economics: {tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 50}
+venue: {binance: {testnet: true, secretRef: {name: binance}}}
+`
+
+func (m *market) books() (b venuetest.Books) {
+	m.With(func(s *state) {
+		b.Base, b.Quote = s.Balances["ETH"]-val("1"), s.Balances["USDT"]
+		for _, o := range s.Orders {
+			b.Orders = append(b.Orders, venuetest.Order{ID: o.PlacedAs, Side: core.Side(strings.ToLower(o.Side)), Executed: o.Executed})
+			if o.Open() {
+				b.Stops++
+			}
+		}
+	})
+	return b
+}
+
+func conforming(t *testing.T) *venuetest.Venue {
+	m, a, price := newMarket(t), agenttest.New(t), val("2000")
+	m.With(func(s *state) { s.FeeInQuote = true }) // until the fault FeeInCoins
+	a.Spec, a.Clock, a.Time.Within = liveSpec, m.clock, nil
+	a.Wait = func() { a.Clock.Advance(5 * time.Second) }
+	a.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
+		account := *c.Venue.Live.(*config.ExchangeVenue)
+		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
+		return binance.New(account, a.Clock.Now)
+	}
+	quote := func(s *state) { s.Bid, s.Ask, s.Depth = price-val("0.5"), price+val("0.5"), val("5") }
+	a.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+		m.With(quote)
+		return []guard.Quote{{Source: "feed", Price: price, Published: ms, Received: ms}}
+	}
+	t.Cleanup(func() {
+		if text, _ := json.Marshal(a.Outcomes()); strings.Contains(string(text), testKey) || strings.Contains(string(text), "signature=") {
+			t.Errorf("want no credential in the ledger, got %s", text)
+		}
+	})
+	fail := func(f fault) func(core.Action) { return func(core.Action) { m.fail(f) } }
+	set := func(f func(*state)) func(core.Action) { return func(core.Action) { m.With(f) } }
+	var lasting func(map[string]string)
+	return &venuetest.Venue{
+		Agent: a, Books: m.books,
+		Heal: func() {
+			m.With(func(s *state) { s.Faults, s.Status, s.MinQty, s.Listed = nil, "TRADING", s.Step, lasting })
+		},
+		Move: func(bps int64) { price = val("0.2") * fixed.Value(bps); m.With(quote) },
+		Inject: map[venuetest.Fault]func(core.Action){
+			venuetest.LostReply:         fail(fault{Request: newOrder, Executed: true}),
+			venuetest.PartialFill:       func(o core.Action) { m.With(func(s *state) { s.Depth = o.Qty / 2 }) },
+			venuetest.Rejection:         fail(fault{Request: newOrder, Status: 400, Body: apiError(-2010, "This action is disabled on this account.")}),
+			venuetest.Outage:            fail(fault{Lasting: true}),
+			venuetest.FailedBalanceRead: fail(fault{Request: getAccount, Status: 502}),
+			venuetest.FailedClockRead:   fail(fault{Request: "GET /api/v3/time", Status: 502, Lasting: true}),
+			venuetest.Throttled:         fail(fault{Request: getAccount, Status: 429, RetryAfter: 10}),
+			venuetest.UnknownError:      fail(fault{Request: newOrder, Status: 400, Body: apiError(-7777, venuetest.UnknownWords)}),
+			venuetest.FeeInCoins:        set(func(s *state) { s.FeeInQuote = false }),
+			venuetest.HigherFee:         set(func(s *state) { s.FeeBps *= 2 }),
+			venuetest.HugeBalance: set(func(s *state) {
+				lasting = func(free map[string]string) { free["ETH"] = "930000000" + free["ETH"] }
+				s.Listed = lasting
+			}),
+			venuetest.EmptyAccount:  set(func(s *state) { s.Listed = func(free map[string]string) { clear(free) } }),
+			venuetest.RaisedMinimum: func(o core.Action) { m.With(func(s *state) { s.MinQty = o.Qty + s.Step }) },
+			venuetest.CoarserTick:   set(func(s *state) { s.Tick = val("7") }),
+			venuetest.MarketClosed:  set(func(s *state) { s.Status = "HALT" }),
+			venuetest.Delisted:      set(func(s *state) { s.Status = "" }),
+			venuetest.ClockAhead:    set(func(s *state) { s.Skew += venuetest.Skew }),
+			venuetest.ClockBehind:   set(func(s *state) { s.Skew -= venuetest.Skew }),
+		},
+	}
+}
+
+func TestConformance(t *testing.T) {
+	venuetest.Run(t, conforming, map[venuetest.Fault]string{
+		venuetest.EarnBalance:    "coins in Simple Earn have left the spot account, and cannot be traded",
+		venuetest.RoundedBalance: "balances have eight decimals, and no symbol's step is finer",
+		venuetest.SharedKey:      "requests have no nonce",
+	})
+}

@@ -1,0 +1,41 @@
+// Package binance trades on the Binance spot market, or its testnet, through the REST API.
+//
+// # Guarantees
+//
+// An order is one signed request, and is sent once. It is an immediate-or-cancel limit order under
+// our client order ID. Its timestamp is on the exchange's clock, and its recvWindow ends no later
+// than Order.Expires. The exchange checks that window again before the matching engine gets the
+// order. Quantities and a buy's limit are rounded down to the symbol's filters, and a sell's limit
+// up. The filters are read hourly, and after every rejection.
+//
+// A sell with a trigger is a STOP_LOSS order, or a STOP_LOSS_LIMIT order where the symbol has no
+// other. No order of another client is ever cancelled.
+//
+// An order counts as rejected only if the exchange states that it did nothing. A 5xx status, a
+// timeout and an undocumented code are ambiguous. An order that the exchange does not list counts
+// as not found only 10 s after its expiry.
+//
+// Fills come from the order's totals, and fees from its trades, in whichever asset they were paid.
+//
+// After HTTP 429 or 418 nothing is sent until Retry-After has passed, because further requests
+// lead to a ban of up to three days. The last fifth of a minute's request weight is kept for exits.
+//
+// The credentials are read from their files at every signed request. While the files cannot be
+// read, the last good ones are used. They are sent only to the hosts that their owner allows (see
+// package credential).
+//
+// # The client library
+//
+// github.com/adshao/go-binance builds the requests and decodes the responses. It retries nothing
+// and keeps amounts as text. It takes timestamps from the system clock, reads responses of any
+// size, and drops the HTTP status and Retry-After. So our transport signs and sends each request,
+// and classifies failures. The library never sees a credential.
+//
+// # Limitations
+//
+// The exchange requires client order IDs to be unique among open orders only. It would execute a
+// closed order's ID again. Only the ledger prevents that. The exchange cannot burn. Only HMAC keys
+// are supported.
+//
+// The package was tested against a local server (binancetest), never against the exchange.
+package binance

@@ -1,0 +1,123 @@
+package binance
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// The exchange's error codes that the venue acts on.
+const (
+	codeRateLimit     = -1003
+	codeTimestamp     = -1021
+	codeUnknownSymbol = -1121
+	codeOrderRejected = -2010
+	codeNoSuchOrder   = -2013
+	codeArchived      = -2026 // closed without a fill over 90 days ago
+)
+
+// failure describes why a call returned no result.
+type failure struct {
+	// sent reports whether the request may have reached the exchange.
+	sent bool
+	// rejected reports whether the exchange confirmed that it did not execute the request.
+	rejected bool
+	// limited reports a rate limit or a ban.
+	limited bool
+	// code is the exchange's error code, or 0.
+	code int64
+	// text quotes the response only as far as venue.Quotable allows.
+	text string
+}
+
+var errMalformed = &failure{sent: true, text: "the response does not have the documented format"}
+
+// Error implements error.
+func (f *failure) Error() string { return f.text }
+
+// failureOf returns the failure behind an error of the library, whose own text may quote the URL or
+// the response.
+func failureOf(err error) *failure {
+	if f, ok := errors.AsType[*failure](err); ok {
+		return f
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return &failure{sent: true, text: "the request timed out"}
+	}
+	return errMalformed
+}
+
+func hasCode(err error, code int64) bool { return err != nil && failureOf(err).code == code }
+
+// explained replaces messages that cannot be quoted, or that do not tell the user what to do.
+var explained = map[int64]string{
+	codeRateLimit: "too much request weight was used",
+	-1007:         "the matching engine did not respond in time",
+	-1015:         "too many new orders",
+	codeTimestamp: "the request arrived outside its recvWindow",
+	-1022:         "invalid signature: private-key must be the secret key of an HMAC API key",
+	-2015:         "the API key is unknown, lacks a permission, or does not allow this IP address; the testnet has its own keys",
+}
+
+// blocked are the statuses with which the exchange's gateway turns a request away.
+var blocked = map[int]string{
+	http.StatusForbidden:                  "the exchange's firewall blocked the request",
+	http.StatusTeapot:                     "this IP address is banned",
+	http.StatusTooManyRequests:            "rate limit exceeded",
+	http.StatusUnavailableForLegalReasons: "the exchange does not serve the country of this IP address",
+}
+
+// classify returns the meaning of a response whose status is not 200.
+func classify(status int, body []byte) *failure {
+	var e struct {
+		Code    int64  `json:"code"`
+		Message string `json:"msg"`
+	}
+	if json.Unmarshal(body, &e) != nil || e.Code >= 0 || e.Code < -99_999 {
+		e.Code, e.Message = 0, ""
+	}
+	if !venue.Quotable(e.Message) {
+		e.Message = ""
+	}
+	f := &failure{sent: true, text: fmt.Sprintf("status %d", status)}
+	if e.Code != 0 {
+		f.text += fmt.Sprintf(", code %d", e.Code)
+	}
+	if why := cmp.Or(blocked[status], explained[e.Code], e.Message); why != "" {
+		f.text += ": " + why
+	}
+	if status/100 == 4 { // after a 5xx the execution status is unknown, whatever the code
+		f.code, f.rejected = e.Code, blocked[status] != "" || definitive(e.Code)
+		f.limited = e.Code == codeRateLimit || blocked[status] != "" && status != http.StatusUnavailableForLegalReasons
+	}
+	return f
+}
+
+// definitive reports whether a documented code guarantees that nothing was executed.
+func definitive(code int64) bool {
+	switch code {
+	case -1002, codeRateLimit, -1013, -1014, -1015, -1020, codeTimestamp, -1022, codeOrderRejected, -2014, -2015:
+		return true
+	}
+	return -1199 <= code && code <= -1100 // a malformed request
+}
+
+// orderStatus converts the failure of a submission to a status.
+func (f *failure) orderStatus() venue.OrderStatus {
+	switch {
+	case !f.sent:
+		return venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + f.text, Transient: true}
+	case f.code == codeOrderRejected && strings.Contains(f.text, "Duplicate"): // the order exists
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: f.text, Replay: true}
+	case f.rejected:
+		return venue.OrderStatus{Result: core.Rejected, Reason: f.text, Transient: f.limited || f.code == codeTimestamp}
+	}
+	return venue.OrderStatus{Result: core.Ambiguous, Reason: f.text}
+}

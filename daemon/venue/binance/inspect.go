@@ -1,0 +1,80 @@
+package binance
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// fact returns the fact of a request's result.
+func fact[T any](value T, err error) venue.Fact[T] {
+	if err != nil {
+		return venue.Failed[T](err)
+	}
+	return venue.Known(value)
+}
+
+// Inspect implements venue.Inspector.
+func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) {
+	if v.config.Testnet { // it has no apiRestrictions, and nothing can be withdrawn from it
+		f.MayWithdraw = venue.Known(false)
+	} else {
+		key, err := call(ctx, v.client, v.api.NewGetAPIKeyPermission().Do)
+		key = cmp.Or(key, &sdk.APIKeyPermission{})
+		f.MayWithdraw = fact(key.EnableWithdrawals || key.EnableInternalTransfer || key.PermitsUniversalTransfer, err)
+		f.Rights = []venue.Right{
+			{Name: "Enable Reading", Granted: fact(key.EnableReading, err)},
+			{Name: "Enable Spot & Margin Trading", Granted: fact(key.EnableSpotAndMarginTrading, err)},
+		}
+	}
+	err := v.readSymbol(ctx)
+	f.Market = fact(venue.MarketStatus{Open: v.symbol.status == trading, Status: v.symbol.status}, err)
+	f.Fee = fact(v.fee(ctx))
+	f.OpenOrders = fact(v.OpenOrders(ctx))
+	if probe.Qty > 0 {
+		f.Rejection = fact(v.validate(ctx, probe))
+	}
+	return f
+}
+
+// fee returns the account's taker fee. It omits the discount for paying in BNB, which ends when the
+// BNB runs out.
+func (v *Venue) fee(ctx context.Context) (fee venue.Fee, err error) {
+	rates, err := call(ctx, v.client, v.api.NewGetCommissionRatesService().Symbol(v.config.Pair).Do)
+	if err != nil {
+		return fee, err
+	}
+	var more struct {
+		Special sdk.CommissionGroup `json:"specialCommission"`
+	}
+	if json.Unmarshal(v.body, &more) != nil || rates.StandardCommission.Taker == "" {
+		return fee, errMalformed
+	}
+	var m amounts
+	for _, g := range []sdk.CommissionGroup{rates.StandardCommission, rates.TaxCommission, more.Special} {
+		taker := m.parse(cmp.Or(g.Taker, "0"))
+		fee.Buy = m.keep(fee.Buy.Add(m.keep(taker.Add(m.parse(cmp.Or(g.Buyer, "0"))))))
+		fee.Sell = m.keep(fee.Sell.Add(m.keep(taker.Add(m.parse(cmp.Or(g.Seller, "0"))))))
+	}
+	return fee, m.err
+}
+
+// validate returns why the exchange would reject a buy, or "". The matching engine never gets it.
+func (v *Venue) validate(ctx context.Context, probe venue.Order) (rejection string, err error) {
+	request, unfit := v.request(ctx, probe)
+	if unfit != nil {
+		return unfit.Error(), nil //nolint:nilerr // the rejection is the result
+	}
+	if err = request.Test(ctx); err == nil {
+		return "", nil
+	}
+	f := failureOf(err)
+	if status := f.orderStatus(); f.rejected && !status.Transient {
+		return f.text, nil
+	}
+	return "", f
+}

@@ -1,0 +1,194 @@
+package binance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// remembered is how many client order IDs are kept.
+const remembered = 64
+
+// ourID matches the client order IDs of agents. The exchange's own have another form.
+var ourID = regexp.MustCompile(`^[0-9a-f]{32}$`)
+
+// Do implements venue.Venue. It submits the order once.
+func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if slices.Contains(v.sent, o.ID) {
+		return v.Query(ctx, o)
+	}
+	request, status := v.prepareOrder(ctx, o)
+	if request == nil {
+		return status
+	}
+	v.sent = append(v.sent[max(len(v.sent)+1-remembered, 0):], o.ID)
+	v.accountAt, v.expires = time.Time{}, o.Expires
+	placed, err := request.Do(ctx)
+	if v.expires = 0; err != nil {
+		return v.track(o, nil, v.failed(ctx, o, failureOf(err)))
+	}
+	x := &sdk.Order{OrderID: placed.OrderID, ClientOrderID: placed.ClientOrderID, Time: placed.TransactTime, Side: placed.Side,
+		Status: placed.Status, OrigQuantity: placed.OrigQuantity, ExecutedQuantity: placed.ExecutedQuantity,
+		CummulativeQuoteQuantity: placed.CummulativeQuoteQuantity}
+	if x.ClientOrderID != o.ID {
+		return v.track(o, nil, errMalformed.orderStatus())
+	}
+	return v.track(o, x, v.settle(ctx, o, x, placed.Fills))
+}
+
+// prepareOrder returns the order's request. If it must not be submitted, that is nil, and the status
+// is the rejection.
+func (v *Venue) prepareOrder(ctx context.Context, o venue.Order) (*sdk.CreateOrderService, venue.OrderStatus) {
+	unsent := func(err error, transient bool) (*sdk.CreateOrderService, venue.OrderStatus) {
+		return nil, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Transient: transient}
+	}
+	if !ourID.MatchString(o.ID) {
+		return unsent(fmt.Errorf("expected a client order ID of 32 hex digits, found %q", o.ID), false)
+	}
+	if err := v.learn(ctx); err != nil {
+		return unsent(err, true)
+	}
+	if o.Side == core.Sell && v.symbol.tooSmall(o.Qty, o.Reference) != "" {
+		if dust, ok := v.dust(ctx, o); ok {
+			return nil, dust
+		}
+	}
+	if !v.within(v.syncedAt, fresh) {
+		_, _ = v.sync(ctx) // otherwise the last offset applies
+	}
+	request, err := v.request(ctx, o)
+	if err != nil {
+		return unsent(err, false)
+	}
+	if o.Side == core.Buy {
+		if err := v.spare(); err != nil {
+			return unsent(err, true)
+		}
+		if err := v.spend(ctx, o); err != nil {
+			return unsent(err, false)
+		}
+	}
+	return request.NewClientOrderID(o.ID).NewOrderRespType(sdk.NewOrderRespTypeFULL), venue.OrderStatus{}
+}
+
+// request returns the order, fitted to the symbol's filters.
+func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderService, error) {
+	s, r := &v.symbol, v.api.NewCreateOrderService().Symbol(v.config.Pair)
+	switch {
+	case o.Side == core.Burn:
+		return nil, errors.New("the exchange cannot burn: economics.burnShareBps must be 0")
+	case o.Side == core.Buy && o.Trigger == 0:
+		qty, limit := floorTo(o.Qty, s.lot.Step), floorTo(o.Limit, s.tick)
+		if limit <= 0 {
+			return nil, fmt.Errorf("expected a limit of at least %s, found %s", s.tick, o.Limit)
+		}
+		if why := s.tooSmall(qty, limit); why != "" {
+			return nil, fmt.Errorf("expected a larger buy, found %s: %s", o.Qty, why)
+		}
+		return r.Side(sdk.SideTypeBuy).Type(sdk.OrderTypeLimit).TimeInForce(sdk.TimeInForceTypeIOC).Quantity(qty.String()).Price(limit.String()), nil
+	case o.Side != core.Sell:
+		return nil, fmt.Errorf("expected a sell, or a buy without a trigger, found a %s", o.Side)
+	}
+	qty, limit, err := s.sell(o, v.average(ctx))
+	if err != nil {
+		return nil, fmt.Errorf("the limit of the sell: %w", err)
+	}
+	r.Side(sdk.SideTypeSell).Quantity(qty.String())
+	if o.Trigger == 0 {
+		return r.Type(sdk.OrderTypeLimit).TimeInForce(sdk.TimeInForceTypeIOC).Price(limit.String()), nil
+	}
+	// The trigger is rounded down, so that the exchange never sells above the price in the ledger.
+	trigger := floorTo(o.Trigger, s.tick)
+	if r.StopPrice(trigger.String()); s.marketStops {
+		return r.Type(sdk.OrderTypeStopLoss), nil
+	}
+	return r.Type(sdk.OrderTypeStopLossLimit).TimeInForce(sdk.TimeInForceTypeGTC).Price(min(limit, trigger).String()), nil
+}
+
+// average returns the price that the percent filters refer to, or 0 if it is unknown or not needed.
+func (v *Venue) average(ctx context.Context) fixed.Value {
+	if v.symbol.sellFloor == 0 {
+		return 0
+	}
+	ctx, cancel := briefly(ctx)
+	defer cancel()
+	average, err := call(ctx, v.client, v.api.NewAveragePriceService().Symbol(v.config.Pair).Do)
+	if err != nil {
+		return 0
+	}
+	return new(amounts).parse(average.Price)
+}
+
+// dust reads the filters again, and returns the status Dust if the sell o is below their minimums.
+func (v *Venue) dust(ctx context.Context, o venue.Order) (venue.OrderStatus, bool) {
+	if v.readSymbol(ctx) != nil || o.Side != core.Sell || v.symbol.status == delisted {
+		return venue.OrderStatus{}, false
+	}
+	why := v.symbol.tooSmall(o.Qty, o.Reference)
+	return venue.OrderStatus{Result: core.Dust, Reason: fmt.Sprintf("%s is left as dust: %s", o.Qty, why)}, why != ""
+}
+
+// failed returns the status of a submission that failed. The exchange uses one code for most
+// rejections, so the symbol's description and the bid decide what a rejection means.
+func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.OrderStatus {
+	status := f.orderStatus()
+	if status.Result != core.Rejected || !f.sent {
+		return status
+	}
+	v.syncedAt = time.Time{}
+	before := v.symbol
+	if dust, ok := v.dust(ctx, o); ok {
+		return dust
+	}
+	if s := &v.symbol; s.status != trading || s.tick != before.tick || s.lot != before.lot || s.marketStops != before.marketStops {
+		status.Transient = true
+	} else if o.Trigger > 0 && f.code == codeOrderRejected {
+		bid, err := v.Bid(ctx, o.Qty) // the exchange compares with its last trade, which may be lower
+		status.WouldTrigger = err == nil && bid <= o.Trigger || strings.Contains(f.text, "trigger immediately")
+	}
+	return status
+}
+
+// spend counts a buy against the limits of the key's owner, or returns why it is denied. The
+// journal is lost with its volume, so a process also asks the exchange once for the day's buys.
+func (v *Venue) spend(ctx context.Context, o venue.Order) error {
+	if err := v.config.KeyFile.NoWallet(); err != nil {
+		return err
+	}
+	cost, err := o.Qty.Mul(o.Limit, fixed.Ceil)
+	if err != nil {
+		return fmt.Errorf("the cost of the buy: %w", err)
+	}
+	budget, day := v.config.Budget(), credential.Day(v.now())
+	if v.buysDay.IsZero() && budget.Daily() {
+		orders, err := v.list(ctx, day.UnixMilli())
+		if err != nil {
+			return fmt.Errorf("%s: listing the day's buys: %w", credential.MaxDailyBuys, err)
+		}
+		for _, x := range orders {
+			if x.Side == sdk.SideTypeBuy {
+				paid, err := fixed.ParseJSONNumber(x.CummulativeQuoteQuantity)
+				if err != nil || paid < 0 {
+					paid = fixed.Max // an unknown cost denies buys
+				}
+				v.buys = append(v.buys, credential.Buy{ID: idOf(x), Cost: paid})
+			}
+		}
+		v.buysDay = day
+	}
+	if !v.buysDay.Equal(day) {
+		v.buys = nil
+	}
+	return budget.Spend(v.now(), credential.Buy{ID: o.ID, Cost: cost}, v.buys...)
+}

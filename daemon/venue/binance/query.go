@@ -1,0 +1,179 @@
+package binance
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// cancelPrefix and our ID make the ID of a cancel. The exchange may list a cancelled order under
+	// that ID from then on, so it must be one that a later process can derive.
+	cancelPrefix = "c-"
+	// pageSize is the most that the exchange lists at once. maxPages bounds one call.
+	pageSize = 1000
+	maxPages = 20
+)
+
+// idOf returns the client order ID under which an order was placed.
+func idOf(x *sdk.Order) string { return strings.TrimPrefix(x.ClientOrderID, cancelPrefix) }
+
+// Query implements venue.Venue. It never submits anything.
+func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	x, err := v.find(ctx, o)
+	var status venue.OrderStatus
+	switch f := failureOf(err); {
+	case err == nil:
+		status = v.settle(ctx, o, x, nil)
+	case f.code == codeNoSuchOrder:
+		status = v.absent(o)
+	case f.code == codeArchived:
+		status = venue.OrderStatus{Result: core.Cancelled, Reason: "archived without a fill"}
+	case v.now().Before(v.pausedUntil):
+		status = venue.Inconclusive(o, "the order status query failed: "+f.text)
+	default:
+		status = venue.OrderStatus{Result: core.Ambiguous, Reason: "the order status query failed: " + f.text}
+	}
+	return v.track(o, x, status)
+}
+
+// find looks an order up by each ID that it may have.
+func (v *Venue) find(ctx context.Context, o venue.Order) (x *sdk.Order, err error) {
+	for _, id := range []string{o.ID, cancelPrefix + o.ID} {
+		x, err = call(ctx, v.client, v.api.NewGetOrderService().Symbol(v.config.Pair).OrigClientOrderID(id).Do)
+		if err == nil && idOf(x) != o.ID {
+			return nil, errMalformed
+		}
+		if !hasCode(err, codeNoSuchOrder) {
+			return x, err
+		}
+	}
+	if v.stop.id != o.ID || v.stop.placedAt == 0 {
+		return nil, err
+	}
+	// Another client's cancel has renamed our stop. After a testnet reset, its number is another
+	// order's.
+	x, errNumber := call(ctx, v.client, v.api.NewGetOrderService().Symbol(v.config.Pair).OrderID(v.stop.number).Do)
+	if errNumber == nil && x.Time != v.stop.placedAt {
+		return nil, err
+	}
+	return x, errNumber
+}
+
+// absent returns the status of an order that the exchange does not list. It may be in flight until
+// its expiry, and then the exchange's queries may lag. An order with an unknown expiry (0) can only
+// have been sent by an earlier process, so the time counts from when this process began.
+func (v *Venue) absent(o venue.Order) venue.OrderStatus {
+	from := v.begun
+	if o.Expires != 0 {
+		from = time.UnixMilli(o.Expires)
+	}
+	if left := from.Add(listsLag).Sub(v.now()); left > 0 {
+		return venue.Inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v", left.Round(time.Second)))
+	}
+	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}
+}
+
+// Cancel implements venue.Venue. If the cancel fails, as it does for an order that has just
+// filled, it queries the status.
+func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	v.accountAt = time.Time{}
+	c, err := call(ctx, v.client, v.api.NewCancelOrderService().Symbol(v.config.Pair).OrigClientOrderID(o.ID).NewClientOrderID(cancelPrefix+o.ID).Do)
+	if err == nil && c.OrigClientOrderID == o.ID {
+		return v.track(o, nil, v.settle(ctx, o, &sdk.Order{OrderID: c.OrderID, Side: c.Side, Status: c.Status, OrigQuantity: c.OrigQuantity,
+			ExecutedQuantity: c.ExecutedQuantity, CummulativeQuoteQuantity: c.CummulativeQuoteQuantity}, nil))
+	}
+	status := v.Query(ctx, o)
+	if err != nil && !status.Result.Final() {
+		status.Reason = "cancel: " + err.Error() + "; " + status.Reason
+	}
+	return status
+}
+
+// orders makes a request for a list of orders.
+func (v *Venue) orders(ctx context.Context, do func(context.Context, ...sdk.RequestOption) ([]*sdk.Order, error)) ([]*sdk.Order, error) {
+	list, err := call(ctx, v.client, do)
+	if err == nil && slices.Contains(list, nil) {
+		err = errMalformed
+	}
+	if err != nil {
+		return nil, fmt.Errorf("listing orders: %w", err)
+	}
+	return list, nil
+}
+
+// OpenOrders implements venue.StopOrders.
+func (v *Venue) OpenOrders(ctx context.Context) ([]venue.OpenOrder, error) {
+	open, err := v.orders(ctx, v.api.NewListOpenOrdersService().Symbol(v.config.Pair).Do)
+	var all []venue.OpenOrder
+	for _, x := range open {
+		id := x.ClientOrderID
+		if !ourID.MatchString(id) {
+			id = strconv.FormatInt(x.OrderID, 10)
+		}
+		all = append(all, venue.OpenOrder{ID: id, Stop: strings.HasPrefix(string(x.Type), "STOP_LOSS")})
+	}
+	return all, err
+}
+
+// OrdersSince implements venue.OrderLister. It omits orders whose client order ID is not an
+// agent's: the exchange gives one to every order.
+func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
+	orders, err := v.list(ctx, ms)
+	var ids []string
+	for _, x := range orders {
+		ids = append(ids, idOf(x))
+	}
+	return ids, err
+}
+
+// list returns the agents' orders since a time on our clock. The exchange limits a range of times
+// to 24 hours, so list reads the newest page, and pages by order number if that is not enough.
+func (v *Venue) list(ctx context.Context, ms int64) ([]*sdk.Order, error) {
+	if !v.within(v.syncedAt, fresh) {
+		_, _ = v.sync(ctx) // otherwise the last offset applies
+	}
+	all, err := v.orders(ctx, v.api.NewListOpenOrdersService().Symbol(v.config.Pair).Do) // the history may lag
+	if err != nil {
+		return nil, err
+	}
+	history := func() *sdk.ListOrdersService {
+		return v.api.NewListOrdersService().Symbol(v.config.Pair).Limit(pageSize)
+	}
+	page, err := v.orders(ctx, history().Do)
+	since := ms + v.offset
+	all = append(all, page...)
+	if len(page) == pageSize && page[0].Time >= since {
+		newest, next := page[0].OrderID, history().StartTime(max(since, 1))
+		for n := 1; ; n++ {
+			if page, err = v.orders(ctx, next.Do); len(page) == 0 {
+				break
+			}
+			last := page[len(page)-1].OrderID
+			if all, next = append(all, page...), history().OrderID(last+1); last >= newest {
+				break
+			}
+			if n == maxPages {
+				return nil, fmt.Errorf("listing orders: read %d, and there are more", len(all))
+			}
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	return slices.DeleteFunc(all, func(x *sdk.Order) bool {
+		id := idOf(x)
+		omit := seen[id] || x.Time < since || !ourID.MatchString(id)
+		seen[id] = seen[id] || !omit
+		return omit
+	}), nil
+}

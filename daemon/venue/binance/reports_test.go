@@ -1,0 +1,88 @@
+package binance_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// TestPublicBugReports tries what the users of other clients have met. docs/tested.md cites the
+// reports.
+func TestPublicBugReports(t *testing.T) {
+	for name, run := range map[string]func(*market){
+		"sell below the percent filter": func(m *market) {
+			m.With(func(s *state) { s.SellFloor, s.Average = val("0.9"), val("2150") })
+			m.do(m.order(core.Sell, "0.1", "1900"), core.Filled)
+		},
+		"filled order does not exist yet": func(m *market) {
+			m.With(func(s *state) { s.Lag = 12 * time.Second })
+			m.do(m.buy(), core.Filled, bought)
+			lost := m.buy()
+			m.fail(fault{Request: newOrder, Executed: true})
+			m.do(lost, core.Ambiguous)
+			m.clock.Advance(11 * time.Second)
+			m.query(lost, core.Pending)
+			m.clock.Advance(time.Second)
+			m.query(lost, core.Filled, bought)
+		},
+		"trades are listed late": func(m *market) {
+			o := m.stop()
+			m.do(o, core.Pending)
+			m.clock.Advance(time.Minute)
+			m.With(func(s *state) { s.Lag, s.Bid = 3*time.Second, val("1890") })
+			m.query(o, core.Ambiguous)
+			m.clock.Advance(3 * time.Second)
+			m.query(o, core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
+		},
+		"fee in the bought coin leaves less than a step": func(m *market) {
+			m.With(func(s *state) { s.Balances["ETH"] = 0 })
+			m.do(m.order(core.Buy, "0.02", "2010"), core.Filled, core.Fill{Qty: val("0.02"), Price: val("2000.5"), BaseFee: val("0.00002")})
+			m.do(m.order(core.Sell, "0.01998", "1990"), core.Filled)
+			m.do(m.order(core.Sell, "0.00008", "1990"), core.Dust)
+		},
+		"BNB is the traded coin": func(m *market) {
+			m.With(func(s *state) { s.Base, s.BNBPrice, s.Balances["BNB"] = "BNB", val("2000.5"), val("1") })
+			m.config.Pair, m.config.Market = "BNBUSDT", "BNB/USDT"
+			m.restart()
+			m.do(m.buy(), core.Filled, bought)
+		},
+		"BNB runs out within an order": func(m *market) {
+			m.With(func(s *state) { s.BNBPrice, s.Balances["BNB"], s.Slice = val("500"), val("0.0003"), val("0.05") })
+			m.do(m.buy(), core.Filled, core.Fill{Qty: val("0.1"), Price: val("2000.5"), BaseFee: val("0.00005"), OtherFee: val("0.100025")})
+		},
+		"tiny price in scientific notation": func(m *market) {
+			m.With(func(s *state) {
+				s.Tick, s.Step, s.MinNotional, s.Bid, s.Ask, s.Depth = val("0.00000001"), val("1"), 0, val("0.00000061"), val("0.00000062"), val("9000")
+			})
+			m.do(m.order(core.Buy, "4000", "0.000000639"), core.Filled, core.Fill{Qty: val("4000"), Price: val("0.00000062"), BaseFee: val("4")})
+		},
+		"firewall responds in HTML": func(m *market) {
+			m.fail(fault{Request: newOrder, Status: 403, Body: "<html>blocked</html>"})
+			m.mentions(m.do(m.sell(), core.Rejected).Reason, "firewall")
+			m.mentions(m.Account(m.t.Context()).Err, "no requests until")
+		},
+		"restricted country": func(m *market) {
+			m.fail(fault{Status: 451, Body: apiError(0, "Not available here."), Lasting: true})
+			m.mentions(m.Account(m.t.Context()).Err, "country")
+		},
+		"cancel of an order that has just filled": func(m *market) {
+			o := m.stop()
+			m.do(o, core.Pending)
+			m.With(func(s *state) { s.Bid = val("1890") })
+			m.expect(m.Cancel(m.t.Context(), o), core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
+		},
+		"symbol without STOP_LOSS": func(m *market) {
+			m.With(func(s *state) { s.MarketStops = false })
+			o := m.stop()
+			m.do(o, core.Pending)
+			m.With(func(s *state) { s.Bid = val("1890") })
+			m.query(o, core.Filled)
+		},
+		"limit puts a sell below the minimum notional": func(m *market) {
+			m.do(m.order(core.Sell, "0.0026", "1800"), core.Filled)
+		},
+	} {
+		t.Run(name, func(t *testing.T) { run(newMarket(t)) })
+	}
+}

@@ -1,0 +1,187 @@
+package binance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// closedAs gives the reason for each final status. An immediate-or-cancel order that did not fill
+// completely is EXPIRED.
+var closedAs = map[sdk.OrderStatusType]string{
+	"FILLED": "filled up to the exchange's maximum", "CANCELED": "cancelled", "EXPIRED": "expired", "REJECTED": "rejected",
+	"EXPIRED_IN_MATCH": "expired, because it would have traded with another order of this account",
+}
+
+var openStatuses = []sdk.OrderStatusType{"NEW", "PENDING_NEW", "PARTIALLY_FILLED", "PENDING_CANCEL"}
+
+// settle returns the status of our order o, which the exchange describes as x. trades are those of
+// the submission's response, if any. If x does not match the order, the result is ambiguous.
+func (v *Venue) settle(ctx context.Context, o venue.Order, x *sdk.Order, trades []*sdk.Fill) venue.OrderStatus {
+	unclear := func(format string, args ...any) venue.OrderStatus {
+		return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange's order under our ID: " + fmt.Sprintf(format, args...)}
+	}
+	var m amounts
+	ordered, executed := m.parse(x.OrigQuantity), m.parse(x.ExecutedQuantity)
+	open := slices.Contains(openStatuses, x.Status)
+	status := venue.OrderStatus{Result: core.Partial, Reason: closedAs[x.Status]}
+	switch {
+	case m.err != nil:
+		return unclear("%v", m.err)
+	case !strings.EqualFold(string(x.Side), string(o.Side)) || ordered == 0 || ordered > o.Qty:
+		return unclear("expected a %s of at most %s, found another order", o.Side, o.Qty)
+	case executed > ordered || executed < o.Booked.Qty:
+		return unclear("expected an executed quantity from %s to %s, found %s", o.Booked.Qty, ordered, executed)
+	case open:
+		if status = (venue.OrderStatus{Result: core.Pending, Reason: "open at the exchange"}); o.Trigger == 0 {
+			return status
+		}
+	case status.Reason == "":
+		return unclear("undocumented order status")
+	case executed == 0:
+		status.Result = core.Cancelled
+	// A fallback exit, whose expiry is not known, sold at most what the account held.
+	case executed == ordered && (o.Expires == 0 || v.learn(ctx) != nil || o.Qty-ordered < v.symbol.lot.Step):
+		status = venue.OrderStatus{Result: core.Filled}
+	}
+	if executed == o.Booked.Qty {
+		return status
+	}
+	total, err := v.totals(ctx, x, trades)
+	if err != nil {
+		return venue.Inconclusive(o, "executed, but its fees are not known yet: "+err.Error())
+	}
+	fill, err := venue.NextFill(o, total, unit)
+	if err != nil {
+		return unclear("%v", err)
+	}
+	status.Fills = []core.Fill{fill}
+	return status
+}
+
+// totals returns what an order has executed, with the fees of its trades. One order may pay in
+// several assets, such as when the account's BNB runs out.
+func (v *Venue) totals(ctx context.Context, x *sdk.Order, trades []*sdk.Fill) (t core.Booked, err error) {
+	if len(trades) == 0 {
+		if trades, err = v.trades(ctx, x.OrderID); err != nil {
+			return t, err
+		}
+	}
+	var m amounts
+	others := map[string]struct{ fee, notional fixed.Value }{}
+	for _, trade := range trades {
+		if trade == nil {
+			return t, errMalformed
+		}
+		qty, fee := m.parse(trade.Quantity), m.parse(trade.Commission)
+		notional := m.keep(qty.Mul(m.parse(trade.Price), fixed.Floor))
+		t.Qty, t.Notional = m.keep(t.Qty.Add(qty)), m.keep(t.Notional.Add(notional))
+		switch asset := trade.CommissionAsset; {
+		case asset == v.quote:
+			t.Fee = m.keep(t.Fee.Add(fee))
+		case asset == v.base:
+			t.BaseFee = m.keep(t.BaseFee.Add(fee))
+		case fee > 0:
+			sum := others[asset]
+			sum.fee, sum.notional = m.keep(sum.fee.Add(fee)), m.keep(sum.notional.Add(notional))
+			others[asset] = sum
+		}
+	}
+	if executed := m.parse(x.ExecutedQuantity); m.err == nil && t.Qty != executed {
+		return t, fmt.Errorf("the exchange lists trades of %s for an executed %s", t.Qty, executed)
+	}
+	if !strings.HasPrefix(x.CummulativeQuoteQuantity, "-") { // negative means that it is not available
+		t.Notional = m.parse(x.CummulativeQuoteQuantity)
+	}
+	for asset, sum := range others {
+		// A missing price must not hold up a fill. The account's rate, without the discount, stands in.
+		amount, price := sum.notional, v.takerRate
+		if bid, err := v.bid(ctx, asset+v.quote); err == nil {
+			amount, price = sum.fee, bid
+		}
+		t.OtherFee = m.keep(t.OtherFee.Add(m.keep(amount.Mul(price, fixed.Ceil))))
+	}
+	return t, m.err
+}
+
+// trades returns the trades of the order with that number.
+func (v *Venue) trades(ctx context.Context, number int64) (all []*sdk.Fill, err error) {
+	var from int64
+	for range maxPages {
+		page, err := call(ctx, v.client, v.api.NewListTradesService().Symbol(v.config.Pair).OrderId(number).FromID(from).Limit(pageSize).Do)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range page {
+			if t != nil && t.OrderID == number {
+				all = append(all, &sdk.Fill{Price: t.Price, Quantity: t.Quantity, Commission: t.Commission, CommissionAsset: t.CommissionAsset})
+				from = t.ID + 1
+			}
+		}
+		if len(page) < pageSize {
+			return all, nil
+		}
+	}
+	return nil, errors.New("the order has too many trades")
+}
+
+// openStop is our stop order while it is not known to be final. The zero value means none.
+type openStop struct {
+	id string
+	// number is the exchange's ID of the order, and placedAt its time there; 0 until it was shown.
+	number, placedAt int64
+	// locked is the quantity that the order has yet to sell.
+	locked fixed.Value
+	// uncoveredAt is when the balance was first found to be below locked.
+	uncoveredAt time.Time
+}
+
+// track notes the status of o, and returns it. x is nil if the exchange did not show the order.
+func (v *Venue) track(o venue.Order, x *sdk.Order, status venue.OrderStatus) venue.OrderStatus {
+	if status.Result.Final() || len(status.Fills) > 0 {
+		v.accountAt = time.Time{}
+	}
+	if o.Trigger == 0 || status.Result.Final() {
+		if v.stop.id == o.ID {
+			v.stop = openStop{}
+		}
+		return status
+	}
+	if v.stop.id != o.ID {
+		v.stop = openStop{id: o.ID}
+	}
+	v.stop.locked = o.Qty - o.Booked.Qty
+	for _, f := range status.Fills {
+		v.stop.locked -= f.Qty
+	}
+	if x != nil {
+		v.stop.number, v.stop.placedAt = x.OrderID, x.Time
+	}
+	return status
+}
+
+// withStop returns the account with the coins that our stop locks counted as available. The balance
+// may show that the stop has filled before its status does. The coins then count for listsLag.
+func (v *Venue) withStop(a core.Account) core.Account {
+	ours := min(a.Held, v.stop.locked)
+	a.Base, a.Held = venue.AddBalances(a.Base, ours), a.Held-ours
+	switch {
+	case a.Base >= floorTo(v.stop.locked, v.symbol.lot.Step):
+		v.stop.uncoveredAt = time.Time{}
+	case v.stop.uncoveredAt.IsZero():
+		v.stop.uncoveredAt = v.now()
+	}
+	if v.within(v.stop.uncoveredAt, listsLag) {
+		a.Base = v.stop.locked
+	}
+	return a
+}

@@ -1,0 +1,165 @@
+package binance
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	sdk "github.com/adshao/go-binance/v2"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+const (
+	// symbolAge is how long the description of an open market is used.
+	symbolAge = time.Hour
+	// unit is the last decimal place of the exchange's amounts.
+	unit = fixed.One / 100_000_000
+	// The statuses of a symbol. The exchange has no status for one that it does not list.
+	trading  = "TRADING"
+	delisted = "DELISTED"
+)
+
+// symbol holds the market's status and filters. A bound of 0 does not apply.
+type symbol struct {
+	status string
+	// readAt is zero if the description must be read again.
+	readAt              time.Time
+	lot                 core.Lot
+	tick, minPrice      fixed.Value
+	maxQty, maxNotional fixed.Value
+	sellFloor           fixed.Value // a sell's lowest limit, as a share of the average price
+	marketStops         bool        // whether it accepts STOP_LOSS orders
+	weightPerMinute     int64
+}
+
+// amounts parses the exchange's decimals, and keeps the first error.
+type amounts struct{ err error }
+
+func (m *amounts) keep(v fixed.Value, err error) fixed.Value {
+	m.err = cmp.Or(m.err, err)
+	return v
+}
+
+func (m *amounts) parse(text string) fixed.Value {
+	v, err := fixed.ParseJSONNumber(text)
+	if err != nil || v < 0 {
+		return m.keep(0, errors.New("expected an amount from 0 to 9.2e9 with at most 9 decimals, found something else"))
+	}
+	return v
+}
+
+// learn reads the symbol's description if it is due. After an error the earlier one stays in use,
+// so it fails only if there is none.
+func (v *Venue) learn(ctx context.Context) error {
+	if v.symbol.status == trading && v.within(v.symbol.readAt, symbolAge) {
+		return nil
+	}
+	if err := v.readSymbol(ctx); err != nil && v.symbol.status == "" {
+		return fmt.Errorf("symbol %s: %w", v.config.Pair, err)
+	}
+	return nil
+}
+
+func (v *Venue) readSymbol(ctx context.Context) error {
+	v.symbol.readAt = time.Time{}
+	if v.symbol.status != "" {
+		var cancel context.CancelFunc
+		ctx, cancel = briefly(ctx)
+		defer cancel()
+	}
+	info, err := call(ctx, v.client, v.api.NewExchangeInfoService().Symbol(v.config.Pair).Do)
+	switch {
+	case hasCode(err, codeUnknownSymbol):
+		v.symbol.status = delisted
+		return nil
+	case err != nil:
+		return err
+	case len(info.Symbols) != 1 || info.Symbols[0].BaseAsset != v.base || info.Symbols[0].QuoteAsset != v.quote:
+		return fmt.Errorf("expected one symbol that trades %s for %s, found something else", v.base, v.quote)
+	}
+	s, err := parseSymbol(&info.Symbols[0])
+	if err != nil {
+		return err
+	}
+	for _, l := range info.RateLimits {
+		if l.RateLimitType == "REQUEST_WEIGHT" && l.Interval == "MINUTE" && l.IntervalNum == 1 {
+			s.weightPerMinute = l.Limit
+		}
+	}
+	s.readAt = v.now()
+	v.symbol = s
+	return nil
+}
+
+func parseSymbol(x *sdk.Symbol) (symbol, error) {
+	s := symbol{status: x.Status, marketStops: slices.Contains(x.OrderTypes, string(sdk.OrderTypeStopLoss))}
+	if !venue.Quotable(s.status) || s.status == trading && !x.IsSpotTradingAllowed {
+		s.status = "NO_SPOT_TRADING"
+	}
+	var m amounts
+	for _, filter := range x.Filters {
+		text := func(name string) string { t, _ := filter[name].(string); return cmp.Or(t, "0") }
+		// A maximum beyond the fixed point binds no order of ours.
+		most := func(name string) fixed.Value { return m.keep(venue.ParseBalance(text(name))) }
+		switch text("filterType") {
+		case "PRICE_FILTER":
+			s.tick, s.minPrice = m.parse(text("tickSize")), m.parse(text("minPrice"))
+		case "LOT_SIZE":
+			s.lot.Step, s.lot.MinQty, s.maxQty = m.parse(text("stepSize")), m.parse(text("minQty")), most("maxQty")
+		case "NOTIONAL", "MIN_NOTIONAL":
+			s.lot.MinNotional, s.maxNotional = max(s.lot.MinNotional, m.parse(text("minNotional"))), max(s.maxNotional, most("maxNotional"))
+		case "PERCENT_PRICE_BY_SIDE":
+			s.sellFloor = max(s.sellFloor, m.parse(text("askMultiplierDown")))
+		case "PERCENT_PRICE":
+			s.sellFloor = max(s.sellFloor, m.parse(text("multiplierDown")))
+		}
+	}
+	s.tick, s.lot.Step = max(s.tick, unit), max(s.lot.Step, unit)
+	return s, m.err
+}
+
+// closed returns core.Account.MarketStatus.
+func (s *symbol) closed() string {
+	if s.status == trading {
+		return ""
+	}
+	return strings.ToLower(s.status)
+}
+
+// tooSmall returns why a quantity at a price is below the minimums, or "". A price of 0 is unknown.
+func (s *symbol) tooSmall(qty, price fixed.Value) string {
+	qty = floorTo(qty, s.lot.Step)
+	if least := max(s.lot.MinQty, s.lot.Step); qty < least {
+		return fmt.Sprintf("below the exchange's minimum order size of %s", least)
+	}
+	if worth, err := qty.Mul(price, fixed.Floor); err == nil && price > 0 && worth < s.lot.MinNotional {
+		return fmt.Sprintf("below the exchange's minimum order value of %s", s.lot.MinNotional)
+	}
+	return ""
+}
+
+// sell returns the quantity and limit of a sell that passes the filters. The limit is only ever
+// raised, and the quantity lowered. average is the exchange's average price, or 0 if it is unknown.
+func (s *symbol) sell(o venue.Order, average fixed.Value) (qty, limit fixed.Value, err error) {
+	var m amounts
+	// The average moves while the order is in flight.
+	const marginBps = 10_010
+	floor := m.keep(m.keep(average.Mul(s.sellFloor, fixed.Ceil)).MulBps(marginBps, fixed.Ceil))
+	qty, limit = min(o.Qty, cmp.Or(s.maxQty, fixed.Max)), max(o.Limit, floor, s.minPrice, s.tick)
+	if most, err := s.maxNotional.Div(max(limit, o.Reference)+s.tick, fixed.Floor); err == nil && s.maxNotional > 0 {
+		qty = min(qty, most)
+	}
+	if qty = floorTo(qty, s.lot.Step); s.tooSmall(qty, o.Reference) == "" { // a low limit must not make it too small
+		limit = max(limit, m.keep(s.lot.MinNotional.Div(qty, fixed.Ceil)))
+	}
+	return qty, floorTo(m.keep(limit.Add(s.tick-1)), s.tick), m.err
+}
+
+func floorTo(v, step fixed.Value) fixed.Value { return v - v%step }
