@@ -143,7 +143,7 @@ oracle:
 		"binance": {func(t *testing.T, k keys, secret string) string {
 			s := binancetest.New(k.apiKey, k.apiSecret, time.Now)
 			s.With(func(s *binancetest.State) {
-				s.Balances["USDT"], s.MinNotional, s.Bid = fixed.MustParse("100000"), 0, fixed.MustParse("100")
+				s.Balances["USDT"] = fixed.MustParse("100000")
 				s.Faults = []binancetest.Fault{{Request: "POST /api/v3/order", Lasting: true, Status: http.StatusBadRequest,
 					Body: fmt.Sprintf(`{"code":-2010,"msg":%q}`, k.apiKey+guesses())}}
 			})
