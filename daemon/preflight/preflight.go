@@ -232,7 +232,7 @@ func (r *run) balance(a *core.Account, cost fixed.Value) {
 func (r *run) key(f *venue.Facts) {
 	const name = "permissions"
 	var all, missing, unknown []string
-	failure := ""
+	failure, wallet := "", len(f.Rights) == 0 && len(f.Reserves) > 0
 	for _, right := range f.Rights {
 		all, failure = append(all, right.Name), cmp.Or(failure, right.Granted.Err)
 		if !right.Granted.Known {
@@ -248,11 +248,13 @@ func (r *run) key(f *venue.Facts) {
 		known(r, name, venue.Fact[bool]{Err: failure}, "make sure that the key has "+strings.Join(unknown, ", "))
 	case len(all) > 0:
 		r.add(name, Pass, "the key has %s", strings.Join(all, ", "))
+	case !wallet:
+		known(r, name, venue.Fact[bool]{}, "make sure that the key may query, place and cancel orders")
 	}
 	switch {
 	case !f.MayWithdraw.Known: // it would only warn, so a failed request does not block either
 		r.add("withdrawals", Unknown, "the venue did not report it; make sure that the key can't withdraw")
-	case f.MayWithdraw.Value && len(all) == 0:
+	case f.MayWithdraw.Value && wallet:
 		r.add("withdrawals", Warn, "a wallet's key can move all its funds; keep no more in it than the agent needs")
 	case f.MayWithdraw.Value:
 		r.add("withdrawals", Warn, "the key may withdraw, which the agent never does; remove that permission at the exchange")

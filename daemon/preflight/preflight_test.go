@@ -79,6 +79,7 @@ func TestEachFindingHasItsVerdictAndRemedy(t *testing.T) {
 		"coins are gone":  {func(s *scene) { s.hold(); s.account.Held = 0 }, "balance", warn, "position of 0.45"},
 		"can't cancel":    {func(s *scene) { s.facts.Rights[0].Granted.Value = false }, "permissions", fail, "lacks Cancel"},
 		"rights untold":   {func(s *scene) { s.facts.Rights[0].Granted.Known = false }, "permissions", unknown, "has Cancel"},
+		"no rights named": {func(s *scene) { s.facts.Rights = nil }, "permissions", unknown, "cancel orders"},
 		"may withdraw":    {func(s *scene) { s.facts.MayWithdraw.Value = true }, "withdrawals", warn, "remove"},
 		"market closed":   {func(s *scene) { s.facts.Market.Value = venue.MarketStatus{Status: "cancel_only"} }, "market", fail, "cancel_only"},
 		"delisted":        {func(s *scene) { s.account.MarketStatus = "delisted" }, "market", fail, "delisted"},

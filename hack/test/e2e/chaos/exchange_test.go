@@ -38,6 +38,11 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 	send := func(id string, side core.Side, limit, trigger fixed.Value) {
 		client.Do(t.Context(), venue.Order{ID: id, Action: core.Action{Side: side, Qty: positionLimit, Limit: limit, Trigger: trigger}})
 	}
+	client.Account(t.Context())
+	probe := venue.Order{ID: buy, Action: core.Action{Side: core.Buy, Qty: positionLimit, Limit: 101 * fixed.One}}
+	if got := client.Inspect(t.Context(), probe).Rejection; got != venue.Known("") { // a validation is no order
+		t.Fatalf("expected the buy to be validated, found %+v", got)
+	}
 	send(buy, core.Buy, 101*fixed.One, 0)
 	send(stop, core.Sell, fixed.One, 96*fixed.One)
 	if err := fallThroughTheStop(&agent{account: a}, t.Context()); err != nil {

@@ -11,6 +11,7 @@ import (
 
 func TestInspectReportsThePoolGasAndAllowances(t *testing.T) {
 	v := startUniswap(t).trading(nil)
+	v.sends(v.trader, v.quote, approve.Pack(v.router, common.Big0)) // it changes an allowance only from 0
 	v.sends(v.trader, v.quote, approve.Pack(v.router, new(big.Int).Sub(new(big.Int).Lsh(common.Big1, 256), common.Big1)))
 	v.sends(v.trader, v.base, approve.Pack(v.router, big.NewInt(5)))
 	nonce := v.nonce(v.trader)
