@@ -33,7 +33,7 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	switch f := failureOf(err); {
 	case err == nil:
 		status = v.settle(ctx, o, x, nil)
-	case f.code == codeNoSuchOrder:
+	case f.code == codeNoSuchOrder, f.code == codeUnknownSymbol:
 		status = v.absent(o)
 	case f.code == codeArchived:
 		status = venue.OrderStatus{Result: core.Cancelled, Reason: "archived without a fill"}
@@ -101,6 +101,9 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 // orders makes a request for a list of orders.
 func (v *Venue) orders(ctx context.Context, do func(context.Context, ...sdk.RequestOption) ([]*sdk.Order, error)) ([]*sdk.Order, error) {
 	list, err := call(ctx, v.client, do)
+	if hasCode(err, codeUnknownSymbol) { // a delisted market has no orders
+		return nil, nil
+	}
 	if err == nil && slices.Contains(list, nil) {
 		err = errMalformed
 	}
