@@ -219,7 +219,7 @@ func TestNoCredentialOfKrakenIsShown(t *testing.T) {
 		"refused, longer": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true, Errors: []string{"EOrder:" + text}},
 			`"side":"buy"`},
 		"a strange answer": {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Body: string(inJSON)}, `"result":"`},
-		"no JSON":          {apiKey, 5, krakentest.Fault{Method: "BalanceEx", Times: -1, Body: text}, "BalancesUnknown"},
+		"no JSON":          {apiKey, 5, krakentest.Fault{Method: "BalanceEx", Times: -1, Body: text}, `"quote":"0","err":"`},
 		"a cut":            {apiKey, 5, krakentest.Fault{Method: "AddOrder", Times: -1, Cut: true}, `"result":"`},
 		"no answer in time": {apiKey, 4, krakentest.Fault{Method: "AddOrder", Times: -1, Before: func() { time.Sleep(4 * time.Second) }},
 			`"result":"ambiguous"`},
@@ -351,7 +351,7 @@ func TestNoCredentialOfAChainsAccountIsShown(t *testing.T) {
 		expect      string
 	}{
 		"balances, and every order refused": {accountPK, "", `"ticket":"`},
-		"no answer in time":                 {accountPK, "eth_getBlockByNumber", "BalancesUnknown"},
+		"no answer in time":                 {accountPK, "eth_getBlockByNumber", `"quote":"0","err":"`},
 		"a bad key":                         {strings.Replace(accountPK, "46", "56", 1), "", "expected the key of account"},
 		"no key at all":                     {accountPK + "zz", "", "expected a private key of 64 hex digits"},
 	} {

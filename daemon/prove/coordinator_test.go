@@ -218,7 +218,7 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {
 				next, d := core.Decide(p, s, o, f, v)
-				if sells(&d) && v.Err == "" && s.Cooldown.Left > 0 {
+				if sells(&d) && v.Err == "" && s.Cooldown.Left > 0 && o.Account.Base > 0 { // only the bound of three ticks shows it
 					return withheld(next, d)
 				}
 				return next, d

@@ -271,6 +271,9 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 		if r.Cancel != "" && last.before.Stop() != nil && r.Obs.Lease != core.LeaseHeld && !r.Obs.Flatten {
 			return true
 		}
+		if held && exitPending && r.Obs.Account.Base == 0 && r.Act == nil && r.Denied == "" {
+			return true
+		}
 		stillLong := false
 		for i := range ticks {
 			proposal, pushed := ticks[i].record.Obs.Proposal, ticks[i].record.Obs.Pushed
@@ -285,7 +288,7 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 		return has(core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied)
 	case Release:
 		q, clean := &last.after.Quarantine, last.before.Quarantine.Clean+1
-		return has(core.Stalled) && !held ||
+		return has(core.Stalled) && !held || last.before.BuyUnfilled && (has(core.PositionMismatch) || hasVerdict && !out.Sell) ||
 			last.quarantined && !last.before.Quarantine.Manual && len(r.Anomalies) == 0 &&
 				(q.Active != (clean < l.ClearTicks) || q.Active && q.Clean != clean)
 	}
