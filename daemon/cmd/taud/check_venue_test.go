@@ -12,9 +12,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -108,6 +110,17 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	n.check("paper", exitGood, "unknown venue it is simulated", "ok prices 1 of 1 sources agree on 2,000")
 	n.run("paper")()
 
+	binance := binancetest.New(apiKey, apiSecret, time.Now)
+	binance.With(func(s *binancetest.State) { s.Testnet = true })
+	testnet := httptest.NewServer(binance)
+	t.Cleanup(testnet.Close)
+	put(t, secretOf(n.dir), credential.APIKey, apiKey)
+	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
+	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
+	n.write(configtest.Live, fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}", testnet.URL))
+	n.check("testnet", exitGood, "unknown permissions", "ok fee 10 bps", "ok test order")
+	n.run("testnet")()
+
 	exchange := krakentest.New(krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,
 		Balances: map[string]fixed.Value{"ZUSD": 200 * fixed.One},
@@ -116,12 +129,9 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	exchange.SetBook(level, level)
 	server := httptest.NewServer(exchange)
 	t.Cleanup(server.Close)
-	put(t, secretOf(n.dir), credential.APIKey, apiKey)
-	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
-	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
 	live := fmt.Sprintf(krakenVenue, server.URL) + "economics: {capital: '200'}\n"
 	n.write(live)
-	n.check("paper", exitWrong, "failed fee", "feeBpsBuy: 80", "failed ledger", "--ledger-dir")
+	n.check("testnet", exitWrong, "failed fee", "feeBpsBuy: 80", "failed ledger", "--ledger-dir")
 	n.write(live, "economics: {feeBpsBuy: 80, feeBpsSell: 80}")
 	n.check("live", exitGood, "ok permissions", "ok test order", "covers the capital of 200")
 	if orders := exchange.Orders(); len(orders) > 0 {

@@ -40,6 +40,7 @@ var notRun = map[string]string{
 	"oci://":                  "it needs a release; hack/release renders a chart from a registry",
 	"docker ":                 "it needs a container engine and a registry",
 	"TAUD_TAU_BINARY=":        "it needs the Tau binary, which this project may not ship",
+	"--config eth-usd":        "it needs exchanges; TestGoingLiveWithAPreflightAtEachStep takes the same steps against our fakes",
 	"monitoring.enabled=true": "it needs the Prometheus operator; hack/test/integration/monitoring runs what the chart makes",
 }
 
