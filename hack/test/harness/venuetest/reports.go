@@ -120,6 +120,9 @@ func (v *Venue) hold(since uint64) {
 	if found := v.Anomalies(since); len(found) > 0 || !v.Holding() || v.executed() != 1 {
 		v.T.Fatalf("want the position held without an anomaly, got %v, the orders %+v and %+v", found, v.Books().Orders, v.Outcomes())
 	}
+	if why := v.LastTick().Obs.Account.Err; why != "" {
+		v.T.Fatalf("want the balances known, got %s", why)
+	}
 }
 
 // exit requires that a flatten ends the position soon, and that nothing needs the user.
@@ -146,6 +149,9 @@ func (v *Venue) fromTheStart(fault Fault) {
 func (v *Venue) whileHolding(fault Fault) {
 	v.enter()
 	v.Inject[fault](core.Action{})
+	if fault == CoarserTick {
+		v.Move(10_010) // so that no limit is a multiple of the tick by chance
+	}
 	v.hold(v.State().Tick)
 	v.exit()
 }
