@@ -116,7 +116,8 @@ func (v *Venue) fetchAssets(ctx context.Context, names ...string) (only string) 
 // their names in the manifest. delist reports whether the assets are known.
 func (v *Venue) delist(ctx context.Context) bool {
 	if base, quote, ok := strings.Cut(v.config.Market, "/"); ok && v.pair == nil {
-		p := pair{name: v.config.Pair, tick: 1, LotDecimals: fixed.Digits, Base: v.fetchAssets(ctx, base), Quote: v.fetchAssets(ctx, quote)}
+		p := pair{name: v.config.Pair, AlternateName: v.config.Pair, tick: 1, LotDecimals: fixed.Digits}
+		p.Base, p.Quote = v.fetchAssets(ctx, base), v.fetchAssets(ctx, quote)
 		if p.Base != "" && p.Quote != "" {
 			v.pair = &p
 		}
