@@ -53,9 +53,6 @@ type ExchangeVenue struct {
 	BuysFile string
 }
 
-// KrakenVenue is the ExchangeVenue that package kraken takes.
-type KrakenVenue = ExchangeVenue
-
 // Budget returns the limits that the key's owner sets on buys.
 func (e *ExchangeVenue) Budget() credential.Budget {
 	return credential.Budget{Key: e.KeyFile, Market: e.Market, Journal: e.BuysFile}

@@ -187,3 +187,33 @@ func (b Budget) write(j journal) error {
 	}
 	return durable.SyncFolder(filepath.Dir(b.Journal))
 }
+
+// Spender applies a Budget to the buys of one process at an exchange. The journal is lost with its
+// volume, so it also asks the exchange once for the day's buys. The zero value is ready to use.
+type Spender struct {
+	day    time.Time // of the first buy under max-daily-buys
+	listed []Buy
+}
+
+// Spend is like Budget.Spend, for a buy of qty at a limit price. list returns the buys that the
+// exchange has had since a Unix time in milliseconds.
+func (s *Spender) Spend(b Budget, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error)) error {
+	if err := b.Key.NoWallet(); err != nil {
+		return err
+	}
+	cost, err := qty.Mul(limit, fixed.Ceil) // the order's own quantity and limit are rounded down
+	if err != nil {
+		return fmt.Errorf("the cost of the buy: %w", err)
+	}
+	day := Day(now)
+	if s.day.IsZero() && b.Daily() {
+		if s.listed, err = list(day.UnixMilli()); err != nil {
+			return fmt.Errorf("%s: listing the day's buys: %w", MaxDailyBuys, err)
+		}
+		s.day = day
+	}
+	if !s.day.Equal(day) {
+		return b.Spend(now, Buy{ID: id, Cost: cost})
+	}
+	return b.Spend(now, Buy{ID: id, Cost: cost}, s.listed...)
+}

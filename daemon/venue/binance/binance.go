@@ -34,9 +34,8 @@ type Venue struct {
 	accountAt time.Time   // when it was read; zero when it must be read again
 	takerRate fixed.Value // of the account, before discounts
 	stop      openStop
-	sent      []string         // the last client order IDs
-	buysDay   time.Time        // the day of the first buy under max-daily-buys
-	buys      []credential.Buy // those that the exchange listed for that day
+	sent      []string // the last client order IDs
+	spender   credential.Spender
 }
 
 var (

@@ -40,8 +40,9 @@ func (m *market) books() (b venuetest.Books) {
 	return b
 }
 
-func conforming(t *testing.T) *venuetest.Venue {
-	m, a, price := newMarket(t), agenttest.New(t), val("2000")
+// agent returns an agent that trades on the market, and has not started.
+func (m *market) agent() *venuetest.Venue {
+	t, a, price := m.t, agenttest.New(m.t), val("2000")
 	m.With(func(s *state) { s.FeeInQuote = true }) // until the fault FeeInCoins
 	a.Spec, a.Clock, a.Time.Within = liveSpec, m.clock, nil
 	a.Wait = func() { a.Clock.Advance(5 * time.Second) }
@@ -95,8 +96,37 @@ func conforming(t *testing.T) *venuetest.Venue {
 	}
 }
 
+// TestDefaultFeesCauseNoAnomaly: a fee in coins leaves less than a step after every sell, and a fee
+// in BNB leaves more quote than the ledger has cash.
+func TestDefaultFeesCauseNoAnomaly(t *testing.T) {
+	for name, fees := range map[string]func(*state){
+		"coins": func(s *state) { s.FeeInQuote, s.Balances["ETH"] = false, 0 },
+		"BNB":   func(s *state) { s.BNBPrice, s.Balances["BNB"] = val("500"), val("1") },
+	} {
+		for exit, stop := range map[string]bool{"sell": false, "exchange stop": true} {
+			t.Run(name+"/"+exit, func(t *testing.T) {
+				m := newMarket(t)
+				v := m.agent()
+				m.With(fees)
+				v.Spec += "economics: {tradeQuantity: '0.02'}\nrisk: {stopLossBps: 300, exchangeStop: {}}\n"
+				v.Start()
+				v.Until("a working stop", 30, v.Protected)
+				if stop {
+					v.Move(9500)
+				}
+				v.Until("a flat position", 30, v.Flat)
+				v.Until("another working stop", 30, v.Protected)
+				if found := v.Anomalies(0); len(found) > 0 {
+					t.Errorf("want no anomaly, got %v after %+v", found, v.Outcomes())
+				}
+				v.CheckReplay()
+			})
+		}
+	}
+}
+
 func TestConformance(t *testing.T) {
-	venuetest.Run(t, conforming, map[venuetest.Fault]string{
+	venuetest.Run(t, func(t *testing.T) *venuetest.Venue { return newMarket(t).agent() }, map[venuetest.Fault]string{
 		venuetest.EarnBalance:    "coins in Simple Earn have left the spot account, and cannot be traded",
 		venuetest.RoundedBalance: "balances have eight decimals, and no symbol's step is finer",
 		venuetest.SharedKey:      "requests have no nonce",

@@ -36,7 +36,7 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) 
 	f.Fee = fact(v.fee(ctx))
 	f.OpenOrders = fact(v.OpenOrders(ctx))
 	if probe.Qty > 0 {
-		f.Rejection = fact(v.validate(ctx, probe))
+		f.Rejection = v.validate(ctx, probe)
 	}
 	return f
 }
@@ -64,17 +64,17 @@ func (v *Venue) fee(ctx context.Context) (fee venue.Fee, err error) {
 }
 
 // validate returns why the exchange would reject a buy, or "". The matching engine never gets it.
-func (v *Venue) validate(ctx context.Context, probe venue.Order) (rejection string, err error) {
-	request, unfit := v.request(ctx, probe)
-	if unfit != nil {
-		return unfit.Error(), nil //nolint:nilerr // the rejection is the result
+func (v *Venue) validate(ctx context.Context, probe venue.Order) venue.Fact[string] {
+	request, err := v.request(ctx, probe)
+	if err != nil {
+		return venue.Known(err.Error())
 	}
 	if err = request.Test(ctx); err == nil {
-		return "", nil
+		return venue.Known("")
 	}
 	f := failureOf(err)
 	if status := f.orderStatus(); f.rejected && !status.Transient {
-		return f.text, nil
+		return venue.Known(f.text)
 	}
-	return "", f
+	return venue.Failed[string](f)
 }

@@ -160,35 +160,20 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.Ord
 	return status
 }
 
-// spend counts a buy against the limits of the key's owner, or returns why it is denied. The
-// journal is lost with its volume, so a process also asks the exchange once for the day's buys.
+// spend counts a buy against the limits of the key's owner, or returns why it is denied.
 func (v *Venue) spend(ctx context.Context, o venue.Order) error {
-	if err := v.config.KeyFile.NoWallet(); err != nil {
-		return err
-	}
-	cost, err := o.Qty.Mul(o.Limit, fixed.Ceil)
-	if err != nil {
-		return fmt.Errorf("the cost of the buy: %w", err)
-	}
-	budget, day := v.config.Budget(), credential.Day(v.now())
-	if v.buysDay.IsZero() && budget.Daily() {
-		orders, err := v.list(ctx, day.UnixMilli())
-		if err != nil {
-			return fmt.Errorf("%s: listing the day's buys: %w", credential.MaxDailyBuys, err)
-		}
+	return v.spender.Spend(v.config.Budget(), v.now(), o.ID, o.Qty, o.Limit, func(ms int64) (buys []credential.Buy, err error) {
+		orders, err := v.list(ctx, ms)
 		for _, x := range orders {
 			if x.Side == sdk.SideTypeBuy {
-				paid, err := fixed.ParseJSONNumber(x.CummulativeQuoteQuantity)
-				if err != nil || paid < 0 {
-					paid = fixed.Max // an unknown cost denies buys
+				var m amounts
+				buy := credential.Buy{ID: idOf(x), Cost: m.parse(x.CummulativeQuoteQuantity)}
+				if m.err != nil {
+					buy.Cost = fixed.Max // an unknown cost denies buys
 				}
-				v.buys = append(v.buys, credential.Buy{ID: idOf(x), Cost: paid})
+				buys = append(buys, buy)
 			}
 		}
-		v.buysDay = day
-	}
-	if !v.buysDay.Equal(day) {
-		v.buys = nil
-	}
-	return budget.Spend(v.now(), credential.Buy{ID: o.ID, Cost: cost}, v.buys...)
+		return buys, err
+	})
 }

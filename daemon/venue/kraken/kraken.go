@@ -7,6 +7,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -44,7 +45,7 @@ var pollDelays = []time.Duration{0, 100 * time.Millisecond, 400 * time.Milliseco
 
 // Venue trades one pair. It is not safe for concurrent use.
 type Venue struct {
-	config config.KrakenVenue
+	config config.ExchangeVenue
 	client *client
 	begun  time.Time
 
@@ -57,8 +58,8 @@ type Venue struct {
 	accountAt   time.Time // when it was read; zero when it must be read again
 	pausedUntil time.Time
 	stop        openStop
-	listing     *listing             // of OrdersSince, while it is incomplete
-	earlier     *listing             // the orders of the day of the first buy under max-daily-buys
+	listing     *listing // of OrdersSince, while it is incomplete
+	spender     credential.Spender
 	sent        []submission         // the last orders
 	retryAt     map[string]time.Time // when to query again for an order that the exchange did not list
 }
@@ -71,7 +72,7 @@ var (
 
 // New reads the credentials and makes no request. An error names a credential's file and never
 // shows its content. now is the wall clock.
-func New(c config.KrakenVenue, now func() time.Time) (*Venue, error) {
+func New(c config.ExchangeVenue, now func() time.Time) (*Venue, error) {
 	client, err := newClient(c.URL, c.KeyFile, c.SecretFile, now)
 	if err != nil {
 		return nil, err

@@ -56,7 +56,7 @@ func newTrader(t *testing.T, change func(*krakentest.Options)) *trader {
 	d.Wait = func() { d.Clock.Advance(5 * time.Second) }
 	d.Log = funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9})
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
-		account := *c.Venue.Live.(*config.KrakenVenue)
+		account := *c.Venue.Live.(*config.ExchangeVenue)
 		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
 		d.Clock.Advance(time.Second) // a start takes time, and nonces come from the clock
 		return New(account, d.Clock.Now)

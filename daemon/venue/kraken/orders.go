@@ -181,15 +181,6 @@ func (v *Venue) poll(ctx context.Context, o venue.Order, txid string, delays []t
 	return last, shown
 }
 
-// inconclusive returns the status of an order that the exchange cannot be asked about yet. An
-// immediate-or-cancel order stays pending. For a stop order that would mean that it rests.
-func inconclusive(o venue.Order, why string) venue.OrderStatus {
-	if o.Trigger > 0 {
-		return venue.OrderStatus{Result: core.Ambiguous, Reason: why}
-	}
-	return venue.OrderStatus{Result: core.Pending, Reason: why}
-}
-
 // Query implements venue.Venue. The status of a resting stop is read at most once in stopAge.
 func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if v.resting(o) {
@@ -211,19 +202,19 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 	unknown := func(f *failure) (string, venue.OrderStatus) {
 		why := "the order status query failed: " + f.text
 		if v.paused(f).limited {
-			return "", inconclusive(o, why)
+			return "", venue.Inconclusive(o, why)
 		}
 		return "", venue.OrderStatus{Result: core.Ambiguous, Reason: why, Replay: f.replay}
 	}
 	if err := v.checkRateLimit(); err != nil {
-		return "", inconclusive(o, err.Error())
+		return "", venue.Inconclusive(o, err.Error())
 	}
 	at := v.retryAt[o.ID]
 	if v.stop.id == o.ID && v.stop.searchAt.After(at) {
 		at = v.stop.searchAt
 	}
 	if v.client.now().Before(at) {
-		return "", inconclusive(o, "the exchange did not list the order; retrying at "+at.UTC().Format(time.TimeOnly))
+		return "", venue.Inconclusive(o, "the exchange did not list the order; retrying at "+at.UTC().Format(time.TimeOnly))
 	}
 	delete(v.retryAt, o.ID)
 	if err := v.learnPair(ctx); err != nil {
@@ -272,7 +263,7 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 			pause = left
 		}
 		v.retryAt[o.ID] = v.client.now().Add(pause)
-		return inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v",
+		return venue.Inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v",
 			left.Round(time.Second)))
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}

@@ -29,7 +29,7 @@ type market struct {
 	clock  *agenttest.Clock // of venue, exchange and loop alike
 	server *krakentest.Server
 	http   *httptest.Server
-	config config.KrakenVenue
+	config config.ExchangeVenue
 	venue  *Venue
 	n      int
 }
@@ -55,7 +55,7 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 	put(t, filepath.Join(dir, credential.APIKey), testKey+"\n")
 	put(t, filepath.Join(dir, credential.PrivateKey), testSecret+"\n")
 	put(t, filepath.Join(dir, credential.AllowedHosts), "127.0.0.1\n")
-	m.config = config.KrakenVenue{
+	m.config = config.ExchangeVenue{
 		URL: m.http.URL, Pair: "ETHUSD",
 		KeyFile:    credential.File(filepath.Join(dir, credential.APIKey)),
 		SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),

@@ -85,51 +85,25 @@ const stillOpen = "open at the exchange"
 // omitted.
 var reasons = []string{"User requested", "IOC order canceled", "Out of funds", "Order replaced", "Deadline elapsed"}
 
-// newFill returns the fill of what was executed since the last response. Its price is the average.
-// The price's rounding remainder goes into the fee, so that price, quantity and fee together give
-// the exchange's cash exactly.
-//
-// The exchange rounds costs to their last printed digit. A price that is beyond the limit by no
-// more than that rounding counts as the limit.
-func newFill(o venue.Order, x *order, executed fixed.Value) (f core.Fill, err error) {
-	buy := o.Side == core.Buy
-	read, sign, against := amount.up, fixed.Value(1), fixed.Ceil
-	if !buy {
-		read, sign, against = amount.down, -1, fixed.Floor
+// newFill returns the fill of what was executed since the last response. The exchange rounds costs
+// to their last printed digit.
+func newFill(o venue.Order, x *order, executed fixed.Value) (core.Fill, error) {
+	read := amount.up
+	if o.Side != core.Buy {
+		read = amount.down
 	}
 	var m sums
-	cost, fee := m.keep(read(x.Cost)), m.keep(x.Fee.up())
-	f.Qty = m.sub(executed, o.Booked.Qty)
-	if hasFlag(x.Flags, "fcib") && fee > 0 {
+	total := core.Booked{Qty: executed, Notional: m.keep(read(x.Cost)), Fee: m.keep(x.Fee.up()), BaseFee: o.Booked.BaseFee}
+	if hasFlag(x.Flags, "fcib") && total.Fee > 0 {
 		// The exchange took coins, and reports their value rounded. Booking the most that they can
 		// be keeps the position within the balance.
-		coins := m.keep(fixed.MulDiv(m.add(fee, x.Fee.lastPlace()), executed, cost, fixed.Ceil))
-		f.BaseFee, fee = max(m.sub(coins, o.Booked.BaseFee), 0), 0
+		coins := m.keep(fixed.MulDiv(m.add(total.Fee, x.Fee.lastPlace()), executed, total.Notional, fixed.Ceil))
+		total.BaseFee, total.Fee = max(coins, total.BaseFee), 0
 	}
-	notional := m.sub(cost, o.Booked.Notional)
-	// cash is what a buy paid or a sell received with this fill, fees included.
-	cash := m.sub(m.add(cost, sign*fee), m.add(o.Booked.Notional, sign*o.Booked.Fee))
 	if m.err != nil {
-		return f, m.err
+		return core.Fill{}, m.err
 	}
-	// The price is rounded so that the remainder makes the fee larger, never smaller.
-	with := fixed.Floor
-	if !buy {
-		with = fixed.Ceil
-	}
-	f.Price = m.keep(fixed.MulDiv(notional, fixed.One, f.Qty, with))
-	if beyond := sign * m.sub(f.Price, o.Limit); beyond > 0 && m.keep(f.Qty.Mul(beyond, fixed.Floor)) <= x.Cost.lastPlace() {
-		f.Price = o.Limit
-	}
-	f.Fee = sign * m.sub(cash, m.keep(f.Qty.Mul(f.Price, against)))
-	if f.Fee < 0 { // earlier fills had more of the rounding in their fees
-		f.Price = m.keep(fixed.MulDiv(cash, fixed.One, f.Qty, with))
-		f.Fee = sign * m.sub(cash, m.keep(f.Qty.Mul(f.Price, against)))
-	}
-	if m.err == nil && (f.Qty <= 0 || f.Price < 0 || f.Fee < 0) {
-		m.err = fmt.Errorf("cost %s and fee %s are inconsistent with the earlier fills", x.Cost.words(), x.Fee.words())
-	}
-	return f, m.err
+	return venue.NextFill(o, total, x.Cost.lastPlace())
 }
 
 // sums adds and subtracts, and keeps the first error.

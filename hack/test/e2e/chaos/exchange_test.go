@@ -27,7 +27,7 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	client, err := kraken.New(config.KrakenVenue{
+	client, err := kraken.New(config.ExchangeVenue{
 		URL: server.URL, Pair: "ETHUSD",
 		KeyFile: credential.File(filepath.Join(dir, credential.APIKey)), SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),
 	}, time.Now)
