@@ -179,11 +179,11 @@ func (s *State) applyIntent(out *Outcome) (err error) {
 		s.Open = &intent
 		return nil
 	}
+	if intent.Side == Buy && out.Result == Cancelled && s.Position.Qty == 0 {
+		s.BuyUnfilled = s.Kernel.Holding
+	}
 	if intent.Booked.Qty > 0 {
 		return s.round(intent.Side)
-	}
-	if intent.Side == Buy && out.Result == Cancelled {
-		s.BuyUnfilled = s.Kernel.Holding
 	}
 	return nil
 }

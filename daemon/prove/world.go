@@ -202,7 +202,9 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 		obs.Release = s.Quarantine.Incident
 	}
 	switch {
-	case o.noFunds && p.TradeShareBps > 0: // a share shrinks to fit the account, until it is below the minimum
+	case o.noFunds && p.TradeShareBps > 0 && s.Position.Qty == 0:
+		// A share shrinks to fit the account, until it is below the minimum. With a position, that
+		// minimum would also make half of the balance count as none.
 		obs.Account.Quote, obs.Account.Lot.MinQty = min(obs.Account.Quote, 3*price/2), full
 	case o.noFunds:
 		obs.Account.Quote = 0
