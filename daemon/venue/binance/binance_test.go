@@ -37,6 +37,15 @@ func TestOrderIsNeverExecutedAfterItsExpiry(t *testing.T) {
 	}
 }
 
+func TestClockIsCorrectedWithoutTheTimeEndpoint(t *testing.T) {
+	m := newMarket(t)
+	m.Account(t.Context())
+	m.fail(fault{Request: "GET /api/v3/time", Status: 502, Lasting: true})
+	m.With(func(s *state) { s.Skew = time.Minute })
+	m.do(m.sell(), core.Rejected)
+	m.do(m.sell(), core.Filled)
+}
+
 func TestUnknownStatusIsQueriedAndNeverResubmitted(t *testing.T) {
 	for name, f := range map[string]fault{
 		"cut":               {},

@@ -92,13 +92,18 @@ func (c *client) sync(ctx context.Context) (int64, error) {
 	if err != nil {
 		return 0, failureOf(err)
 	}
+	return server, c.setClock(server)
+}
+
+// setClock sets the offset from the exchange's time in a response that has just arrived.
+func (c *client) setClock(server int64) error {
 	const farthest = 1 << 50 // 35,000 years
 	if server <= 0 || server > farthest {
-		return 0, errMalformed
+		return errMalformed
 	}
 	c.syncedAt = c.now()
 	c.offset = server - c.syncedAt.UnixMilli()
-	return server, nil
+	return nil
 }
 
 // briefly returns the context of an optional request. It leaves most of the time to what follows.

@@ -84,6 +84,7 @@ func (v *Venue) readSymbol(ctx context.Context) error {
 	case len(info.Symbols) != 1 || info.Symbols[0].BaseAsset != v.base || info.Symbols[0].QuoteAsset != v.quote:
 		return fmt.Errorf("expected one symbol that trades %s for %s, found something else", v.base, v.quote)
 	}
+	_ = v.setClock(info.ServerTime) // so that no exit depends on the time endpoint alone
 	s, err := parseSymbol(&info.Symbols[0])
 	if err != nil {
 		return err
