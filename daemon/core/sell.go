@@ -123,8 +123,11 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 	falling := min(slippage+s.SellsWithoutQuorum*max(slippage, minExitStepBps), p.ExitFloorBps)
 	a.Limit = min(below(a.Reference, slippage), below(s.LastPrice, falling))
 	if venueBid > 0 {
-		a.Reference = min(a.Reference, venueBid)
-		a.Limit = min(a.Limit, max(below(venueBid, slippage), below(s.LastPrice, p.ExitFloorBps)))
+		// The floor bounds the reference too: at an absurd bid, the venue would value the position
+		// below its minimum order, and leave it as dust.
+		floor := below(s.LastPrice, p.ExitFloorBps)
+		a.Reference = min(a.Reference, max(venueBid, floor))
+		a.Limit = min(a.Limit, max(below(venueBid, slippage), floor))
 	}
 	s.SellsWithoutQuorum++
 	return a

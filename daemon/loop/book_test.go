@@ -113,3 +113,15 @@ func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
 	g.expect(g.Sent[len(g.Sent)-1].Limit == fixed.MustParse("86.24"), "a limit 2 % below the bid")
 	g.expectSold()
 }
+
+// A venue values a sell at its reference price, and leaves it as dust if that is below its minimum.
+func TestAnAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
+	g := startGuarded(t)
+	g.showsBid = true
+	g.Price = agenttest.At("")
+	g.trade("0.01")
+	g.tick()
+	if sell := g.LastTick().Act; sell == nil || sell.Reference != 85*fixed.One || sell.Limit != 85*fixed.One {
+		t.Fatalf("want a sell that is valued and limited at the floor of 85, got %+v", sell)
+	}
+}
