@@ -75,16 +75,20 @@ func (c *client) public(ctx context.Context, method string, query url.Values, in
 }
 
 // private calls a signed method. If the exchange rejects the nonce, the call is repeated with a
-// higher one. An order is never repeated: a proxy may have delivered it twice, and the rejection may
-// be that of the copy. The balances are queried instead, to find a nonce for the next order.
+// higher one. The first repetition keeps the scale, because the request may merely have been
+// overtaken, and a higher scale cannot be undone.
+//
+// An order is never repeated: a proxy may have delivered it twice, and the rejection may be that of
+// the copy. The balances are queried instead, to find a nonce for the next order.
 func (c *client) private(ctx context.Context, method string, form url.Values, into any) *failure {
-	for {
-		f := c.signed(ctx, method, form, into)
-		if f == nil || !f.staleNonce || !c.nonces.raise() {
+	for first := true; ; first = false {
+		switch f := c.signed(ctx, method, form, into); {
+		case f == nil || !f.staleNonce:
 			return f
-		}
-		if method == "AddOrder" {
+		case method == "AddOrder":
 			_ = c.private(ctx, "BalanceEx", nil, new(balances))
+			return f
+		case !first && !c.nonces.raise():
 			return f
 		}
 	}

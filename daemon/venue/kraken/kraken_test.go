@@ -536,7 +536,7 @@ func TestEachErrorOfARead(t *testing.T) {
 			true},
 		"unavailable":            {krakentest.Fault{Errors: []string{"EService:Unavailable"}}, "balances: EService:Unavailable", false},
 		"busy":                   {krakentest.Fault{Errors: []string{"EService:Busy"}}, "balances: EService:Busy", false},
-		"a nonce that was used":  {krakentest.Fault{Times: len(nonceScales), Errors: []string{"EAPI:Invalid nonce"}}, "balances: EAPI:Invalid nonce", false},
+		"a nonce that was used":  {krakentest.Fault{Times: 1 + len(nonceScales), Errors: []string{"EAPI:Invalid nonce"}}, "balances: EAPI:Invalid nonce", false},
 		"a key that was revoked": {krakentest.Fault{Errors: []string{"EAPI:Invalid key"}}, "balances: EAPI:Invalid key", false},
 		"no right to ask": {krakentest.Fault{Errors: []string{"EGeneral:Permission denied"}},
 			"balances: EGeneral:Permission denied", false},

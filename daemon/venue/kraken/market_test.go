@@ -152,6 +152,23 @@ func TestAnOrderWithAStaleNonceIsNotRepeatedAndTheNextIsAccepted(t *testing.T) {
 	}
 }
 
+// A higher scale locks other programs out of the key for good, so a request that was merely
+// overtaken, or delivered twice, must not cause one.
+func TestOneOvertakenRequestKeepsTheNoncesInMilliseconds(t *testing.T) {
+	m := newMarket(t, nil)
+	m.server.UseNonce(m.clock.Now().UnixMilli())
+	if got := m.venue.Account(m.ctx()); got.Err != "" {
+		t.Errorf("want the balances, got %+v", got)
+	}
+	m.server.UseNonce(m.venue.client.nonces.last + 1)
+	if got := m.do(m.order(core.Sell, "0.1", "1990")); got.Result != core.Rejected {
+		t.Errorf("want the overtaken order rejected, got %+v", got)
+	}
+	if got, most := m.venue.client.nonces.last, m.clock.Now().Add(time.Second).UnixMilli(); got > most {
+		t.Errorf("want a nonce of at most %d, got %d", most, got)
+	}
+}
+
 func TestAFeeInCoinsThatTheOrderFlags(t *testing.T) {
 	o, x := bought()
 	x.Flags = "fcib"
