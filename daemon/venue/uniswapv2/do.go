@@ -122,6 +122,11 @@ func (v *Venue) inTime(m *orderTx, head *evm.Head) error {
 	if err := v.current(head); err != nil {
 		return err
 	}
+	// A correction must not outlast the error that it corrects, or the order could outlive the Lease.
+	if ahead := time.Duration(m.ahead) * time.Second; m.deadline != 0 && ahead > 0 && v.age(head)+ahead > 2*v.blockTime {
+		return fmt.Errorf("expected the chain %v ahead of our clock, as in the ticket, found %v: the clock was set, or blocks are late",
+			ahead, -v.age(head).Round(time.Second))
+	}
 	if next := uint64(head.Time) + uint64((v.blockTime+time.Second-1)/time.Second); m.deadline != 0 && m.deadline < next {
 		return fmt.Errorf("expected a deadline no earlier than the next block's time, %d, found %d", next, m.deadline)
 	}

@@ -4,9 +4,9 @@
 // # Orders as transactions
 //
 // An order is one transaction, derived from the order alone. Its [core.Action] has the side, the
-// quantity, the limit and the deadline. Its ticket has the account's nonce, the fees, the gas limit
-// and a fingerprint of the settings. All of it is durable in the ledger before the transaction is
-// submitted.
+// quantity, the limit and the deadline. Its ticket has the account's nonce, the fees, the gas limit,
+// the chain's lead over our clock, and a fingerprint of the settings. All of it is durable in the
+// ledger before the transaction is submitted.
 //
 // Signatures are deterministic (RFC 6979). So the same order always gives the same bytes and the
 // same hash, and the hash identifies the order. The nonce prevents an order from executing twice,

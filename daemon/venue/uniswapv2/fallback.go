@@ -128,7 +128,7 @@ func (v *Venue) exitIn(o *venue.Order, t *ticket, hash common.Hash, data []byte)
 	if err != nil || m.tx.Hash() != hash {
 		return nil, false
 	}
-	o.Expires = int64(m.deadline) * 1000
+	o.Expires = (int64(m.deadline) - int64(t.ahead)) * 1000
 	o.Qty, err = evm.FromUnits(m.maxIn, v.market.baseDecimals, fixed.Ceil)
 	return m, err == nil
 }

@@ -127,6 +127,7 @@ func (m *market) swap(o *venue.Order, out *orderTx) (to common.Address, data []b
 	if out.deadline = uint64(max(o.Expires, 0)) / 1000; out.deadline == 0 {
 		return to, nil, errors.New("expected an order with a deadline, found none")
 	}
+	out.deadline += out.ahead
 	qty, err := evm.ToUnits(o.Qty, m.baseDecimals, fixed.Floor)
 	if err != nil {
 		return to, nil, err

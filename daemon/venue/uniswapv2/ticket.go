@@ -22,17 +22,21 @@ type ticket struct {
 	// block is the newest block when the ticket was created. The transaction can only be in a later
 	// one.
 	block uint64
+	// ahead is how many seconds that block was ahead of our clock, or 0. It is added to the order's
+	// expiry to give the deadline. The chain's time is at least that of its newest block, so in real
+	// time the deadline is no later than the expiry.
+	ahead uint64
 	// feeBuy and feeSell are the pool's fee in basis points.
 	feeBuy, feeSell int64
 	// venue is the fingerprint of the settings that the transaction depends on.
 	venue string
 }
 
-const ticketForm = "nonce=%d tip=%d price=%d gas=%d block=%d fee=%d,%d venue=%s"
+const ticketForm = "nonce=%d tip=%d price=%d gas=%d block=%d ahead=%d fee=%d,%d venue=%s"
 
 // String is the ticket's text in the ledger.
 func (t *ticket) String() string {
-	return fmt.Sprintf(ticketForm, t.nonce, t.tip, t.price, t.gas, t.block, t.feeBuy, t.feeSell, t.venue)
+	return fmt.Sprintf(ticketForm, t.nonce, t.tip, t.price, t.gas, t.block, t.ahead, t.feeBuy, t.feeSell, t.venue)
 }
 
 var errNoTicket = errors.New("there is no ticket: the account could not be read at its tick")
@@ -43,10 +47,10 @@ func parseTicket(text string) (*ticket, error) {
 		return nil, errNoTicket
 	}
 	t := &ticket{tip: new(big.Int), price: new(big.Int)}
-	_, err := fmt.Sscanf(text, ticketForm, &t.nonce, t.tip, t.price, &t.gas, &t.block, &t.feeBuy, &t.feeSell, &t.venue)
+	_, err := fmt.Sscanf(text, ticketForm, &t.nonce, t.tip, t.price, &t.gas, &t.block, &t.ahead, &t.feeBuy, &t.feeSell, &t.venue)
 	if err != nil || t.String() != text {
 		return nil, fmt.Errorf("expected a ticket such as %q, found %q",
-			"nonce=7 tip=1000000000 price=30000000000 gas=500000 block=19000000 fee=30,30 venue=...", text)
+			"nonce=7 tip=1000000000 price=30000000000 gas=500000 block=19000000 ahead=0 fee=30,30 venue=...", text)
 	}
 	return t, nil
 }

@@ -47,7 +47,7 @@ type Config struct {
 	// NativePrice is the price of one native coin in quote units, for booking gas. If it is 0, base
 	// must be the wrapped native coin, and its price is used.
 	NativePrice fixed.Value
-	// Now is the wall clock, used to detect a stalled node; nil means time.Now.
+	// Now is the wall clock that the newest block is compared with; nil means time.Now.
 	Now func() time.Time
 }
 
@@ -266,7 +266,7 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 	}
 	t := ticket{
 		nonce: uint64(nonce), gas: v.need, block: uint64(head.Number), feeBuy: v.config.FeeBpsBuy, feeSell: v.config.FeeBpsSell,
-		venue: m.fingerprint(),
+		ahead: uint64(max(-v.age(head), 0) / time.Second), venue: m.fingerprint(),
 	}
 	t.tip, t.price = fees(head.BaseFee.ToInt(), tip.ToInt(), v.maxGasPrice(), v.waiting(t.nonce))
 	a.ResendToken = t.String()
@@ -278,14 +278,26 @@ func (v *Venue) account(ctx context.Context) (a core.Account, err error) {
 // its peers. The limit is ten block times, to allow for empty slots, but at least this.
 const oldestBlock = 30 * time.Second
 
+// maxAhead is how far the newest block may be ahead of our clock. It bounds the correction of
+// deadlines, and so the time by which a lying node could prolong an order.
+const maxAhead = 10 * time.Minute
+
+// age returns how old a block is by our clock. It is negative if our clock is behind.
+func (v *Venue) age(head *evm.Head) time.Duration {
+	return v.config.Now().Sub(time.Unix(int64(head.Time), 0))
+}
+
 // current checks that the newest block is recent and of a supported kind.
 func (v *Venue) current(head *evm.Head) error {
 	if head == nil || head.BaseFee == nil {
 		return errors.New("expected a newest block with a base fee (EIP-1559), found none")
 	}
 	limit := max(10*v.blockTime, oldestBlock)
-	if age := v.config.Now().Sub(time.Unix(int64(head.Time), 0)).Round(time.Second); age.Abs() > limit {
-		return fmt.Errorf("expected a newest block at most %v from now, found block %d made %v ago", limit, head.Number, age)
+	switch age := v.age(head).Round(time.Second); {
+	case age > limit:
+		return fmt.Errorf("expected a newest block at most %v old, found block %d made %v ago", limit, head.Number, age)
+	case age < -maxAhead:
+		return fmt.Errorf("expected a newest block at most %v ahead of our clock, found block %d made %v ahead", maxAhead, head.Number, age.Abs())
 	}
 	return nil
 }

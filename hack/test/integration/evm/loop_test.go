@@ -110,7 +110,7 @@ const (
 	exact        = "a token has one exact balance for every address"
 	noRules      = "a pool has no minimum, tick size or status, and is never removed"
 	poolFee      = "the pool's fee is fixed, and part of the swap's price"
-	notCorrected = "not corrected: a block's time cannot tell a wrong clock from a stalled or lying node"
+	notCorrected = "not corrected: an old block cannot tell a wrong clock from a stalled node"
 )
 
 func TestConformance(t *testing.T) {
@@ -143,7 +143,8 @@ func TestConformance(t *testing.T) {
 		venuetest.EarnBalance: exact, venuetest.RoundedBalance: exact, venuetest.EmptyAccount: exact,
 		venuetest.RaisedMinimum: noRules, venuetest.CoarserTick: noRules, venuetest.MarketClosed: noRules, venuetest.Delisted: noRules,
 		venuetest.FeeInCoins: poolFee, venuetest.HigherFee: poolFee,
-		venuetest.ClockAhead: notCorrected, venuetest.ClockBehind: notCorrected,
+		venuetest.ClockAhead:      "the agent's clock is the chain's here: see TestADeadlineIsCountedOnTheChainsClock",
+		venuetest.ClockBehind:     notCorrected,
 		venuetest.FailedClockRead: "the newest block comes in one batch with the balances",
 		venuetest.HugeBalance:     "not simulated on the chain: venue.Balance caps it, and has its own test",
 		venuetest.UnknownError:    "a node's message is never quoted, because the key in its URL may be of any form",
