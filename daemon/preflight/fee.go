@@ -30,6 +30,20 @@ func (r *run) fee(f venue.Fact[venue.Fee]) {
 	r.add("fee", Pass, "%d bps to buy and %d to sell, within the configured %d and %d", buy, sell, c.FeeBpsBuy, c.FeeBpsSell)
 }
 
+// dust warns if a fee in coins leaves a rest below the quantity step that costs more than the fee.
+// Each trade loses that rest, and the profit guard does not count it.
+func (r *run) dust(f venue.Fee, qty, step fixed.Value) {
+	fee, err := qty.Mul(f.Buy, fixed.Floor)
+	if !f.InCoins || err != nil || step == 0 || fee >= qty {
+		return
+	}
+	rest := (qty - fee) % step
+	if share, err := rest.Div(qty, fixed.Floor); err == nil && rest > fee {
+		r.add("dust", Warn, "the fee is taken in coins, so each buy of %s leaves %s, or %d bps, that can't be sold; "+
+			"trade more at once, or pay fees in another asset", qty, rest, bpsUp(share))
+	}
+}
+
 // FillFee returns a warning if a fill paid more than the configured fee, in whichever asset. One
 // basis point is tolerated, because venues round fees up.
 func FillFee(c guard.Costs, side core.Side, f core.Fill) (warning Check, tooHigh bool) {

@@ -83,6 +83,7 @@ func Live(ctx context.Context, a Agent, v venue.Venue) Result {
 	r.key(&facts)
 	r.market(facts.Market)
 	r.fee(facts.Fee)
+	r.dust(facts.Fee.Value, qty, account.Lot.Step)
 	r.openOrders(facts.OpenOrders)
 	r.reserves(facts.Reserves)
 	r.validation(&probe, facts.Rejection)

@@ -68,7 +68,11 @@ type MarketStatus struct {
 }
 
 // Fee holds the fee of a buy and of a sell as fractions of the notional: 0.008 is 80 bps.
-type Fee struct{ Buy, Sell fixed.Value }
+type Fee struct {
+	Buy, Sell fixed.Value
+	// InCoins is set if the fee of a buy is known to be taken from the coins that it bought.
+	InCoins bool
+}
 
 // Reserve is an amount that a round trip needs, such as gas or a token allowance.
 type Reserve struct {

@@ -118,8 +118,10 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
 	n.write(configtest.Live, fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}", testnet.URL))
-	n.check("testnet", exitGood, "unknown permissions", "ok fee 10 bps", "ok test order")
-	n.run("testnet")()
+	n.check("testnet", exitGood, "unknown permissions", "ok fee 10 bps", "ok test order", "on the binance testnet, without real money")
+	stopTestnet := n.run("testnet")
+	waitFor(t, "a page that names the testnet", func() bool { return strings.Contains(n.get("/"), "Live on the testnet") })
+	stopTestnet()
 
 	exchange := krakentest.New(krakentest.Options{
 		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 80,

@@ -166,6 +166,8 @@ func TestTestnetResetBooksNoOtherOrder(t *testing.T) {
 	m.clock.Advance(time.Hour)
 	m.With(func(s *state) { s.Orders, s.Balances["ETH"] = nil, val("0.5") })
 	m.do(m.sell(), core.Filled) // it gets the stop's number
+	m.query(o, core.Ambiguous)
+	m.clock.Advance(10 * time.Second)
 	m.query(o, core.NotFound)
 	if a := m.Account(t.Context()); a.Base != val("0.4") {
 		t.Errorf("want the new balance, got %+v", a)
@@ -196,7 +198,7 @@ func TestInspect(t *testing.T) {
 	want := venue.Facts{
 		Rights:      []venue.Right{{Name: "Enable Reading", Granted: venue.Known(true)}, {Name: "Enable Spot & Margin Trading", Granted: venue.Known(true)}},
 		MayWithdraw: venue.Known(true), Market: venue.Known(venue.MarketStatus{Open: true, Status: "TRADING"}),
-		Fee: venue.Known(venue.Fee{Buy: val("0.001"), Sell: val("0.001")}), Rejection: venue.Known(""),
+		Fee: venue.Known(venue.Fee{Buy: val("0.001"), Sell: val("0.001"), InCoins: true}), Rejection: venue.Known(""),
 		OpenOrders: venue.Known([]venue.OpenOrder{{ID: fmt.Sprintf("%032x", 1), Stop: true}}),
 	}
 	if got := m.Inspect(t.Context(), m.buy()); !reflect.DeepEqual(got, want) {

@@ -36,9 +36,13 @@ const (
 	// An order needs a recvWindow of at least minWindow, and the exchange accepts at most maxWindow.
 	minWindow = 250 * time.Millisecond
 	maxWindow = time.Minute
-	// usualPause applies to a rate limit without Retry-After. maxPause is the exchange's longest ban.
+	// usualPause applies to a rate limit without Retry-After. maxPause is the longest interval of the
+	// exchange's limits by IP address, and maxBan its longest ban.
 	usualPause = 10 * time.Second
-	maxPause   = 72 * time.Hour
+	maxPause   = 5 * time.Minute
+	maxBan     = 72 * time.Hour
+	// everyEndpoint is the key in client.pausedUntil that pauses all requests.
+	everyEndpoint = ""
 )
 
 // client is the transport of the library's requests. It signs a request and sends it once. It makes
@@ -55,8 +59,9 @@ type client struct {
 	offset   int64
 	syncedAt time.Time
 	// expires is the expiry of the order that is being submitted, in Unix milliseconds; otherwise 0.
-	expires     int64
-	pausedUntil time.Time
+	expires int64
+	// pausedUntil holds the end of a pause by endpoint, which is a method and a path.
+	pausedUntil map[string]time.Time
 	// weight is the request weight that our IP address has used in weightMinute.
 	weight, weightMinute int64
 	// body is the last successful response, for the fields that the library lacks.
@@ -68,7 +73,7 @@ func newClient(c config.ExchangeVenue, now func() time.Time) (*client, error) {
 	if t, ok := next.(*http.Transport); ok {
 		t.IdleConnTimeout = idleTimeout
 	}
-	cl := &client{api: sdk.NewClient("", ""), config: c, now: now, next: next}
+	cl := &client{api: sdk.NewClient("", ""), config: c, now: now, next: next, pausedUntil: map[string]time.Time{}}
 	cl.api.BaseURL, cl.api.HTTPClient = c.URL, &http.Client{Transport: cl, Timeout: requestTimeout}
 	return cl, cl.readKeys()
 }
@@ -143,6 +148,12 @@ func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, &failure{text: err.Error()}
 	}
+	endpoint := r.Method + " " + r.URL.Path
+	for _, key := range []string{everyEndpoint, endpoint} {
+		if until := c.pausedUntil[key]; c.now().Before(until) {
+			return nil, &failure{limited: true, text: "rate limited: no requests until " + until.UTC().Format(time.DateTime)}
+		}
+	}
 	response, err := c.next.RoundTrip(request)
 	if err != nil {
 		return nil, &failure{sent: sent.Load(), text: httpx.Cause(err).Error()}
@@ -156,7 +167,7 @@ func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
 	case response.StatusCode != http.StatusOK:
 		f := classify(response.StatusCode, body)
 		if f.limited {
-			c.pause(response.Header.Get("Retry-After"))
+			c.pause(endpoint, response)
 		}
 		return nil, f
 	case err != nil:
@@ -168,12 +179,20 @@ func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-func (c *client) pause(retryAfter string) {
-	pause := usualPause
-	if seconds, err := strconv.ParseInt(retryAfter, 10, 32); err == nil && seconds > 0 {
-		pause = min(time.Duration(seconds)*time.Second, maxPause)
+// pause suspends requests after a rate limit or a block. A firewall may block one endpoint for good.
+// If that paused the others too, the read before each exit would keep the exit from being sent.
+func (c *client) pause(endpoint string, response *http.Response) {
+	pause, longest := usualPause, maxPause
+	if response.StatusCode != http.StatusForbidden {
+		endpoint = everyEndpoint
 	}
-	c.pausedUntil = c.now().Add(pause)
+	if response.StatusCode == http.StatusTeapot {
+		longest = maxBan
+	}
+	if seconds, err := strconv.ParseInt(response.Header.Get("Retry-After"), 10, 32); err == nil && seconds > 0 {
+		pause = min(time.Duration(seconds)*time.Second, longest)
+	}
+	c.pausedUntil[endpoint] = c.now().Add(pause)
 }
 
 // prepare returns the request to send for the library's request r.
@@ -188,9 +207,6 @@ func (c *client) prepare(ctx context.Context, r *http.Request) (*http.Request, e
 		for name, values := range form {
 			params[name] = values
 		}
-	}
-	if c.now().Before(c.pausedUntil) {
-		return nil, fmt.Errorf("rate limited: no requests until %s", c.pausedUntil.UTC().Format(time.DateTime))
 	}
 	header, payload := http.Header{"Accept": {"application/json"}, "User-Agent": {"taud"}}, params.Encode()
 	if params.Has("signature") {

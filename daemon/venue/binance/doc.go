@@ -13,7 +13,7 @@
 //
 // An order counts as rejected only if the exchange states that it did nothing. A 5xx status, a
 // timeout and an undocumented code are ambiguous. An order that the exchange does not list counts
-// as not found only 10 s after its expiry.
+// as not found only 10 s after its expiry, and a stop order only 10 s after it went missing.
 //
 // Fills come from the order's totals, and fees from its trades, in whichever asset they were paid.
 //

@@ -18,17 +18,16 @@ func fact[T any](value T, err error) venue.Fact[T] {
 	return venue.Known(value)
 }
 
-// Inspect implements venue.Inspector.
+// Inspect implements venue.Inspector. The key's description is not part of the spot API, and not
+// every host serves it. Without it the rights are unknown, and the test order proves them.
 func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) {
 	if v.config.Testnet { // it has no apiRestrictions, and nothing can be withdrawn from it
 		f.MayWithdraw = venue.Known(false)
-	} else {
-		key, err := call(ctx, v.client, v.api.NewGetAPIKeyPermission().Do)
-		key = cmp.Or(key, &sdk.APIKeyPermission{})
-		f.MayWithdraw = fact(key.EnableWithdrawals || key.EnableInternalTransfer || key.PermitsUniversalTransfer, err)
+	} else if key, err := call(ctx, v.client, v.api.NewGetAPIKeyPermission().Do); err == nil && key != nil {
+		f.MayWithdraw = venue.Known(key.EnableWithdrawals || key.EnableInternalTransfer || key.PermitsUniversalTransfer)
 		f.Rights = []venue.Right{
-			{Name: "Enable Reading", Granted: fact(key.EnableReading, err)},
-			{Name: "Enable Spot & Margin Trading", Granted: fact(key.EnableSpotAndMarginTrading, err)},
+			{Name: "Enable Reading", Granted: venue.Known(key.EnableReading)},
+			{Name: "Enable Spot & Margin Trading", Granted: venue.Known(key.EnableSpotAndMarginTrading)},
 		}
 	}
 	err := v.readSymbol(ctx)
@@ -54,6 +53,7 @@ func (v *Venue) fee(ctx context.Context) (fee venue.Fee, err error) {
 	if json.Unmarshal(v.body, &more) != nil || rates.StandardCommission.Taker == "" {
 		return fee, errMalformed
 	}
+	fee.InCoins = !rates.Discount.EnabledForAccount || !rates.Discount.EnabledForSymbol || rates.Discount.DiscountAsset == v.base
 	var m amounts
 	for _, g := range []sdk.CommissionGroup{rates.StandardCommission, rates.TaxCommission, more.Special} {
 		taker := m.parse(cmp.Or(g.Taker, "0"))

@@ -2,8 +2,11 @@ package binance
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -117,17 +120,41 @@ func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderSer
 }
 
 // average returns the price that the percent filters refer to, or 0 if it is unknown or not needed.
+// That is the symbol's reference price if it has one, and otherwise its average price.
 func (v *Venue) average(ctx context.Context) fixed.Value {
 	if v.symbol.sellFloor == 0 {
 		return 0
 	}
 	ctx, cancel := briefly(ctx)
 	defer cancel()
+	if reference := v.reference(ctx); reference > 0 {
+		return reference
+	}
 	average, err := call(ctx, v.client, v.api.NewAveragePriceService().Symbol(v.config.Pair).Do)
 	if err != nil {
 		return 0
 	}
 	return new(amounts).parse(average.Price)
+}
+
+// reference returns the symbol's reference price, or 0. The library lacks this endpoint.
+func (v *Venue) reference(ctx context.Context) fixed.Value {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, v.config.URL+"/api/v3/referencePrice?symbol="+url.QueryEscape(v.config.Pair), nil)
+	if err != nil {
+		return 0
+	}
+	response, err := v.RoundTrip(request)
+	if err != nil {
+		return 0
+	}
+	defer response.Body.Close()
+	var result struct {
+		Price string `json:"referencePrice"`
+	}
+	if json.NewDecoder(response.Body).Decode(&result) != nil {
+		return 0
+	}
+	return new(amounts).parse(result.Price)
 }
 
 // dust reads the filters again, and returns the status Dust if the sell o is below their minimums.

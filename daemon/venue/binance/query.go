@@ -37,7 +37,7 @@ func (v *Venue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
 		status = v.absent(o)
 	case f.code == codeArchived:
 		status = venue.OrderStatus{Result: core.Cancelled, Reason: "archived without a fill"}
-	case v.now().Before(v.pausedUntil):
+	case f.limited:
 		status = venue.Inconclusive(o, "the order status query failed: "+f.text)
 	default:
 		status = venue.OrderStatus{Result: core.Ambiguous, Reason: "the order status query failed: " + f.text}
@@ -70,11 +70,18 @@ func (v *Venue) find(ctx context.Context, o venue.Order) (x *sdk.Order, err erro
 
 // absent returns the status of an order that the exchange does not list. It may be in flight until
 // its expiry, and then the exchange's queries may lag. An order with an unknown expiry (0) can only
-// have been sent by an earlier process, so the time counts from when this process began.
+// have been sent by an earlier process, so the time counts from when this process began. A stop
+// may have executed just now, however old it is, so its time counts from when it went missing.
 func (v *Venue) absent(o venue.Order) venue.OrderStatus {
 	from := v.begun
 	if o.Expires != 0 {
 		from = time.UnixMilli(o.Expires)
+	}
+	if v.stop.id == o.ID && v.stop.placedAt != 0 {
+		if v.stop.missingAt.IsZero() {
+			v.stop.missingAt = v.now()
+		}
+		from = v.stop.missingAt
 	}
 	if left := from.Add(listsLag).Sub(v.now()); left > 0 {
 		return venue.Inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v", left.Round(time.Second)))

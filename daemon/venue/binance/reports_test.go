@@ -60,7 +60,7 @@ func TestPublicBugReports(t *testing.T) {
 		"firewall responds in HTML": func(m *market) {
 			m.fail(fault{Request: newOrder, Status: 403, Body: "<html>blocked</html>"})
 			m.mentions(m.do(m.sell(), core.Rejected).Reason, "firewall")
-			m.mentions(m.Account(m.t.Context()).Err, "no requests until")
+			m.mentions(m.do(m.sell(), core.Rejected).Reason, "no requests until")
 		},
 		"restricted country": func(m *market) {
 			m.fail(fault{Status: 451, Body: apiError(0, "Not available here."), Lasting: true})

@@ -143,6 +143,8 @@ type openStop struct {
 	locked fixed.Value
 	// uncoveredAt is when the balance was first found to be below locked.
 	uncoveredAt time.Time
+	// missingAt is since when the exchange has not listed the order, after it had shown it.
+	missingAt time.Time
 }
 
 // track notes the status of o, and returns it. x is nil if the exchange did not show the order.
@@ -164,7 +166,7 @@ func (v *Venue) track(o venue.Order, x *sdk.Order, status venue.OrderStatus) ven
 		v.stop.locked -= f.Qty
 	}
 	if x != nil {
-		v.stop.number, v.stop.placedAt = x.OrderID, x.Time
+		v.stop.number, v.stop.placedAt, v.stop.missingAt = x.OrderID, x.Time, time.Time{}
 	}
 	return status
 }

@@ -74,7 +74,7 @@ func (s *State) parse(p url.Values) (*Order, any) {
 		filter = "PRICE_FILTER"
 	case o.Qty%s.Step != 0 || o.Qty < s.MinQty || o.Qty > s.MaxQty:
 		filter = "LOT_SIZE"
-	case o.Side == "SELL" && price < times(s.average(), s.SellFloor) || price > 5*s.average():
+	case o.Side == "SELL" && price < times(cmp.Or(s.Reference, s.average()), s.SellFloor) || price > 5*s.average():
 		filter = "PERCENT_PRICE_BY_SIDE"
 	case times(o.Qty, price) < s.MinNotional:
 		filter = "NOTIONAL"
@@ -102,7 +102,7 @@ func (s *State) place(p url.Values) any {
 		return apiError{-2010, "Stop loss orders are not supported for this symbol."}
 	case slices.ContainsFunc(s.Orders, func(x *Order) bool { return x.Open() && x.ClientID == o.ClientID }):
 		return apiError{-2010, "Duplicate order sent."}
-	case o.Trigger >= s.Bid && o.Trigger > 0:
+	case o.Trigger >= cmp.Or(s.Last, s.Bid) && o.Trigger > 0:
 		return apiError{-2010, "Stop price would trigger immediately."}
 	case o.Side == "BUY" && times(o.Qty, o.Price) > s.Balances[s.Quote] || o.Side == "SELL" && o.Qty > s.Balances[s.Base]-s.locked(s.Base):
 		return apiError{-2010, "Account has insufficient balance for requested action."}
@@ -117,10 +117,10 @@ func (s *State) place(p url.Values) any {
 	return s.describe(o, object{"transactTime": o.Time, "workingTime": o.Time, "fills": fills})
 }
 
-// trigger executes the stop orders that the bid has reached.
+// trigger executes the stop orders that the last trade has reached.
 func (s *State) trigger() {
 	for _, o := range s.Orders {
-		if o.Open() && o.Trigger >= s.Bid && s.Status == "TRADING" {
+		if o.Open() && o.Trigger >= cmp.Or(s.Last, s.Bid) && s.Status == "TRADING" {
 			s.match(o)
 		}
 	}

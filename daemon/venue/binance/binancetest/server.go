@@ -36,8 +36,10 @@ type State struct {
 	// Status is the symbol's. With "" the exchange does not know the symbol.
 	Status                                  string
 	Tick, Step, MinQty, MaxQty, MinNotional fixed.Value
-	// SellFloor is askMultiplierDown. It refers to Average, or to Bid if that is 0.
-	SellFloor, Average fixed.Value
+	// SellFloor is askMultiplierDown. It refers to the first of Reference, Average and Bid that is set.
+	SellFloor, Reference, Average fixed.Value
+	// Last is the price of the last trade, which triggers stop orders. With 0 it is Bid.
+	Last fixed.Value
 	// MarketStops allows STOP_LOSS orders.
 	MarketStops bool
 	// The book has Depth at Bid and at Ask. An order is filled in trades of at most Slice, if set.
@@ -103,7 +105,7 @@ func New(key, secret string, now func() time.Time) *Server {
 	}}
 }
 
-// With calls f between requests. Then it triggers the stop orders that the bid has reached.
+// With calls f between requests. Then it triggers the stop orders that the last trade has reached.
 func (s *Server) With(f func(*State)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -127,6 +129,7 @@ var endpoints = map[string]struct {
 	"GET /api/v3/time":                     {1, false, func(s *State, _ url.Values) any { return object{"serverTime": s.ms()} }},
 	"GET /api/v3/exchangeInfo":             {20, false, (*State).exchangeInfo},
 	"GET /api/v3/avgPrice":                 {2, false, (*State).averagePrice},
+	"GET /api/v3/referencePrice":           {2, false, (*State).referencePrice},
 	"GET /api/v3/ticker/bookTicker":        {2, false, (*State).bookTicker},
 	"GET /api/v3/account":                  {20, true, (*State).account},
 	"GET /api/v3/account/commission":       {20, true, (*State).commission},
@@ -260,6 +263,13 @@ func (s *State) exchangeInfo(url.Values) any {
 
 func (s *State) averagePrice(url.Values) any {
 	return object{"mins": 5, "price": text(s.average()), "closeTime": s.ms()}
+}
+
+func (s *State) referencePrice(url.Values) any {
+	if s.Reference == 0 {
+		return apiError{-2043, "This symbol doesn't have a reference price."}
+	}
+	return object{"symbol": s.Base + s.Quote, "referencePrice": text(s.Reference), "timestamp": s.ms()}
 }
 
 func (s *State) bookTicker(p url.Values) any {

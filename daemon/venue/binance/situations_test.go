@@ -1,0 +1,134 @@
+package binance_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/preflight"
+)
+
+func TestPercentFilterFollowsTheReferencePrice(t *testing.T) {
+	for _, prices := range [][2]string{{"2150", "2000"}, {"2000", "2400"}} {
+		m := newMarket(t)
+		m.With(func(s *state) { s.SellFloor, s.Reference, s.Average = val("0.9"), val(prices[0]), val(prices[1]) })
+		m.do(m.order(core.Sell, "0.1", "1900"), core.Filled)
+	}
+}
+
+func TestFirewallOnAnotherRequestBlocksNoExit(t *testing.T) {
+	for _, request := range []string{getAccount, "GET /api/v3/time", "GET /api/v3/avgPrice"} {
+		m := newMarket(t)
+		m.fail(fault{Request: request, Status: 403, Lasting: true})
+		m.Account(t.Context())
+		m.do(m.sell(), core.Filled)
+	}
+}
+
+func TestOnlyABanPausesForLongerThanAnyRateLimit(t *testing.T) {
+	for status, want := range map[int]core.Result{429: core.Filled, 418: core.Rejected} {
+		m := newMarket(t)
+		m.fail(fault{Request: getAccount, Status: status, RetryAfter: 86_400})
+		m.Account(t.Context())
+		m.clock.Advance(5 * time.Minute)
+		m.do(m.sell(), want)
+	}
+}
+
+// If the stop counted as not found, its fill would be lost, and the exit would sell other coins.
+func TestOldStopThatHasJustFilledIsListedLate(t *testing.T) {
+	m := newMarket(t)
+	o := m.stop()
+	m.do(o, core.Pending)
+	missing := fault{Request: "GET /api/v3/order", Status: 400, Body: apiError(-2013, "Order does not exist."), Lasting: true}
+	m.fail(missing)
+	m.query(o, core.Ambiguous)
+	m.With(func(s *state) { s.Faults = nil })
+	m.query(o, core.Pending)
+
+	m.clock.Advance(time.Hour)
+	m.With(func(s *state) { s.Bid = val("1890") })
+	m.fail(missing)
+	m.expect(m.Cancel(t.Context(), o), core.Ambiguous)
+	m.clock.Advance(9 * time.Second)
+	m.query(o, core.Ambiguous)
+	m.With(func(s *state) { s.Faults = nil })
+	m.query(o, core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
+}
+
+// preflight runs the preflight of an agent that buys qty at about 2000.
+func (m *market) preflight(qty string) preflight.Result {
+	ms := m.clock.Now().UnixMilli()
+	p := &core.Params{
+		Capital: val("1000"), TradeQty: val(qty), Costs: guard.Costs{FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 20},
+		Freshness: guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 50, MaxAgeMS: []int64{1000}},
+	}
+	quotes := []guard.Quote{{Source: "feed", Price: val("2000"), Published: ms, Received: ms}}
+	return preflight.Live(m.t.Context(), preflight.Agent{Params: p, State: &core.State{}, Quotes: quotes, MS: ms}, m.Venue)
+}
+
+func TestPreflightPassesWithoutTheKeysDescription(t *testing.T) {
+	for _, status := range []int{403, 404} {
+		m := newMarket(t)
+		m.fail(fault{Request: "GET /sapi/v1/account/apiRestrictions", Status: status, Lasting: true})
+		if r := m.preflight("0.1"); !r.Passed() || r.Summary() != "unknown: permissions, withdrawals" {
+			t.Errorf("status %d: want a pass with unknown permissions, got %s", status, r.Summary())
+		}
+		m.With(func(s *state) { s.MayTrade = false })
+		m.mentions(m.preflight("0.1").Summary(), "lacks a permission")
+	}
+}
+
+func TestPreflightWarnsOfDustThatCostsMoreThanTheFee(t *testing.T) {
+	m := newMarket(t)
+	m.mentions(m.preflight("0.02").Summary(), "0.00008, or 40 bps")
+	m.mentions(m.preflight("0.1").Summary(), "every check passed")
+	m.With(func(s *state) { s.BNBPrice = val("500") })
+	m.mentions(m.preflight("0.02").Summary(), "every check passed")
+}
+
+// The exchange stop watches the last trade, so only the daemon sees this fall.
+func TestBookFallsWhileNobodyTrades(t *testing.T) {
+	m := newMarket(t)
+	v := m.agent()
+	v.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}\n"
+	m.With(func(s *state) { s.Last = val("2000") })
+	v.Start()
+	v.Until("a working stop", 30, v.Protected)
+	v.Move(8500)
+	v.Until("the exit", 1, v.Flat)
+	m.With(func(s *state) {
+		if last := s.Orders[len(s.Orders)-1]; last.Type != "LIMIT" || last.Cost != val("169.95") {
+			t.Errorf("want the daemon's sell at the bid of 1699.5, got %+v", last)
+		}
+	})
+	v.Books().Check(v.Agent)
+}
+
+func TestTinyPriceIsTradedExactlyOrNotAtAll(t *testing.T) {
+	for price, want := range map[string]reason.Code{"0.00000022": reason.PriceTooSmall, "0.00000432": ""} {
+		m, bid, tick := newMarket(t), val(price), val("0.00000001")
+		v := m.agent()
+		v.Spec += "economics: {tradeQuantity: '30000000', slippageBpsLimit: 20}\nrisk: {stopLossBps: 300}\n"
+		m.With(func(s *state) { s.Tick, s.Step, s.MaxQty, s.Depth = tick, fixed.One, val("90000000"), val("90000000") })
+		v.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+			m.With(func(s *state) { s.Bid, s.Ask = bid, bid })
+			return []guard.Quote{{Source: "feed", Price: bid, Ask: bid, Published: ms, Received: ms}}
+		}
+		v.Start()
+		v.Until("a buy or its denial", 30, func() bool { return v.Holding() || want != "" && v.State().Tick > 0 && v.LastTick().Blocked == want })
+		if want != "" {
+			if orders := m.books().Orders; len(orders) > 0 {
+				t.Errorf("%s: want no order, got %+v", price, orders)
+			}
+			continue
+		}
+		bid = val("0.00000315")
+		v.Until("the exit", 1, v.Flat)
+		v.Books().Check(v.Agent)
+	}
+}
