@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
@@ -87,7 +88,8 @@ func (n *newcomer) run(ledger string) (stop func()) {
 	}
 }
 
-// get returns a page of the daemon, or "" if it does not listen yet.
+// get returns a page of the daemon, or "" if it does not listen yet. Of a stream it returns the
+// first event.
 func (n *newcomer) get(path string) string {
 	request, err := http.NewRequestWithContext(n.t.Context(), http.MethodGet, "http://"+n.listen+path, nil)
 	if err != nil {
@@ -98,6 +100,10 @@ func (n *newcomer) get(path string) string {
 		return ""
 	}
 	defer response.Body.Close()
+	if response.Header.Get("Content-Type") == "text/event-stream" {
+		event, _ := bufio.NewReader(response.Body).ReadString('\n') // the caller checks its content
+		return event
+	}
 	body, _ := io.ReadAll(response.Body) // the caller asks again
 	return string(body)
 }
@@ -120,7 +126,9 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	n.write(configtest.Live, fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}", testnet.URL))
 	n.check("testnet", exitGood, "unknown permissions", "ok fee 10 bps", "ok test order", "on the binance testnet, without real money")
 	stopTestnet := n.run("testnet")
-	waitFor(t, "a page that names the testnet", func() bool { return strings.Contains(n.get("/"), "Live on the testnet") })
+	if page := n.get("/events"); !strings.Contains(page, "live on the testnet") {
+		t.Errorf("expected the page to name the testnet, found %s", page)
+	}
 	stopTestnet()
 
 	exchange := krakentest.New(krakentest.Options{
