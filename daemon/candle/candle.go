@@ -1,0 +1,56 @@
+// Package candle defines the OHLCV candle, and reads the price files that exchanges, charting tools
+// and data libraries write.
+//
+// [ReadFiles] detects the format from the content. It reports what it detected and each repair, and
+// refuses a file that it could only read by guessing. It does not know a file's time zone unless
+// the file names one, and it cannot tell whether prices are true. docs/price-files.md has the rules.
+package candle
+
+import (
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Candle is the trading of one interval.
+type Candle struct {
+	// MS is the open time, in Unix milliseconds.
+	MS int64
+	// The prices are above 0, and Low <= Open, Close <= High.
+	Open, High, Low, Close fixed.Value
+	// Volume is in base units.
+	Volume Volume
+}
+
+// Volume is an amount of at least 0 and of any size, as a decimal text that is also a JSON number,
+// such as "15000000000.5". The empty Volume is 0.
+type Volume string
+
+// String returns the decimal text.
+func (v Volume) String() string {
+	if v == "" {
+		return "0"
+	}
+	return string(v)
+}
+
+// Clamped returns v truncated to nine decimals, or fixed.Max if it is larger than that.
+func (v Volume) Clamped() fixed.Value {
+	amount, err := fixed.ParseTruncate(v.String())
+	if err != nil {
+		return fixed.Max
+	}
+	return amount
+}
+
+// Series is the content of one or more price files.
+type Series struct {
+	// Candles are sorted by time, and no two have the same. There are at least two.
+	Candles []Candle
+	// Interval is the commonest spacing of the candles. For calendar months it is 28 to 31 days.
+	Interval time.Duration
+	// Notes report what was detected and repaired, one finding each.
+	Notes []string
+	// Digest is "sha256:" and the hex digest of the files' bytes.
+	Digest string
+}
