@@ -34,6 +34,10 @@ type Summary struct {
 	// Exits are the trades grouped by exit reason.
 	Exits []Exits `json:"exits"`
 	PnL   PnL     `json:"pnl"`
+	// MissedEntries are the strategy's long signals that did not enter, the commonest reason first.
+	MissedEntries []MissedEntries `json:"missed_entries,omitempty"`
+	// Curve has a point for each candle. A search leaves it empty.
+	Curve []Point `json:"-"`
 	// Hold is the buy-and-hold benchmark.
 	Hold Hold `json:"hold"`
 	// Burned is the burned part of the realized profit.

@@ -1,0 +1,29 @@
+package backtest
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Point is one candle of a run, and the account at its close. In a recording of trades it is one
+// tick, and its four prices are equal.
+type Point struct {
+	// MS is the candle's open time, or the tick's time, in Unix milliseconds.
+	MS                     int64
+	Open, High, Low, Close fixed.Value
+	// Equity is marked at Close, with burned amounts added back.
+	Equity fixed.Value
+	// Held is true if a position was open at any time in the candle.
+	Held bool
+	// Stop is the higher of the stop-loss and the trailing stop during the candle, and Target is the
+	// take-profit. Each is 0 if it is not set, or without a position.
+	Stop, Target fixed.Value
+}
+
+// MissedEntries counts the long signals that met no position and opened none, for one reason.
+type MissedEntries struct {
+	Code reason.Code `json:"code"`
+	// Reason is Code in words.
+	Reason  string `json:"reason"`
+	Signals int    `json:"signals"`
+}
