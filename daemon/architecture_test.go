@@ -63,7 +63,7 @@ var mayImport = map[string][]string{
 	// Only this package knows Binance's client library.
 	"daemon/venue/binance": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":      {"daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
+	"daemon/strategy":      {"daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
 	"daemon/sandbox":       nil,
 	"daemon/httpx":         nil,
 	"daemon/command":       {"daemon/core"},
@@ -92,7 +92,7 @@ var mayImport = map[string][]string{
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain",
+		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain",
 		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/preflight", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only

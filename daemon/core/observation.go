@@ -100,6 +100,8 @@ type Observation struct {
 	Unproven bool `json:"unproven,omitempty"`
 	// PreflightBlocks blocks new entries, because a Live agent's preflight has not passed.
 	PreflightBlocks bool `json:"preflight_blocks,omitempty"`
+	// Candles holds the candles that closed since the last tick; nil if there are none.
+	Candles *Candles `json:"candle,omitempty"`
 	// Proposal is the strategy's response. It is nil if the strategy was not queried at this tick,
 	// and for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

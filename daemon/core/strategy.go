@@ -60,11 +60,13 @@ type StrategyState struct {
 	// Exiting is true if the last pushed target is flat, and a position is open or an order could
 	// still open one.
 	Exiting bool `json:"exiting,omitempty"`
+	// CandleMS is the open time of the newest candle that a tick has seen, in Unix milliseconds.
+	CandleMS int64 `json:"candle,omitzero"`
 }
 
 // IsZero reports whether the state is empty, in which case records omit it.
 func (s StrategyState) IsZero() bool {
-	return len(s.Seen) == 0 && s.Silent == 0 && !s.Stopped && !s.Exiting
+	return len(s.Seen) == 0 && s.Silent == 0 && !s.Stopped && !s.Exiting && s.CandleMS == 0
 }
 
 // maxSeen is the number of proposal IDs kept for deduplication.
@@ -81,6 +83,9 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 		return
 	}
 	f.strategy = s.Strategy
+	if o.Candles != nil {
+		f.strategy.CandleMS = o.Candles.MS
+	}
 	deciding := o.Proposal
 	if len(o.Pushed) == 0 {
 		f.Want, f.WantWhy = f.strategy.applyResponse(p, deciding)

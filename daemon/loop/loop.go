@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -38,8 +39,8 @@ type Ledger interface {
 	Prune(ctx context.Context, o ledger.PruneOptions) (ledger.Pruned, error)
 }
 
-// Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Inbox,
-// Unproven, Preflight, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
+// Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Candles,
+// Inbox, Unproven, Preflight, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
@@ -61,6 +62,8 @@ type Parts struct {
 	// Bars holds price history from the ledger for the strategy's first request; nil if there is
 	// none.
 	Bars *strategy.Bars
+	// Candles delivers the bars; nil if they are sampled from the prices of the ticks.
+	Candles Candles
 	// Inbox receives the proposals of a strategy that pushes. It replaces Strategy.
 	Inbox *strategy.Inbox
 	// NewVenue creates the venue. s holds the position and cash according to the ledger, before
@@ -109,6 +112,8 @@ type Loop struct {
 	// deferred is the strategy's request that waits for an exit to end, or nil.
 	deferred *strategy.Request
 	ended    error // why the loop stopped
+	// warmUp holds the candles from before this run, until a tick records their digest.
+	warmUp []candle.Candle
 
 	events      []core.Anomaly // found by the loop since the last tick
 	damage      chan error     // found by the scrubber

@@ -30,19 +30,29 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	if !facts.Fresh.OK {
 		price = 0
 	}
-	l.Bars.Add(tick, price, facts.Fresh.Volume)
-	if l.state.Exit != "" || !l.Bars.Due(tick) {
+	due := obs.Candles != nil
+	if l.Candles == nil {
+		l.Bars.Add(tick, obs.MS, price, facts.Fresh.Volume)
+		due = l.Bars.Due(tick)
+	}
+	if l.state.Exit != "" || !due {
 		return
 	}
 	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
 	defer cancel()
 	exiting := l.state.Position.Qty > 0 && facts.RequiredExit(obs) != ""
+	if exiting && l.Candles != nil { // the next request has this candle as a missed one
+		return
+	}
 	if l.deferred != nil && !exiting && !l.Strategy.WantsHistory() { // the history has that bar
 		l.Strategy.Ask(ctx, l.deferred)
 	}
 	l.deferred = nil
 	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
-	q.Bar, q.History = l.Bars.Next(!exiting && l.Strategy.WantsHistory())
+	q.Bar, q.History, q.Missed = l.Bars.Next(!exiting && l.Strategy.WantsHistory())
+	if l.Candles != nil {
+		q.Price = strategy.Number(q.Bar.Close)
+	}
 	q.May.Why = explain.EntryBlocked(facts, &l.state, obs)
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {

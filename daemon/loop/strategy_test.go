@@ -64,7 +64,7 @@ func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	if found := after.asked[0].History; fmt.Sprint(found) != fmt.Sprint(want) {
 		t.Errorf("expected the last 10 bars\n%v\nfound\n%v", want, found)
 	}
-	number := func(s string) strategy.Number { return strategy.Number(fixed.MustParse(s)) }
+	number := fixed.MustParse
 	if b := after.asked[0].Bar; b.Open != number("100.1") || b.Close != number("100.3") {
 		t.Errorf("expected a bar of the ticks 43 to 45, found %+v", b)
 	}

@@ -27,6 +27,7 @@ func (l *Loop) tick(ctx context.Context) error {
 		return l.haltManually(ctx, l.requests.halt)
 	}
 	l.takePushed(obs)
+	l.takeCandles(obs)
 	obs.Clip()
 	if l.Specs.Adopt() {
 		if err := l.engineStarted(obs); err != nil {

@@ -45,6 +45,7 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 		}
 		var t struct {
 			Tick  uint64
+			MS    int64
 			Facts struct {
 				Fresh struct {
 					OK  bool
@@ -59,7 +60,7 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 		if !t.Facts.Fresh.OK {
 			t.Facts.Price = 0
 		}
-		bars.Add(t.Tick, t.Facts.Price, t.Facts.Fresh.Vol)
+		bars.Add(t.Tick, t.MS, t.Facts.Price, t.Facts.Fresh.Vol)
 	}
 	return nil
 }

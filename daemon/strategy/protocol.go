@@ -23,17 +23,19 @@ type Request struct {
 	Tick uint64
 	// Time is the time of the tick.
 	Time time.Time
-	// Price is the median of the fresh sources.
+	// Price is the candle's close, or the median of the fresh sources if bars are sampled.
 	Price Number
-	// Bar summarizes the ticks since the last request.
+	// Bar is the newest closed candle, or summarizes the ticks since the last request.
 	Bar Bar
 	// Position is null while there is no position.
 	Position *Position
 	// May reports whether a position may be entered now.
 	May May
 	// History holds the last bars, oldest first. Only the first request after a start of the daemon
-	// or of the strategy has them.
+	// or of the strategy has them all. A later one has the missed candles.
 	History []Bar
+	// Missed is the number of candles at the end of History that no request had as its bar.
+	Missed int
 }
 
 // Append appends the request as JSON. It does so by hand, because a request is written at every
@@ -42,7 +44,7 @@ func (q *Request) Append(b []byte) []byte {
 	b = strconv.AppendUint(append(b, `{"tick":`...), q.Tick, 10)
 	b = append(q.Time.UTC().AppendFormat(append(b, `,"time":"`...), "2006-01-02T15:04:05.000Z"), '"')
 	b = q.Price.append(b, `,"price":`)
-	b = q.Bar.append(append(b, `,"bar":`...))
+	b = appendBar(append(b, `,"bar":`...), &q.Bar)
 	b = append(b, `,"position":`...)
 	if p := q.Position; p != nil {
 		b = p.Quantity.append(b, `{"quantity":`)
@@ -63,10 +65,13 @@ func (q *Request) Append(b []byte) []byte {
 		if i == 0 {
 			b, between = append(b, `,"history":`...), '['
 		}
-		b = q.History[i].append(append(b, between))
+		b = appendBar(append(b, between), &q.History[i])
 	}
 	if len(q.History) > 0 {
 		b = append(b, ']')
+	}
+	if q.Missed > 0 {
+		b = strconv.AppendInt(append(b, `,"missed":`...), int64(q.Missed), 10)
 	}
 	return append(b, '}')
 }
@@ -76,67 +81,13 @@ func (n Number) append(b []byte, name string) []byte {
 	return b
 }
 
-func (bar *Bar) append(b []byte) []byte {
-	b = bar.Open.append(b, `{"open":`)
-	b = bar.High.append(b, `,"high":`)
-	b = bar.Low.append(b, `,"low":`)
-	b = bar.Close.append(b, `,"close":`)
-	return append(bar.Volume.append(b, `,"volume":`), '}')
-}
-
-// Bar aggregates the prices of some ticks. Volume is in base units.
-type Bar struct {
-	Open, High, Low, Close, Volume Number
-}
-
-// Add adds the price and volume of one more tick.
-func (bar *Bar) Add(price, volume fixed.Value) {
-	p := Number(price)
-	if bar.Open == 0 {
-		bar.Open, bar.High, bar.Low = p, p, p
-	}
-	bar.High, bar.Low, bar.Close = max(bar.High, p), min(bar.Low, p), p
-	bar.Volume += Number(volume)
-}
-
-// Bars aggregates ticks into bars for a strategy's requests.
-type Bars struct {
-	// every is the number of ticks in a bar, and keep how many bars are kept.
-	every, keep int64
-	since       Bar   // since the last request
-	open        Bar   // not complete yet
-	last        []Bar // complete, oldest first
-}
-
-// NewBars returns an aggregator with bars of the given number of ticks. It keeps as many bars as
-// the first request needs for its history.
-func NewBars(every, history int64) *Bars { return &Bars{every: every, keep: history + 1} }
-
-// Add adds the price and volume of a tick. A price of 0 means that there was none.
-func (b *Bars) Add(tick uint64, price, volume fixed.Value) {
-	if price != 0 {
-		b.since.Add(price, volume)
-		b.open.Add(price, volume)
-	}
-	if tick%uint64(b.every) != 0 || b.open.Open == 0 {
-		return
-	}
-	if b.last = append(b.last, b.open); int64(len(b.last)) > b.keep {
-		b.last = b.last[1:]
-	}
-	b.open = Bar{}
-}
-
-// Due reports whether the strategy should be called at a tick that was added.
-func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
-
-// Next returns the bar for a request, and the history if the strategy wants it.
-func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar) {
-	bar, b.since = b.since, Bar{}
-	if n := len(b.last); wantsHistory && n > 0 {
-		return b.last[n-1], b.last[:n-1]
-	}
-	return bar, nil
+func appendBar(b []byte, bar *Bar) []byte {
+	b = strconv.AppendInt(append(b, `{"time":`...), bar.MS, 10)
+	b = Number(bar.Open).append(b, `,"open":`)
+	b = Number(bar.High).append(b, `,"high":`)
+	b = Number(bar.Low).append(b, `,"low":`)
+	b = Number(bar.Close).append(b, `,"close":`)
+	return append(append(append(b, `,"volume":`...), bar.Volume.String()...), '}')
 }
 
 // Position is the open position.

@@ -26,24 +26,25 @@ const long = time.Minute
 func question(tick uint64) *strategy.Request {
 	q := &strategy.Request{Tick: tick, Time: time.UnixMilli(1_700_000_000_000),
 		Price: strategy.Number(fixed.MustParse("1667.25"))}
-	q.Bar.Add(fixed.MustParse("1667.25"), fixed.MustParse("12.5"))
+	price := fixed.Value(q.Price)
+	q.Bar = strategy.Bar{MS: 1_699_999_940_000, Open: price, High: price, Low: price, Close: price, Volume: "12.5"}
 	return q
 }
 
 func TestTheQuestionIsTheDocumentedOne(t *testing.T) {
 	q := question(4711)
-	q.Bar.Add(fixed.MustParse("1666.5"), 0)
+	q.Bar.Low, q.Bar.Close = fixed.MustParse("1666.5"), fixed.MustParse("1666.5")
 	q.Position = &strategy.Position{Quantity: strategy.Number(fixed.MustParse("0.5")), Entry: strategy.Number(fixed.MustParse("1650.1")),
 		Ticks: 12}
 	q.May.Why = "a position is held"
 	want := `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,` +
-		`"bar":{"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5},` +
+		`"bar":{"time":1699999940000,"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5},` +
 		`"position":{"quantity":0.5,"entry":1650.1,"ticks":12,"profit":0},"may":{"enter":false,"why":"a position is held"}}`
 	if got := string(q.Append(nil)); got != want {
 		t.Fatalf("expected %s\nfound    %s", want, got)
 	}
 	q.Position, q.May.Why, q.History = nil, "", []strategy.Bar{q.Bar, q.Bar}
-	bar := `{"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5}`
+	bar := `{"time":1699999940000,"open":1667.25,"high":1667.25,"low":1666.5,"close":1666.5,"volume":12.5}`
 	want = `{"tick":4711,"time":"2023-11-14T22:13:20.000Z","price":1667.25,"bar":` + bar + `,"position":null,"may":{"enter":false},` +
 		`"history":[` + bar + "," + bar + `]}`
 	if got := string(q.Append(nil)); got != want {

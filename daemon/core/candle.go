@@ -1,0 +1,42 @@
+package core
+
+import "github.com/taudaemon/taudaemon/daemon/fixed"
+
+// Candle is a closed candle, as a tick records it. Candles inform the strategy, and no guard reads
+// their prices.
+type Candle struct {
+	// MS is the open time, in Unix milliseconds.
+	MS    int64       `json:"time"`
+	Open  fixed.Value `json:"open"`
+	High  fixed.Value `json:"high"`
+	Low   fixed.Value `json:"low"`
+	Close fixed.Value `json:"close"`
+	// Volume is a decimal text in base units, because it may exceed a fixed.Value.
+	Volume string `json:"volume"`
+}
+
+// MaxMissedCandles is the most missed candles that a tick records in full. A tick with candles has
+// no pushed proposals, and uses their room in the record.
+const MaxMissedCandles = 32
+
+// Candles holds the candles that arrived since the last tick.
+type Candles struct {
+	// Candle is the newest one.
+	Candle
+	// Missed are the ones before it that no tick has seen, oldest first.
+	Missed []Candle `json:"missed,omitempty"`
+	// WarmUp stands for all older ones.
+	WarmUp WarmUp `json:"warm_up,omitzero"`
+	// Stale is true if the newest candle closed too long ago for an entry.
+	Stale bool `json:"stale,omitempty"`
+}
+
+// WarmUp identifies candles that are too many to record.
+type WarmUp struct {
+	Count int `json:"count"`
+	// From is the open time of the oldest, in Unix milliseconds.
+	From int64 `json:"from"`
+	// Digest is "sha256:" and the hex digest of one line for each candle, oldest first:
+	// "time,open,high,low,close,volume\n", with the numbers as a request has them.
+	Digest string `json:"digest"`
+}

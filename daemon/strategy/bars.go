@@ -1,0 +1,94 @@
+package strategy
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/candle"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Bar is a closed candle, or the aggregate of the prices of some ticks. The open time of the latter
+// is the time of its first tick.
+type Bar = candle.Candle
+
+// MaxMissed is the most missed candles that one request carries.
+const MaxMissed = 10_000
+
+// sample is a bar that is being aggregated.
+type sample struct {
+	Bar
+	volume fixed.Value
+}
+
+func (s *sample) add(ms int64, price, volume fixed.Value) {
+	if s.Open == 0 {
+		s.MS, s.Open, s.High, s.Low = ms, price, price, price
+	}
+	s.High, s.Low, s.Close = max(s.High, price), min(s.Low, price), price
+	s.volume += volume
+}
+
+// take returns the bar, and begins a new one.
+func (s *sample) take() Bar {
+	bar := s.Bar
+	bar.Volume, *s = candle.Volume(s.volume.String()), sample{}
+	return bar
+}
+
+// Bars holds the recent bars for a strategy's requests. It gets either the prices of ticks through
+// Add, or closed candles through AddCandle.
+type Bars struct {
+	// every is the number of ticks in a bar, and keep how many bars are kept.
+	every, keep int64
+	since       sample // since the last request
+	open        sample // not complete yet
+	last        []Bar  // complete, oldest first
+	// unsent is the number of candles at the end of last that were in no request yet.
+	unsent int
+}
+
+// NewBars returns an aggregator with bars of the given number of ticks. It keeps as many bars as
+// the first request needs for its history.
+func NewBars(every, history int64) *Bars { return &Bars{every: every, keep: history + 1} }
+
+// Add adds the price and volume of a tick at the Unix time ms. A price of 0 means that there was
+// none.
+func (b *Bars) Add(tick uint64, ms int64, price, volume fixed.Value) {
+	if price != 0 {
+		b.since.add(ms, price, volume)
+		b.open.add(ms, price, volume)
+	}
+	if tick%uint64(b.every) == 0 && b.open.Open != 0 {
+		b.push(b.open.take())
+	}
+}
+
+// AddCandle adds a closed candle. A candle of the warm-up is sent only as history.
+func (b *Bars) AddCandle(c Bar, warmUp bool) {
+	if !warmUp {
+		b.unsent = min(b.unsent+1, MaxMissed+1)
+	}
+	b.push(c)
+}
+
+func (b *Bars) push(bar Bar) {
+	b.last = append(b.last, bar)
+	b.last = b.last[max(0, len(b.last)-max(int(b.keep), b.unsent)):]
+}
+
+// Due reports whether the strategy should be called at a tick that was added.
+func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
+
+// Next returns the bar for a request, and its history. That has the missed candles, and the recent
+// bars if the strategy wants them. missed is the number of the former, which come last.
+func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
+	n, unsent := len(b.last), b.unsent
+	bar, b.unsent, missed = b.since.take(), 0, max(unsent-1, 0)
+	switch {
+	case wantsHistory && n > 0:
+		return b.last[n-1], b.last[:n-1], missed
+	case missed > 0:
+		return b.last[n-1], b.last[n-unsent : n-1], missed
+	case unsent > 0:
+		return b.last[n-1], nil, 0
+	}
+	return bar, nil, 0
+}
