@@ -43,11 +43,24 @@ func (v Volume) Clamped() fixed.Value {
 	return amount
 }
 
+// Trade is one trade of a recording.
+type Trade struct {
+	// MS is in Unix milliseconds.
+	MS int64
+	// Price is above 0.
+	Price    fixed.Value
+	Quantity Volume
+}
+
 // Series is the content of one or more price files.
 type Series struct {
-	// Candles are sorted by time, and no two have the same. There are at least two.
+	// Candles are sorted by time, and no two have the same. There are at least two, unless Trades
+	// is set.
 	Candles []Candle
-	// Interval is the commonest spacing of the candles. For calendar months it is 28 to 31 days.
+	// Trades replaces Candles and Interval for a recording with the header
+	// ts_ms,price,quantity,taker_side. They are sorted by time. Other trades become candles.
+	Trades []Trade
+	// Interval is the commonest spacing of the candles. For calendar months it is 31 days.
 	Interval time.Duration
 	// Notes report what was detected and repaired, one finding each.
 	Notes []string

@@ -1,0 +1,155 @@
+package candle
+
+import (
+	"math"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// missing reports whether a field is one of the usual spellings of no value.
+func missing(field string) bool {
+	if field != "" && isDigit(field[0]) {
+		return false
+	}
+	switch strings.ToLower(field) {
+	case "", "null", "nan", "na", "n/a", "#n/a", "none", "-":
+		return true
+	}
+	return false
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+// cutDigits splits s after its leading digits.
+func cutDigits(s string) (digits, rest string) {
+	i := 0
+	for i < len(s) && isDigit(s[i]) {
+		i++
+	}
+	return s[:i], s[i:]
+}
+
+// decimal is a number of at least 0, without leading and trailing zeros.
+type decimal struct{ whole, fraction string }
+
+// parseDecimal reads digits with an optional point and exponent.
+func parseDecimal(s string) (d decimal, ok bool) {
+	d.whole, s = cutDigits(s)
+	if strings.HasPrefix(s, ".") {
+		d.fraction, s = cutDigits(s[1:])
+	}
+	if d.whole == "" && d.fraction == "" {
+		return d, false
+	}
+	if s != "" {
+		exponent, err := strconv.ParseInt(s[1:], 10, 8)
+		if err != nil || s[0] != 'e' && s[0] != 'E' {
+			return d, false
+		}
+		padding := strings.Repeat("0", int(max(exponent, -exponent)))
+		digits, point := padding+d.whole+d.fraction+padding, len(padding)+len(d.whole)+int(exponent)
+		d.whole, d.fraction = digits[:point], digits[point:]
+	}
+	return decimal{strings.TrimLeft(d.whole, "0"), strings.TrimRight(d.fraction, "0")}, true
+}
+
+func (d decimal) volume() Volume {
+	if d.whole == "" {
+		d.whole = "0"
+	}
+	if d.fraction == "" {
+		return Volume(d.whole)
+	}
+	return Volume(d.whole + "." + d.fraction)
+}
+
+// rounded returns the nearest Value, or false if d is too large.
+func (d decimal) rounded() (fixed.Value, bool) {
+	if len(d.whole) > 10 {
+		return 0, false
+	}
+	var units uint64
+	for i := range len(d.whole) {
+		units = 10*units + uint64(d.whole[i]-'0')
+	}
+	for i := range fixed.Digits {
+		units *= 10
+		if i < len(d.fraction) {
+			units += uint64(d.fraction[i] - '0')
+		}
+	}
+	if len(d.fraction) > fixed.Digits && d.fraction[fixed.Digits] >= '5' {
+		units++
+	}
+	return fixed.Value(units), units <= math.MaxInt64
+}
+
+// distorted reports whether rounding d to v moved it by more than 0.1 %.
+func (d decimal) distorted(v fixed.Value) bool {
+	if v > 500 { // half a unit is less than that
+		return false
+	}
+	exact, _ := strconv.ParseFloat("0."+d.fraction+"e9", 64)
+	return math.Abs(exact-float64(v)) > exact/1000
+}
+
+// These match a number that has a decimal point, and one that has a decimal comma. Both allow
+// thousands separators, so both match 1,234.
+var (
+	withPoint = regexp.MustCompile(`^\$?(\d*|[1-9]\d{0,2}(,\d{3})+)(\.\d*)?([eE][-+]?\d+|[KMB])?$`)
+	withComma = regexp.MustCompile(`^\$?(\d*|[1-9]\d{0,2}(\.\d{3})+)(,\d*)?([eE][-+]?\d+|[KMB])?$`)
+
+	fromPoint = strings.NewReplacer(",", "", "$", "", "K", "e3", "M", "e6", "B", "e9")
+	fromComma = strings.NewReplacer(".", "", ",", ".", "$", "", "K", "e3", "M", "e6", "B", "e9")
+)
+
+// number reads a field in the table's notation.
+func (t *table) number(field string) (decimal, bool) {
+	if t.decimalComma {
+		if !strings.Contains(field, ".") {
+			if d, ok := parseDecimal(strings.Replace(field, ",", ".", 1)); ok {
+				return d, true
+			}
+		}
+		d, ok := parseDecimal(fromComma.Replace(field))
+		return d, ok && withComma.MatchString(field)
+	}
+	if d, ok := parseDecimal(field); ok {
+		return d, true
+	}
+	d, ok := parseDecimal(fromPoint.Replace(field))
+	return d, ok && withPoint.MatchString(field)
+}
+
+// detectNotation finds the first number that can only be read in one notation.
+func (t *table) detectNotation() error {
+	if t.separator == ',' && !strings.Contains(t.text, `"`) {
+		return nil
+	}
+	doubt, doubtLine := "", 0
+	for line, row := range t.body() {
+		for _, column := range append(t.prices[:], t.volume) {
+			field := at(row, column)
+			if !strings.ContainsAny(field, ".,") {
+				continue
+			}
+			point, comma := withPoint.MatchString(field), withComma.MatchString(field)
+			if point != comma {
+				if t.decimalComma = comma; comma {
+					t.notes.add("numbers have a decimal comma")
+				}
+				return nil
+			}
+			if point && doubt == "" && strings.Contains(field, ",") {
+				doubt, doubtLine = field, line
+			}
+		}
+	}
+	if doubt != "" {
+		return refuse(t.name, doubtLine, "the comma in %s may mark decimals or thousands; export numbers with a decimal point and no grouping", quote(doubt))
+	}
+	return nil
+}

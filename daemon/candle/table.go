@@ -1,0 +1,347 @@
+package candle
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"iter"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// headRows is how many rows are examined to detect the format.
+const headRows = 40
+
+// row is a candle, or a trade as a candle of one price, and its origin.
+type row struct {
+	Candle
+	table *table
+	line  int
+}
+
+// table reads the text of one file.
+type table struct {
+	name, text string
+	json       bool
+	notes      *notes
+
+	columns
+	separator    rune
+	header       []string // nil if there is none
+	first, width int      // the line of the first row of data, and the number of fields in a row
+	decimalComma bool
+	order        dayOrder
+	// literalMS is set if ts_ms starts near 0, as in synthetic data. No unit is detected then.
+	literalMS bool
+
+	syntax   error // what ended the last pass over the records early
+	notation string
+	market   string // the symbol, if the file names it
+	rows     []row
+	// widened counts the candles whose high or low was widened, from line firstWidened on.
+	widened, firstWidened int
+}
+
+// at returns a field, or "" if the row has none there.
+func at(row []string, column int) string {
+	if column < 0 || column >= len(row) {
+		return ""
+	}
+	return row[column]
+}
+
+// quote returns a field as an error can show it.
+func quote(field string) string {
+	if len(field) > 40 {
+		field = field[:40] + "..."
+	}
+	return strconv.Quote(field)
+}
+
+func blank(row []string) bool {
+	return !slices.ContainsFunc(row, func(field string) bool { return field != "" })
+}
+
+// records yields each line's number and fields. The fields are valid until the next one.
+func (t *table) records(yield func(int, []string) bool) {
+	r := csv.NewReader(strings.NewReader(t.text))
+	r.Comma, r.FieldsPerRecord, r.ReuseRecord, r.TrimLeadingSpace = t.separator, -1, true, t.separator != '\t'
+	for {
+		fields, err := r.Read()
+		if err != nil {
+			if syntax := new(csv.ParseError); errors.As(err, &syntax) {
+				t.syntax = refuse(t.name, syntax.StartLine, "expected a line of CSV, found an error at column %d (%v); fix or delete the line", syntax.Column, syntax.Err)
+			}
+			return
+		}
+		for i, field := range fields {
+			fields[i] = strings.TrimSpace(field)
+		}
+		if line, _ := r.FieldPos(0); !yield(line, fields) {
+			return
+		}
+	}
+}
+
+// body is records from the first row of data on.
+func (t *table) body() iter.Seq2[int, []string] {
+	return func(yield func(int, []string) bool) {
+		t.records(func(line int, fields []string) bool { return line < t.first || yield(line, fields) })
+	}
+}
+
+// detectSeparator looks at a late line of the head, because a banner may contain anything. A comma
+// comes last, because it also occurs within fields.
+func (t *table) detectSeparator() {
+	lines := strings.SplitN(strings.TrimSpace(t.text), "\n", headRows+1)
+	line := strings.TrimSpace(lines[min(len(lines), headRows)*3/4])
+	t.separator = ','
+	if i := strings.IndexAny(line, "\t;|"); i >= 0 && line[max(i-1, 0)] != ',' {
+		t.separator = rune(line[i])
+	}
+}
+
+// detectLayout finds the header, the first row of data and the columns.
+func (t *table) detectLayout() error {
+	var head [][]string
+	var lines []int
+	for line, fields := range t.records {
+		if !blank(fields) {
+			head, lines = append(head, slices.Clone(fields)), append(lines, line)
+		}
+		if len(head) == headRows {
+			break
+		}
+	}
+	named := slices.IndexFunc(head, func(row []string) bool { return len(row) > 1 && newHeader(row).price("close") != none })
+	start := slices.IndexFunc(head, func(row []string) bool { return len(row) > 1 && isTime(row[0]) })
+	banner := start
+	switch {
+	case named != none && (start == none || named < start):
+		t.header, banner, start = head[named], named, named+1
+		// yfinance writes two more rows: the ticker of each column, and the name of the index.
+		for start < len(head) && (normalize(head[start][0]) == "ticker" || blank(head[start][1:]) && slices.Contains(timeNames, normalize(head[start][0]))) {
+			start++
+		}
+	case start == none && t.syntax != nil:
+		return t.syntax
+	case start == none || start > 0 && len(head[start-1]) == len(head[start]):
+		// The line is not quoted, because the file could be a key.
+		return refuse(t.name, 1, "expected a header such as time,open,high,low,close,volume, or rows in that order, found neither; add or rename the header")
+	}
+	if start == len(head) {
+		if t.syntax != nil {
+			return t.syntax
+		}
+		return refuse(t.name, 0, "expected at least one row below the header, found none")
+	}
+	for i, row := range head[:start] {
+		if normalize(row[0]) == "ticker" && i != named {
+			t.market = at(row, 1)
+		} else if i < banner {
+			t.notes.count("lines above the table skipped", t.name, lines[i])
+		}
+	}
+	t.columns = columns{kind: candleRows, clock: none, volume: none, symbol: none}
+	t.first = lines[start]
+	if t.header == nil {
+		t.width = len(head[start])
+		return t.byPosition(t.first, head[start:])
+	}
+	t.width = len(t.header)
+	if err := t.byName(lines[named], head[start:]); err != nil {
+		return err
+	}
+	ms, err := strconv.ParseUint(at(head[start], t.time), 10, 64)
+	t.literalMS = t.header[t.time] == "ts_ms" && err == nil && ms < 1e8
+	return nil
+}
+
+// dumpName matches the names that Binance and freqtrade give files, such as BTCUSDT-1h-2024-01.csv.
+var dumpName = regexp.MustCompile(`^([A-Z0-9_]{5,})-\d+(?:[smhdwM]|mo)[-.]`)
+
+func (t *table) read() error {
+	t.detectSeparator()
+	for _, detect := range []func() error{t.detectLayout, t.detectNotation, t.detectDayOrder} {
+		if err := detect(); err != nil {
+			return err
+		}
+	}
+	t.notes.add(t.describe())
+	t.rows = make([]row, 0, min(strings.Count(t.text, "\n")+1, len(t.text)/16))
+	for line, fields := range t.body() {
+		if err := t.readRow(line, fields); err != nil {
+			return err
+		}
+	}
+	t.text = ""
+	if m := dumpName.FindStringSubmatch(path.Base(t.name)); m != nil && t.market == "" {
+		t.market = m[1]
+	}
+	switch n := len(t.rows); {
+	case t.syntax != nil:
+		return t.syntax
+	case t.header == nil && 20*t.widened > n:
+		return t.wrongOrder(t.firstWidened)
+	case n >= 10 && 2*t.widened > n:
+		return refuse(t.name, t.firstWidened, "open or close is outside low to high in %d of %d rows; check the columns' names, and that all "+
+			"or none of the prices are adjusted", t.widened, n)
+	}
+	return nil
+}
+
+func (t *table) wrongOrder(line int) error {
+	return refuse(t.name, line, "the columns do not behave like time,open,high,low,close; add a header that names them, "+
+		"such as time,low,high,open,close,volume for Coinbase")
+}
+
+func (t *table) timeText(fields []string) string {
+	if t.clock == none {
+		return at(fields, t.time)
+	}
+	clock := at(fields, t.clock)
+	if digits, rest := cutDigits(clock); rest == "" && len(digits)%2 == 1 { // 930 is 09:30
+		clock = "0" + clock
+	}
+	return at(fields, t.time) + " " + clock
+}
+
+func (t *table) readRow(line int, fields []string) error {
+	empty := 0
+	for _, column := range t.prices {
+		if missing(at(fields, column)) {
+			empty++
+		}
+	}
+	skipped := ""
+	switch {
+	case blank(fields):
+		skipped = "empty rows skipped"
+	case slices.Equal(fields, t.header):
+		skipped = "repeated headers skipped"
+	case len(fields) < t.width && !blank(t.header[min(len(fields), len(t.header)):]), len(fields) < t.width && t.header == nil,
+		len(fields) > t.width && !blank(fields[t.width:]):
+		return refuse(t.name, line, "expected %d fields, found %d; fix or delete the line", t.width, len(fields))
+	case empty == len(t.prices):
+		skipped = "empty rows skipped"
+	case empty > 0:
+		skipped = "rows with a missing price skipped"
+	}
+	if skipped != "" {
+		t.notes.count(skipped, t.name, line)
+		return nil
+	}
+	r := row{table: t, line: line}
+	var err error
+	if r.MS, err = t.readTime(line, t.timeText(fields)); err != nil {
+		return err
+	}
+	if r.MS < 0 {
+		t.notes.count("rows before 1970 skipped", t.name, line)
+		return nil
+	}
+	if symbol := at(fields, t.symbol); t.market == "" {
+		t.market = symbol
+	} else if symbol != "" && symbol != t.market {
+		return refuse(t.name, line, "expected one symbol, found %s and %s; export one symbol per file", quote(t.market), quote(symbol))
+	}
+	if err := t.readPrices(&r, fields); err != nil {
+		return err
+	}
+	if r.Volume, err = t.readVolume(line, at(fields, t.volume)); err != nil {
+		return err
+	}
+	if side := fields[len(fields)-1]; t.kind == recordedRows && side != "buy" && side != "sell" {
+		return refuse(t.name, line, "taker_side: expected buy or sell, found %s", quote(side))
+	}
+	t.rows = append(t.rows, r)
+	return nil
+}
+
+func (t *table) readTime(line int, field string) (int64, error) {
+	var s stamp
+	var ok bool
+	if t.literalMS {
+		ms, err := strconv.ParseInt(field, 10, 64)
+		s, ok = stamp{ms, "Unix milliseconds"}, err == nil && ms < lastMS
+	} else {
+		s, ok = parseTime(field, t.order)
+	}
+	if !ok {
+		return 0, refuse(t.name, line, "time: expected a Unix time or a date such as 2024-01-31 17:00:00+01:00, found %s; fix or delete the line", quote(field))
+	}
+	if s.notation != t.notation {
+		t.notation = s.notation
+		t.notes.add("times are " + s.notation)
+	}
+	// Sorting would hide that the order of day, month and year was misread.
+	if n := len(t.rows); t.order != unknownOrder && n > 1 {
+		const month = 27 * 24 * 3600 * 1000
+		if step, before := s.ms-t.rows[n-1].MS, t.rows[n-1].MS-t.rows[0].MS; step < -month && before > 0 || step > month && before < 0 {
+			return 0, refuse(t.name, line, "time: %s is out of order, so day, month and year may be misread; write dates as 2024-01-31", quote(field))
+		}
+	}
+	return s.ms, nil
+}
+
+func (t *table) readPrices(r *row, fields []string) error {
+	var prices [4]fixed.Value
+	rounded := false
+	for i, column := range t.prices {
+		d, ok := t.number(fields[column])
+		price, fits := d.rounded()
+		expected := ""
+		switch {
+		case !ok || d == decimal{}:
+			expected = "a price above 0, found %s; fix or delete the line"
+		case !fits:
+			expected = "a price below 9 billion, found %s; check the columns, or quote the price in a larger unit"
+		case d.distorted(price):
+			expected = "a price that nine decimals can hold, found %s; multiply all prices by 1,000,000 and divide the volumes by it"
+		}
+		if expected != "" {
+			name := priceNames[i]
+			if t.prices[0] == t.prices[3] {
+				name = "price"
+			}
+			return refuse(t.name, r.line, "%s: expected %s", name, fmt.Sprintf(expected, quote(fields[column])))
+		}
+		prices[i], rounded = price, rounded || len(d.fraction) > fixed.Digits
+	}
+	if rounded {
+		t.notes.count("rows with prices rounded to nine decimals", t.name, r.line)
+	}
+	r.Open, r.High, r.Low, r.Close = prices[0], prices[1], prices[2], prices[3]
+	switch high, low := max(r.High, r.Open, r.Close), min(r.Low, r.Open, r.Close); {
+	case r.Low > r.High && t.header == nil:
+		return t.wrongOrder(r.line)
+	case r.Low > r.High:
+		return refuse(t.name, r.line, "low: expected at most the high of %s, found %s; fix or delete the line", r.High, r.Low)
+	case high != r.High || low != r.Low:
+		r.High, r.Low = high, low
+		if t.widened++; t.widened == 1 {
+			t.firstWidened = r.line
+		}
+		t.notes.count("candles whose high or low was widened to include open and close", t.name, r.line)
+	}
+	return nil
+}
+
+func (t *table) readVolume(line int, field string) (Volume, error) {
+	if missing(field) {
+		if t.volume != none {
+			t.notes.count("missing volumes read as 0", t.name, line)
+		}
+		return "0", nil
+	}
+	d, ok := t.number(field)
+	if !ok {
+		return "", refuse(t.name, line, "volume: expected an amount of at least 0, found %s; fix or delete the line", quote(field))
+	}
+	return d.volume(), nil
+}
