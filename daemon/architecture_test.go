@@ -29,6 +29,7 @@ var mayImport = map[string][]string{
 
 	"daemon":               nil,
 	"daemon/fixed":         nil,
+	"daemon/candle":        {"daemon/fixed"},
 	"daemon/maxloss":       {"daemon/fixed"},
 	"daemon/credential":    {"daemon/durable", "daemon/fixed"},
 	"daemon/durable":       nil,
@@ -98,7 +99,7 @@ var mayImport = map[string][]string{
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
 	"daemon/backtest": {
-		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger",
+		"api/v1alpha1", "daemon/candle", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger",
 		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.

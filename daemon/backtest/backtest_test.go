@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -58,20 +59,20 @@ func byHand(t testing.TB, changes ...string) *config.Config {
 
 func read(t testing.TB, csv string) *backtest.Data {
 	t.Helper()
-	d, err := backtest.Read("test.csv", strings.NewReader(csv))
+	d, err := candle.Read("test.csv", strings.NewReader(csv), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return d
+	return backtest.NewData(d)
 }
 
 func readFile(t testing.TB, name string) *backtest.Data {
 	t.Helper()
-	d, err := backtest.ReadFile(name)
+	d, err := candle.ReadFiles([]string{name}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return d
+	return backtest.NewData(d)
 }
 
 func run(t testing.TB, c *config.Config, d *backtest.Data, dir string) *backtest.Summary {

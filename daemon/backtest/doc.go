@@ -5,16 +5,9 @@
 //
 // # The data
 //
-// A recording is a CSV file. Its header selects one of two formats. [Read] reports the first error
-// with file, line, field, and what was expected and found.
-//
-//	ts_ms,price,quantity,taker_side         trades, ordered by time; a side is buy or sell
-//	ts_ms,open,high,low,close,volume        candles at multiples of one spacing; gaps are allowed
-//
-// Times are Unix milliseconds. A trade becomes known at its time. A candle becomes known at its
-// end, ts_ms plus the spacing. Ticks see its close. Orders fill at its open, which is known when
-// the candle begins. Its high and low are only checked. The spacing is the smallest distance
-// between two candles.
+// Package candle reads the files, and [NewData] makes a recording of them. A trade becomes known at
+// its time. A candle becomes known at its end. Ticks see its close. Orders fill at its open, which
+// is known when the candle begins.
 //
 // # The run
 //

@@ -97,7 +97,7 @@ func (f *feed) clock() loop.Clock {
 func (f *feed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
 	var volume fixed.Value
 	for ; f.next < len(f.rows) && f.rows[f.next].MS <= ms; f.next++ {
-		volume += f.rows[f.next].Volume // bounded by Read
+		volume += min(f.rows[f.next].Volume, fixed.Max-volume)
 	}
 	return f.quote(&f.rows[f.next-1], volume, ms) // the first tick is at the time of the first row
 }

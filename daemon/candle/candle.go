@@ -62,6 +62,8 @@ type Series struct {
 	Trades []Trade
 	// Interval is the commonest spacing of the candles. For calendar months it is 31 days.
 	Interval time.Duration
+	// Aggregated is set if the candles were built from trades, at the interval that the caller chose.
+	Aggregated bool
 	// Notes report what was detected and repaired, one finding each.
 	Notes []string
 	// Digest is "sha256:" and the hex digest of the files' bytes.

@@ -75,7 +75,10 @@ func (h header) find(names ...string) int {
 }
 
 func (h header) price(name string) int {
-	names := []string{name, name + "price", "price" + name, name[:1]}
+	names := []string{name, name + "price", "price" + name}
+	if h.find("o") != none && h.find("h") != none {
+		names = append(names, name[:1])
+	}
 	if name == "close" {
 		names = append(names, "closelast", "last", "price")
 	}

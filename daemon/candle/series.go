@@ -80,7 +80,7 @@ func (r *reader) series(name string, interval time.Duration) (*Series, error) {
 		if interval < time.Millisecond {
 			return nil, refuse(name, 0, "trades need an interval to become candles; set spec.tick.interval")
 		}
-		s.Interval, s.Candles = interval, aggregate(rows, interval.Milliseconds())
+		s.Aggregated, s.Interval, s.Candles = true, interval, aggregate(rows, interval.Milliseconds())
 		r.notes.add(fmt.Sprintf("%d trades aggregated into %d candles of %s, which is spec.tick.interval", len(rows), len(s.Candles), intervalName(interval)))
 	case candleRows:
 		if rows, err = r.deduplicate(rows); err != nil {

@@ -9,12 +9,14 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
@@ -24,26 +26,30 @@ import (
 
 type backtestFlags struct {
 	agentFlags
-	data, ledger, report string
-	json, csv, restart   bool
-	releaseAfter         time.Duration
-	sets                 []string
-	holdout              string
-	folds                int
+	data               []string
+	ledger, report     string
+	json, csv, restart bool
+	releaseAfter       time.Duration
+	sets               []string
+	holdout            string
+	folds              int
 }
 
 func backtestCommand() *cobra.Command {
 	var f backtestFlags
 	c := &cobra.Command{
-		Use: "backtest [-- PROGRAM [ARG...]]", Args: programArgs(0),
+		Use: "backtest [-- PROGRAM [ARG...]]",
+		// A shell expands --data *.csv to one value of the flag, and arguments.
+		Args:  func(c *cobra.Command, args []string) error { return programArgs(len(beforeDash(c, args)))(c, args) },
 		Short: "Run recorded trades or candles through the daemon's loop, or search for good settings",
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			f.data = append(f.data, beforeDash(c, args)...)
 			return runBacktest(c.Context(), c.OutOrStdout(), c.ErrOrStderr(), &f)
 		},
 	}
 	f.addTo(c, inputFlags)
-	c.Flags().StringVar(&f.data, "data", "", "a CSV of trades (ts_ms,price,quantity,taker_side) or candles "+
-		"(ts_ms,open,high,low,close,volume), or sp500-daily, which comes with taud")
+	c.Flags().StringArrayVar(&f.data, "data", nil,
+		"files of candles or trades (CSV or JSON, also in zip or gzip) that make one series, or sp500-daily, which comes with taud")
 	c.Flags().StringVar(&f.ledger, "ledger", "", "a new or empty folder for the ledger (default: nothing is recorded)")
 	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: price, equity, guards and trades")
 	c.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
@@ -111,18 +117,38 @@ func backtestConfig(file *manifest.File, settings []manifest.Setting) (*config.C
 	return c, nil
 }
 
-// readRecording reads a file, or the recording of that name that is bundled with taud. Each price
-// of the latter lasts a tick, as under taud run.
-func readRecording(name string, tick time.Duration) (*backtest.Data, error) {
-	shipped, err := series.Get(name)
+// beforeDash returns the arguments that are not the strategy's program.
+func beforeDash(c *cobra.Command, args []string) []string {
+	if dash := c.ArgsLenAtDash(); dash >= 0 {
+		return args[:dash]
+	}
+	return args
+}
+
+// readRecording reads files, or the recording of that name that is bundled with taud. Each price of
+// the latter lasts a tick, as under taud run.
+func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
+	shipped, err := series.Get(names[0])
 	if err != nil {
-		return backtest.ReadFile(name)
+		s, err := candle.ReadFiles(names, tick)
+		if err != nil {
+			return nil, err
+		}
+		return backtest.NewData(s), nil
+	}
+	if len(names) > 1 {
+		return nil, fmt.Errorf("--data: expected %s alone, found %s too; a strategy's program goes after --", names[0], names[1])
 	}
 	candles := bytes.NewBufferString("ts_ms,open,high,low,close,volume\n")
 	for i, row := range shipped.Rows {
 		fmt.Fprintf(candles, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", shipped.Rows[0].MS+int64(i)*tick.Milliseconds(), row.Price)
 	}
-	return backtest.Read(name, candles)
+	s, err := candle.Read(names[0], candles, tick)
+	if err != nil {
+		return nil, err
+	}
+	s.Notes = nil // they would describe the text above, not a file of the user's
+	return backtest.NewData(s), nil
 }
 
 // single runs one configuration.
@@ -142,6 +168,7 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 	if err != nil {
 		return found(err)
 	}
+	result.Notes = slices.Concat(o.Data.Notes, result.Notes)
 	if f.report != "" {
 		if err := writeReport(f.report, o.Config.Name, result, o.Watch); err != nil {
 			return err

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -34,7 +35,10 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 	s := backtest.Search{Data: data, HoldoutPercent: holdout, Folds: f.folds, RestartStrategy: f.restart,
 		ReleaseAfter: f.releaseAfter}
 	s.Keys = grid.Varied()
-	shipped := slices.Contains(series.Names(), f.data)
+	for _, note := range data.Notes {
+		fmt.Fprintln(warn, "note:", note)
+	}
+	shipped := slices.Contains(series.Names(), f.data[0])
 	for i := range grid.Len() {
 		settings := grid.At(i)
 		one, err := backtestConfig(file, settings)
@@ -42,7 +46,10 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 			return err
 		}
 		if shipped && i > 0 && one.Tick.Interval != s.Candidates[0].Config.Tick.Interval {
-			return fmt.Errorf("--set tick.interval: expected one value, because each price of %s lasts a tick; found several", f.data)
+			return fmt.Errorf("--set tick.interval: expected one value, because each price of %s lasts a tick; found several", f.data[0])
+		}
+		if data.Aggregated && i > 0 && one.Tick.Interval != s.Candidates[0].Config.Tick.Interval {
+			return errors.New("--set tick.interval: expected one value, because the trades become candles of that length; found several")
 		}
 		candidate := backtest.Candidate{Config: one}
 		if i > 0 && one.Strategy.Kind() == s.Candidates[0].Config.Strategy.Kind() { // nothing else that can be set selects the specs
