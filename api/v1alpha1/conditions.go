@@ -38,7 +38,8 @@ const (
 const (
 	// ReasonReady: the agent runs as declared.
 	ReasonReady = "Ready"
-	// ReasonStrategyDown: the daemon runs, but the container of its strategy does not.
+	// ReasonStrategyDown: the daemon runs, but its strategy's container is down, or its strategy
+	// keeps missing responses.
 	ReasonStrategyDown = "StrategyDown"
 	// ReasonQuarantined: the daemon takes on no risk.
 	ReasonQuarantined = "Quarantined"

@@ -84,6 +84,8 @@ type Report struct {
 	Retrying bool `json:"retrying,omitempty"`
 	// notListening is why the daemon's page or inbox can't listen. The daemon keeps trying.
 	NotListening string `json:"notListening,omitempty"`
+	// strategyDown describes the responses that the strategy keeps missing, and is absent otherwise.
+	StrategyDown string `json:"strategyDown,omitempty"`
 	// preflight is the state of a Live daemon's preflight, and absent on paper. preflightFindings
 	// summarizes the checks that did not pass.
 	Preflight         PreflightState `json:"preflight,omitempty"`

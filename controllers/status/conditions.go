@@ -53,6 +53,7 @@ var states = []struct {
 	{noQuorum, v1alpha1.StatePending},          // the daemon has no price yet
 	{proving, v1alpha1.StatePending},           // the wanted specs wait for their proof
 	{strategyDown, v1alpha1.StateRunning},      // the daemon guards its position, and gets no proposal
+	{strategySilent, v1alpha1.StateRunning},    // the same, whatever the strategy's transport
 	{notListening, v1alpha1.StateRunning},      // the daemon guards its position without its page or inbox
 }
 
@@ -94,6 +95,8 @@ func conditions(v view) (v1alpha1.State, []metav1.Condition) {
 			switch {
 			case r.Anomaly == nil && r.Quarantine.Active && r.Quarantine.Release == v1alpha1.ReleaseManual:
 				return false, v1alpha1.ReasonManualReleaseRequired, quarantineMessage(v.o.TauDaemon, r.Quarantine)
+			case r.Healthy && r.StrategyDown != "":
+				return false, v1alpha1.ReasonStrategyDown, "the strategy " + r.StrategyDown
 			case r.Healthy:
 				return true, plan.ReasonAsReported, "all invariants hold, no anomaly"
 			case r.Anomaly != nil:
@@ -311,6 +314,15 @@ func strategyDown(v view) (string, string, bool) {
 	}
 	trouble := strategyTrouble(v.o)
 	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + trouble, trouble != ""
+}
+
+// strategySilent: the daemon reports that its strategy keeps missing responses.
+func strategySilent(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.StrategyDown == "" {
+		return "", "", false
+	}
+	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy " + r.StrategyDown, true
 }
 
 // strategyStart is how long a strategy's container may run without listening before it counts as

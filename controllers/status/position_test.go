@@ -36,6 +36,7 @@ func TestAPositionIsZeroOnlyIfADaemonConfirmsIt(t *testing.T) {
 		"no report":           {func(s *scene) { s.Report = nil }, "unknown False NoReport", ""},
 		"an unread ledger": {func(s *scene) { s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, "" },
 			"unknown False Halted", ""},
+		"a silent strategy":         {func(s *scene) { s.Report.StrategyDown = "missed 3" }, "0 True StrategyDown", "its strategy missed 3"},
 		"a busy port":               {func(s *scene) { s.Report.NotListening = "in use" }, "0 True NotListening", "in use"},
 		"suspended":                 {stop("Keep", shutDown), "0 True Suspended", ""},
 		"suspended, and killed":     {stop("Keep", killed), "unknown True Suspended", ""},

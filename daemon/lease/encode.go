@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -22,6 +23,7 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
+		r.StrategyDown, _, _ = strings.Cut(r.StrategyDown, ":") // the count stays
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
 		}
@@ -88,6 +90,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.Reason != next.Reason ||
 		sent.Preflight != next.Preflight ||
 		sent.Healthy != next.Healthy ||
+		(sent.StrategyDown == "") != (next.StrategyDown == "") ||
 		sent.Quarantine.Active != next.Quarantine.Active ||
 		sent.Quarantine.Incident != next.Quarantine.Incident ||
 		sent.Quarantine.Release != next.Quarantine.Release ||

@@ -35,8 +35,9 @@ type Reporter struct {
 	log        logr.Logger
 
 	last         lastTick
-	quarantined  bool // at the last tick, or in the recovered state
-	insufficient bool // the account cannot pay for a buy; already logged
+	quarantined  bool   // at the last tick, or in the recovered state
+	missed       string // why the strategy last missed a response
+	insufficient bool   // the account cannot pay for a buy; already logged
 }
 
 // lastTick holds the details of the last tick that reports need besides the state.
@@ -62,6 +63,9 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	}
 	r.noteQuarantine(e)
 	r.noteFunds(e)
+	if p := obs.Proposal; p != nil {
+		r.missed = p.Missing
+	}
 	r.log.V(1).Info("tick", "tick", e.State.Tick, "in", r.last.record.In, "out", r.last.record.Out, "price", d.Facts.Price.String(),
 		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", r.last.breakEven,
 		"echo", d.Facts.Echo, "healthy", d.Healthy, "denied", string(d.Denied), "took", e.Took.String())
@@ -151,6 +155,9 @@ func (r *Reporter) Publish(status loop.Status) {
 // for the consistency proof.
 const reportedText = 256
 
+// strategyDownAfter is the number of consecutive missed responses at which a strategy is reported as down.
+const strategyDownAfter = 3
+
 // Report returns the daemon's report to the operator. Only a tick can buy, and every tick rereads
 // the commands, so a report with ReduceOnly set stays accurate until the operator withdraws the
 // command.
@@ -185,6 +192,9 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
 		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(explain.Anomaly(a))}
+	}
+	if n := s.Strategy.Silent; n >= strategyDownAfter && status.Boot.Params.Strategy.Kind != "inbox" { // an inbox is not polled
+		out.StrategyDown = clip(strings.TrimSuffix(fmt.Sprintf("missed %d responses in a row: %s", n, r.missed), ": "))
 	}
 	out.FreshSources = clip(freshSources(r.last.sources))
 	return out

@@ -6,11 +6,13 @@
 //	{"tick": 4711, "price": 1667.25, "bar": {...}, "position": {...}, "may": {...}}
 //	{"tick": 4711, "want": "long", "why": "ema 12 crossed ema 48"}
 //
+// A program that declares a window can be asked for all signals of a backtest at once: see [Batch].
+//
 // # Guarantees
 //
-// Ask returns by its deadline, whatever the strategy does. At most one request is in flight. A
-// response that is late, malformed, or for another tick yields no proposal. A response is only a
-// signal: the specs decide what may be bought and what must be sold.
+// Ask returns by its deadline, whatever the strategy does. A response that is late, malformed, or
+// for another tick yields no proposal. A response is only a signal: the specs decide what may be
+// bought and what must be sold.
 //
 // # Limitations
 //

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -16,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
+	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/sandbox"
 )
@@ -24,8 +26,9 @@ import (
 // first response can be slow: the program may have to load a model.
 const silenceLimit = time.Minute
 
-// resyncWait is how long to wait for the right response after reading a wrong one.
-const resyncWait = 50 * time.Millisecond
+// firstResponseWait is how long a program that has written only something else may take for its
+// first response. It may be loading, or it may not speak the protocol.
+const firstResponseWait = 10 * time.Second
 
 // Program configures how an Exec runs its program.
 type Program struct {
@@ -38,6 +41,8 @@ type Program struct {
 	Pause time.Duration
 	// Log receives what the program writes to standard error.
 	Log logr.Logger
+	// Stderr, if set, receives those lines instead, as they are.
+	Stderr io.Writer
 	// Private are files and folders that the program must not read, wherever it is installed.
 	Private []string
 	// Port is the daemon's own TCP port, which the program cannot use; 0 if there is none.
@@ -57,6 +62,7 @@ type Exec struct {
 	why   string    // why it ended
 	tmp   string    // the only folder that the program can write to; "" before its first run
 	logs  logBudget
+	last  response // the last valid one
 }
 
 // NewExec returns a strategy that runs a program.
@@ -64,16 +70,18 @@ func NewExec(p Program) *Exec { return &Exec{Program: p} }
 
 // run is one run of the program.
 type run struct {
-	cmd         *exec.Cmd
-	stderr      *logged
-	stdin       *os.File
-	stdout      int    // a non-blocking pipe
-	unread      []byte // read from stdout but not yet consumed
-	room        []byte // read buffer
-	asked       bool   // at least one request was sent
-	pendingTick uint64 // the tick of a request that got no output yet; 0 if there is none
-	since       time.Time
-	exited      chan error
+	cmd       *exec.Cmd
+	stderr    *logged
+	stdin     *os.File
+	stdout    int       // a non-blocking pipe
+	unread    []byte    // read from stdout but not yet consumed
+	room      []byte    // read buffer
+	asked     bool      // at least one request was sent
+	responded bool      // at least one response was valid
+	overdue   bool      // the last request timed out, and its response may still come
+	silent    time.Time // when the oldest request without any output was sent; zero if there is none
+	unsent    []Bar     // of the requests that were skipped while the program was busy
+	exited    chan error
 }
 
 // WantsHistory reports whether the next request is the program's first one.
@@ -88,62 +96,84 @@ func (s *Exec) Ended() string {
 	return s.why
 }
 
-// Ask returns the program's proposal.
+// Window returns the number of candles that the program's signals depend on, or 0 if it declared none.
+func (s *Exec) Window() int { return s.last.Window }
+
+// Ask returns the program's proposal. A program that missed the last response is asked again, unless
+// it has not even read that request. Then this request's bars go into the next one's history.
 func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 	s.logs.refill()
 	if err := s.start(); err != nil {
 		return missing("%v", err)
 	}
-	until := time.Now().Add(s.Timeout)
+	r, until := s.run, time.Now().Add(s.Timeout)
 	if end, ok := ctx.Deadline(); ok && end.Before(until) {
 		until = end
 	}
-	if late := s.run.pendingTick; late != 0 {
-		// Send no new request until the program has responded to the previous one.
-		if _, why := s.read(ctx, until); why != "" {
-			return missing("it is still busy with tick %d: %s", late, why)
+	for r.overdue && hasUnread(r.stdin) {
+		if _, err := s.read(ctx, until, MaxResponseBytes); err != nil {
+			r.unsent = append(append(r.unsent, q.History...), q.Bar)
+			return missing("it is still busy with an earlier request: %v", err)
 		}
 	}
-	// Complete lines that are already buffered are unsolicited.
-	s.run.unread = s.run.unread[bytes.LastIndexByte(s.run.unread, '\n')+1:]
-	if err := s.write(q, until); err != nil {
+	request := *q
+	if len(r.unsent) > 0 {
+		request.History, request.Missed, r.unsent = append(r.unsent, q.History...), len(r.unsent)+q.Missed, nil
+	}
+	first := !r.asked
+	if err := s.write(append(request.Append(nil), '\n'), until); err != nil {
 		return missing("%v", err)
 	}
-	response, why := s.read(ctx, until)
-	if why != "" {
-		return missing("%s", why)
-	}
-	p, err := parseLine(response, q.Tick)
-	// After a response to another request, the right one may still arrive.
-	for until = time.Now().Add(resyncWait); errors.Is(err, errOtherTick); {
-		if response, why = s.read(ctx, until); why != "" {
-			break
-		}
-		p, err = parseLine(response, q.Tick)
-	}
+	p, err := s.receive(ctx, q.Tick, until, first)
 	if err != nil {
 		return missing("%v", err)
 	}
 	return p
 }
 
-// parseLine parses a program's response. Its errors quote the line, which is usually a stray print
-// statement.
-func parseLine(line []byte, tick uint64) (core.Proposal, error) {
-	p, err := ParseProposal(line, tick)
-	if err != nil {
-		return p, fmt.Errorf("%w; it wrote %#.100q to standard output", err, line)
+// receive reads until the response to a tick. It skips late responses and stray output. Its errors
+// quote the line.
+func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, first bool) (core.Proposal, error) {
+	r, until := s.run, deadline
+	var stray error
+	for {
+		line, err := s.read(ctx, until, MaxResponseBytes)
+		if err != nil {
+			r.overdue = until.Equal(deadline)
+			if stray != nil && s.run != nil {
+				err = stray
+			}
+			return core.Proposal{}, err
+		}
+		var got response
+		p, err := got.parse(line, tick)
+		if err == nil {
+			r.responded, r.overdue, s.last = true, false, got
+			return p, nil
+		}
+		stray = fmt.Errorf("%w; it wrote %#.100q to standard output", err, line)
+		if got.Tick != nil && *got.Tick == tick || !first && !r.responded && !r.overdue {
+			r.overdue = false
+			return core.Proposal{}, stray
+		}
+		if got.Tick == nil {
+			r.stderr.print(string(line[:min(len(line), maxLogLine)]))
+		}
+		if soon := time.Now().Add(firstResponseWait); first && soon.Before(until) {
+			until = soon
+		}
 	}
-	return p, nil
 }
 
 // write sends a request.
-func (s *Exec) write(q *Request, until time.Time) error {
+func (s *Exec) write(request []byte, until time.Time) error {
 	if err := s.run.stdin.SetWriteDeadline(until); err != nil {
 		return fmt.Errorf("the request could not be written: %w", err)
 	}
-	s.run.pendingTick, s.run.since, s.run.asked = q.Tick, time.Now(), true
-	if _, err := s.run.stdin.Write(append(q.Append(nil), '\n')); err != nil {
+	if s.run.asked = true; s.run.silent.IsZero() {
+		s.run.silent = time.Now()
+	}
+	if _, err := s.run.stdin.Write(request); err != nil {
 		if errors.Is(err, syscall.EPIPE) {
 			s.stop("") // it has exited, and its last line on stderr shows why
 		} else {
@@ -154,26 +184,29 @@ func (s *Exec) write(q *Request, until time.Time) error {
 	return nil
 }
 
-// read waits for the program's next line. It returns why there is none, or "". The line is valid
-// until the next read.
-func (s *Exec) read(ctx context.Context, until time.Time) (line []byte, why string) {
-	line, err := s.run.line(ctx, until)
+// read waits for the program's next line that is not empty, of at most limit bytes.
+func (s *Exec) read(ctx context.Context, until time.Time, limit int) ([]byte, error) {
+	line, err := s.run.line(ctx, until, limit)
+	for err == nil && len(line) == 0 {
+		line, err = s.run.line(ctx, until, limit)
+	}
 	switch {
 	case err == nil:
-		s.run.pendingTick = 0
-		return line, ""
+		s.run.silent = time.Time{}
+		return line, nil
 	case errors.Is(err, errLate):
-		why = fmt.Sprintf("no response within %v", s.Timeout)
-		if s.run.pendingTick != 0 && time.Since(s.run.since) >= silenceLimit {
+		if s.run.silent.IsZero() {
+			s.run.silent = time.Now()
+		} else if time.Since(s.run.silent) >= silenceLimit {
 			s.stop(fmt.Sprintf("no output for %v", silenceLimit))
 		}
-		return nil, why
+		return nil, fmt.Errorf("no response within %v", s.Timeout)
 	case errors.Is(err, io.EOF):
 		s.stop("")
 	default:
 		s.stop(err.Error())
 	}
-	return nil, s.why
+	return nil, errors.New(s.why)
 }
 
 // errLate means that no line arrived in time.
@@ -184,14 +217,14 @@ const wait = 250 * time.Millisecond
 
 // line returns the next line. It blocks in the system call itself: with a reader goroutine, a
 // response would take twice as long.
-func (r *run) line(ctx context.Context, until time.Time) ([]byte, error) {
+func (r *run) line(ctx context.Context, until time.Time, limit int) ([]byte, error) {
 	for {
 		if line, rest, whole := bytes.Cut(r.unread, []byte{'\n'}); whole {
 			r.unread = rest
 			return line, nil
 		}
-		if len(r.unread) > MaxResponseBytes {
-			return nil, fmt.Errorf("it wrote a line of more than %d bytes", MaxResponseBytes)
+		if len(r.unread) > limit {
+			return nil, fmt.Errorf("it wrote a line of more than %d bytes", limit)
 		}
 		left := time.Until(until)
 		if left <= 0 || ctx.Err() != nil {
@@ -213,7 +246,7 @@ func (r *run) line(ctx context.Context, until time.Time) ([]byte, error) {
 		case n == 0:
 			return nil, io.EOF
 		default:
-			r.unread = append(slices.Clip(r.unread), r.room[:n]...)
+			r.unread = append(r.unread, r.room[:n]...)
 		}
 	}
 }
@@ -244,8 +277,14 @@ func (s *Exec) begin() error {
 			return err
 		}
 		s.tmp = tmp
+		// It is written only once: later the program could have put a link in its place.
+		if err := os.WriteFile(filepath.Join(tmp, "taud.py"), strategies.Module, 0o600); err != nil {
+			return err
+		}
 	}
-	cmd.Env = append(environment(), "TMPDIR="+s.tmp)
+	// Python finds this taud.py if the script has none next to it, or may not read its own folder.
+	modules := append(filepath.SplitList(os.Getenv("PYTHONPATH")), s.tmp)
+	cmd.Env = append(environment(), "TMPDIR="+s.tmp, "PYTHONPATH="+strings.Join(modules, string(filepath.ListSeparator)))
 	cmd.WaitDelay = time.Second // for a child of the program that holds its standard error open
 	cmd.SysProcAttr = childAttributes()
 	childIn, stdin, err := os.Pipe()
@@ -259,7 +298,7 @@ func (s *Exec) begin() error {
 	}
 	childOut := os.NewFile(uintptr(out[1]), "strategy")
 	defer childOut.Close()
-	stderr := &logged{log: s.Log, budget: &s.logs}
+	stderr := &logged{log: s.Log, plain: s.Stderr, budget: &s.logs}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = childIn, childOut, stderr
 	exited := make(chan error, 1)
 	err = unix.SetNonblock(out[0], true)
@@ -269,7 +308,7 @@ func (s *Exec) begin() error {
 	if err != nil {
 		return errors.Join(err, stdin.Close(), unix.Close(out[0]))
 	}
-	s.run = &run{cmd: cmd, stderr: stderr, stdin: stdin, stdout: out[0], room: make([]byte, 4096), exited: exited}
+	s.run = &run{cmd: cmd, stderr: stderr, stdin: stdin, stdout: out[0], room: make([]byte, 64<<10), exited: exited}
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package strategy
 
 import (
+	"os"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -14,3 +15,12 @@ func childAttributes() *syscall.SysProcAttr {
 }
 
 func closeOnExecPipe(fds []int) error { return unix.Pipe2(fds, unix.O_CLOEXEC) }
+
+// hasUnread reports whether something that was written to a pipe has not been read yet.
+func hasUnread(pipe *os.File) bool {
+	n := 0
+	if raw, err := pipe.SyscallConn(); err == nil { // Fd would make the pipe blocking
+		_ = raw.Control(func(fd uintptr) { n, _ = unix.IoctlGetInt(int(fd), unix.TIOCINQ) })
+	}
+	return n > 0
+}

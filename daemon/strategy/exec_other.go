@@ -3,6 +3,7 @@
 package strategy
 
 import (
+	"os"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -25,3 +26,7 @@ func closeOnExecPipe(fds []int) error {
 	unix.CloseOnExec(fds[1])
 	return nil
 }
+
+// hasUnread returns false, because only Linux tells a pipe's writer. So requests queue up for a busy
+// program, which is restarted when the pipe is full.
+func hasUnread(*os.File) bool { return false }

@@ -22,6 +22,7 @@ type HTTP struct {
 	timeout time.Duration
 	client  *http.Client
 	asked   bool
+	window  int
 }
 
 // NewHTTP returns a strategy that is served at a URL. Each request carries the token file's content
@@ -42,8 +43,12 @@ func newHTTP(address string, token credential.File, timeout time.Duration, proxy
 }
 
 // WantsHistory reports whether the next request is the first one, or the first after the service
-// could not be reached.
-func (s *HTTP) WantsHistory() bool { return !s.asked }
+// could not be reached. A service that declares a window always gets the history, because it may
+// have been restarted unnoticed between two requests.
+func (s *HTTP) WantsHistory() bool { return !s.asked || s.window > 0 }
+
+// Window returns the number of candles that the service's signals depend on, or 0 if it declared none.
+func (s *HTTP) Window() int { return s.window }
 
 // Ask returns the service's proposal.
 func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
@@ -66,7 +71,7 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 		}
 		request.Header.Set("Authorization", "Bearer "+token.Reveal())
 	}
-	response, err := s.client.Do(request)
+	reply, err := s.client.Do(request)
 	if err != nil {
 		if ctx.Err() != nil {
 			// A pod that is gone drops connections instead of refusing them.
@@ -76,19 +81,20 @@ func (s *HTTP) Ask(ctx context.Context, q *Request) core.Proposal {
 		s.asked = false // it may have crashed, and restart without its state
 		return missing("the service could not be reached")
 	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return missing("expected status 200, found %d", response.StatusCode)
+	defer reply.Body.Close()
+	if reply.StatusCode != http.StatusOK {
+		return missing("expected status 200, found %d", reply.StatusCode)
 	}
-	content, err := io.ReadAll(io.LimitReader(response.Body, MaxResponseBytes+1))
+	content, err := io.ReadAll(io.LimitReader(reply.Body, MaxResponseBytes+1))
 	if err != nil {
 		return missing("no complete response within %v", s.timeout)
 	}
-	p, err := ParseProposal(content, q.Tick)
+	var r response
+	p, err := r.parse(content, q.Tick)
 	if err != nil {
 		return missing("%v", err)
 	}
-	s.asked = true
+	s.asked, s.window = true, r.Window
 	return p
 }
 

@@ -2,6 +2,7 @@ package strategy
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -113,48 +114,64 @@ const MaxResponseBytes = 64 << 10
 // maxWhy is the longest reason that is kept, in characters.
 const maxWhy = 280
 
-// errOtherTick is wrapped by the error of a response to another request.
-var errOtherTick = errors.New("the response is for a different tick")
+// response is what a strategy responds to a request.
+type response struct {
+	Tick *uint64 `json:"tick"`
+	signal
+	// Window is the number of candles that a signal depends on; 0 if it is not declared.
+	Window int `json:"window"`
+	// Args are the program's own arguments, if it lets a request replace them.
+	Args []string `json:"args"`
+}
+
+// signal is a target position as a strategy writes it.
+type signal struct {
+	Want core.Want `json:"want"`
+	Size any       `json:"size"`
+	Why  string    `json:"why"`
+}
 
 // ParseProposal parses the response to a tick's request. Errors do not quote the response, because
 // it may come from a service with restricted access.
-func ParseProposal(response []byte, tick uint64) (core.Proposal, error) {
-	var a struct {
-		Tick *uint64   `json:"tick"`
-		Want core.Want `json:"want"`
-		Size any       `json:"size"`
-		Why  string    `json:"why"`
-	}
-	if len(response) > MaxResponseBytes {
+func ParseProposal(text []byte, tick uint64) (core.Proposal, error) {
+	return new(response).parse(text, tick)
+}
+
+// parse is ParseProposal, and keeps the fields in r.
+func (r *response) parse(text []byte, tick uint64) (core.Proposal, error) {
+	if len(text) > MaxResponseBytes {
 		return core.Proposal{}, fmt.Errorf("expected a response of at most %d bytes", MaxResponseBytes)
 	}
-	if err := json.Unmarshal(bytes.TrimSpace(response), &a); err != nil {
+	if err := json.Unmarshal(bytes.TrimSpace(text), r); err != nil {
 		if wrong := new(json.UnmarshalTypeError); errors.As(err, &wrong) && wrong.Field != "" {
-			expected := "a string"
-			if wrong.Field == "tick" {
-				expected = fmt.Sprintf("the number %d", tick)
-			}
-			return core.Proposal{}, fmt.Errorf("%s: expected %s, found a value of another type", wrong.Field, expected)
+			field := strings.TrimPrefix(wrong.Field, "signal.")
+			expected := map[string]string{"tick": fmt.Sprintf("the number %d", tick), "window": "a whole number", "args": "a list of strings"}
+			return core.Proposal{}, fmt.Errorf("%s: expected %s, found a value of another type", field, cmp.Or(expected[field], "a string"))
 		}
 		return core.Proposal{}, fmt.Errorf(`expected a response such as {"tick": %d, "want": "long"}, found %d bytes of something else`, tick,
-			len(response))
+			len(text))
 	}
-	if a.Tick == nil {
+	if r.Tick == nil {
 		return core.Proposal{}, fmt.Errorf("tick: expected %d, as in the request, found none", tick)
 	}
-	if *a.Tick != tick {
-		return core.Proposal{}, fmt.Errorf("%w than %d", errOtherTick, tick)
+	if *r.Tick != tick {
+		return core.Proposal{}, fmt.Errorf("the response is for a different tick than %d", tick)
 	}
-	switch a.Want {
+	return r.proposal()
+}
+
+// proposal validates the signal.
+func (s *signal) proposal() (core.Proposal, error) {
+	switch s.Want {
 	case core.Long, core.Flat, core.Keep:
 	default:
 		return core.Proposal{}, errors.New("want: expected long, flat or keep, found something else")
 	}
-	size, err := parseSize(a.Want, a.Size)
+	size, err := parseSize(s.Want, s.Size)
 	if err != nil {
 		return core.Proposal{}, err
 	}
-	return core.Proposal{Want: a.Want, Size: size, Why: shorten(a.Why)}, nil
+	return core.Proposal{Want: s.Want, Size: size, Why: shorten(s.Why)}, nil
 }
 
 // parseSize returns the size of a proposal, or 0 if it has none. value is a JSON number, or a

@@ -1,6 +1,8 @@
 package strategy
 
 import (
+	"fmt"
+	"io"
 	"sync/atomic"
 
 	"github.com/go-logr/logr"
@@ -35,7 +37,8 @@ func (b *logBudget) take() bool {
 type logged struct {
 	log      logr.Logger
 	budget   *logBudget
-	dropping bool
+	plain    io.Writer // replaces log if it is set
+	dropping atomic.Bool
 	line     []byte
 	last     string // complete line, such as the exception that ended a Python program
 }
@@ -46,16 +49,23 @@ func (l *logged) Write(b []byte) (int, error) {
 		switch {
 		case c == '\n':
 			l.last, l.line = string(l.line), l.line[:0]
-			allowed := l.budget.take()
-			if allowed {
-				l.log.Info("strategy stderr", "text", l.last)
-			} else if !l.dropping {
-				l.log.Info("the strategy writes too much to stderr; dropping lines until its next request", "linesPerRequest", logPerRequest)
-			}
-			l.dropping = !allowed
+			l.print(l.last)
 		case len(l.line) < maxLogLine:
 			l.line = append(l.line, c)
 		}
 	}
 	return len(b), nil
+}
+
+// print logs a line within the budget. It is safe for concurrent use.
+func (l *logged) print(line string) {
+	allowed := l.budget.take()
+	switch dropping := l.dropping.Swap(!allowed); {
+	case allowed && l.plain != nil:
+		fmt.Fprintln(l.plain, line)
+	case allowed:
+		l.log.Info("strategy stderr", "text", line)
+	case !dropping:
+		l.log.Info("the strategy writes too much to stderr; dropping lines until its next request", "linesPerRequest", logPerRequest)
+	}
 }

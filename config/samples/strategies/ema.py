@@ -1,39 +1,30 @@
 """Two moving averages: hold a position while the fast one is above the slow one.
 
-taud writes one request per line to standard input, and reads one response per line from standard output.
-The first request has the last bars, so the averages are warm at once. Run it with:
-
+    taud backtest --data sp500-daily -- python3 strategy/ema.py
     taud run -- python3 strategy/ema.py
 
-Set spec.strategy.history to 100. Two arguments change the lengths of the averages: ema.py 5 20.
+Two arguments change the periods of the averages: ema.py 5 20.
 """
-import json
-import sys
-
-FAST, SLOW = map(int, sys.argv[1:] or (12, 48))
+import taud
 
 
-class Average:
-    """An exponential moving average over about n prices."""
-
-    def __init__(self, n):
-        self.weight, self.value = 2 / (n + 1), None
-
-    def add(self, price):
-        self.value = price if self.value is None else self.value + self.weight * (price - self.value)
-        return self.value
+def ema(prices, period):
+    """Yields the exponential moving average at each price."""
+    weight, average = 2 / (period + 1), prices[0]
+    for price in prices:
+        average += weight * (price - average)
+        yield average
 
 
-fast, slow, seen = Average(FAST), Average(SLOW), 0
-for line in sys.stdin:
-    request = json.loads(line)
-    for bar in request.get("history", []) + [request["bar"]]:
-        f, s = fast.add(bar["close"]), slow.add(bar["close"])
-        seen += 1
-    if seen < SLOW:
-        want, why = "keep", f"seen {seen} of {SLOW} bars"
-    elif f > s:
-        want, why = "long", f"ema {FAST} is above ema {SLOW}"
-    else:
-        want, why = "flat", f"ema {FAST} is below ema {SLOW}"
-    print(json.dumps({"tick": request["tick"], "want": want, "why": why}), flush=True)
+def wants(candles, fast=12, slow=48):
+    """Returns a signal for each candle. candles has the lists time, open, high, low, close and volume."""
+    close = candles["close"]
+    return [
+        "keep" if seen < slow else "long" if f > s else "flat"
+        for seen, (f, s) in enumerate(zip(ema(close, fast), ema(close, slow)), start=1)
+    ]
+
+
+# An exponential average needs about six periods to forget where it began. Keep
+# spec.strategy.history as large as the window, so that the averages are warm after a restart.
+taud.run(wants, window=300)

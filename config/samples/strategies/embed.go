@@ -1,4 +1,4 @@
-// Package strategies holds the sample strategies that taud init writes.
+// Package strategies holds the sample strategies that taud init writes, and the module that they use.
 package strategies
 
 import _ "embed"
@@ -7,3 +7,8 @@ import _ "embed"
 //
 //go:embed ema.py
 var EMA []byte
+
+// Module is taud.py, which runs a Python function as a strategy.
+//
+//go:embed taud.py
+var Module []byte

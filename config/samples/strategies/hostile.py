@@ -22,13 +22,14 @@ for line in sys.stdin:
         time.sleep(0.5)
     elif what < 0.0006:
         response["tick"] = tick - 1
+    elif what < 0.0009:
+        continue
     elif what < 0.01:
         response["want"] = chance.choice(["buy everything", None, 7, {"long": True}, "LONG"])
     elif what < 0.02:
         response["why"] = "\u0000\ufffd<script>" * 100
     elif what < 0.03:
         print("long", flush=True)
-        continue
     print(json.dumps(response), flush=True)
     if what > 0.999:
         print(json.dumps(response), flush=True)  # an unsolicited response

@@ -22,6 +22,9 @@ var firstManifest []byte
 // if neither the data nor the secrets are there.
 const firstStrategy = "strategy/ema.py"
 
+// pythonModule is next to the strategy, where Python finds it and the sandbox lets it be read.
+const pythonModule = "strategy/taud.py"
+
 func initCommand() *cobra.Command {
 	var from string
 	c := &cobra.Command{
@@ -34,8 +37,8 @@ func initCommand() *cobra.Command {
 			if err := writeFirst(dir); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s and %s\nnext: taud run --config %[1]s -- python3 %[2]s\n",
-				filepath.Join(dir, defaultManifest), filepath.Join(dir, firstStrategy))
+			_, err := fmt.Fprintf(c.OutOrStdout(), "wrote %s, %s and %s\nnext: taud run --config %[1]s -- python3 %[2]s\n",
+				filepath.Join(dir, defaultManifest), filepath.Join(dir, firstStrategy), filepath.Join(dir, pythonModule))
 			return err
 		},
 	}
@@ -59,7 +62,7 @@ func writeFirst(dir string) error {
 	files := []struct {
 		name string
 		text []byte
-	}{{firstStrategy, strategies.EMA}, {defaultManifest, firstManifest}}
+	}{{firstStrategy, strategies.EMA}, {pythonModule, strategies.Module}, {defaultManifest, firstManifest}}
 	for _, f := range files {
 		if _, err := os.Lstat(filepath.Join(dir, f.name)); !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("%s: expected no such file, found one; nothing was written", filepath.Join(dir, f.name))

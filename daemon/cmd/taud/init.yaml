@@ -25,7 +25,7 @@ spec:
       replay: {series: sp500-daily}
   strategy:
     signal: {targetBps: 700} # the built-in example; to deploy ema.py, use container: {image: ...}
-    history: 100             # the bars that your strategy gets when it starts
+    history: 300             # the bars that your strategy gets when it starts
   risk:                      # no strategy can override these
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price since then

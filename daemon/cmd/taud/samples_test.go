@@ -187,7 +187,7 @@ func TestTheServiceOfTheDockerfileTradesAndEndsInOrder(t *testing.T) {
 }
 
 func TestAScriptThatIsServedTradesAndEndsInOrder(t *testing.T) {
-	serviceTradesAndEnds(t, "python3", filepath.Join(samples, "serve.py"), filepath.Join(samples, "ema.py"), "2", "5")
+	serviceTradesAndEnds(t, "python3", filepath.Join(samples, "ema.py"), "2", "5")
 }
 
 // serviceTradesAndEnds runs a strategy's service until a daemon has bought by it.

@@ -103,6 +103,9 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	if r.Preflight != "" {
 		p.line("preflight %s: %s", r.Preflight, r.PreflightFindings)
 	}
+	if r.StrategyDown != "" {
+		p.line("the strategy is down: it %s", r.StrategyDown)
+	}
 	if r.NotListening != "" {
 		p.line("not listening: %s", r.NotListening)
 	}

@@ -168,6 +168,8 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "Flattening: selling the position, buys are blocked"
 	case r.Preflight == v1alpha1.PreflightFailed:
 		return "warn", "The preflight failed: buys are blocked until it passes"
+	case r.StrategyDown != "":
+		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:

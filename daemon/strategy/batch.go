@@ -1,0 +1,265 @@
+package strategy
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Batch gets all signals of a backtest from a program in one request, with the candles in columns.
+// It asks once for each command line, and one process serves all that differ only in the script's
+// arguments. It is safe for concurrent use, and must be closed.
+type Batch struct {
+	// Candles are the whole recording. There is at least one.
+	Candles []Bar
+	// Warn receives warnings for the user.
+	Warn func(string)
+
+	mu      sync.Mutex
+	program *Exec // the last one that declared a window
+	results map[string]batchResult
+	all     []byte // Candles in columns
+}
+
+type batchResult struct {
+	signals *Signals
+	err     error
+}
+
+// Signals returns the program's signals, or nil if it declares no window and must be asked candle by
+// candle. It returns an error if the program fails, or if a probe finds look-ahead bias.
+func (b *Batch) Signals(ctx context.Context, p Program) (*Signals, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	key := strings.Join(p.Command, "\x00")
+	r, known := b.results[key]
+	if !known {
+		if b.results == nil {
+			b.results = map[string]batchResult{}
+		}
+		r.signals, r.err = b.compute(ctx, p)
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		b.results[key] = r
+	}
+	return r.signals, r.err
+}
+
+// Close stops the program.
+func (b *Batch) Close() error {
+	program := b.program
+	if program == nil {
+		return nil
+	}
+	b.program = nil
+	return program.Close()
+}
+
+// greetingBars is the most bars in the request that learns a program's window.
+const greetingBars = 1000
+
+func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
+	args, shared := b.program.argsFor(p.Command)
+	if !shared {
+		if err := b.Close(); err != nil {
+			return nil, err
+		}
+		b.program = NewExec(p)
+		n := min(len(b.Candles), greetingBars) - 1
+		bar := b.Candles[n]
+		b.program.Ask(ctx, &Request{Tick: 1, Time: time.UnixMilli(bar.MS), Price: Number(bar.Close), Bar: bar, History: b.Candles[:n]})
+		if why := b.program.Ended(); why != "" {
+			return nil, fmt.Errorf("the strategy ended the run at its first request: %s", why)
+		}
+		if b.program.Window() <= 0 {
+			return nil, b.Close()
+		}
+	}
+	if b.all == nil {
+		b.all = appendColumns(nil, b.Candles)
+	}
+	wants, err := b.program.askColumns(ctx, args, b.all, len(b.Candles))
+	if err != nil {
+		return nil, fmt.Errorf("the strategy failed on all %d candles at once: %w", len(b.Candles), err)
+	}
+	s, err := newSignals(b.Candles, wants, b.program.Window())
+	if err != nil {
+		return nil, err
+	}
+	differ, probed, err := s.probe(func(from, to int) (core.Proposal, error) {
+		wants, err := b.program.askColumns(ctx, args, appendColumns(nil, b.Candles[from:to]), to-from)
+		if err != nil {
+			return core.Proposal{}, fmt.Errorf("the strategy failed on the %d candles up to %s: %w", to-from, openTime(&b.Candles[to-1]), err)
+		}
+		return parseSignal(wants[len(wants)-1])
+	})
+	if err != nil {
+		return nil, err
+	}
+	if differ > 0 {
+		b.Warn(fmt.Sprintf("%s: %d of %d probed signals change if the strategy gets only its window of %d candles, as it does live; "+
+			"raise the window, or test with --candle-by-candle", strings.Join(p.Command, " "), differ, probed, s.window))
+	}
+	return s, nil
+}
+
+// argsFor returns the arguments with which the running program responds as command would, and
+// reports whether there are any. s may be nil.
+func (s *Exec) argsFor(command []string) (args []string, ok bool) {
+	if s == nil || s.run == nil || len(command) != len(s.Command) {
+		return nil, false
+	}
+	n := len(command) - len(s.last.Args)
+	if n < 1 || !slices.Equal(s.Command[n:], s.last.Args) || !slices.Equal(s.Command[:n], command[:n]) {
+		return nil, false
+	}
+	for i, arg := range command {
+		if _, err := os.Stat(arg); err == nil && arg != s.Command[i] { // the sandbox was not set up for that file
+			return nil, false
+		}
+	}
+	return command[n:], true
+}
+
+// askColumns sends n candles in columns, and returns a signal for each as JSON. args, unless nil,
+// replace the script's arguments.
+func (s *Exec) askColumns(ctx context.Context, args []string, columns []byte, n int) ([]json.RawMessage, error) {
+	if s.run == nil {
+		return nil, errors.New(s.why)
+	}
+	s.logs.refill()
+	request := []byte{'{'}
+	if args != nil {
+		list, _ := json.Marshal(args) // strings never fail
+		request = fmt.Appendf(request, `"args":%s,`, list)
+	}
+	timeout := s.Timeout * time.Duration(1+n/10_000)
+	until := time.Now().Add(timeout)
+	if err := s.write(slices.Concat(request, []byte(`"candles":`), columns, []byte("}\n")), until); err != nil {
+		return nil, err
+	}
+	for {
+		line, err := s.read(ctx, until, MaxResponseBytes+n<<10)
+		if err != nil {
+			if !time.Now().Before(until) {
+				err = fmt.Errorf("no response within %v", timeout)
+			}
+			return nil, err
+		}
+		var r struct {
+			Wants []json.RawMessage `json:"wants"`
+		}
+		if json.Unmarshal(line, &r) != nil || r.Wants == nil {
+			s.run.stderr.print(string(line[:min(len(line), maxLogLine)]))
+			continue
+		}
+		if len(r.Wants) != n {
+			return nil, fmt.Errorf("wants: expected %d signals, one for each candle, found %d", n, len(r.Wants))
+		}
+		return r.Wants, nil
+	}
+}
+
+// appendColumns appends at least one bar as a JSON object with a list for each field.
+func appendColumns(b []byte, bars []Bar) []byte {
+	column := func(head string, value func(*Bar)) {
+		b = append(b, head...)
+		for i := range bars {
+			value(&bars[i])
+			b = append(b, ',')
+		}
+		b[len(b)-1] = ']'
+	}
+	price := func(v fixed.Value) { b = Number(v).append(b, "") }
+	column(`{"time":[`, func(c *Bar) { b = strconv.AppendInt(b, c.MS, 10) })
+	column(`,"open":[`, func(c *Bar) { price(c.Open) })
+	column(`,"high":[`, func(c *Bar) { price(c.High) })
+	column(`,"low":[`, func(c *Bar) { price(c.Low) })
+	column(`,"close":[`, func(c *Bar) { price(c.Close) })
+	column(`,"volume":[`, func(c *Bar) { b = append(b, c.Volume.String()...) })
+	return append(b, '}')
+}
+
+// parseSignal parses an element of wants: a target position, or an object as in a response.
+func parseSignal(text []byte) (core.Proposal, error) {
+	var s signal
+	var into any = &s.Want
+	if bytes.HasPrefix(text, []byte{'{'}) {
+		into = &s
+	}
+	if json.Unmarshal(text, into) != nil {
+		return core.Proposal{}, fmt.Errorf(`expected a signal such as "long" or {"want": "long"}, found %.100s`, text)
+	}
+	return s.proposal()
+}
+
+func openTime(bar *Bar) string { return time.UnixMilli(bar.MS).UTC().Format(time.RFC3339) }
+
+// Signals is a strategy whose signal for each candle of a recording is known. It never changes, so
+// any number of runs over any part of the recording can share it.
+type Signals struct {
+	candles  []Bar
+	window   int
+	distinct []core.Proposal
+	rows     []signalRow
+}
+
+type signalRow struct {
+	signal int32 // an index of distinct
+	flat   bool  // the last signal other than keep is flat
+}
+
+func newSignals(candles []Bar, wants []json.RawMessage, window int) (*Signals, error) {
+	s := &Signals{candles: candles, window: window, rows: make([]signalRow, len(wants))}
+	parsed, flat := map[string]int32{}, false
+	for i, text := range wants {
+		n, known := parsed[string(text)]
+		if !known {
+			p, err := parseSignal(text)
+			if err != nil {
+				return nil, fmt.Errorf("the strategy's signal for the candle of %s: %w", openTime(&candles[i]), err)
+			}
+			n = int32(len(s.distinct))
+			parsed[string(text)], s.distinct = n, append(s.distinct, p)
+		}
+		if want := s.distinct[n].Want; want != core.Keep {
+			flat = want == core.Flat
+		}
+		s.rows[i] = signalRow{signal: n, flat: flat}
+	}
+	return s, nil
+}
+
+func (s *Signals) at(row int) core.Proposal { return s.distinct[s.rows[row].signal] }
+
+// Window returns the number of candles that the signals depend on, as the program declared it.
+func (s *Signals) Window() int { return s.window }
+
+// WantsHistory returns false.
+func (*Signals) WantsHistory() bool { return false }
+
+// Ask returns the signal for the request's bar. Like taud.py, it repeats a flat that was missed.
+func (s *Signals) Ask(_ context.Context, q *Request) core.Proposal {
+	row, found := slices.BinarySearchFunc(s.candles, q.Bar.MS, func(c Bar, ms int64) int { return cmp.Compare(c.MS, ms) })
+	if !found {
+		return missing("the recording has no candle of %s", openTime(&q.Bar))
+	}
+	p := s.at(row)
+	if p.Want == core.Keep && s.rows[row].flat && q.Position != nil {
+		return core.Proposal{Want: core.Flat}
+	}
+	return p
+}

@@ -1,0 +1,85 @@
+package strategy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// probes is the number of rows that are probed where the signal changes, and again elsewhere.
+const probes = 32
+
+// probe asks for some signals again, with only the window that the strategy has live. last returns
+// the signal of the last candle when the strategy gets candles[from:to].
+//
+// A signal that differs even with all earlier candles depends on later ones, which is an error. One
+// that differs only with the window, as that of a long EMA can, is counted in differ. Probes are a
+// sample: passing them does not prove that there is no look-ahead bias.
+func (s *Signals) probe(last func(from, to int) (core.Proposal, error)) (differ, probed int, _ error) {
+	rows := s.probedRows()
+	for _, row := range rows {
+		whole, from := s.at(row), max(0, row+1-s.window)
+		got, err := last(from, row+1)
+		if err != nil {
+			return 0, 0, err
+		}
+		if sameTarget(got, whole) {
+			continue
+		}
+		if from > 0 {
+			if got, err = last(0, row+1); err != nil {
+				return 0, 0, err
+			}
+		}
+		if !sameTarget(got, whole) {
+			return 0, 0, fmt.Errorf("the strategy has look-ahead bias: its signal for the candle of %s is %s if it sees later candles, and %s if not; "+
+				"look for a negative shift, a centered window, a statistic of the whole series or resampling, or test with --candle-by-candle",
+				openTime(&s.candles[row]), target(whole), target(got))
+		}
+		differ++
+	}
+	return differ, len(rows), nil
+}
+
+// probedRows returns rows that are spread evenly over the recording, oldest first. It leaves out
+// those without a full window, unless they are most of the recording.
+func (s *Signals) probedRows() []int {
+	var changes, others []int
+	for row := min(s.window-1, len(s.rows)/2); row < len(s.rows); row++ {
+		if want := s.at(row).Want; want != core.Keep && (row == 0 || want != s.at(row-1).Want) {
+			changes = append(changes, row)
+		} else {
+			others = append(others, row)
+		}
+	}
+	var rows []int
+	for _, kind := range [][]int{changes, others} {
+		n := min(probes, len(kind))
+		for i := range n {
+			rows = append(rows, kind[(2*i+1)*len(kind)/(2*n)])
+		}
+	}
+	slices.Sort(rows)
+	return rows
+}
+
+// sameTarget ignores the reason, which may quote an indicator to its last digit.
+func sameTarget(a, b core.Proposal) bool { return a.Want == b.Want && a.Size == b.Size }
+
+func target(p core.Proposal) string {
+	if p.Size == 0 {
+		return string(p.Want)
+	}
+	return fmt.Sprintf("%s with size %s", p.Want, p.Size)
+}
+
+// CheckHistory returns a warning if a strategy's first request has fewer candles than its window,
+// or else "".
+func CheckHistory(history int64, window int) string {
+	if history+1 >= int64(window) {
+		return ""
+	}
+	return fmt.Sprintf("spec.strategy.history is %d, but the strategy's window is %d candles: set it to at least %d, or signals after a start "+
+		"can differ from a backtest's", history, window, window-1)
+}
