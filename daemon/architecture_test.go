@@ -23,7 +23,7 @@ const module = "github.com/taudaemon/taudaemon/"
 var mayImport = map[string][]string{
 	"api":   nil,
 	"specs": nil,
-	// The sample strategies, which taud init writes.
+	// The sample strategies, which taud init writes, and taud.py.
 	"config/samples/strategies": nil,
 	"config/crd":                nil,
 
@@ -64,7 +64,8 @@ var mayImport = map[string][]string{
 	// Only this package knows Binance's client library.
 	"daemon/venue/binance": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy":      {"daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed", "daemon/httpx", "daemon/sandbox"},
+	"daemon/strategy": {"config/samples/strategies", "daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed",
+		"daemon/httpx", "daemon/sandbox"},
 	"daemon/sandbox":       nil,
 	"daemon/httpx":         nil,
 	"daemon/command":       {"daemon/core"},

@@ -112,6 +112,7 @@ type Loop struct {
 	// deferred is the strategy's request that waits for an exit to end, or nil.
 	deferred *strategy.Request
 	ended    error // why the loop stopped
+	window   int   // that the strategy last declared
 	// warmUp holds the candles from before this run, until a tick records their digest.
 	warmUp []candle.Candle
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
@@ -67,8 +68,21 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	}
 	p := l.Strategy.Ask(ctx, &q)
 	p.Clip()
+	l.checkWindow()
 	obs.Proposal = &p
 	facts.Propose(&l.boot.Params, &l.state, obs)
+}
+
+// checkWindow warns once if the strategy declares a window that its history cannot fill.
+func (l *Loop) checkWindow() {
+	s, ok := l.Strategy.(interface{ Window() int })
+	if !ok || s.Window() == l.window {
+		return
+	}
+	l.window = s.Window()
+	if warning := strategy.CheckHistory(l.Config.Strategy.History, l.window); warning != "" {
+		logging.Warn(l.Log, warning)
+	}
 }
 
 // takePushed drains the proposals pushed since the last tick. It runs on every tick, so that a

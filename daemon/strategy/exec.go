@@ -111,7 +111,7 @@ func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 		until = end
 	}
 	for r.overdue && hasUnread(r.stdin) {
-		if _, err := s.read(ctx, until, MaxResponseBytes); err != nil {
+		if _, err := s.read(ctx, until, MaxResponseBytes); err != nil { // any line is too late
 			r.unsent = append(append(r.unsent, q.History...), q.Bar)
 			return missing("it is still busy with an earlier request: %v", err)
 		}

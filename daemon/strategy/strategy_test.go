@@ -226,9 +226,9 @@ for n, line in enumerate(sys.stdin):
 // TestAMistakeIsNamed: whoever writes a program reads in the reason what the program did wrong.
 func TestAMistakeIsNamed(t *testing.T) {
 	for source, want := range map[string]string{
-		"import sys\ninput()\nprint('debug 12')\ninput()": "it wrote `debug 12` to standard output",
-		"input()\nraise ValueError('no \x1b[31mprice')":   "it exited: exit status 1: ValueError: no  [31mprice",
-		"if True print(1)": "SyntaxError: ",
+		`input(); print('{"tick": 7}'); input()`:        "it wrote `{\"tick\": 7}` to standard output",
+		"input()\nraise ValueError('no \x1b[31mprice')": "it exited: exit status 1: ValueError: no  [31mprice",
+		"if True print(1)":                              "SyntaxError: ",
 	} {
 		if p := program(t, source, long).Ask(t.Context(), question(7)); !strings.Contains(p.Missing, want) {
 			t.Errorf("%q: expected %q in the reason, found %+v", source, want, p)
@@ -236,20 +236,68 @@ func TestAMistakeIsNamed(t *testing.T) {
 	}
 }
 
-// TestALateAnswerIsNoAnswerToTheNextQuestion: the program answers the first question only after the
-// second one came.
-func TestALateAnswerIsNoAnswerToTheNextQuestion(t *testing.T) {
+// askAgain asks at further ticks until there is a proposal, and returns it with its tick.
+func askAgain(t *testing.T, s *strategy.Exec, tick uint64) (core.Proposal, uint64) {
+	t.Helper()
+	for begun := time.Now(); time.Since(begun) < long/2; tick++ { // before a silent program is restarted
+		if p := s.Ask(t.Context(), question(tick)); p.Missing == "" {
+			return p, tick
+		}
+	}
+	t.Fatal("the program never responded again")
+	return core.Proposal{}, 0
+}
+
+// TestALateResponseIsSkippedAndNoBarIsLost: the program reads nothing until the test lets it.
+func TestALateResponseIsSkippedAndNoBarIsLost(t *testing.T) {
 	s := program(t, `
 import json, os, sys, time
+while not os.path.exists("go"): time.sleep(0.01)
+bars = 0
 for line in sys.stdin:
     q = json.loads(line)
-    while q["tick"] == 1 and not os.path.exists("go"): time.sleep(0.01)
-    print(json.dumps({"tick": q["tick"], "want": "long"}))
+    bars += len(q.get("history", [])) + 1
+    print(json.dumps({"tick": q["tick"], "want": "long", "why": "tick %d, %d bars" % (q["tick"], bars)}))
 `, 50*time.Millisecond)
-	if p := s.Ask(t.Context(), question(1)); p.Missing != "no response within 50ms" {
-		t.Fatalf("expected no answer in time, found %+v", p)
+	s.Unconfined = true
+	for tick := uint64(1); tick < 4; tick++ {
+		if p := s.Ask(t.Context(), question(tick)); !strings.HasSuffix(p.Missing, "no response within 50ms") {
+			t.Fatalf("expected no response in time, found %+v", p)
+		}
 	}
-	if p := s.Ask(t.Context(), question(2)); !strings.HasPrefix(p.Missing, "it is still busy with tick 1") {
-		t.Fatalf("expected a program that is busy, found %+v", p)
+	if err := os.WriteFile(filepath.Join(s.Dir, "go"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if p, tick := askAgain(t, s, 4); p.Why != fmt.Sprintf("tick %d, %[1]d bars", tick) {
+		t.Errorf("expected the response to tick %d, after as many bars, found %+v", tick, p)
+	}
+}
+
+func TestAProgramThatMissesAResponseIsAskedAgain(t *testing.T) {
+	s := program(t, `
+import json, sys
+for line in sys.stdin:
+    tick = json.loads(line)["tick"]
+    print("debug", tick)
+    if tick != 2: print(json.dumps({"tick": tick, "want": "long"}))
+`, long)
+	for tick, timeout := range []time.Duration{long, long, 50 * time.Millisecond, long} {
+		s.Timeout = timeout
+		if p := s.Ask(t.Context(), question(uint64(tick))); (p.Want == core.Long) != (tick != 2) {
+			t.Errorf("tick %d: expected only tick 2 to be missed, found %+v", tick, p)
+		}
+	}
+}
+
+func TestAProgramThatOnlyPrintsIsToldSo(t *testing.T) {
+	s := program(t, "import sys\nfor line in sys.stdin: print('debug 12')", 50*time.Millisecond)
+	for tick, begun := uint64(1), time.Now(); ; tick++ {
+		p := s.Ask(t.Context(), question(tick))
+		if strings.Contains(p.Missing, "it wrote `debug 12` to standard output") {
+			return
+		}
+		if time.Since(begun) > long {
+			t.Fatalf("expected its output in the reason, found %+v", p)
+		}
 	}
 }

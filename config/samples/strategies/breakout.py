@@ -23,7 +23,7 @@ def wants(candles):
         elif price < bottom:
             yield {"want": "flat", "why": f"{price} is below the lowest of {BARS} bars, {bottom}"}
         else:
-            yield {"want": "keep", "why": "the price is within its range"}
+            yield {"want": "keep", "why": f"the price is within the range of {BARS} bars"}
 
 
 taud.run(wants, window=BARS + 1)

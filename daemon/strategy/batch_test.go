@@ -1,0 +1,120 @@
+package strategy_test
+
+import (
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// walk returns hourly candles of a random walk.
+func walk(n int) []strategy.Bar {
+	bars := make([]strategy.Bar, n)
+	random, price := rand.New(rand.NewPCG(1, 2)), 1000*fixed.One
+	for i := range bars {
+		next := price + fixed.Value(random.IntN(401)-200)*fixed.One/100
+		bars[i] = strategy.Bar{MS: int64(i+1) * 3_600_000, Open: price, High: max(price, next), Low: min(price, next), Close: next, Volume: "1"}
+		price = next
+	}
+	return bars
+}
+
+// batch returns a Batch over n candles, and the warnings that it gives.
+func batch(t *testing.T, n int) (*strategy.Batch, *strings.Builder) {
+	t.Helper()
+	warnings := new(strings.Builder)
+	b := &strategy.Batch{Candles: walk(n), Warn: func(text string) { warnings.WriteString(text) }}
+	t.Cleanup(func() {
+		if err := b.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return b, warnings
+}
+
+func TestProbesRefuseLookAheadAndWarnOfAShortWindow(t *testing.T) {
+	const prelude = `
+import statistics, taud
+def ema(c, n):
+    a = c[0]
+    return [a := a + (x - a) * 2 / (n + 1) for x in c]
+def wants(candles):
+    c, t = candles["close"], candles["time"]
+    mean, deviation = statistics.fmean(c), statistics.pstdev(c) or 1
+    day, slow = {ms // 86400000: x for ms, x in zip(t, c)}, ema(c, 200)
+    return ["long" if CONDITION else "flat" for i, x in enumerate(c)]
+taud.run(wants, window=30)
+`
+	for name, c := range map[string]struct{ condition, refusal, warning string }{
+		"a trailing mean":   {condition: "x > statistics.fmean(c[max(0, i - 29):i + 1])"},
+		"a long EMA":        {condition: "x > slow[i]", warning: "only its window of 30 candles"},
+		"a shift of -1":     {condition: "i + 1 < len(c) and c[i + 1] > x", refusal: "look-ahead"},
+		"a centered mean":   {condition: "x < statistics.fmean(c[max(0, i - 5):i + 6])", refusal: "look-ahead"},
+		"a global z-score":  {condition: "(x - mean) / deviation < -0.5", refusal: "look-ahead"},
+		"a resampling leak": {condition: "day[t[i] // 86400000] > x", refusal: "look-ahead"},
+		"an exception":      {condition: "len(c) <= 30 or 1 / 0", refusal: "ZeroDivisionError"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			b, warnings := batch(t, 600)
+			signals, err := b.Signals(t.Context(), program(t, strings.Replace(prelude, "CONDITION", c.condition, 1), long).Program)
+			if c.refusal == "" && (err != nil || signals == nil) || c.refusal != "" && (err == nil || !strings.Contains(err.Error(), c.refusal)) {
+				t.Errorf("expected the refusal %q, found %v", c.refusal, err)
+			}
+			if got := warnings.String(); !strings.Contains(got, c.warning) || (got == "") != (c.warning == "") {
+				t.Errorf("expected the warning %q, found %q", c.warning, got)
+			}
+		})
+	}
+}
+
+func TestOneProcessServesASweep(t *testing.T) {
+	for name, c := range map[string]struct {
+		function string
+		starts   int
+	}{
+		"parameters": {"def wants(c, want): return [want] * len(c['close'])", 1},
+		"sys.argv":   {"def wants(c): return [sys.argv[1]] * len(c['close'])", 2},
+	} {
+		b, _ := batch(t, 50)
+		p := program(t, "import sys, taud\nprint('started', file=sys.stderr)\n"+c.function+"\ntaud.run(wants, 5)", long).Program
+		var stderr strings.Builder
+		p.Stderr = &stderr
+		for _, want := range []core.Want{core.Long, core.Flat, core.Long} {
+			p.Command = append(p.Command[:2:2], string(want))
+			signals, err := b.Signals(t.Context(), p)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := signals.Ask(t.Context(), &strategy.Request{Bar: b.Candles[7]}); got.Want != want {
+				t.Errorf("%s: expected %s, found %+v", name, want, got)
+			}
+		}
+		if err := b.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Count(stderr.String(), "started"); got != c.starts {
+			t.Errorf("%s: expected %d processes, found %d", name, c.starts, got)
+		}
+	}
+}
+
+func TestAProgramWithoutAWindowIsNotAskedInColumns(t *testing.T) {
+	b, _ := batch(t, 50)
+	p := program(t, "import json, sys\nfor line in sys.stdin: print(json.dumps({'tick': json.loads(line)['tick'], 'want': 'keep'}))", long)
+	if signals, err := b.Signals(t.Context(), p.Program); signals != nil || err != nil {
+		t.Errorf("expected neither signals nor an error, found %v, %v", signals, err)
+	}
+}
+
+func TestAShortHistoryIsWarnedOf(t *testing.T) {
+	if got := strategy.CheckHistory(199, 200); got != "" {
+		t.Errorf("expected no warning, found %q", got)
+	}
+	if got := strategy.CheckHistory(198, 200); !strings.Contains(got, "at least 199") {
+		t.Errorf("expected a warning with the history to set, found %q", got)
+	}
+}

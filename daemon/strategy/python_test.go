@@ -1,0 +1,136 @@
+package strategy_test
+
+import (
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// crossover signals long on the second of walk's candles, and flat on the fifth.
+const crossover = `
+import taud
+taud.run(lambda c: [{2: "long", 5: "flat"}.get(ms // 3600000, "keep") for ms in c["time"]], window=10)
+`
+
+func TestAMissedFlatIsObeyedAndAMissedLongIsNot(t *testing.T) {
+	b, _ := batch(t, 8)
+	live := program(t, crossover, long)
+	signals, err := b.Signals(t.Context(), live.Program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bars, held := b.Candles, &strategy.Position{Quantity: 1}
+	for i, step := range []struct {
+		q    strategy.Request
+		want core.Want
+	}{
+		{strategy.Request{Bar: bars[0]}, core.Keep},
+		{strategy.Request{Bar: bars[2], History: bars[1:2]}, core.Keep},
+		{strategy.Request{Bar: bars[3], Position: held}, core.Keep},
+		{strategy.Request{Bar: bars[5], History: bars[4:5], Position: held}, core.Flat},
+		{strategy.Request{Bar: bars[6], Position: held}, core.Flat}, // the last response may have been late
+		{strategy.Request{Bar: bars[7]}, core.Keep},
+	} {
+		step.q.Tick = uint64(i + 1)
+		if a, b := live.Ask(t.Context(), &step.q), signals.Ask(t.Context(), &step.q); a.Want != step.want || a != b {
+			t.Errorf("step %d: expected %s, found %+v live and %+v in columns", i, step.want, a, b)
+		}
+	}
+}
+
+func TestAStrayPrintHarmsNothing(t *testing.T) {
+	s := program(t, `
+print("loading")
+print({"tick": 1}, end="")
+import os, taud
+def wants(c):
+    print("debug", end="")
+    os.write(1, b'{"tick": 2, "want": "flat"}\n')
+    return [{"want": "long", "size": 0.5, "why": "because"}] * len(c["close"])
+taud.run(wants)
+`, long)
+	for tick := uint64(1); tick < 4; tick++ {
+		if p := s.Ask(t.Context(), question(tick)); p.Want != core.Long || p.Size.String() != "0.5" || p.Why != "because" {
+			t.Errorf("tick %d: expected half a long with its reason, found %+v", tick, p)
+		}
+	}
+}
+
+func TestAnExceptionShowsTheUsersTraceback(t *testing.T) {
+	for body, want := range map[string]string{
+		"c['Close']": "line 3, in wants",
+		"'long'":     "one signal for each candle, got only 'long'",
+		"[]":         "must return 1 signals",
+		"[True]":     `must be "long", "flat" or "keep", got True`,
+	} {
+		s := program(t, "import taud\ndef wants(c):\n    return "+body+"\ntaud.run(wants)", long)
+		var stderr strings.Builder
+		s.Stderr = &stderr
+		p := s.Ask(t.Context(), question(1))
+		if got := stderr.String(); !strings.Contains(p.Missing, "exit status 1") || !strings.Contains(got, want) || strings.Contains(got, "taud.py") {
+			t.Errorf("%s: expected an exit and %q without frames of taud.py, found %+v, %s", body, want, p, got)
+		}
+	}
+}
+
+func TestAServiceRefusesWebPagesAndSurvivesBadRequests(t *testing.T) {
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(free.Addr().String())
+	_ = free.Close()
+	command := program(t, crossover, long).Command
+	service := exec.CommandContext(t.Context(), command[0], "-B", command[1])
+	service.Env = append(os.Environ(), "HOST=127.0.0.1", "PORT="+port, "PYTHONPATH=../../config/samples/strategies")
+	if err := service.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = service.Wait() })
+	url, bars := "http://127.0.0.1:"+port, walk(2)
+	s := strategy.NewHTTP(url, "", long)
+	defer s.Close()
+	for begun := time.Now(); s.Ask(t.Context(), &strategy.Request{Bar: bars[0]}).Want != core.Keep; time.Sleep(10 * time.Millisecond) {
+		if time.Since(begun) > long {
+			t.Fatal("the service did not start")
+		}
+	}
+	good := string(question(1).Append(nil))
+	for _, c := range []struct {
+		origin, kind, body string
+		status             int
+	}{
+		{"https://example.com", "application/json", good, http.StatusForbidden},
+		{"", "text/plain", good, http.StatusUnsupportedMediaType},
+		{"", "application/json", "{}", http.StatusBadRequest},
+		{"", "application/json", "[", http.StatusBadRequest},
+		{"", "application/json", `{"tick": 1, "bar": {"time": "now"}}`, http.StatusBadRequest},
+	} {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, strings.NewReader(c.body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		request.Header.Set("Content-Type", c.kind)
+		if c.origin != "" {
+			request.Header.Set("Origin", c.origin)
+		}
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+		if response.StatusCode != c.status {
+			t.Errorf("%+v: found status %d", c, response.StatusCode)
+		}
+	}
+	if p := s.Ask(t.Context(), &strategy.Request{Tick: 2, Bar: bars[1]}); p.Want != core.Long || s.Window() != 10 || !s.WantsHistory() {
+		t.Errorf("expected long from a service with a window of 10 that always gets the history, found %+v, %d", p, s.Window())
+	}
+}
