@@ -66,7 +66,7 @@ func (s *State) parse(p url.Values) (*Order, any) {
 		*into, _ = fixed.Parse(p.Get(name)) // 0 if it is absent
 	}
 	limited, price := o.Type != "STOP_LOSS", cmp.Or(o.Price, s.average())
-	filter := ""
+	var filter string
 	switch {
 	case limited != p.Has("price") || limited != p.Has("timeInForce") || (o.Type == "LIMIT") == p.Has("stopPrice"):
 		return nil, apiError{-1128, "Combination of optional parameters invalid."}
