@@ -82,8 +82,12 @@ var mayImport = map[string][]string{
 	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
 		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
-		"daemon/preflight",
+		"daemon/preflight", "daemon/report/history",
 	},
+	"daemon/report/history": {"daemon/core/...", "daemon/explain", "daemon/fixed"},
+	// The MCP server is an HTTP client of an agent. It reads no manifest, and imports neither the
+	// commands nor a venue.
+	"daemon/mcp": {"api/v1alpha1", "daemon/core/...", "daemon/credential", "daemon/httpx", "daemon/report", "daemon/report/history"},
 	// engine is the one package that knows where a spec runs.
 	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
 	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},

@@ -1,11 +1,14 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 )
 
@@ -37,10 +40,16 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 		if d.Config.Venue.Testnet {
 			shown.Name += " on the testnet"
 		}
+		c := d.Config
+		shown.History = history.New(history.Agent{
+			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: c.Mode == config.ModeLive && !c.Venue.Testnet,
+			IntervalMillis: interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil,
+		})
 	}
 	d.page = page.New(shown)
 	d.server.Handle("GET /{$}", d.page.Document())
 	d.server.Handle("GET /events", d.page.Events())
+	d.server.Handle("GET /ticks", d.page.History)
 	go d.page.Run(serving)
 	if d.server.NotListening() == "" {
 		d.log.Info("a browser shows the agent", "at", "http://"+d.server.Addr().String()+"/")

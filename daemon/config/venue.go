@@ -32,6 +32,9 @@ type LiveVenue interface {
 	credentials(p *core.Params) []Credential
 }
 
+// Symbol returns spec.market, which may be empty.
+func (v Venue) Symbol() string { return string(v.symbol) }
+
 // Market names the account that holds a ledger's position, and what is traded. It is "" on paper
 // without spec.market.
 func (v Venue) Market() string {

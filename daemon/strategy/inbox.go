@@ -134,6 +134,8 @@ type reply struct {
 	ID      string `json:"id,omitempty"`
 	Message string `json:"message,omitempty"`
 	Error   string `json:"error,omitempty"`
+	// Duplicate is set if the proposal was ignored because its ID was seen before.
+	Duplicate bool `json:"duplicate,omitempty"`
 }
 
 // ServeHTTP accepts one proposal.
@@ -232,7 +234,7 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
-		response.Message = "ignored: duplicate id"
+		response.Message, response.Duplicate = "ignored: duplicate id", true
 		return http.StatusAccepted, response
 	case len(i.waiting) >= maxQueued && (leaves || p.Want != core.Flat):
 		return http.StatusTooManyRequests, reply{Error: fmt.Sprintf("too many proposals: at most %d between two ticks", maxQueued)}

@@ -78,7 +78,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 		{"a long that is blocked now", "POST", "/", "Bearer " + token, `{"want":"long","id":"a","why":"ema"}`,
 			`202 {"tick":7,"id":"a","message":"tick 7 buys only if the specs allow it; currently they do not: cooldown has 3 ticks left"}`},
 		{"the same id again", "POST", "/", "Bearer " + token, `{"want":"long","id":"a"}`, `202 {"tick":7,"id":"a","message":"ignored`},
-		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `duplicate id"}`},
+		{"an id of an earlier tick", "POST", "/", "Bearer " + token, `{"want":"long","id":"old"}`, `duplicate id","duplicate":true}`},
 		{"the token in the path", "POST", "/" + token, "", `{"want":"keep","id":"b"}`, `"message":"tick 7 changes nothing`},
 		{"the token in the path of an Ingress", "POST", "/inbox/" + token, "", `{"want":"keep","id":"c"}`, `"message":"tick 7 changes nothing`},
 		{"a form, as curl sends it", "POST", "/" + token, "", `want=flat&why=because+of+it`,

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
@@ -38,6 +39,8 @@ type Options struct {
 	LedgerDir string
 	// Status returns the HTTP server's current status.
 	Status func() report.Status
+	// History also receives the records that the page decodes. New creates one if it is nil.
+	History *history.Log
 }
 
 // Page holds the state that is shown for an agent.
@@ -72,6 +75,9 @@ type record struct {
 
 // New returns an empty page.
 func New(o Options) *Page {
+	if o.History == nil {
+		o.History = history.New(history.Agent{})
+	}
 	return &Page{
 		Options: o, records: make(chan record, waitingRecords),
 		latest: picture.New(latestTicks, true), whole: picture.New(wholeColumns, false),
@@ -168,16 +174,19 @@ func (p *Page) take(r record) {
 		if json.Unmarshal(r.body, t) == nil && t.Obs != nil && t.Facts != nil {
 			t.Obs.MS = r.ms
 			p.tick(t)
+			p.History.Tick(r.seq, t)
 		}
 	case ledger.KindStep:
 		var s core.Step
 		if json.Unmarshal(r.body, &s) == nil {
 			p.step(&s)
+			p.History.Step(&s)
 		}
 	case ledger.KindOutcome:
 		var o core.Outcome
 		if json.Unmarshal(r.body, &o) == nil {
 			p.outcome(&o)
+			p.History.Outcome(&o)
 		}
 	case ledger.KindBoot, ledger.KindCommand, ledger.KindSnapshot, ledger.KindShutdown:
 	}

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// TestMCPNeedsOnlyTheURLsAndTheToken trades through a taud mcp process that has no manifest, no
+// ledger and no environment.
+func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	const token = "a-token-of-enough-characters"
+	var addresses [2]string
+	var listeners [2]net.Listener
+	for i := range listeners {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		listeners[i], addresses[i] = l, l.Addr().String()
+	}
+	for _, l := range listeners {
+		_ = l.Close()
+	}
+	// Slow ticks may cause an anomaly, which would deny the long. The test accepts either decision.
+	dir, empty := folder(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}"), t.TempDir()
+	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)
+	put(t, empty, "token", token)
+	config := filepath.Join(dir, "agent.yaml")
+	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", addresses[0], "--inbox-listen", addresses[1])
+
+	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1], "--token-file", "token")
+	server.Dir, server.Env = empty, server.Env[len(server.Env)-2:] // only what makes the test binary run as taud
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), &sdk.CommandTransport{Command: server}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = session.Close() }()
+	call := func(tool, arguments string) string {
+		t.Helper()
+		result, err := session.CallTool(t.Context(), &sdk.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fmt.Sprintf("error %v: %s", result.IsError, result.Content[0].(*sdk.TextContent).Text)
+	}
+	if got := call("get_status", `{}`); !strings.Contains(got, `"acceptsProposals":true`) || !strings.Contains(got, `"realMoney":false`) {
+		t.Errorf("want a paper agent with an inbox, got %s", got)
+	}
+	got := call("propose", `{"want": "long", "id": "a", "why": "a test"}`)
+	if !strings.Contains(got, `"status":"filled"`) && !strings.Contains(got, `"outcome":"denied"`) {
+		t.Errorf("want propose to wait for the decision, got %s", got)
+	}
+	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {
+		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
+	}
+	end()
+	if got := call("get_status", `{}`); !strings.HasPrefix(got, "error true: the agent is unreachable") {
+		t.Errorf("want an error without a daemon, got %s", got)
+	}
+}

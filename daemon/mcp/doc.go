@@ -1,0 +1,18 @@
+// Package mcp is the Model Context Protocol server of taud mcp. It lets a language model read a
+// running agent's status, candles and explanations, and propose a target position.
+//
+// # Guarantees
+//
+// The server is an HTTP client of the agent's status port and inbox. It needs their URLs and the
+// inbox's token, and nothing else. A model therefore has the powers of a webhook sender: it cannot
+// place an order, change a limit or release a quarantine. The token is sent only to the inbox, and
+// appears in no result.
+//
+// A proposal's outcome is read from the record of the tick that decided it, and is never predicted.
+// An agent that is unreachable, halted or stale is an error. A flat is sent even then.
+//
+// # Limitations
+//
+// The server keeps no state. It knows only the ticks that package history holds. It does not
+// restrict the model's other tools, such as a shell.
+package mcp

@@ -1,0 +1,173 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+)
+
+const (
+	// pending is the outcome of a proposal that the inbox has queued, and that no tick has decided.
+	pending history.Outcome = "pending"
+	// pollInterval is the time between two requests while propose waits for a tick.
+	pollInterval = 250 * time.Millisecond
+)
+
+// proposeInput is also the body that the inbox receives.
+type proposeInput struct {
+	Want core.Want `json:"want"`
+	ID   string    `json:"id"`
+	Why  string    `json:"why"`
+	Size any       `json:"size,omitempty"` // the inbox parses it
+}
+
+type proposal struct {
+	ID      string          `json:"id"`
+	Want    core.Want       `json:"want"`
+	Outcome history.Outcome `json:"outcome" jsonschema:"pending (not decided yet), ordered, denied, exit_pending, no_change or superseded"`
+	Tick    uint64          `json:"tick" jsonschema:"the tick that decided; while pending, the earliest that can"`
+	Time    *time.Time      `json:"time,omitempty" jsonschema:"the time of the decision"`
+	Reason  reason.Code     `json:"reason,omitempty" jsonschema:"the reason code of a denial, such as PositionOpen or Cooldown"`
+	Message string          `json:"explanation"`
+	Order   *history.Order  `json:"order,omitempty"`
+	Repeat  bool            `json:"repeat,omitempty" jsonschema:"the id was used before, so this call proposed nothing new"`
+}
+
+// find returns the decision on the proposal with that ID, or nil. The agent ignores a repeated ID, so
+// the first occurrence counts.
+func find(h *history.Response, id string) *proposal {
+	for i := range h.Ticks {
+		t := &h.Ticks[i]
+		for _, p := range t.Proposals {
+			if p.ID != id {
+				continue
+			}
+			out := &proposal{ID: id, Want: p.Want, Outcome: p.Outcome, Tick: t.Tick, Time: &t.Time, Reason: p.Reason, Message: t.Why}
+			switch p.Outcome {
+			case history.Ordered:
+				out.Order = t.Order
+			case history.Denied:
+				out.Message = "nothing was bought: " + p.Message
+			case history.ExitPending:
+				out.Message += "; the flat stays in effect until the position is sold"
+			case history.Superseded:
+				out.Message = "it had no effect, because a flat or a newer proposal took priority, or its id was used before (" + t.Why + ")"
+			}
+			return out
+		}
+	}
+	return nil
+}
+
+type proposalInput struct {
+	ID string `json:"id"`
+}
+
+func (a *agent) getProposal(ctx context.Context, _ *sdk.CallToolRequest, in proposalInput) (*sdk.CallToolResult, *proposal, error) {
+	h, err := a.history(ctx, allTicks)
+	if err != nil {
+		return nil, nil, err
+	}
+	if p := find(h, in.ID); p != nil {
+		return nil, p, nil
+	}
+	return nil, nil, fmt.Errorf("no decision on %q is known: the agent shows %s. If propose named a later tick, ask again after it. "+
+		"Otherwise the proposal is older, never arrived, or was a long that a restart dropped; call get_status for the position", in.ID, span(h))
+}
+
+func (a *agent) propose(ctx context.Context, _ *sdk.CallToolRequest, in proposeInput) (*sdk.CallToolResult, *proposal, error) {
+	s, h, notCurrent := a.current(ctx, allTicks)
+	if notCurrent == nil {
+		if !h.Agent.Inbox {
+			return nil, nil, errors.New("nothing was proposed: the agent has no inbox; ask the user to set spec.strategy.inbox in its manifest")
+		}
+		if p := find(h, in.ID); p != nil {
+			p, err := repeated(p, &in)
+			return nil, p, err
+		}
+	} else if in.Want != core.Flat { // a buy fails closed, and an exit open
+		return nil, nil, fmt.Errorf("this call proposed nothing: %w", notCurrent)
+	}
+	r, err := a.push(ctx, &in)
+	if err != nil {
+		return nil, nil, err
+	}
+	if notCurrent != nil {
+		return nil, nil, undecided(r, notCurrent)
+	}
+	wait := a.Wait
+	if millis(h.Agent.IntervalMillis-s.TickAgeMillis) > wait { // the tick will not come in time
+		wait = 0
+	}
+	p, err := a.await(ctx, &in, r, h.Ticks[len(h.Ticks)-1].Tick, wait)
+	return nil, p, err
+}
+
+// repeated returns the decision on the first proposal with the ID of in. Another want is an error, so
+// that an ignored flat cannot pass for an exit.
+func repeated(first *proposal, in *proposeInput) (*proposal, error) {
+	if first.Want != in.Want {
+		return nil, fmt.Errorf("nothing was proposed: the id %q was used for %s at tick %d; propose again with a new id", in.ID, first.Want, first.Tick)
+	}
+	first.Repeat = true
+	first.Message = "this id was used before, so nothing new was proposed; the earlier outcome: " + first.Message
+	return first, nil
+}
+
+// undecided is the error for a proposal that reached the inbox, and whose outcome cannot be read.
+func undecided(r receipt, cause error) error {
+	if r.Duplicate {
+		return fmt.Errorf("the inbox ignored this call, because it has seen the id before; the earlier outcome is unknown: %w", cause)
+	}
+	return fmt.Errorf("the inbox accepted the proposal, but its outcome is unknown; call get_proposal later: %w", cause)
+}
+
+// await polls the ticks from the given one on, until the proposal is decided and its order is final,
+// or until wait has passed.
+func (a *agent) await(ctx context.Context, in *proposeInput, r receipt, from uint64, wait time.Duration) (*proposal, error) {
+	deadline := time.Now().Add(wait)
+	for {
+		h, err := a.history(ctx, fmt.Sprintf("?from=%d", from))
+		if err != nil {
+			return nil, undecided(r, err)
+		}
+		p, late := find(h, in.ID), !time.Now().Before(deadline)
+		switch {
+		case p != nil && (r.Duplicate || p.Want != in.Want):
+			return repeated(p, in)
+		case p != nil && (late || p.Order == nil || p.Order.Status.Final()):
+			return p, nil
+		case late:
+			return stillPending(h, in, r)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, undecided(r, ctx.Err())
+		case <-time.After(pollInterval):
+		}
+	}
+}
+
+// stillPending describes a proposal that no tick of h has decided.
+func stillPending(h *history.Response, in *proposeInput, r receipt) (*proposal, error) {
+	// A proposal that arrives during the tick that the inbox names goes to a later one.
+	if n := len(h.Ticks); n > 0 && h.Ticks[n-1].Tick > r.Tick+1 {
+		return nil, undecided(r, fmt.Errorf("it is not in %s; a restart drops a queued long, "+
+			"or --status-url and --inbox-url may name different agents; call get_status for the position", span(h)))
+	}
+	if r.Duplicate {
+		return nil, undecided(r, fmt.Errorf("it is queued for tick %d, or too old to show; call get_proposal after that tick, "+
+			"or use a new id for a new decision", r.Tick))
+	}
+	return &proposal{
+		ID: in.ID, Want: in.Want, Outcome: pending, Tick: r.Tick,
+		Message: fmt.Sprintf("queued, and not decided yet; the agent ticks every %v; call get_proposal after tick %d", millis(h.Agent.IntervalMillis), r.Tick),
+	}, nil
+}

@@ -1,0 +1,206 @@
+package mcp
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+)
+
+// unknown stands for an amount that the agent cannot confirm.
+const unknown = v1alpha1.QuantityUnknown
+
+type status struct {
+	Name             string `json:"name"`
+	Market           string `json:"market" jsonschema:"BASE/QUOTE; quantities are in BASE, and other amounts in QUOTE"`
+	Mode             string `json:"mode"`
+	RealMoney        bool   `json:"realMoney" jsonschema:"false on paper and on a testnet"`
+	AcceptsProposals bool   `json:"acceptsProposals" jsonschema:"false if the manifest has no spec.strategy.inbox"`
+	Tick             int64  `json:"tick" jsonschema:"the number of the last tick"`
+	TickAge          string `json:"tickAge"`
+	TickInterval     string `json:"tickInterval"`
+	Healthy          bool   `json:"healthy"`
+	Price            string `json:"price" jsonschema:"the last recorded price, or unknown if it was not fresh"`
+	Position         string `json:"position" jsonschema:"the quantity held, or unknown while an order is unresolved"`
+	PositionCost     string `json:"positionCost,omitempty" jsonschema:"what the position cost, with fees"`
+	ExitPending      bool   `json:"exitPending" jsonschema:"the agent is selling, and retries until it is flat"`
+	Equity           string `json:"equity"`
+	PnL              string `json:"pnl" jsonschema:"realized and unrealized, net of all costs"`
+	PnLToday         string `json:"pnlToday" jsonschema:"the part of pnl in this UTC day"`
+	MaxLossPerDay    string `json:"maxLossPerDay" jsonschema:"the most that the limits let a day cost, apart from a price gap"`
+	LastDecision     string `json:"lastDecision"`
+
+	Warnings   []string                   `json:"warnings,omitempty"`
+	Quarantine *v1alpha1.QuarantineReport `json:"quarantine,omitempty" jsonschema:"present while buys are denied; only the user can do a Manual release"`
+}
+
+func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{}) (*sdk.CallToolResult, *status, error) {
+	s, h, err := a.current(ctx, lastTick)
+	if err != nil {
+		return nil, nil, err
+	}
+	r := s.Report
+	out := &status{
+		Name: h.Agent.Name, Market: h.Agent.Market, Mode: h.Agent.Mode, RealMoney: h.Agent.RealMoney, AcceptsProposals: h.Agent.Inbox,
+		Tick: r.Tick, TickAge: millis(s.TickAgeMillis).String(), TickInterval: millis(h.Agent.IntervalMillis).String(), Healthy: r.Healthy,
+		Price: unknown, Position: r.KnownQuantity(), PositionCost: r.Position.Cost, ExitPending: r.Position.ExitPending,
+		Equity: cmp.Or(s.Equity, unknown), PnL: cmp.Or(r.Position.PnL, unknown), PnLToday: cmp.Or(r.Position.PnLToday, unknown),
+		MaxLossPerDay: cmp.Or(r.MaxLossPerDay, unknown), LastDecision: cmp.Or(r.Decision, unknown),
+	}
+	if price := h.Ticks[0].Price; price > 0 && r.OracleFresh {
+		out.Price = price.String()
+	}
+	if r.Quarantine.Active {
+		out.Quarantine = &r.Quarantine
+	}
+	if r.Anomaly != nil {
+		out.Warnings = append(out.Warnings, r.Anomaly.Code+": "+r.Anomaly.Detail)
+	}
+	if r.UnresolvedOrder != nil {
+		out.Warnings = append(out.Warnings, "a "+r.UnresolvedOrder.Describe(time.Now()))
+	}
+	if r.PreflightFindings != "" {
+		out.Warnings = append(out.Warnings, fmt.Sprintf("preflight %s: %s", r.Preflight, r.PreflightFindings))
+	}
+	if r.Draining || r.ReduceOnly {
+		out.Warnings = append(out.Warnings, "buys are denied: a flatten or reduce-only command is in effect")
+	}
+	return nil, out, nil
+}
+
+type candlesInput struct {
+	Count           int   `json:"count"`
+	IntervalSeconds int64 `json:"intervalSeconds"`
+}
+
+type candles struct {
+	Market   string   `json:"market"`
+	Interval string   `json:"interval"`
+	Note     string   `json:"note" jsonschema:"how the candles were made"`
+	Candles  []candle `json:"candles"`
+}
+
+type candle struct {
+	Time   time.Time `json:"time" jsonschema:"the open time"`
+	Open   string    `json:"open"`
+	High   string    `json:"high"`
+	Low    string    `json:"low"`
+	Close  string    `json:"close"`
+	Volume string    `json:"volume,omitempty" jsonschema:"absent if none was recorded"`
+	// Partial covers the candle that is still forming, and one that an outage or a start cut short.
+	Partial bool `json:"partial,omitempty" jsonschema:"some of its ticks are missing, or have not come yet"`
+}
+
+func (a *agent) getCandles(ctx context.Context, _ *sdk.CallToolRequest, in candlesInput) (*sdk.CallToolResult, *candles, error) {
+	_, h, err := a.current(ctx, allTicks)
+	if err != nil {
+		return nil, nil, err
+	}
+	tick := h.Agent.IntervalMillis
+	length := cmp.Or(1000*in.IntervalSeconds, tick)
+	if tick <= 0 || length%tick != 0 {
+		return nil, nil, fmt.Errorf("intervalSeconds must be a multiple of the tick interval of %v, got %d", millis(tick), in.IntervalSeconds)
+	}
+	bars, note := recordedBars(h)
+	all := aggregate(bars, length, length/tick)
+	if len(all) == 0 {
+		return nil, nil, fmt.Errorf("none of the last %d ticks had a fresh price; call explain_tick for the cause", len(h.Ticks))
+	}
+	return nil, &candles{Market: h.Agent.Market, Interval: millis(length).String(), Note: note, Candles: all[max(0, len(all)-in.Count):]}, nil
+}
+
+// recordedBars returns the exchange's candles if the ticks recorded any, and otherwise one bar for
+// each fresh price. The two are never mixed.
+func recordedBars(h *history.Response) (bars []core.Candle, note string) {
+	var sampled []core.Candle
+	for i := range h.Ticks {
+		t := &h.Ticks[i]
+		if bars = append(bars, t.Candles...); t.Price > 0 {
+			sampled = append(sampled, core.Candle{MS: t.Time.UnixMilli(), Open: t.Price, High: t.Price, Low: t.Price, Close: t.Price, Volume: t.Volume.String()})
+		}
+	}
+	if len(bars) > 0 {
+		return bars, "The exchange's closed candles, as the agent recorded them."
+	}
+	return sampled, fmt.Sprintf("Sampled from one price every %v, so highs and lows between ticks are missing.", millis(h.Agent.IntervalMillis))
+}
+
+// aggregate merges bars into candles of length milliseconds. A complete one has perCandle bars.
+func aggregate(bars []core.Candle, length, perCandle int64) (all []candle) {
+	for len(bars) > 0 {
+		sum, volume, n := bars[0], new(big.Rat), 0
+		for ; n < len(bars) && bars[n].MS/length == sum.MS/length; n++ {
+			b := &bars[n]
+			sum.High, sum.Low, sum.Close = max(sum.High, b.High), min(sum.Low, b.Low), b.Close
+			if v, ok := new(big.Rat).SetString(b.Volume); ok {
+				volume.Add(volume, v)
+			}
+		}
+		c := candle{
+			Time: time.UnixMilli(sum.MS - sum.MS%length).UTC(), Partial: int64(n) < perCandle,
+			Open: sum.Open.String(), High: sum.High.String(), Low: sum.Low.String(), Close: sum.Close.String(),
+		}
+		if volume.Sign() > 0 {
+			c.Volume = strings.TrimSuffix(strings.TrimRight(volume.FloatString(9), "0"), ".")
+		}
+		all, bars = append(all, c), bars[n:]
+	}
+	return all
+}
+
+type explainInput struct {
+	Tick uint64 `json:"tick"`
+}
+
+type explanation struct {
+	Tick        uint64         `json:"tick"`
+	Time        time.Time      `json:"time"`
+	Explanation string         `json:"explanation"`
+	Anomalies   []string       `json:"anomalies,omitempty"`
+	Order       *history.Order `json:"order,omitempty"`
+	After       []string       `json:"after,omitempty" jsonschema:"the last events between this tick and the next"`
+}
+
+func (a *agent) explainTick(ctx context.Context, _ *sdk.CallToolRequest, in explainInput) (*sdk.CallToolResult, *explanation, error) {
+	t, err := a.findTick(ctx, in.Tick)
+	if err != nil {
+		return nil, nil, err
+	}
+	return nil, &explanation{Tick: t.Tick, Time: t.Time, Explanation: t.Why, Anomalies: t.Anomalies, Order: t.Order, After: t.After}, nil
+}
+
+// findTick returns a tick, or the last one for 0. Only the last one requires a ticking agent.
+func (a *agent) findTick(ctx context.Context, tick uint64) (*history.Tick, error) {
+	if tick == 0 {
+		_, h, err := a.current(ctx, lastTick)
+		if err != nil {
+			return nil, err
+		}
+		return &h.Ticks[0], nil
+	}
+	h, err := a.history(ctx, allTicks)
+	if err != nil {
+		return nil, err
+	}
+	if i := slices.IndexFunc(h.Ticks, func(t history.Tick) bool { return t.Tick == tick }); i >= 0 {
+		return &h.Ticks[i], nil
+	}
+	return nil, fmt.Errorf("tick %d is not available: the agent shows %s; the user can explain an older one with taud why --tick", tick, span(h))
+}
+
+// span names the ticks that h holds.
+func span(h *history.Response) string {
+	if len(h.Ticks) == 0 {
+		return "no ticks"
+	}
+	return fmt.Sprintf("ticks %d to %d", h.Ticks[0].Tick, h.Ticks[len(h.Ticks)-1].Tick)
+}

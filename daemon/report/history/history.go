@@ -1,0 +1,225 @@
+// Package history keeps a summary of an agent's most recent ticks, and serves it as JSON at /ticks
+// on the status port. taud mcp reads candles, explanations and the outcomes of proposals from it.
+//
+// Everything in it comes from committed ledger records, and may lag behind them for a moment. It is
+// a view for display: the ledger is the record of what happened.
+package history
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+const (
+	// MaxTicks is the number of ticks that a Log keeps.
+	MaxTicks = 2000
+	// maxAfter is the number of events that are kept between two ticks. The newest are kept.
+	maxAfter = 8
+)
+
+// Agent describes the agent whose ticks a Log holds.
+type Agent struct {
+	Name   string `json:"name"`
+	Market string `json:"market"`
+	// Mode is the manifest's. RealMoney is false on paper and on a testnet.
+	Mode      string `json:"mode"`
+	RealMoney bool   `json:"realMoney"`
+	// IntervalMillis is the time between two ticks.
+	IntervalMillis int64 `json:"intervalMs"`
+	// Inbox is true if the agent accepts pushed proposals.
+	Inbox bool `json:"inbox"`
+}
+
+// Response is the body of /ticks.
+type Response struct {
+	Agent Agent `json:"agent"`
+	// Ticks are the oldest first.
+	Ticks []Tick `json:"ticks"`
+}
+
+// Tick summarizes a tick's record, and the records between it and the next tick.
+type Tick struct {
+	Tick uint64    `json:"tick"`
+	Time time.Time `json:"time"`
+	// Price is 0 if the tick had no fresh one, and Volume if the sources gave none.
+	Price  fixed.Value `json:"price,omitzero"`
+	Volume fixed.Value `json:"volume,omitzero"`
+	// Candles are the exchange's candles that the tick recorded, oldest first.
+	Candles []core.Candle `json:"candles,omitempty"`
+	// Why is the sentence of taud why. After describes steps and their orders' outcomes.
+	Why       string     `json:"why"`
+	Anomalies []string   `json:"anomalies,omitempty"`
+	After     []string   `json:"after,omitempty"`
+	Proposals []Proposal `json:"proposals,omitempty"`
+	Order     *Order     `json:"order,omitempty"`
+
+	seq uint64 // of the record, by which an outcome names its intent
+}
+
+// Outcome is what a tick did with a pushed proposal.
+type Outcome string
+
+// The outcomes of a proposal.
+const (
+	// Ordered means that the tick recorded an order, which may or may not fill.
+	Ordered Outcome = "ordered"
+	// Denied means that a long bought nothing. It is not retried.
+	Denied Outcome = "denied"
+	// ExitPending means that a flat is in effect, but that this tick could not order the sell.
+	ExitPending Outcome = "exit_pending"
+	// NoChange means that there was nothing to do.
+	NoChange Outcome = "no_change"
+	// Superseded means that another proposal decided the tick, or that the ID was used before.
+	Superseded Outcome = "superseded"
+)
+
+// Proposal is a pushed proposal with its outcome. Reason is a code of docs/reasons.md, and Message
+// its text.
+type Proposal struct {
+	ID      string      `json:"id"`
+	Want    core.Want   `json:"want"`
+	Outcome Outcome     `json:"outcome"`
+	Reason  reason.Code `json:"reason,omitempty"`
+	Message string      `json:"message,omitempty"`
+}
+
+// Order is a tick's order. The jsonschema tags describe it to the clients of taud mcp.
+type Order struct {
+	Side     core.Side   `json:"side"`
+	Quantity string      `json:"quantity"`
+	Limit    string      `json:"limit" jsonschema:"the limit price"`
+	Status   core.Result `json:"status" jsonschema:"such as filled, partial, cancelled or rejected; pending and ambiguous mean that it may still fill"`
+	Detail   string      `json:"detail,omitempty" jsonschema:"the venue's reason for the status"`
+	Fills    []Fill      `json:"fills,omitempty"`
+}
+
+// Fill is an execution of an Order.
+type Fill struct {
+	Quantity string `json:"quantity"`
+	Price    string `json:"price"`
+}
+
+// Log holds the last MaxTicks ticks. Give it the records in the ledger's order. It is safe for
+// concurrent use.
+type Log struct {
+	agent Agent
+
+	mu    sync.Mutex
+	ticks []Tick
+}
+
+// New returns an empty Log.
+func New(a Agent) *Log { return &Log{agent: a} }
+
+// Tick adds the tick record with the sequence number seq. t.Obs.MS must be the record's time.
+func (l *Log) Tick(seq uint64, t *core.Tick) {
+	next := Tick{
+		Tick: t.Tick, Time: time.UnixMilli(t.Obs.MS).UTC(), Why: explain.Tick(t), Anomalies: explain.Anomalies(t.Anomalies), seq: seq,
+	}
+	if t.Facts.Fresh.OK {
+		next.Price, next.Volume = t.Facts.Price, t.Facts.Fresh.Volume
+	}
+	if c := t.Obs.Candles; c != nil {
+		next.Candles = append(slices.Clone(c.Missed), c.Candle)
+	}
+	for i := range t.Obs.Pushed {
+		p := &t.Obs.Pushed[i]
+		outcome, code := outcomeOf(t, p)
+		next.Proposals = append(next.Proposals, Proposal{ID: p.ID, Want: p.Want, Outcome: outcome, Reason: code, Message: explain.InTick(code, t)})
+	}
+	if a := t.Act; a != nil {
+		next.Order = &Order{Side: a.Side, Quantity: a.Qty.String(), Limit: a.Limit.String(), Status: core.Pending}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.ticks = append(last(l.ticks, MaxTicks-1), next)
+}
+
+// outcomeOf returns what t did with one of its pushed proposals, and the reason if there is one.
+func outcomeOf(t *core.Tick, p *core.Proposal) (Outcome, reason.Code) {
+	ordered := func(side core.Side) bool { return t.Act != nil && t.Act.Side == side }
+	switch {
+	case p.ID != t.Facts.Counted:
+		return Superseded, ""
+	case p.Want == core.Long && ordered(core.Buy), p.Want == core.Flat && ordered(core.Sell):
+		return Ordered, ""
+	case p.Want == core.Flat && (t.Position > 0 || t.Obs.Unresolved != nil):
+		return ExitPending, t.Denied
+	case p.Want != core.Long:
+		return NoChange, ""
+	case t.Position > 0:
+		return Denied, reason.PositionOpen
+	case ordered(core.Burn):
+		return Denied, reason.BurnPending
+	case t.NoVerdict != "":
+		return Denied, reason.VerdictMissing
+	}
+	return Denied, cmp.Or(t.Facts.WantWhy, t.Blocked, t.Denied, reason.Kernel)
+}
+
+// Step adds an execution step.
+func (l *Log) Step(s *core.Step) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.addAfter(explain.Step(s))
+}
+
+// Outcome adds an order's outcome.
+func (l *Log) Outcome(o *core.Outcome) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	i, found := slices.BinarySearchFunc(l.ticks, o.Intent, func(t Tick, seq uint64) int { return cmp.Compare(t.seq, seq) })
+	// A buy's record also authorizes the fallback exit, whose outcome names the same record.
+	if !found || l.ticks[i].Order == nil || l.ticks[i].Order.Side != o.Side {
+		text := fmt.Sprintf("order to %s: %s", o.Side, o.Result)
+		if len(o.Fills) > 0 {
+			text += ", first at " + o.Fills[0].Price.String()
+		}
+		l.addAfter(text)
+		return
+	}
+	order := *l.ticks[i].Order // a response in flight may hold the old one
+	order.Status, order.Detail = o.Result, o.Reason
+	for _, f := range o.Fills {
+		order.Fills = append(order.Fills, Fill{Quantity: f.Qty.String(), Price: f.Price.String()})
+	}
+	l.ticks[i].Order = &order
+}
+
+func (l *Log) addAfter(text string) {
+	if n := len(l.ticks); n > 0 {
+		l.ticks[n-1].After = append(last(l.ticks[n-1].After, maxAfter-1), text)
+	}
+}
+
+// ServeHTTP serves a Response. The query parameter from omits the ticks before that number, and last
+// all but that many of the newest.
+func (l *Log) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	from, errFrom := strconv.ParseUint(cmp.Or(query.Get("from"), "0"), 10, 64)
+	n, errLast := strconv.ParseUint(cmp.Or(query.Get("last"), strconv.Itoa(MaxTicks)), 10, 64)
+	if err := cmp.Or(errFrom, errLast); err != nil {
+		http.Error(w, "from and last must be whole numbers: "+err.Error(), http.StatusBadRequest)
+		return
+	}
+	l.mu.Lock()
+	response := Response{Agent: l.agent, Ticks: append([]Tick{}, last(l.ticks, int(min(n, MaxTicks)))...)}
+	l.mu.Unlock()
+	response.Ticks = slices.DeleteFunc(response.Ticks, func(t Tick) bool { return t.Tick < from })
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(response) // the client may be gone
+}
+
+func last[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }
