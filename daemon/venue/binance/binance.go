@@ -34,6 +34,7 @@ type Venue struct {
 	accountAt time.Time   // when it was read; zero when it must be read again
 	takerRate fixed.Value // of the account, before discounts
 	stop      openStop
+	unlisted  unlistedTrades
 	sent      []string // the last client order IDs
 	spender   credential.Spender
 }

@@ -86,3 +86,26 @@ func TestPublicBugReports(t *testing.T) {
 		t.Run(name, func(t *testing.T) { run(newMarket(t)) })
 	}
 }
+
+// TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable: an unresolved order would block
+// the exit.
+func TestAnOrderIsBookedWithAnEstimatedFeeIfItsTradesStayUnavailable(t *testing.T) {
+	for side, want := range map[core.Side]core.Fill{core.Buy: bought, core.Sell: {Qty: val("0.1"), Price: val("1999.5"), Fee: val("0.19995")}} {
+		t.Run(string(side), func(t *testing.T) {
+			m := newMarket(t)
+			lost := m.buy()
+			if side == core.Sell {
+				lost = m.order(core.Sell, "0.1", "1990")
+			}
+			m.With(func(s *state) {
+				s.Faults = []fault{{Request: newOrder, Executed: true}, {Request: "GET /api/v3/myTrades", Status: 502, Lasting: true}}
+			})
+			m.do(lost, core.Ambiguous)
+			m.query(lost, core.Pending)
+			m.clock.Advance(29 * time.Second)
+			m.query(lost, core.Pending)
+			m.clock.Advance(time.Second)
+			m.mentions(m.query(lost, core.Filled, want).Reason, "estimated")
+		})
+	}
+}

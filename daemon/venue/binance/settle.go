@@ -1,6 +1,7 @@
 package binance
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,8 +58,14 @@ func (v *Venue) settle(ctx context.Context, o venue.Order, x *sdk.Order, trades 
 		return status
 	}
 	total, err := v.totals(ctx, x, trades)
-	if err != nil {
-		return venue.Inconclusive(o, "executed, but its fees are not known yet: "+err.Error())
+	if err == nil {
+		v.unlisted = unlistedTrades{}
+	} else {
+		var ok bool
+		if total, ok = v.estimate(o, x); !ok {
+			return venue.Inconclusive(o, "executed, but its fees are not known yet: "+err.Error())
+		}
+		status.Reason = strings.TrimPrefix(status.Reason+"; its fee is estimated, because its trades are unavailable: "+err.Error(), "; ")
 	}
 	fill, err := venue.NextFill(o, total, unit)
 	if err != nil {
@@ -66,6 +73,40 @@ func (v *Venue) settle(ctx context.Context, o venue.Order, x *sdk.Order, trades 
 	}
 	status.Fills = []core.Fill{fill}
 	return status
+}
+
+// tradesTimeout is how long an executed order waits for its trades, and blocks other orders.
+const tradesTimeout = 3 * listsLag
+
+// standardRate is Binance's standard taker fee, 10 bps.
+const standardRate = fixed.One / 1000
+
+// unlistedTrades names the order whose trades could not be read, and since when.
+type unlistedTrades struct {
+	id    string
+	since time.Time
+}
+
+// estimate returns the totals of an order from its own quantities, once its trades have been
+// unavailable for tradesTimeout. It takes a buy's fee from the coins, so that the agent does not sell
+// more than it received.
+func (v *Venue) estimate(o venue.Order, x *sdk.Order) (t core.Booked, ok bool) {
+	if v.unlisted.id != o.ID {
+		v.unlisted = unlistedTrades{o.ID, v.now()}
+	}
+	if v.within(v.unlisted.since, tradesTimeout) || strings.HasPrefix(x.CummulativeQuoteQuantity, "-") {
+		return t, false
+	}
+	var m amounts
+	rate := cmp.Or(v.takerRate, standardRate) // the account may not have been read yet
+	t = o.Booked
+	t.Qty, t.Notional = m.parse(x.ExecutedQuantity), m.parse(x.CummulativeQuoteQuantity)
+	if o.Side == core.Buy {
+		t.BaseFee = m.keep(t.BaseFee.Add(m.keep((t.Qty - o.Booked.Qty).Mul(rate, fixed.Ceil))))
+	} else {
+		t.Fee = m.keep(t.Fee.Add(m.keep((t.Notional - o.Booked.Notional).Mul(rate, fixed.Ceil))))
+	}
+	return t, m.err == nil
 }
 
 // totals returns what an order has executed, with the fees of its trades. One order may pay in
