@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
@@ -43,6 +44,9 @@ type Options struct {
 	ReleaseAfter time.Duration
 	// Watch, if set, collects every tick for a report.
 	Watch *picture.Picture
+
+	// noCurve leaves Summary.Curve empty, which speeds up a search.
+	noCurve bool
 }
 
 // NotEmptyError reports that the ledger's folder is not empty.
@@ -133,11 +137,11 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err := params.CheckStallLimit(specs.LongHold()); err != nil {
 		return nil, err
 	}
-	if err := checkSpacing(c, o.Data); err != nil {
-		return nil, err
+	if o.Data.Kind == Candles {
+		c.Tick.Interval = time.Duration(o.Data.SpacingMS) * time.Millisecond
 	}
-	f := newFeed(o.Data, len(c.Oracle.Sources), c.Tick.Interval)
-	book := newBook(c, o.Watch)
+	book := newBook(c, o)
+	f, candles := newFeed(c, o, book)
 	benchmark, err := hold(ctx, c, o.Data)
 	if err != nil {
 		return nil, err
@@ -147,8 +151,8 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
-		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Ledger: led, Unrecorded: o.Dir == "", Leadership: user,
-		Clock: f.clock(), Log: logr.Discard(),
+		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Candles: candles, Ledger: led,
+		Unrecorded: o.Dir == "", Leadership: user, Clock: f.clock(), Log: logr.Discard(),
 		OnTick: func(e *loop.TickEvent) {
 			book.tick(e.Obs, e.Decision, e.State)
 			user.look(e.State, e.Obs.MS)
@@ -163,6 +167,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	beat := func() bool {
 		if program, ok := o.Strategy.(interface{ Ended() string }); ok && !o.RestartStrategy {
 			exited = program.Ended()
+		}
+		if user.ended != "" && book.byCandle {
+			f.beat(ctx, l) // books the candle in which the last sell was filled
 		}
 		return exited == "" && user.ended == "" && f.beat(ctx, l)
 	}
@@ -185,7 +192,8 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		return nil, err
 	}
 	s.Ended, s.Releases, s.Hold = user.ended, user.releases, benchmark
-	s.Notes, s.Data.TickMS = append(s.Notes, notes...), f.step
+	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
+	s.Notes = append(s.Notes, stopNotes(c, o.Data)...)
 	return s, nil
 }
 
@@ -204,7 +212,7 @@ func makeEmpty(dir string) error {
 }
 
 // paperVenue returns the configured paper venue, on the recording's clock and prices.
-func paperVenue(c *config.Config, f *feed) *paper.Venue {
+func paperVenue(c *config.Config, f feed) *paper.Venue {
 	p := paper.Configured(c, f.clock().Wall)
 	p.Market = f.market
 	return paper.New(p, 0, c.Params.Capital)
@@ -237,13 +245,11 @@ var notes = []string{
 	"orders fill completely at the next recorded price: market depth and market impact are not modeled",
 }
 
-// checkSpacing rejects a configuration in which ticks between candles would see only stale prices.
-func checkSpacing(c *config.Config, d *Data) error {
-	spacing := time.Duration(d.SpacingMS) * time.Millisecond
-	if c.Tick.Interval >= spacing || c.Oracle.MaxAge >= spacing {
+// stopNotes warns of stops that miss the lows and highs of candles.
+func stopNotes(c *config.Config, d *Data) []string {
+	checked := c.Tick.StopCheck > 0 && c.Tick.StopCheck+core.ConfirmMS*time.Millisecond < c.Tick.Interval
+	if d.Kind != Candles || checked || c.Params.Risk.Stops == (guard.StopLimits{}) {
 		return nil
 	}
-	return fmt.Errorf("spec.tick.interval must be at least %v, the spacing of the candles, got %v: most ticks would find no fresh price, "+
-		"because spec.oracle.maxAge is %v; for one tick per candle, add --set tick.interval=%[1]v --set oracle.maxAge=%[4]v",
-		spacing, c.Tick.Interval, c.Oracle.MaxAge, min(5*spacing/2, 24*time.Hour))
+	return []string{"risk.stopCheckInterval allows no check within a candle, so a low or a high may have passed a stop unseen"}
 }

@@ -7,8 +7,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
@@ -28,6 +30,13 @@ type book struct {
 	sells    int
 	rejected int
 	strategy StrategyStats
+	missed   missedEntries
+
+	stops    guard.StopLimits
+	byCandle bool
+	point    Point   // the candle that is forming, or the last tick
+	curve    []Point // nil if it is not kept
+	lost     int64   // the drawdown at the last point, in millionths
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -50,10 +59,14 @@ type done struct {
 	more bool
 }
 
-func newBook(c *config.Config, p *picture.Picture) *book {
+func newBook(c *config.Config, o *Options) *book {
 	cash := c.Params.Capital
-	return &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		picture: p}
+	b := &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
+		missed: missedEntries{}, stops: c.Params.Risk.Stops, byCandle: o.Data.Kind == Candles, picture: o.Watch}
+	if !o.noCurve {
+		b.curve = make([]Point, 0, len(o.Data.Candles))
+	}
+	return b
 }
 
 // over wraps v so that the book sees its responses.
@@ -90,7 +103,11 @@ func (l *listening) bookStatus(o venue.Order, a venue.OrderStatus) venue.OrderSt
 
 // tick adds a tick that has ended, with the venue's responses in it.
 func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
+	if b.last, b.lastPrice = *s, d.Facts.Price; o.Unlock { // it is no part of the market's time
+		return
+	}
 	b.ticks++
+	b.missed.tick(o, d)
 	if d.Facts.Fresh.OK {
 		b.fresh++
 	}
@@ -115,38 +132,64 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 		}
 		b.incident = q.Incident
 	}
-	equity, lost := b.mark(s, d.Facts.Price)
-	b.last, b.lastPrice = *s, d.Facts.Price
+	if !b.byCandle {
+		price := d.Facts.Price
+		b.begin(&candle.Candle{MS: o.MS, Open: price, High: price, Low: price, Close: price}, s)
+		b.end(s)
+	}
 	if b.picture != nil {
 		b.picture.Add(&picture.Tick{
-			Tick: s.Tick, MS: o.MS, Facts: &d.Facts, Quarantine: &s.Quarantine, Holding: s.Position.Qty > 0, Equity: equity, Drawdown: lost,
+			Tick: s.Tick, MS: o.MS, Facts: &d.Facts, Quarantine: &s.Quarantine, Holding: s.Position.Qty > 0, Equity: b.point.Equity - s.Burned,
+			Drawdown: b.lost,
 		})
 	}
-	for _, did := range b.done {
-		b.take(&did, s.Tick, o.MS)
+}
+
+// begin starts the point of a candle, or of a tick on trades.
+func (b *book) begin(c *candle.Candle, s *core.State) {
+	b.point = Point{MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close}
+	b.levels(&s.Position)
+}
+
+// levels notes the stops of a position in the current point.
+func (b *book) levels(held *core.Position) {
+	if p := &b.point; held.Qty > 0 && b.curve != nil {
+		p.Held, p.Stop = true, guard.HighestStop(b.stops, held.Entry, held.High)
+		p.Target, _ = guard.Target(b.stops, held.Entry) // 0 on an overflow
+	}
+}
+
+// end completes the current point. Its time is that of the fills since the last one, because the
+// time within a candle is unknown.
+func (b *book) end(s *core.State) {
+	for i := range b.done {
+		b.take(&b.done[i], s.Tick, b.point.MS)
 	}
 	b.done = b.done[:0]
+	if b.mark(s); b.curve != nil {
+		b.levels(&s.Position)
+		b.curve = append(b.curve, b.point)
+	}
 }
 
 // million is the number of parts of a peak of equity. A chart shows such a small drawdown, and a
 // hundred parts are a basis point.
 const million = 1_000_000
 
-// mark tracks the drawdown of equity, with burned amounts added back, because a burn is not a loss
-// of the strategy. lostParts are millionths of the peak, rounded up.
-func (b *book) mark(s *core.State, price fixed.Value) (equity fixed.Value, lostParts int64) {
+// mark values the account at the current point's close, and tracks its drawdown. Burned amounts are
+// added back, because a burn is not a loss of the strategy.
+func (b *book) mark(s *core.State) {
 	m := checked{b.err}
-	equity = m.keep(s.Equity(price))
-	earned := m.add(equity, s.Burned)
+	earned := m.add(m.keep(s.Equity(b.point.Close)), s.Burned)
+	b.point.Equity = earned
 	b.peak = max(b.peak, earned)
 	lost := m.sub(b.peak, earned)
 	if b.peak > 0 {
-		lostParts = int64(m.keep(fixed.MulDiv(lost, million, b.peak, fixed.Ceil)))
+		b.lost = int64(m.keep(fixed.MulDiv(lost, million, b.peak, fixed.Ceil)))
 	}
 	const bp = million / fixed.BpsScale
-	b.drawdown, b.drawdownBps = max(b.drawdown, lost), max(b.drawdownBps, (lostParts+bp-1)/bp)
+	b.drawdown, b.drawdownBps = max(b.drawdown, lost), max(b.drawdownBps, (b.lost+bp-1)/bp)
 	b.err = m.err
-	return equity, lostParts
 }
 
 // take books the fills. Slippage is the difference between a fill and the reference price of its
@@ -168,6 +211,9 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	if len(did.Fills) == 0 && !did.more {
 		if did.Trigger == 0 || did.Result == core.Rejected { // a cancelled stop has done its job
 			b.rejected++
+		}
+		if did.Side == core.Buy && b.strategy.Requests > 0 {
+			b.missed[buyNotFilled]++
 		}
 		b.costs.Gas = m.add(b.costs.Gas, did.Gas)
 		return
@@ -227,7 +273,11 @@ func (b *book) summary(d *Data) (*Summary, error) {
 	}
 	if b.strategy.Requests > 0 {
 		s.Strategy = &b.strategy
+		if open := b.last.Open; open != nil && open.Side == core.Buy && b.last.Position.Qty == 0 {
+			b.missed[dataEnded]++
+		}
 	}
+	s.MissedEntries, s.Curve = b.missed.sorted(), b.curve
 	s.PnL.Costs = b.costs
 	for _, t := range b.trades {
 		s.PnL.Gross = m.add(s.PnL.Gross, t.Gross)

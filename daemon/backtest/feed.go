@@ -8,38 +8,82 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
-// feed plays a recording to the loop. It advances the clock, and stands in for the sources.
-type feed struct {
-	rows []Row
-	// spacing is the length of a row: that of a candle, or 0.
-	spacing int64
-	names   []string
-	// begun and now are Unix milliseconds, step is the tick's interval.
-	begun, now, step int64
-	started          bool
-	// next is the index of the first row that no tick knows yet. seen is the same for stop checks.
-	next, seen int
+// feed plays a recording to the loop. It advances the clock, and stands in for the price sources and
+// for the venue's market.
+type feed interface {
+	// beat runs what l has to do before the next tick, and moves the clock to that tick. It returns
+	// false after the last one.
+	beat(ctx context.Context, l *loop.Loop) bool
+	// gather and check are loop.Parts.Gather and Check, and market is paper.Config.Market.
+	gather(ctx context.Context, tick uint64, ms int64) []guard.Quote
+	check(ctx context.Context, ms int64, resting []bool) []guard.Quote
+	market(left, arrives int64) (price fixed.Value, known int64)
+	clock() loop.Clock
+}
+
+// sources holds a feed's clock, and the equal sources that its prices stand for.
+type sources struct {
+	// begun and now are Unix milliseconds.
+	begun, now int64
 	quotes     []guard.Quote
 }
 
-func newFeed(d *Data, sources int, interval time.Duration) *feed {
-	f := &feed{rows: d.Rows, spacing: d.SpacingMS, begun: d.Rows[0].MS, now: d.Rows[0].MS, step: interval.Milliseconds(),
-		quotes: make([]guard.Quote, sources)}
-	for i := range sources {
-		f.names = append(f.names, "backtest-"+strconv.Itoa(i+1))
+// newFeed returns the feed for a recording. candles is nil unless the strategy gets the recording's.
+func newFeed(c *config.Config, o *Options, b *book) (f feed, candles loop.Candles) {
+	s := sources{begun: o.Data.Rows[0].MS, now: o.Data.Rows[0].MS, quotes: make([]guard.Quote, len(c.Oracle.Sources))}
+	for i := range s.quotes {
+		s.quotes[i].Source = "backtest-" + strconv.Itoa(i+1)
 	}
-	return f
+	if o.Data.Kind == Trades {
+		return &tradeFeed{sources: s, rows: o.Data.Rows, step: c.Tick.Interval.Milliseconds()}, nil
+	}
+	byCandle := &candleFeed{sources: s, data: o.Data, book: b, atOpen: o.Strategy != nil && c.Strategy.Every <= 1}
+	if byCandle.atOpen {
+		candles = byCandle
+	}
+	return byCandle, candles
 }
 
-// beat moves the clock to the next tick, and runs what l has to do before it. It returns false after
-// the last tick.
-func (f *feed) beat(ctx context.Context, l *loop.Loop) bool {
+// clock returns the loop's clock. It is frozen within a tick, so no deadline within a tick ever
+// passes.
+func (s *sources) clock() loop.Clock {
+	return loop.Clock{
+		Wall: func() time.Time { return time.UnixMilli(s.now) },
+		Boot: func() time.Duration { return time.Duration(s.now-s.begun) * time.Millisecond },
+		Within: func(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
+			return ctx, func() {}
+		},
+	}
+}
+
+// quote returns the same quote from every source. The loop consumes them before the next call.
+func (s *sources) quote(price, volume fixed.Value, published, ms int64) []guard.Quote {
+	for i := range s.quotes {
+		q := &s.quotes[i]
+		q.Price, q.Volume, q.Published, q.Received = price, volume, published, ms
+	}
+	return s.quotes
+}
+
+// tradeFeed plays trades, with ticks at the configured interval.
+type tradeFeed struct {
+	sources
+	rows []Row
+	// step is the tick's interval in milliseconds.
+	step    int64
+	started bool
+	// next is the index of the first row that no tick knows yet. seen is the same for stop checks.
+	next, seen int
+}
+
+func (f *tradeFeed) beat(ctx context.Context, l *loop.Loop) bool {
 	if !f.started {
 		f.started = true
 		return true
@@ -57,7 +101,7 @@ func (f *feed) beat(ctx context.Context, l *loop.Loop) bool {
 
 // between plays the rows before a tick. Work that is due waits for the next row, because it would
 // find nothing new. Only a second reading or a first retry, which are due within a second, does not.
-func (f *feed) between(ctx context.Context, l *loop.Loop, tick int64) {
+func (f *tradeFeed) between(ctx context.Context, l *loop.Loop, tick int64) {
 	for due, ok := l.Due(); ok; due, ok = l.Due() {
 		at := max(f.begun+due.Milliseconds(), f.now)
 		if at-f.now > core.ConfirmMS {
@@ -72,7 +116,7 @@ func (f *feed) between(ctx context.Context, l *loop.Loop, tick int64) {
 }
 
 // unknown returns the index of the first row after the current time. It is valid between ticks.
-func (f *feed) unknown() int {
+func (f *tradeFeed) unknown() int {
 	f.seen = max(f.seen, f.next)
 	for f.rows[f.seen].MS <= f.now {
 		f.seen++
@@ -80,49 +124,27 @@ func (f *feed) unknown() int {
 	return f.seen
 }
 
-// clock returns the loop's clock. It is frozen within a tick, so no deadline within a tick ever
-// passes.
-func (f *feed) clock() loop.Clock {
-	return loop.Clock{
-		Wall: func() time.Time { return time.UnixMilli(f.now) },
-		Boot: func() time.Duration { return time.Duration(f.now-f.begun) * time.Millisecond },
-		Within: func(ctx context.Context, _ time.Duration) (context.Context, context.CancelFunc) {
-			return ctx, func() {}
-		},
-	}
-}
-
-// gather returns the sources' quotes at a tick. All of them give the newest known row, with the
-// volume of all rows since the tick before. The loop consumes the quotes before the next call.
-func (f *feed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
+// gather returns the newest known trade, with the volume of all trades since the tick before.
+func (f *tradeFeed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
 	var volume fixed.Value
 	for ; f.next < len(f.rows) && f.rows[f.next].MS <= ms; f.next++ {
 		volume += min(f.rows[f.next].Volume, fixed.Max-volume)
 	}
-	return f.quote(&f.rows[f.next-1], volume, ms) // the first tick is at the time of the first row
+	known := &f.rows[f.next-1] // the first tick is at the time of the first row
+	return f.quote(known.Price, volume, known.MS, ms)
 }
 
-// check returns the sources' quotes between ticks.
-func (f *feed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
-	return f.quote(&f.rows[f.unknown()-1], 0, ms)
+func (f *tradeFeed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
+	known := &f.rows[f.unknown()-1]
+	return f.quote(known.Price, 0, known.MS, ms)
 }
 
-func (f *feed) quote(known *Row, volume fixed.Value, ms int64) []guard.Quote {
-	for i := range f.quotes {
-		f.quotes[i] = guard.Quote{Source: f.names[i], Price: known.Price, Volume: volume, Published: known.MS, Received: ms}
-	}
-	return f.quotes
-}
-
-// market returns an order's fill price, and when that price is known. It is the first price of the
-// first row that begins after the order was submitted and ends after the order arrived. So a candle
-// gives its open. After the last row no price is ever known.
-func (f *feed) market(left, arrives int64) (price fixed.Value, known int64) {
+// market fills an order at the first trade after it arrived. After the last trade no price is ever
+// known.
+func (f *tradeFeed) market(_, arrives int64) (price fixed.Value, known int64) {
 	at, _ := slices.BinarySearchFunc(f.rows, arrives+1, func(r Row, ms int64) int { return cmp.Compare(r.MS, ms) })
-	for ; at < len(f.rows); at++ {
-		if begins := f.rows[at].MS - f.spacing; begins >= left {
-			return f.rows[at].Open, max(begins, left+1)
-		}
+	if at == len(f.rows) {
+		return 0, math.MaxInt64
 	}
-	return 0, math.MaxInt64
+	return f.rows[at].Price, f.rows[at].MS
 }

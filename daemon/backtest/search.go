@@ -135,7 +135,9 @@ func (s *Search) parts() ([]*Data, error) {
 				i+1, s.Folds+1, to-from)
 		}
 		part := *s.Data
-		part.Rows = rows[from:to]
+		if part.Rows = rows[from:to]; part.Kind == Candles {
+			part.Candles = part.Candles[from:to]
+		}
 		parts, from = append(parts, &part), to
 	}
 	return parts, nil
@@ -185,7 +187,7 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 		}
 		w.set = c.Specs
 	}
-	o := Options{Config: c.Config, Data: d, Specs: c.Specs, RestartStrategy: s.RestartStrategy, ReleaseAfter: s.ReleaseAfter}
+	o := Options{Config: c.Config, Data: d, Specs: c.Specs, RestartStrategy: s.RestartStrategy, ReleaseAfter: s.ReleaseAfter, noCurve: true}
 	if s.NewStrategy != nil {
 		strategy, end := s.NewStrategy(c.Config)
 		o.Strategy = strategy

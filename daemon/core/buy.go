@@ -160,6 +160,14 @@ func (f *Facts) EntryBlocked(s *State, o *Observation) reason.Code {
 	return c.blocked()
 }
 
+// Locked reports whether a healthy, flat agent without a cooldown waits only for the tick that clears
+// the kernel's nonce after a sale. That tick cannot buy, because the pre-trade check denies a buy
+// while the nonce is set. So the loop may run it early, and the lock does not cost a whole candle.
+func (s *State) Locked(p *Params) bool {
+	return s.Kernel.Sell && s.Kernel.Nonce && p.CooldownTicks == 0 && s.Position.Qty == 0 && s.Open == nil &&
+		!s.Quarantine.Active && s.Echo.Left == 0 && len(s.OutcomeAnomalies) == 0
+}
+
 // buy turns the kernel's buy into an action if it passes the pre-trade check.
 func (t *step) buy() {
 	price := t.Facts.Ask()

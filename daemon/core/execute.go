@@ -99,14 +99,37 @@ func check(p *Params, s State, r Reading) (guard.FreshnessResult, guard.RiskResu
 	s.Tick--         // the position does not age between ticks
 	s.LastMedian = 0 // a second reading confirms a jump, as a second tick would
 	s.StoppedOut = guard.RiskResult{}
-	if r.Overnight { // today's gain must not hide a loss that tomorrow starts with
-		s.DayStart.Equity = max(s.DayStart.Equity, s.DayStart.Last)
-	}
+	s.DayStart = s.DayStart.betweenTicks(r.Overnight)
 	f := Assess(p, &s, &Observation{MS: r.MS, Quotes: r.Quotes, Account: Account{Err: "not requested"}})
 	if s.Position.Qty == 0 || !f.Fresh.OK || f.Risk.OK {
 		return f.Fresh, guard.RiskResult{}
 	}
 	return f.Fresh, f.Risk
+}
+
+// Breaches reports whether Check would find a breach in a reading whose quorum agrees on price. ms
+// and overnight are as in Reading. It is much cheaper than Check, so a backtest can search a candle's
+// range with it.
+func (s *State) Breaches(p *Params, price fixed.Value, ms int64, overnight bool) bool {
+	equity, err := s.Equity(price)
+	if err != nil || s.Position.Qty == 0 {
+		return false
+	}
+	risk, _ := guard.Risk(p.Risk, guard.RiskFacts{ // an overflow is a breach
+		Quantity: s.Position.Qty, TicksHeld: s.Tick - s.Position.EntryTick, Equity: equity, Peak: max(s.Peak, equity),
+		DayStart: s.DayStart.betweenTicks(overnight).at(&Observation{MS: ms}, equity).Equity,
+		Price:    price, Entry: s.Position.Entry, High: s.Position.High, Overdrawn: s.overdrawn(),
+	})
+	return !risk.OK
+}
+
+// betweenTicks returns the baseline for a reading. Overnight, today's gain must not hide a loss that
+// tomorrow starts with.
+func (d DayStart) betweenTicks(overnight bool) DayStart {
+	if overnight {
+		d.Equity = max(d.Equity, d.Last)
+	}
+	return d
 }
 
 // Execute returns the state after an execution step, and its decision.

@@ -102,6 +102,9 @@ type Observation struct {
 	PreflightBlocks bool `json:"preflight_blocks,omitempty"`
 	// Candles holds the candles that closed since the last tick; nil if there are none.
 	Candles *Candles `json:"candle,omitempty"`
+	// Unlock marks the extra tick after a sale: see State.Locked. It only explains the tick, and
+	// affects no decision.
+	Unlock bool `json:"unlock,omitempty"`
 	// Proposal is the strategy's response. It is nil if the strategy was not queried at this tick,
 	// and for the built-in signal.
 	Proposal *Proposal `json:"proposal,omitempty"`

@@ -86,6 +86,9 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 	if o.Candles != nil {
 		f.strategy.CandleMS = o.Candles.MS
 	}
+	// This tick's proposal came after a stop between ticks, but not after a stop at this tick.
+	earlier := s.StoppedOut.Stop != ""
+	f.strategy.Stopped = f.strategy.Stopped || earlier
 	deciding := o.Proposal
 	if len(o.Pushed) == 0 {
 		f.Want, f.WantWhy = f.strategy.applyResponse(p, deciding)
@@ -100,7 +103,7 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 	if f.Want == Keep && f.strategy.Exiting {
 		f.Want, f.WantWhy = Flat, reason.FlatStillInEffect
 	}
-	if f.Risk.Stop != "" {
+	if f.Risk.Stop != "" && !earlier {
 		f.strategy.Stopped = true
 	}
 	if f.Want == Long && f.strategy.Stopped {

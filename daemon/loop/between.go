@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 const (
@@ -30,6 +32,8 @@ type schedule struct {
 	resting []bool
 	// step is the last step since the last tick, or nil.
 	step *core.Step
+	// sale holds the quotes of the last tick, if the kernel sold there: see unlock.go.
+	sale []guard.Quote
 }
 
 // afterTick runs the steps that follow a tick at once, and schedules the later ones.
@@ -37,6 +41,9 @@ func (l *Loop) afterTick(obs *core.Observation, d *core.Decision, begun time.Dur
 	l.due = schedule{checkAt: begun + l.Config.Tick.StopCheck, pause: firstPause, resting: l.due.resting[:0]}
 	for i := range obs.Quotes {
 		l.due.resting = append(l.due.resting, obs.Quotes[i].Err != "")
+	}
+	if l.Candles != nil && l.state.Kernel.Sell && !obs.Unlock {
+		l.due.sale = slices.Clone(obs.Quotes)
 	}
 	if l.state.Open == nil || d.Action == nil && d.Cancel == "" {
 		tried := d.Action != nil && d.Action.Side == core.Sell
@@ -71,6 +78,8 @@ func (l *Loop) Due() (at time.Duration, ok bool) {
 	switch check, retry := l.checkWanted(), l.retryWanted(); {
 	case l.ended != nil || l.due.pause == 0: // stopped, or before the first tick
 		return 0, false
+	case l.unlockWanted():
+		return l.lastBoot, true
 	case check && (!retry || l.due.checkAt < l.due.retryAt):
 		return l.due.checkAt, true
 	default:
@@ -79,7 +88,7 @@ func (l *Loop) Due() (at time.Duration, ok bool) {
 }
 
 // Between does the work that is due between two ticks: it polls orders, retries a pending exit or
-// the exchange stop, and checks the stops. Errors are sticky, as for Tick.
+// the exchange stop, checks the stops, and runs the unlock tick. Errors are sticky, as for Tick.
 func (l *Loop) Between(ctx context.Context) error {
 	if l.ended == nil {
 		l.ended = l.exitIfLedgerFailed(asHalt(l.between(context.WithoutCancel(ctx)))) //nolint:contextcheck // an order has a deadline of its own
@@ -90,10 +99,12 @@ func (l *Loop) Between(ctx context.Context) error {
 func (l *Loop) between(ctx context.Context) (err error) {
 	d, now := &l.due, l.Clock.Boot()
 	if l.Leadership.Err() != nil || l.Leadership.Commands().Halt != "" { // the next tick ends the loop
-		d.checkAt, d.retryAt = now+firstPause, now+firstPause
+		d.checkAt, d.retryAt, d.sale = now+firstPause, now+firstPause, nil
 		return nil //nolint:nilerr // the next tick returns it
 	}
 	switch {
+	case l.unlockWanted():
+		err = l.unlock(ctx)
 	case l.retryWanted() && now >= d.retryAt:
 		err = l.retry(ctx)
 		d.pause = min(d.pause+d.pause/2, maxPause)
@@ -142,9 +153,7 @@ func (l *Loop) checkStops(ctx context.Context, now time.Duration) error {
 func (l *Loop) read(ctx context.Context) (r core.Reading, breach bool) {
 	ctx, cancel := l.Clock.WithTimeout(ctx, min(readingTime, l.inputTime()))
 	defer cancel()
-	const day = 24 * time.Hour
-	r.MS = l.Clock.Wall().UnixMilli()
-	r.Overnight = l.lastWall.Add(l.Config.Tick.Interval).Truncate(day).After(l.lastWall)
+	r.MS, r.Overnight = l.Clock.Wall().UnixMilli(), l.overnight()
 	r.Quotes = l.Check(ctx, r.MS, l.due.resting)
 	for i := range r.Quotes {
 		l.due.resting[i] = r.Quotes[i].Err != ""
@@ -152,6 +161,18 @@ func (l *Loop) read(ctx context.Context) (r core.Reading, breach bool) {
 	fresh, breach := core.Check(&l.boot.Params, &l.state, r)
 	l.Executor.SetPrice(&fresh)
 	return r, breach
+}
+
+// overnight reports whether the next tick is due on a later UTC day than the last one.
+func (l *Loop) overnight() bool {
+	const day = 24 * 60 * 60 * 1000
+	last := l.lastWall.UnixMilli()
+	return (last+l.Config.Tick.Interval.Milliseconds())/day > last/day
+}
+
+// Breaches reports whether a stop check would find a breach at this price now.
+func (l *Loop) Breaches(price fixed.Value) bool {
+	return l.state.Breaches(&l.boot.Params, price, l.Clock.Wall().UnixMilli(), l.overnight())
 }
 
 // execute runs execution steps between ticks, and passes on the status that they leave.

@@ -22,7 +22,7 @@ type Candles interface {
 // takeCandles passes the candles since the last tick to the strategy's bars, and records the new
 // ones in obs. An overdue candle counts as a missing response.
 func (l *Loop) takeCandles(obs *core.Observation) {
-	if l.Candles == nil {
+	if l.Candles == nil || obs.Unlock {
 		return
 	}
 	closed, stale, err := l.Candles.Closed(obs.MS)

@@ -15,13 +15,17 @@ func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Con
 // gather fills in the tick's observation. It queries the sources and the venue concurrently, and
 // reserves a seventh of the input time for the strategy. A failed query is recorded in the
 // observation and is not an error.
-func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration) error {
+func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, sale core.Reading) error {
 	wall := l.Clock.Wall()
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.inputTime()*6/7)
 	defer cancel()
 	venueReply := l.async(func() execution.Reply { return l.Executor.Observe(queryCtx) })
-	obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
+	if sale.IsZero() {
+		obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
+	} else {
+		obs.MS, obs.Quotes, obs.Unlock = sale.MS, sale.Quotes, true
+	}
 	reply := venueReply()
 	if err := l.Executor.Apply(&reply); err != nil {
 		return asHalt(err)

@@ -153,7 +153,7 @@ func (l *Loop) Drive(ctx context.Context, beat func() bool, end func() string) e
 func (l *Loop) Tick(ctx context.Context) error {
 	if l.ended == nil {
 		l.runPreflight(ctx)
-		l.ended = l.exitIfLedgerFailed(l.tick(ctx)) //nolint:contextcheck // an order has a deadline of its own
+		l.ended = l.exitIfLedgerFailed(l.tick(ctx, core.Reading{})) //nolint:contextcheck // an order has a deadline of its own
 	}
 	return l.ended
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
@@ -36,7 +37,11 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		l.Bars.Add(tick, obs.MS, price, facts.Fresh.Volume)
 		due = l.Bars.Due(tick)
 	}
-	if l.state.Exit != "" || !due {
+	if !due {
+		return
+	}
+	if l.state.Exit != "" {
+		l.Bars.Skip()
 		return
 	}
 	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
@@ -51,15 +56,17 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	l.deferred = nil
 	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
 	q.Bar, q.History, q.Missed = l.Bars.Next(!exiting && l.Strategy.WantsHistory())
-	if l.Candles != nil {
+	profit := facts.Profit
+	if p, held := &l.boot.Params, &l.state.Position; l.Candles != nil { // in a backtest, the tick's price is the next open
 		q.Price = strategy.Number(q.Bar.Close)
+		profit, _ = guard.Profit(p.Costs, held.Qty, held.Cost, q.Bar.Close, p.MinProfit) // 0 on an overflow
 	}
 	q.May.Why = explain.EntryBlocked(facts, &l.state, obs)
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {
 		q.Position = &strategy.Position{
 			Quantity: strategy.Number(held.Qty), Entry: strategy.Number(held.Entry), Ticks: facts.TicksHeld,
-			Profit: strategy.Number(facts.Profit.Profit),
+			Profit: strategy.Number(profit.Profit),
 		}
 	}
 	if exiting {

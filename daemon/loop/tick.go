@@ -8,8 +8,8 @@ import (
 )
 
 // tick runs the nine steps of one tick. An error stops the loop: the ledger is unwritable or
-// inconsistent, or a halt was ordered.
-func (l *Loop) tick(ctx context.Context) error {
+// inconsistent, or a halt was ordered. sale is zero, except for the unlock tick: see unlock.go.
+func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 	if err := l.operatorHalt(); err != nil {
 		return err
 	}
@@ -20,7 +20,7 @@ func (l *Loop) tick(ctx context.Context) error {
 	obs, facts, decision := &l.obs, &l.facts, &l.decision
 
 	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
-	if err := l.gather(ctx, obs, begun); err != nil {
+	if err := l.gather(ctx, obs, begun, sale); err != nil {
 		return err
 	}
 	if l.requests.halt != "" {

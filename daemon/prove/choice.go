@@ -68,12 +68,13 @@ const (
 	signalKeep            // no change
 	signalLong            // hold a position
 	signalFlat            // hold none
-	signalNothing         // no response, or no request
+	signalNothing         // no response
 	signalTooLong         // no response for so long that a position is sold
 	signalSameLong        // hold a position, as it did when a stop was hit
 	pushesLong            // a new pushed proposal to hold a position
 	pushesFlat            // a new pushed proposal to hold none
 	pushesOld             // a pushed proposal to hold a position, with a duplicate ID
+	signalUnlock          // the unlock tick after a sale, which asks no strategy
 	signalKinds
 )
 

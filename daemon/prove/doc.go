@@ -16,7 +16,8 @@
 //   - Prices are fresh, one source short of a quorum, or absent. The price is low or not, and above
 //     the target or not. The same goes for trend, volume and profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may
-//     have either, so one proof covers both.
+//     have either, so one proof covers both. Any tick may be the unlock tick, which asks no strategy.
+//     The nonce discipline shows that it never buys after a sale.
 //   - The loop finds no anomaly, one that starts an Auto quarantine, or one that starts a Manual
 //     one. There may also be a drawdown, a position above its limit, or a stop that is hit.
 //   - The account has funds for a buy or not. The position's balance is whole, half, gone or

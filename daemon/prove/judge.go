@@ -47,7 +47,8 @@ func (mem history) next(e *evidence) history {
 	if mem.echoDue = max(mem.echoDue, 1) - 1; len(e.decision.Anomalies) > 0 {
 		mem.echoDue = 2
 	}
-	mem.stillLong = (e.stopHit() || mem.stoppedOut) && e.params.Strategy.Kind != "" || mem.stillLong && !e.targetChanged()
+	// The tick's proposal came after a stop between ticks, but not after a stop at this tick.
+	mem.stillLong = e.stopHit() && !mem.stoppedOut && e.params.Strategy.Kind != "" || (mem.stillLong || mem.stoppedOut) && !e.targetChanged()
 	if e.verdicts.Err != "" {
 		return mem
 	}

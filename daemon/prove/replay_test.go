@@ -282,7 +282,8 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 			if i == len(ticks)-1 {
 				return hit(last) && (held && !exitPending || hasVerdict && out.Holding && !out.Sell) || buys && stillLong && !other
 			}
-			stillLong = own && hit(&ticks[i]) || stillLong && !other
+			earlier := ticks[i].before.StoppedOut.Reason != ""
+			stillLong = own && hit(&ticks[i]) && (!earlier || !other) || stillLong && !other
 		}
 	case Agreement:
 		return has(core.WitnessDisagreement, core.InvariantBroken, core.PreTradeDenied)

@@ -257,7 +257,7 @@ var signalNames = [signalKinds]string{
 	signalKeep: "the strategy requests no change", signalLong: "the strategy wants long", signalFlat: "the strategy wants flat",
 	signalNothing: "the strategy is silent", signalTooLong: "the strategy is silent for too long",
 	signalSameLong: "the strategy still wants long", pushesLong: "a new proposal wants long", pushesFlat: "a new proposal wants flat",
-	pushesOld: "an old proposal wants long again",
+	pushesOld: "an old proposal wants long again", signalUnlock: "the strategy is not asked",
 }
 
 // describe returns the choices of a tick in words.

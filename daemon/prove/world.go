@@ -135,6 +135,7 @@ func (w *world) prepare(s *core.State, o conditions, m market) (*core.Params, *c
 	*obs = core.Observation{
 		MS: nowMS, Quotes: w.quotes[:], Account: core.Account{Base: s.Position.Qty, Quote: cash, Lot: w.lot},
 		Lease: core.LeaseHeld, Expires: nowMS, Flatten: o.flatten, Proposal: responded[m.signal], Pushed: pushed[m.signal],
+		Unlock: m.signal == signalUnlock,
 	}
 	if m.signal == pushesLong && p.TradeShareBps > 0 {
 		obs.Pushed = pushedWithSize

@@ -57,6 +57,9 @@ func (b *Bars) Add(tick uint64, ms int64, price, volume fixed.Value) {
 		b.open.add(ms, price, volume)
 	}
 	if tick%uint64(b.every) == 0 && b.open.Open != 0 {
+		if b.unsent > 0 { // since a Skip
+			b.unsent = min(b.unsent+1, MaxMissed+1)
+		}
 		b.push(b.open.take())
 	}
 }
@@ -76,6 +79,10 @@ func (b *Bars) push(bar Bar) {
 
 // Due reports whether the strategy should be called at a tick that was added.
 func (b *Bars) Due(tick uint64) bool { return tick%uint64(b.every) == 0 && b.since.Open != 0 }
+
+// Skip leaves out a request that is due. Its bar is a missed one in the next request, and does not
+// merge into that request's bar.
+func (b *Bars) Skip() { b.since, b.unsent = sample{}, max(b.unsent, 1) }
 
 // Next returns the bar for a request, and its history. That has the missed candles, and the recent
 // bars if the strategy wants them. missed is the number of the former, which come last.

@@ -35,12 +35,20 @@ func Stop(l StopLimits, entry, high, price fixed.Value) (reason.Code, error) {
 		}
 	}
 	if l.ProfitBps > 0 {
-		target, err := entry.MulBps(fixed.BpsScale+l.ProfitBps, fixed.Ceil)
+		target, err := Target(l, entry)
 		if err != nil || price >= target {
 			return reason.TakeProfit, err
 		}
 	}
 	return "", nil
+}
+
+// Target returns the price at which the profit is taken, or 0 if no take-profit is set.
+func Target(l StopLimits, entry fixed.Value) (fixed.Value, error) {
+	if l.ProfitBps == 0 {
+		return 0, nil
+	}
+	return entry.MulBps(fixed.BpsScale+l.ProfitBps, fixed.Ceil)
 }
 
 // HighestStop returns the price at which the first of the stop-loss and the trailing stop is hit, or

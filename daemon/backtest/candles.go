@@ -1,0 +1,134 @@
+package backtest
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/candle"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// candleFeed makes one tick of each candle. The tick comes when the next candle opens, so a gap is
+// a closed market in which nothing happens. Within a candle, the price is assumed to go from the open
+// to the low, and then to the high.
+type candleFeed struct {
+	sources
+	data *Data
+	book *book
+	// atOpen is true if the strategy gets the candles themselves. A tick's price is then the next
+	// open, as it is live. Otherwise the strategy's bars are made of that price, so it is the close.
+	atOpen bool
+	// closed counts the candles that have closed. The one at that index is forming.
+	closed int
+	// price is the market's price now. Orders fill at it.
+	price fixed.Value
+}
+
+// begin returns the open time of candle i, or the end of the last candle if there is no such one.
+func (f *candleFeed) begin(i int) int64 {
+	if i < len(f.data.Candles) {
+		return f.data.Candles[i].MS
+	}
+	return f.data.Rows[len(f.data.Rows)-1].MS
+}
+
+// beat plays the forming candle, and moves the clock to its tick.
+func (f *candleFeed) beat(ctx context.Context, l *loop.Loop) bool {
+	candles := f.data.Candles
+	if f.closed == len(candles) {
+		return false
+	}
+	c, s := &candles[f.closed], l.Status().State
+	f.book.begin(c, s)
+	if f.closed > 0 {
+		f.play(ctx, l, c, s)
+	}
+	f.book.end(s)
+	f.closed++
+	if f.now, f.price = f.begin(f.closed), c.Close; f.closed < len(candles) {
+		f.price = candles[f.closed].Open
+	}
+	return true
+}
+
+// play runs the loop's work between two ticks. Of the stop checks it runs only those that find a
+// breach, because the others leave no trace.
+func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s *core.State) {
+	end, breached := f.begin(f.closed+1), false
+	for due, ok := l.Due(); ok; due, ok = l.Due() {
+		if !breached && s.Position.Qty > 0 && s.Exit == "" && l.Executor.Resolved() {
+			price := firstBreach(c, l)
+			if breached = price > 0; !breached {
+				break
+			}
+			f.price = price
+		}
+		at := max(f.begun+due.Milliseconds(), f.now)
+		if at >= end {
+			break
+		}
+		f.now = at
+		_ = l.Between(ctx) // the next tick returns the error
+	}
+	if s.Protected() && c.Low <= s.Open.Trigger { // no stop check came before the exchange stop
+		f.price = min(s.Open.Trigger, c.Open)
+		l.Executor.SetPrice(&guard.FreshnessResult{OK: true, Median: f.price})
+	}
+}
+
+// firstBreach returns the first price of a candle at which the stop check sells, or 0.
+func firstBreach(c *candle.Candle, l *loop.Loop) fixed.Value {
+	safe, breach := c.Open, c.Low
+	if !l.Breaches(breach) {
+		if breach = c.High; !l.Breaches(breach) {
+			return 0
+		}
+	}
+	if l.Breaches(c.Open) {
+		return c.Open
+	}
+	for half := (breach - safe) / 2; half != 0; half = (breach - safe) / 2 {
+		if l.Breaches(safe + half) {
+			breach = safe + half
+		} else {
+			safe += half
+		}
+	}
+	return breach
+}
+
+// Closed implements loop.Candles.
+func (f *candleFeed) Closed(int64) (closed []candle.Candle, stale bool, err error) {
+	return f.data.Candles[f.closed-1 : f.closed], false, nil
+}
+
+func (f *candleFeed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote {
+	if f.atOpen {
+		return f.quote(f.price, 0, ms, ms)
+	}
+	row := &f.data.Rows[f.closed-1]
+	return f.quote(row.Price, row.Volume, ms, ms)
+}
+
+func (f *candleFeed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
+	return f.quote(f.price, 0, ms, ms)
+}
+
+// market fills an order that arrives in the forming candle at the current price, and a later one at
+// the open of its candle. After the last candle no price is ever known.
+func (f *candleFeed) market(_, arrives int64) (price fixed.Value, known int64) {
+	candles := f.data.Candles
+	switch {
+	case arrives >= f.begin(len(candles)):
+		return 0, math.MaxInt64
+	case arrives < f.begin(f.closed+1):
+		return f.price, arrives
+	}
+	after, _ := slices.BinarySearchFunc(candles, arrives+1, func(c candle.Candle, ms int64) int { return cmp.Compare(c.MS, ms) })
+	return candles[after-1].Open, arrives
+}

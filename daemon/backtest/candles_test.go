@@ -1,0 +1,206 @@
+package backtest_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/specs"
+)
+
+// script is a strategy with one letter for each request: L is long, F is flat, and others keep.
+type script struct {
+	signals string
+	asked   []strategy.Request
+}
+
+func (*script) WantsHistory() bool { return false }
+
+func (s *script) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	s.asked = append(s.asked, *q)
+	if n := len(s.asked); n <= len(s.signals) && s.signals[n-1] != '.' {
+		return core.Proposal{Want: map[byte]core.Want{'L': core.Long, 'F': core.Flat}[s.signals[n-1]]}
+	}
+	return core.Proposal{Want: core.Keep}
+}
+
+// hourly returns hourly candles, each given as "open,high,low,close".
+func hourly(t *testing.T, candles ...string) *backtest.Data {
+	t.Helper()
+	var csv strings.Builder
+	csv.WriteString("ts_ms,open,high,low,close,volume\n")
+	for i, c := range candles {
+		fmt.Fprintf(&csv, "%d,%s,1\n", 1_704_067_200_000+3_600_000*i, c)
+	}
+	return read(t, csv.String())
+}
+
+// scripted runs a script without costs or a cooldown, and replays the ledger.
+func scripted(t *testing.T, d *backtest.Data, signals string, changes ...string) (*backtest.Summary, []strategy.Request) {
+	t.Helper()
+	set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelLongHold)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := configtest.New(t, config.Machine{}, append([]string{configtest.Simulated, "strategy: {http: {url: 'http://127.0.0.1:1/'}}",
+		`economics: {tradeQuantity: "1", capital: "1000", feeBpsBuy: 0, feeBpsSell: 0, gasUnitCost: "0", burnShareBps: 0}`,
+		"venue: {paper: {slippageBps: 0}}", "risk: {cooldownTicks: 0}"}, changes...)...)
+	user, dir := &script{signals: signals}, t.TempDir()
+	s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: dir, Specs: set, Strategy: user})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := replay.Ledger(dir, nil); err != nil {
+		t.Errorf("replay: %v", err)
+	}
+	return s, user.asked
+}
+
+// story lists a run's trades as "candle@price", its open position, missed entries and quarantines.
+func story(s *backtest.Summary) string {
+	at := func(ms int64) int {
+		return slices.IndexFunc(s.Curve, func(p backtest.Point) bool { return p.MS == ms })
+	}
+	var all []string
+	for i := range s.Trades {
+		t := &s.Trades[i]
+		all = append(all, fmt.Sprintf("%d@%s to %d@%s %s", at(t.EntryMS), t.Entry, at(t.ExitMS), t.Exit, t.Reason))
+	}
+	if s.OpenQty > 0 {
+		all = append(all, "open")
+	}
+	for _, m := range s.MissedEntries {
+		all = append(all, fmt.Sprint(m.Signals, " ", m.Code))
+	}
+	for _, q := range s.Quarantines {
+		all = append(all, string(q.Reason))
+	}
+	return strings.Join(all, "; ")
+}
+
+func TestEachRowOfAFileIsOneTick(t *testing.T) {
+	for _, c := range []struct{ file, signals, risk, want string }{
+		{"wick", "L", "stopLossBps: 500", "1@100 to 2@95 stop-loss"},
+		{"weekend", "....LLLL", "", "open"},
+		{"night", "L", "", "open"},
+		{"reentry", "L.FL..F", "", "1@100 to 3@102 strategy; 4@103 to 7@106 strategy"},
+		{"reentry", "L.FL", "cooldownTicks: 1", "1@100 to 3@102 strategy; 1 Cooldown"},
+		{"gap-up", "LLLLF", "", "1@100.2 to 5@104 strategy"},
+		{"expected-daily", "L..F", "", "1@101 to 4@99 strategy"},
+		{"monthly", "L..F", "", "1@101 to 4@99 strategy"},
+		{"volume-one", "L..F", "", "1@101 to 4@99 strategy"},
+		{"volume-sum", "L..F", "", "1@101 to 4@99 strategy"},
+	} {
+		t.Run(c.file, func(t *testing.T) {
+			d := readFile(t, "testdata/"+c.file+".csv")
+			s, asked := scripted(t, d, c.signals, "risk: {"+c.risk+"}")
+			if got := story(s); got != c.want {
+				t.Errorf("expected %q, found %q", c.want, got)
+			}
+			if n := len(d.Candles); len(asked) != n || len(s.Curve) != n || s.Ticks != uint64(n) || s.FreshTicks != s.Ticks {
+				t.Fatalf("%d candles gave %d requests, %d points, %d ticks, %d fresh", n, len(asked), len(s.Curve), s.Ticks, s.FreshTicks)
+			}
+			for i := range asked {
+				if q := &asked[i]; q.Bar != d.Candles[i] || q.Price != strategy.Number(q.Bar.Close) {
+					t.Errorf("request %d: expected %+v at its close, found %+v", i, d.Candles[i], q)
+				}
+			}
+		})
+	}
+}
+
+func TestExitsWithinACandle(t *testing.T) {
+	const (
+		quiet = "100,100,100,100"
+		both  = "stopLossBps: 200, takeProfitBps: 400"
+	)
+	for name, c := range map[string]struct{ risk, signals, candles, want string }{
+		"a low above the stop":     {both, "L", quiet + " 100,103.99,98.01,100", "open"},
+		"a low at the stop":        {both, "L", quiet + " 100,100,98,100", "1@100 to 2@98 stop-loss"},
+		"in the entry candle":      {both, "L", "100,100,90,100", "1@100 to 1@98 stop-loss"},
+		"a gap below the stop":     {both, "L", quiet + " 95,100,94,100", "1@100 to 2@95 stop-loss"},
+		"a high":                   {both, "L", quiet + " 100,110,100,100", "1@100 to 2@104 take-profit"},
+		"a gap above the target":   {both, "L", quiet + " 106,107,90,100", "1@100 to 2@106 take-profit"},
+		"the stop wins":            {both, "L", quiet + " 100,110,90,100", "1@100 to 2@98 stop-loss"},
+		"a high does not trail":    {"trailingStopBps: 500", "L", "100,120,100,100 100,100,96,100", "open"},
+		"a tick trails":            {"trailingStopBps: 500", "L", "100,120,100,110 110,110,96,100", "1@100 to 2@104.5 trailing stop"},
+		"the daily loss":           {"maxDailyLossBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 daily loss"},
+		"the drawdown":             {"maxDrawdownBps: 100", "L", quiet + " 100,100,80,100", "1@100 to 2@90.099999999 drawdown; RiskHalted"},
+		"before the exchange stop": {both + ", exchangeStop: {}", "L", quiet + " 100,100,90,100", "1@100 to 2@98 stop-loss"},
+		"the exchange stop alone": {
+			both + ", exchangeStop: {}, stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "1@100 to 2@97.02 exchange stop",
+		},
+		"no stop check":              {both + ", stopCheckInterval: 0s", "L", quiet + " 100,100,90,100", "open"},
+		"still long after a stop":    {both, "LLLL", "100,100,90,100 " + quiet, "1@100 to 1@98 stop-loss; 3 StoppedOut"},
+		"a new long after a stop":    {both, "L.L", "100,100,90,100 " + quiet, "1@100 to 1@98 stop-loss; open"},
+		"a long on the last candle":  {both, "..L", quiet, "1 DataEnded"},
+		"the limit of trades is hit": {"maxTradesPerDay: 1", "LFLL", quiet + " " + quiet, "1@100 to 2@100 strategy; 2 MaxTradesPerDay"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, _ := scripted(t, hourly(t, strings.Fields(quiet+" "+c.candles+" "+quiet)...), c.signals, "risk: {"+c.risk+"}")
+			if got := story(s); got != c.want {
+				t.Errorf("expected %q, found %q", c.want, got)
+			}
+			if got, want := strings.Contains(strings.Join(s.Notes, ""), "unseen"), strings.Contains(c.risk, "0s"); got != want {
+				t.Errorf("a note on unseen lows: expected %t, found %q", want, s.Notes)
+			}
+		})
+	}
+}
+
+func TestTheStrategyDoesNotSeeTheNextOpen(t *testing.T) {
+	s, asked := scripted(t, hourly(t, "100,100,100,100", "100,102,100,101", "105,105,104,104"), "L", "risk: {stopLossBps: 500, takeProfitBps: 900}",
+		"economics: {slippageBpsLimit: 0}")
+	if q := asked[1]; q.Price != strategy.Number(val("101")) || q.Position.Profit != strategy.Number(val("1")) {
+		t.Errorf("expected the price 101 and a profit of 1, found %+v with %+v", q, q.Position)
+	}
+	if p := s.Curve[1]; p.Equity != val("1001") || !p.Held || p.Stop != val("95") || p.Target != val("109") || s.Curve[0].Held {
+		t.Errorf("expected an equity of 1001 between the levels 95 and 109, found %+v", s.Curve)
+	}
+}
+
+func TestTheBuiltInSignalSeesTheCloseAndFillsAtTheNextOpen(t *testing.T) {
+	d := hourly(t, "100,100,100,100", "110,110,100,100", "101,105,101,105", "104,104,104,104", "104,104,104,104")
+	if got, want := story(run(t, buyer(t), d, t.TempDir())), "2@101 to 3@104 target"; got != want {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
+
+func TestAnUnfilledBuyIsAMissedEntry(t *testing.T) {
+	s, _ := scripted(t, readFile(t, "testdata/reentry.csv"), "L", "economics: {slippageBpsLimit: 5}", "venue: {paper: {slippageBps: 10}}")
+	if got, want := story(s), "1 BuyNotFilled"; got != want {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
+
+// The sell is decided at 101, and arrives a candle later.
+func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
+	for _, every := range []string{"candles", "trades"} {
+		csv := "ts_ms,open,high,low,close,volume\n"
+		row := "%d,%[2]d,%[2]d,%[2]d,%[2]d,1\n"
+		if every == "trades" {
+			csv, row = "ts_ms,price,quantity,taker_side\n", "%d,%d,1,buy\n"
+		}
+		for i := range 10 {
+			csv += fmt.Sprintf(row, 1_700_000_000_000+1000*i, 100+i)
+		}
+		_, asked := scripted(t, read(t, csv), "L..F", "tick: {interval: 1s, deadline: 5s}", "venue: {paper: {latency: 1500ms}}",
+			"economics: {slippageBpsLimit: 500}")
+		var bars []strategy.Bar
+		for i := range asked {
+			bars = append(append(bars, asked[i].History...), asked[i].Bar)
+		}
+		if len(asked) == 10 || len(bars) != 10 || slices.ContainsFunc(bars, func(b strategy.Bar) bool { return b.High != b.Low }) {
+			t.Errorf("%s: expected 10 bars of one price in fewer requests, found %+v in %d", every, bars, len(asked))
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package backtest
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// The reasons for a missed entry that only a backtest reports.
+const (
+	buyNotFilled reason.Code = "BuyNotFilled"
+	dataEnded    reason.Code = "DataEnded"
+)
+
+// missedWording replaces the messages that hold the figures of one tick, or that do not exist.
+var missedWording = map[reason.Code]string{
+	buyNotFilled:               "the buy was not filled",
+	dataEnded:                  "the data ended before the buy was filled",
+	reason.Cooldown:            "cooldown",
+	reason.Quarantined:         "quarantine",
+	reason.OutsideTradingHours: "outside trading hours",
+	reason.RiskLimit:           "a risk limit is breached",
+	reason.InsufficientCapital: "insufficient capital",
+	reason.InsufficientFunds:   "insufficient funds",
+	reason.BelowMinimum:        "the buy is below the venue's minimum",
+	reason.Kernel:              "the kernel did not buy",
+}
+
+// missedEntries counts a strategy's long signals that met no position and opened none.
+type missedEntries map[reason.Code]int
+
+// tick counts a long that led to no order.
+func (m missedEntries) tick(o *core.Observation, d *core.Decision) {
+	held, buys := d.Facts.TicksHeld > 0, d.Action != nil && d.Action.Side == core.Buy
+	if o.Proposal != nil && o.Proposal.Want == core.Long && !held && !buys {
+		m[cmp.Or(d.Facts.WantWhy, d.Denied, d.Blocked, reason.Kernel)]++
+	}
+}
+
+// sorted returns the counts, the commonest reason first.
+func (m missedEntries) sorted() (all []MissedEntries) {
+	for code, n := range m {
+		all = append(all, MissedEntries{Code: code, Reason: cmp.Or(missedWording[code], explain.Reason(code)), Signals: n})
+	}
+	slices.SortFunc(all, func(x, y MissedEntries) int {
+		return cmp.Or(cmp.Compare(y.Signals, x.Signals), cmp.Compare(x.Code, y.Code))
+	})
+	return all
+}
