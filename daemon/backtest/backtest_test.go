@@ -144,22 +144,20 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		MaxDrawdown: val("0.331107"), MaxDrawdownBps: 4, ExposureBps: 8 * 10_000 / 17,
 		Quarantines: []backtest.Quarantines{{Reason: core.OracleStale, Incidents: 1, Ticks: 5}},
 	}
-	for _, kind := range []backtest.Kind{backtest.Trades, backtest.Candles} {
-		t.Run(string(kind), func(t *testing.T) {
-			if kind == backtest.Candles { // the candle that ends the gap says its open when it begins, a tick earlier
-				want.Trades[1].ExitTick, want.Trades[1].ExitMS, want.ExposureBps = 12, 1700000011000, 7*10_000/17
-			}
-			got := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/"+string(kind)+".csv"),
-				filepath.Join(t.TempDir(), "ledger"))
-			if got.Data.Kind != kind || got.Data.FirstMS != 1700000000000 || got.Data.LastMS != 1700000016000 {
-				t.Errorf("data: %+v", got.Data)
-			}
-			got.Data, got.Ledger, got.Notes, got.Took = backtest.DataSummary{}, nil, nil, 0
-			// Clear the unexported counts, which are not part of the result.
-			if g, w := fmt.Sprintf("%+v", strip(*got)), fmt.Sprintf("%+v", strip(want)); g != w {
-				t.Errorf("expected\n%s\nfound\n%s", w, g)
-			}
-		})
+	got := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), filepath.Join(t.TempDir(), "ledger"))
+	if got.Data.Kind != backtest.Trades || got.Data.FirstMS != 1700000000000 || got.Data.LastMS != 1700000016000 {
+		t.Errorf("data: %+v", got.Data)
+	}
+	got.Data, got.Ledger, got.Notes, got.Took, got.Curve = backtest.DataSummary{}, nil, nil, 0, nil
+	// Clear the unexported counts, which are not part of the result.
+	if g, w := fmt.Sprintf("%+v", strip(*got)), fmt.Sprintf("%+v", strip(want)); g != w {
+		t.Errorf("expected\n%s\nfound\n%s", w, g)
+	}
+
+	// The same market as candles has the same first trade. Its gap is no outage.
+	got = run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/candles.csv"), "")
+	if a, b := got.Trades[0], want.Trades[0]; a.Entry != b.Entry || a.Exit != b.Exit || a.Net != b.Net || got.QuarantinedTicks != 0 {
+		t.Errorf("expected %+v and no quarantine, found %+v and %d ticks of it", b, a, got.QuarantinedTicks)
 	}
 }
 

@@ -78,6 +78,7 @@ func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s
 	if s.Protected() && c.Low <= s.Open.Trigger { // no stop check came before the exchange stop
 		f.price = min(s.Open.Trigger, c.Open)
 		l.Executor.SetPrice(&guard.FreshnessResult{OK: true, Median: f.price})
+		_ = l.Executor.Poll(ctx) // a failed ledger fails the next tick too
 	}
 }
 

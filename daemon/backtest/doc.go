@@ -5,19 +5,21 @@
 //
 // # The data
 //
-// Package candle reads the files, and [NewData] makes a recording of them. A trade becomes known at
-// its time. A candle becomes known at its end. Ticks see its close. Orders fill at its open, which
-// is known when the candle begins.
+// Package candle reads the files, and [NewData] makes a recording of them.
 //
-// # The run
+// # A run on candles
 //
-// Ticks are tick.interval apart, from the moment when the first row becomes known to that of the
-// last row. A tick sees the newest known row, with that row's time as publish time. So the price
-// goes stale in a gap, and past oracle.maxAge the quorum is lost, as it would be live. A tick's
-// volume is that of all rows since the tick before.
+// Each candle is one tick, which comes when the next candle opens. So a gap is a closed market, and
+// tick.interval and oracle.maxAge have no effect. Every strategy sees prices up to the close, and
+// orders fill at the next open. Between two ticks, the loop's own stop check sees the first price of
+// the candle's range that breaches a limit. See candleFeed for the exact rules.
 //
-// An order arrives after the configured latency. It is filled at the first price after that, never
-// at the price that it was decided on. See feed.market for the exact rule.
+// # A run on trades
+//
+// Ticks are tick.interval apart, from the first trade to the last. A tick sees the newest trade, with
+// its time as publish time. So the price goes stale in a gap, and past oracle.maxAge the quorum is
+// lost, as it would be live. A tick's volume is that of all trades since the tick before. An order
+// arrives after the configured latency, and is filled at the first trade after that.
 //
 // A quarantine that needs manual release ends the run, or is released after a configured time.
 //
@@ -29,7 +31,8 @@
 // # Guarantees
 //
 // Equal data, configuration and binary give equal record bytes, however fast the machine is. There
-// is no look-ahead: no record depends on a price that was not known at its tick.
+// is no look-ahead: no tick depends on a price that was not known at its time. A step within a candle
+// depends on that candle's range.
 //
 // The configuration's sources are not used. The recording stands for oracle.minQuorum equal
 // sources, so there is a quorum whenever the recording is fresh. The summary notes that this proves

@@ -34,9 +34,14 @@ type missedEntries map[reason.Code]int
 
 // tick counts a long that led to no order.
 func (m missedEntries) tick(o *core.Observation, d *core.Decision) {
-	held, buys := d.Facts.TicksHeld > 0, d.Action != nil && d.Action.Side == core.Buy
-	if o.Proposal != nil && o.Proposal.Want == core.Long && !held && !buys {
-		m[cmp.Or(d.Facts.WantWhy, d.Denied, d.Blocked, reason.Kernel)]++
+	if o.Proposal == nil || o.Proposal.Want != core.Long || d.Facts.TicksHeld > 0 {
+		return
+	}
+	switch {
+	case d.Action == nil:
+		m[cmp.Or(d.Facts.WantWhy, d.Blocked, reason.Kernel)]++
+	case d.Action.Side == core.Burn:
+		m[reason.BurnPending]++
 	}
 }
 

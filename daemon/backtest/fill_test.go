@@ -61,20 +61,6 @@ func TestAnOrderMeetsTheNextPrice(t *testing.T) {
 	}
 }
 
-// TestTicksBetweenCandlesNeedPricesThatLast refuses a recording that would mostly be stale.
-func TestTicksBetweenCandlesNeedPricesThatLast(t *testing.T) {
-	d := read(t, "ts_ms,open,high,low,close,volume\n0,1,1,1,1,1\n60000,1,1,1,1,1\n120000,1,1,1,1,1\n")
-	_, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t), Data: d, Specs: bundled(t)})
-	if err == nil || !strings.Contains(err.Error(), "add --set tick.interval=1m0s --set oracle.maxAge=2m30s") {
-		t.Errorf("expected what to add, found %v", err)
-	}
-	for _, good := range []string{"oracle: {maxAge: 1m}", "tick: {interval: 1m}"} {
-		if _, err := backtest.Run(t.Context(), backtest.Options{Config: byHand(t, good), Data: d, Specs: bundled(t)}); err != nil {
-			t.Errorf("%s: %v", good, err)
-		}
-	}
-}
-
 // later returns a time of the recording from milliseconds after its first row.
 func later(t *testing.T, ms string) string {
 	t.Helper()

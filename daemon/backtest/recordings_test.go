@@ -27,16 +27,14 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 		}
 		fmt.Fprintf(&csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", at.UnixMilli(), row.Price)
 	}
-	// A weekend makes the price three days old; a tick is a day.
-	c := byHand(t, "tick: {interval: 24h}", "oracle: {maxAge: 24h}",
-		`economics: {capital: "100000"}`)
+	c := byHand(t, `economics: {capital: "100000"}`)
 	dir := t.TempDir()
 	s := run(t, c, read(t, csv.String()), dir)
 	if s.Data.SpacingMS != day.Milliseconds() {
 		t.Fatalf("%+v", s.Data)
 	}
-	if len(s.Trades) < 100 || s.Ticks < uint64(len(recorded.Rows)) || s.FreshTicks == s.Ticks {
-		t.Errorf("%d trips in %d ticks, %d of them fresh: expected a market that trades, and stale weekends", len(s.Trades), s.Ticks, s.FreshTicks)
+	if len(s.Trades) < 100 || s.Ticks != uint64(len(recorded.Rows)) || s.FreshTicks != s.Ticks {
+		t.Errorf("%d trips in %d ticks, %d of them fresh: expected a market that trades, and is closed at weekends", len(s.Trades), s.Ticks, s.FreshTicks)
 	}
 	replayAll(t, dir)
 }
@@ -53,7 +51,7 @@ func TestRecordedMarkets(t *testing.T) {
 			`economics: {capital: "100000"}`,
 		}},
 		{"altbtc-1m-2017-11.csv", []string{
-			"tick: {interval: 1m}", "oracle: {maxAge: 150s}", `economics: {gasUnitCost: "0"}`,
+			`economics: {gasUnitCost: "0"}`,
 		}},
 	} {
 		t.Run(m.file, func(t *testing.T) {
