@@ -96,6 +96,9 @@ func TestEachRowOfAFileIsOneTick(t *testing.T) {
 		{"reentry", "L.FL", "cooldownTicks: 1", "1@100 to 3@102 strategy; 1 Cooldown"},
 		{"gap-up", "LLLLF", "", "1@100.2 to 5@104 strategy"},
 		{"expected-daily", "L..F", "", "1@101 to 4@99 strategy"},
+		{"monthly", "L..F", "", "1@101 to 4@99 strategy"},
+		{"volume-one", "L..F", "", "1@101 to 4@99 strategy"},
+		{"volume-sum", "L..F", "", "1@101 to 4@99 strategy"},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			d := readFile(t, "testdata/"+c.file+".csv")

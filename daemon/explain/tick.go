@@ -46,6 +46,8 @@ func describeTarget(t *core.Tick) string {
 		return describeSignal(t)
 	case got == nil && len(pushed) > 0:
 		return "the strategy pushed nothing new"
+	case t.Obs.Unlock:
+		return "this extra tick only cleared the kernel's nonce after its sell"
 	case got == nil:
 		return "the strategy was not queried"
 	case got.Missing != "":

@@ -125,8 +125,8 @@ func beforeDash(c *cobra.Command, args []string) []string {
 	return args
 }
 
-// readRecording reads files, or the recording of that name that is bundled with taud. Each price of
-// the latter lasts a tick, as under taud run.
+// readRecording reads files, or the recording of that name that is bundled with taud. tick is the
+// length of the candles that are built from trades.
 func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
 	shipped, err := series.Get(names[0])
 	if err != nil {
@@ -140,8 +140,8 @@ func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
 		return nil, fmt.Errorf("--data: expected %s alone, found %s too; a strategy's program goes after --", names[0], names[1])
 	}
 	candles := bytes.NewBufferString("ts_ms,open,high,low,close,volume\n")
-	for i, row := range shipped.Rows {
-		fmt.Fprintf(candles, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", shipped.Rows[0].MS+int64(i)*tick.Milliseconds(), row.Price)
+	for _, row := range shipped.Rows {
+		fmt.Fprintf(candles, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", row.MS, row.Price)
 	}
 	s, err := candle.Read(names[0], candles, tick)
 	if err != nil {

@@ -17,7 +17,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 )
 
 // search runs all combinations and prints the table.
@@ -38,15 +37,11 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 	for _, note := range data.Notes {
 		fmt.Fprintln(warn, "note:", note)
 	}
-	shipped := slices.Contains(series.Names(), f.data[0])
 	for i := range grid.Len() {
 		settings := grid.At(i)
 		one, err := backtestConfig(file, settings)
 		if err != nil {
 			return err
-		}
-		if shipped && i > 0 && one.Tick.Interval != s.Candidates[0].Config.Tick.Interval {
-			return fmt.Errorf("--set tick.interval: expected one value, because each price of %s lasts a tick; found several", f.data[0])
 		}
 		if data.Aggregated && i > 0 && one.Tick.Interval != s.Candidates[0].Config.Tick.Interval {
 			return errors.New("--set tick.interval: expected one value, because the trades become candles of that length; found several")

@@ -24,8 +24,7 @@ func TestASearchFromTheCommandLine(t *testing.T) {
 	if err := os.WriteFile(data, []byte(candles), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data, "--set", "tick.interval=1m",
-		"--set", "oracle.maxAge=150s"}
+	args := []string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", data}
 	two := append(args[:len(args):len(args)], "--set", "strategy.signal.bandBps=0,10", "--set", "strategy.signal.targetBps=100..200/100")
 	code, stdout, stderr := command(t, append(two, "--csv")...)
 	rows, err := csv.NewReader(strings.NewReader(stdout)).ReadAll()
@@ -45,11 +44,6 @@ func TestASearchFromTheCommandLine(t *testing.T) {
 	}
 	if code, _, stderr := command(t, "replay", filepath.Join(dir, "out")); code != 0 {
 		t.Errorf("replay: %d, %s", code, stderr)
-	}
-	if code, _, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", "sp500-daily",
-		"--set", "tick.interval=50s,1m", "--set", "oracle.maxAge=150s"); code != 2 ||
-		!strings.Contains(stderr, "each price of sp500-daily lasts a tick") {
-		t.Errorf("a shipped recording and two intervals: expected a refusal, found %d, %s", code, stderr)
 	}
 	if code, _, stderr := command(t, append(args, "--set", "strategy.signal.band=1")...); code != 2 || !strings.Contains(stderr, "signal.band") {
 		t.Errorf("an unknown key: expected its name, found %d, %s", code, stderr)
