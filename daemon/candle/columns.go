@@ -80,7 +80,7 @@ func (h header) price(name string) int {
 		names = append(names, name[:1])
 	}
 	if name == "close" {
-		names = append(names, "closelast", "last", "price")
+		names = append(names, "closelast", "last", "price", "adjclose")
 	}
 	return h.find(names...)
 }
@@ -130,7 +130,7 @@ func (t *table) byName(line int, sample [][]string) error {
 	case found < 4:
 		return refuse(t.name, line, "expected a column %s, found none; name the columns open, high, low and close", priceNames[slices.Index(t.prices[:], none)])
 	}
-	if h.find("adjclose", "adjustedclose") != none {
+	if adjusted := h.find("adjclose", "adjustedclose"); adjusted != none && adjusted != t.prices[3] {
 		t.notes.add("Adj Close is ignored: prices are not adjusted for dividends")
 	}
 	return nil
@@ -163,7 +163,10 @@ func (t *table) byPosition(line int, sample [][]string) error {
 		t.clock, next = 1, 2
 	}
 	switch left := len(first) - next; {
-	case left == 2 || slices.Contains([]string{"b", "s", "buy", "sell"}, at(first, next+2)): // Kraken
+	case left == 6 && (first[3] == "buy" || first[3] == "sell"): // freqtrade: time, ID, type, side, price, amount, cost
+		t.kind, t.prices, t.volume = tradeRows, [4]int{4, 4, 4, 4}, 5
+		return nil
+	case left == 2 || at(first, next+2) == "b" || at(first, next+2) == "s": // Kraken
 		t.kind, t.prices, t.volume = tradeRows, [4]int{next, next, next, next}, next+1
 		return nil
 	case left < 4:

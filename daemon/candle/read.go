@@ -263,7 +263,10 @@ func objectsToCSV(text []byte) (string, bool) {
 	for _, row := range rows {
 		separator := byte('\n')
 		for _, name := range names {
-			out, separator = append(append(out, separator), row[name]...), ','
+			out, separator = append(out, separator), ','
+			if value := row[name]; len(value) > 0 && value[0] != '{' && value[0] != '[' {
+				out = append(out, value...)
+			}
 		}
 	}
 	return string(out), true

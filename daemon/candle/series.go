@@ -153,6 +153,11 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 			kept = append(kept, next)
 		case next.Candle == last.Candle:
 			r.notes.count("repeated rows skipped", next.table.name, next.line)
+		case nearlyEqual(&next.Candle, &last.Candle):
+			r.notes.count("repeated rows that differ only by rounding skipped", next.table.name, next.line)
+			if len(next.Volume) > len(last.Volume) {
+				*last = next
+			}
 		default:
 			return nil, refuse(next.table.name, next.line, "the candle of %s differs from the one at %s; delete the wrong one, "+
 				"and check for a second symbol, or local times that repeat when daylight saving ends",
@@ -160,6 +165,14 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 		}
 	}
 	return kept, nil
+}
+
+// nearlyEqual allows 0.001 % in prices and 0.1 % in volume. CryptoDataDownload's files repeat some
+// rows with fewer digits.
+func nearlyEqual(a, b *Candle) bool {
+	near := func(v, w, parts fixed.Value) bool { return max(v-w, w-v) <= v/parts }
+	return near(a.Open, b.Open, 1e5) && near(a.High, b.High, 1e5) && near(a.Low, b.Low, 1e5) && near(a.Close, b.Close, 1e5) &&
+		near(a.Volume.Clamped(), b.Volume.Clamped(), 1e3)
 }
 
 // commonestSpacing returns the shortest of the commonest distances between sorted rows. The lengths

@@ -69,6 +69,10 @@ func blank(row []string) bool {
 
 // records yields each line's number and fields. The fields are valid until the next one.
 func (t *table) records(yield func(int, []string) bool) {
+	if !strings.Contains(t.text, `"`) {
+		t.unquotedRecords(yield)
+		return
+	}
 	r := csv.NewReader(strings.NewReader(t.text))
 	r.Comma, r.FieldsPerRecord, r.ReuseRecord, r.TrimLeadingSpace = t.separator, -1, true, t.separator != '\t'
 	for {
@@ -83,6 +87,24 @@ func (t *table) records(yield func(int, []string) bool) {
 			fields[i] = strings.TrimSpace(field)
 		}
 		if line, _ := r.FieldPos(0); !yield(line, fields) {
+			return
+		}
+	}
+}
+
+// unquotedRecords is records for a text without quotes. Unlike encoding/csv, it copies nothing.
+func (t *table) unquotedRecords(yield func(int, []string) bool) {
+	var fields []string
+	line := 0
+	for text := range strings.Lines(t.text) {
+		if line++; strings.TrimSpace(text) == "" {
+			continue
+		}
+		fields = fields[:0]
+		for field := range strings.SplitSeq(text, string(t.separator)) {
+			fields = append(fields, strings.TrimSpace(field))
+		}
+		if !yield(line, fields) {
 			return
 		}
 	}
@@ -224,8 +246,7 @@ func (t *table) readRow(line int, fields []string) error {
 		skipped = "empty rows skipped"
 	case slices.Equal(fields, t.header):
 		skipped = "repeated headers skipped"
-	case len(fields) < t.width && !blank(t.header[min(len(fields), len(t.header)):]), len(fields) < t.width && t.header == nil,
-		len(fields) > t.width && !blank(fields[t.width:]):
+	case len(fields) < t.width && (t.header == nil || !blank(t.header[len(fields):])), len(fields) > t.width && !blank(fields[t.width:]):
 		return refuse(t.name, line, "expected %d fields, found %d; fix or delete the line", t.width, len(fields))
 	case empty == len(t.prices):
 		skipped = "empty rows skipped"
