@@ -154,7 +154,7 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 		case next.Candle == last.Candle:
 			r.notes.count("repeated rows skipped", next.table.name, next.line)
 		case nearlyEqual(&next.Candle, &last.Candle):
-			r.notes.count("repeated rows that differ only by rounding skipped", next.table.name, next.line)
+			r.notes.count("repeated rows that differ slightly skipped", next.table.name, next.line)
 			if len(next.Volume) > len(last.Volume) {
 				*last = next
 			}
@@ -167,12 +167,13 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 	return kept, nil
 }
 
-// nearlyEqual allows 0.001 % in prices and 0.1 % in volume. CryptoDataDownload's files repeat some
-// rows with fewer digits.
+// nearlyEqual allows 0.1 % in open and volume, and 0.001 % in the other prices. CryptoDataDownload
+// repeats some rows with fewer digits, and with the previous close as the open. Without a volume,
+// two quiet candles could be that close by chance.
 func nearlyEqual(a, b *Candle) bool {
 	near := func(v, w, parts fixed.Value) bool { return max(v-w, w-v) <= v/parts }
-	return near(a.Open, b.Open, 1e5) && near(a.High, b.High, 1e5) && near(a.Low, b.Low, 1e5) && near(a.Close, b.Close, 1e5) &&
-		near(a.Volume.Clamped(), b.Volume.Clamped(), 1e3)
+	return near(a.Open, b.Open, 1e3) && near(a.High, b.High, 1e5) && near(a.Low, b.Low, 1e5) && near(a.Close, b.Close, 1e5) &&
+		a.Volume != "0" && near(a.Volume.Clamped(), b.Volume.Clamped(), 1e3)
 }
 
 // commonestSpacing returns the shortest of the commonest distances between sorted rows. The lengths
