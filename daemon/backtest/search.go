@@ -40,7 +40,7 @@ type Search struct {
 	ReleaseAfter    time.Duration
 	// NewStrategy returns a candidate's strategy for one run, and a function that closes it. The
 	// strategy is nil for the built-in signal. Without NewStrategy all candidates use that signal.
-	NewStrategy func(*config.Config) (loop.Strategy, func() error)
+	NewStrategy func(context.Context, *config.Config) (loop.Strategy, func() error, error)
 	// Progress, if set, is called after each run with the number of runs so far and the total.
 	// Calls may be concurrent.
 	Progress func(done, all int)
@@ -189,8 +189,10 @@ func (w *worker) run(ctx context.Context, s *Search, c *Candidate, d *Data) (r R
 	}
 	o := Options{Config: c.Config, Data: d, Specs: c.Specs, RestartStrategy: s.RestartStrategy, ReleaseAfter: s.ReleaseAfter, noCurve: true}
 	if s.NewStrategy != nil {
-		strategy, end := s.NewStrategy(c.Config)
-		o.Strategy = strategy
+		var end func() error
+		if o.Strategy, end, err = s.NewStrategy(ctx, c.Config); err != nil {
+			return r, err
+		}
 		defer func() { err = errors.Join(err, end()) }()
 	}
 	sum, err := run(ctx, &o, w.specs, &unrecorded{}, &replay.Replayer{})

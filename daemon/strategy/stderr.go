@@ -65,6 +65,8 @@ func (l *logged) print(line string) {
 		fmt.Fprintln(l.plain, line)
 	case allowed:
 		l.log.Info("strategy stderr", "text", line)
+	case !dropping && l.plain != nil:
+		fmt.Fprintln(l.plain, "taud: the strategy prints too much; some lines are dropped")
 	case !dropping:
 		l.log.Info("the strategy writes too much to stderr; dropping lines until its next request", "linesPerRequest", logPerRequest)
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/report/picture"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 type backtestFlags struct {
@@ -29,6 +28,7 @@ type backtestFlags struct {
 	data               []string
 	ledger, report     string
 	json, csv, restart bool
+	candleByCandle     bool
 	releaseAfter       time.Duration
 	sets               []string
 	holdout            string
@@ -54,6 +54,8 @@ func backtestCommand() *cobra.Command {
 	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: price, equity, guards and trades")
 	c.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	c.Flags().BoolVar(&f.restart, "restart-strategy", false, "restart the strategy's program if it exits, instead of ending the run")
+	c.Flags().BoolVar(&f.candleByCandle, "candle-by-candle", false,
+		"ask the strategy at each candle, as a live agent does, instead of once for all candles")
 	c.Flags().DurationVar(&f.releaseAfter, "release-after", 0,
 		"release a manual quarantine, such as after the drawdown limit, after this delay (0: it ends the run)")
 	c.Flags().StringArrayVar(&f.sets, "set", nil,
@@ -64,10 +66,6 @@ func backtestCommand() *cobra.Command {
 	_ = c.MarkFlagRequired("data")
 	return c
 }
-
-// backtestTimeout bounds the wait for a strategy's response in a backtest. A strategy that needs
-// longer is considered hung.
-const backtestTimeout = 30 * time.Second
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
 	grid, err := manifest.ParseGrid(f.sets)
@@ -157,10 +155,14 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 		return errors.New("--csv requires --set with several values")
 	}
 	o.Dir, o.Version, o.RestartStrategy, o.ReleaseAfter = f.ledger, fullVersion(), f.restart, f.releaseAfter
-	if s := backtestStrategy(o.Config, warn); s != nil {
-		o.Strategy = s
-		defer func() { err = errors.Join(err, s.Close()) }()
+	strategies := newBacktestStrategies(f, o.Data, warn)
+	defer func() { err = errors.Join(err, strategies.Close()) }()
+	s, end, err := strategies.open(ctx, o.Config, warn)
+	if err != nil {
+		return found(err)
 	}
+	defer func() { err = errors.Join(err, end()) }()
+	o.Strategy = s
 	if f.report != "" {
 		o.Watch = picture.New(picture.Columns, false)
 	}
@@ -178,17 +180,6 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 		return json.NewEncoder(out).Encode(result)
 	}
 	return result.Print(out)
-}
-
-// backtestStrategy returns the configured strategy, or nil for the built-in signal. On a virtual
-// clock a slow response is never late, so a slow machine does not change the result. For the same
-// reason a program that exited is restarted immediately.
-func backtestStrategy(c *config.Config, warn io.Writer) agent.Strategy {
-	s := agent.NewStrategy(c, backtestTimeout, stderrLog(warn))
-	if program, ok := s.(*strategy.Exec); ok {
-		program.Pause = 0
-	}
-	return s
 }
 
 func writeReport(file, name string, s *backtest.Summary, p *picture.Picture) error {

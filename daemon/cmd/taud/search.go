@@ -59,12 +59,10 @@ func search(ctx context.Context, out, warn io.Writer, f *backtestFlags, file *ma
 		}
 		s.Candidates = append(s.Candidates, candidate)
 	}
-	s.NewStrategy = func(c *config.Config) (loop.Strategy, func() error) {
-		own := backtestStrategy(c, io.Discard)
-		if own == nil {
-			return nil, func() error { return nil }
-		}
-		return own, own.Close
+	strategies := newBacktestStrategies(f, data, warn)
+	defer strategies.Close()
+	s.NewStrategy = func(ctx context.Context, c *config.Config) (loop.Strategy, func() error, error) {
+		return strategies.open(ctx, c, io.Discard)
 	}
 	s.Progress = searchProgress(warn)
 	result, err := s.Run(ctx)

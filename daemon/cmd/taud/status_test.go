@@ -44,3 +44,26 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 		t.Errorf("without a daemon: expected exit 1 and what to do, found exit %d, %s", code, stderr)
 	}
 }
+
+func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
+	t.Parallel()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	free := l.Addr().String()
+	if err := l.Close(); err != nil {
+		t.Fatal(err)
+	}
+	dir := folder(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	config := filepath.Join(dir, "agent.yaml")
+	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
+	waitFor(t, "a strategy that is down", func() bool {
+		_, out, _ := command(t, "status", "--config", config, "--listen", free)
+		return strings.Contains(out, "the strategy is down: it missed") && strings.Contains(out, "in a row: the service could not be reached")
+	})
+	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {
+		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
+	}
+	end()
+}

@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 
-	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -120,6 +118,3 @@ func scanTick(dir string, from, tick uint64) (*ledger.Record, error) {
 	}
 	return found, nil
 }
-
-// stderrLog returns a log that writes to w.
-func stderrLog(w io.Writer) logr.Logger { return logr.FromSlogHandler(slog.NewTextHandler(w, nil)) }

@@ -335,6 +335,13 @@ func TestAStartAndAHaltSayWhy(t *testing.T) {
 	a.until("/events", func(c *contents) bool { return c.Level == "bad" && strings.Contains(c.State, "record 7 is damaged") })
 }
 
+func TestAStrategyThatIsDownIsNotShownInGreen(t *testing.T) {
+	a := start(t, t.TempDir(), true)
+	a.ticks(100, nil)
+	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, StrategyDown: "missed 3 responses in a row"}})
+	a.until("/events", func(c *contents) bool { return c.Level == "warn" && strings.Contains(c.State, "missed 3 responses") })
+}
+
 // TestThePageIsNeverWaitedFor commits while nobody takes up records, and while readers do not read.
 func TestThePageIsNeverWaitedFor(t *testing.T) {
 	a := start(t, t.TempDir(), false)

@@ -1,0 +1,75 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/backtest"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+)
+
+// backtestTimeout bounds the wait for a strategy's response in a backtest. A strategy that needs
+// longer is considered hung.
+const backtestTimeout = 30 * time.Second
+
+// backtestStrategies provides the strategy of each run over one recording. It must be closed.
+type backtestStrategies struct {
+	strategy.Batch
+	candleByCandle bool
+	stderr         io.Writer
+	warned         sync.Map
+}
+
+func newBacktestStrategies(f *backtestFlags, data *backtest.Data, stderr io.Writer) *backtestStrategies {
+	s := &backtestStrategies{stderr: stderr, candleByCandle: f.candleByCandle || f.restart || data.Kind != backtest.Candles}
+	s.Candles, s.Warn = data.Candles, s.warn
+	return s
+}
+
+// warn prints each warning once.
+func (s *backtestStrategies) warn(text string) {
+	if _, repeated := s.warned.LoadOrStore(text, true); !repeated && text != "" {
+		fmt.Fprintln(s.stderr, "warning:", text)
+	}
+}
+
+// open returns a run's strategy, or nil for the built-in signal, and a function that closes it. A
+// program that is asked candle by candle prints to log.
+//
+// On a virtual clock a slow response is never late, so a slow machine does not change the result.
+// For the same reason a program that exited is restarted immediately.
+func (s *backtestStrategies) open(ctx context.Context, c *config.Config, log io.Writer) (loop.Strategy, func() error, error) {
+	nothing := func() error { return nil }
+	own := agent.NewStrategy(c, backtestTimeout, logr.Discard())
+	if own == nil {
+		return nil, nothing, nil
+	}
+	if program, ok := own.(*strategy.Exec); ok {
+		program.Pause, program.Stderr = 0, s.stderr
+		if !s.candleByCandle && c.Strategy.Every <= 1 {
+			signals, err := s.Signals(ctx, program.Program)
+			if err != nil {
+				return nil, nil, err
+			}
+			if signals != nil {
+				s.warn(strategy.CheckHistory(c.Strategy.History, signals.Window()))
+				return signals, nothing, nil
+			}
+		}
+		program.Stderr = log
+	}
+	return own, func() error {
+		if declared, ok := own.(interface{ Window() int }); ok {
+			s.warn(strategy.CheckHistory(c.Strategy.History, declared.Window()))
+		}
+		return own.Close()
+	}, nil
+}

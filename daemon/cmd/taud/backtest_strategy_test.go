@@ -1,0 +1,76 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// backtestScript backtests a script on 400 hourly candles. The script is next to the manifest, where
+// the sandbox lets it read no other file.
+func backtestScript(t *testing.T, dir, script string, flags ...string) (code int, stdout, stderr string) {
+	t.Helper()
+	csv := []byte("time,open,high,low,close,volume\n")
+	random, price := rand.New(rand.NewPCG(1, 2)), 10_000
+	for i := range 400 {
+		next := price + random.IntN(101) - 50
+		csv = fmt.Appendf(csv, "%d,%d,%d,%d,%d,1\n", 1_704_067_200+3600*i, price, max(price, next)+20, min(price, next)-20, next)
+		price = next
+	}
+	put(t, dir, "candles.csv", string(csv))
+	put(t, dir, "script.py", script)
+	return command(t, slices.Concat([]string{"backtest", "--config", filepath.Join(dir, "agent.yaml"), "--data", filepath.Join(dir, "candles.csv")},
+		flags, []string{"--", tier.Program(t, "python3"), filepath.Join(dir, "script.py")})...)
+}
+
+func TestColumnsAndCandleByCandleWriteTheSameLedger(t *testing.T) {
+	const script = `
+import taud
+def wants(candles):
+    c = candles["close"]
+    return ["keep" if i < 5 else {"want": "long", "size": 0.5, "why": "high"} if x > max(c[i - 5:i]) else "flat" if x < min(c[i - 5:i]) else "keep"
+            for i, x in enumerate(c)]
+taud.run(wants, window=6)
+`
+	dir := folder(t, `economics: {capital: "100000", tradeQuantity: "1", feeBpsBuy: 1, feeBpsSell: 1}`, "risk: {stopLossBps: 60, cooldownTicks: 0}")
+	var ledgers []string
+	for i, flags := range [][]string{nil, {"--candle-by-candle"}} {
+		ledger := filepath.Join(dir, fmt.Sprint("ledger", i))
+		code, stdout, stderr := backtestScript(t, dir, script, append(flags, "--ledger", ledger)...)
+		if code != 0 || !strings.Contains(stderr, "set it to at least 5") || strings.Contains(stdout+stderr, "no look-ahead") {
+			t.Fatalf("%v: expected a result and a warning about the history, found %d, %s%s", flags, code, stdout, stderr)
+		}
+		if code, _, stderr := command(t, "replay", ledger); code != 0 {
+			t.Errorf("%v: replay: %d, %s", flags, code, stderr)
+		}
+		ledgers = append(ledgers, strings.Join(lines(t, ledger), "\n"))
+	}
+	if buys := strings.Count(ledgers[0], `"act":{"side":"buy"`); buys < 10 || ledgers[0] != ledgers[1] {
+		t.Errorf("expected equal ledgers with at least 10 buys, found %d buys, and %d and %d bytes", buys, len(ledgers[0]), len(ledgers[1]))
+	}
+}
+
+func TestABacktestReportsWhatIsWrongWithAScript(t *testing.T) {
+	for body, want := range map[string]string{
+		`["long" if b > a else "flat" for a, b in zip(c["close"], c["close"][1:] + [0])]`: "look-ahead bias",
+		`c["Close"]`: "script.py\", line 3, in wants\n",
+	} {
+		code, stdout, stderr := backtestScript(t, folder(t), "import taud\ndef wants(c):\n    return "+body+"\ntaud.run(wants, 1)")
+		if code == 0 || stdout != "" || strings.Count(stderr, want) != 1 {
+			t.Errorf("%s: expected no result, and %q once, found %d, %s%s", body, want, code, stdout, stderr)
+		}
+	}
+}
+
+func TestASearchOverRiskSettingsAsksOnce(t *testing.T) {
+	const script = "import taud\ndef wants(c):\n    print('asked for', len(c['close']))\n    return ['long'] * len(c['close'])\ntaud.run(wants, 1)"
+	code, _, stderr := backtestScript(t, folder(t), script, "--set", "risk.stopLossBps=100,200,300", "--folds", "2")
+	if code != 0 || strings.Count(stderr, "asked for 400\n") != 1 {
+		t.Errorf("expected one request for all candles, found %d, %s", code, stderr)
+	}
+}
