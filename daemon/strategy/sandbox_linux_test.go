@@ -218,7 +218,8 @@ func TestAProgramsResourcesAreBounded(t *testing.T) {
 func TestAProgramIsKilledFirstWhenMemoryRunsOut(t *testing.T) {
 	needSandbox(t)
 	s := strategy.NewExec(strategy.Program{
-		Command: []string{"sh", "-c", `read -r _; echo "pid $$."; read -r _`}, Dir: t.TempDir(), Timeout: time.Minute,
+		Command: []string{"sh", "-c", `read -r _; echo '{"tick": 1, "want": "keep", "why": "pid '$$'."}'; read -r _`},
+		Dir:     t.TempDir(), Timeout: time.Minute,
 	})
 	defer s.Close()
 	response := fmt.Sprintf("%+v", s.Ask(t.Context(), &strategy.Request{Tick: 1}))
