@@ -167,12 +167,12 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 	return kept, nil
 }
 
-// nearlyEqual allows 0.1 % in open and volume, and 0.001 % in the other prices. CryptoDataDownload
+// nearlyEqual allows 0.001 % in the close, and 0.1 % in the other values. CryptoDataDownload
 // repeats some rows with fewer digits, and with the previous close as the open. Without a volume,
 // two quiet candles could be that close by chance.
 func nearlyEqual(a, b *Candle) bool {
 	near := func(v, w, parts fixed.Value) bool { return max(v-w, w-v) <= v/parts }
-	return near(a.Open, b.Open, 1e3) && near(a.High, b.High, 1e5) && near(a.Low, b.Low, 1e5) && near(a.Close, b.Close, 1e5) &&
+	return near(a.Open, b.Open, 1e3) && near(a.High, b.High, 1e3) && near(a.Low, b.Low, 1e3) && near(a.Close, b.Close, 1e5) &&
 		a.Volume != "0" && near(a.Volume.Clamped(), b.Volume.Clamped(), 1e3)
 }
 

@@ -73,7 +73,7 @@ func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 	flags.VisitAll(func(f *pflag.Flag) { f.Usage += " [$" + variable(f) + "]" })
 	c.Flags().AddFlagSet(flags)
 	c.PreRunE = func(c *cobra.Command, args []string) (err error) {
-		a.machine.Program = args
+		a.machine.Program = args[len(beforeDash(c, args)):]
 		flags.VisitAll(func(f *pflag.Flag) {
 			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
 				err = fmt.Errorf("%s: expected a value of type %s, as for --%s", variable(f), f.Value.Type(), f.Name)

@@ -61,3 +61,15 @@ func TestASearchOverTheProgramsArguments(t *testing.T) {
 		t.Fatalf("expected a header and two different results, found %d, %s%s, %v", code, stdout, stderr, err)
 	}
 }
+
+// A shell expands --data *.csv to several arguments. None of them is the strategy's program.
+func TestABacktestReadsSeveralFiles(t *testing.T) {
+	dir := folder(t)
+	put(t, dir, "a.csv", "1704067200,1,1,1,1,1\n1704067260,1,1,1,1,1")
+	put(t, dir, "b.csv", "1704067320,1,1,1,1,1\n1704067380,1,1,1,1,1")
+	code, stdout, stderr := command(t, "backtest", "--config", filepath.Join(dir, "agent.yaml"), "--set", "tick.interval=1m",
+		"--data", filepath.Join(dir, "a.csv"), filepath.Join(dir, "b.csv"))
+	if code != 0 || !strings.Contains(stdout, "4 candles") || !strings.Contains(stdout, "2 files joined") {
+		t.Errorf("expected one series of 4 candles, found exit %d, %s%s", code, stdout, stderr)
+	}
+}
