@@ -98,7 +98,7 @@ var mayImport = map[string][]string{
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain",
+		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain", "daemon/fixed",
 		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/preflight", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
