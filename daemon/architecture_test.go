@@ -79,9 +79,9 @@ var mayImport = map[string][]string{
 		"daemon/explain", "daemon/loop", "daemon/preflight"},
 	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
-	"daemon/report/picture": {"daemon/core", "daemon/fixed"},
+	"daemon/report/chart": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
-		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/picture",
+		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/chart",
 		"daemon/preflight", "daemon/report/history",
 	},
 	"daemon/report/history": {"daemon/core/...", "daemon/explain", "daemon/fixed"},
@@ -105,7 +105,7 @@ var mayImport = map[string][]string{
 	// the paper venue.
 	"daemon/backtest": {
 		"api/v1alpha1", "daemon/candle", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger",
-		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/picture", "daemon/venue", "daemon/venue/paper",
+		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/chart", "daemon/venue", "daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.
 	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},

@@ -20,7 +20,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
@@ -42,8 +41,6 @@ type Options struct {
 	// ReleaseAfter is the delay after which a quarantine that needs manual release is released. At
 	// 0 such a quarantine ends the run.
 	ReleaseAfter time.Duration
-	// Watch, if set, collects every tick for a report.
-	Watch *picture.Picture
 
 	// noCurve leaves Summary.Curve empty, which speeds up a search.
 	noCurve bool
@@ -77,6 +74,8 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.Settings = settings(o.Config)
+	s.Measure()
 	s.Took = time.Since(begun)
 	return s, nil
 }
@@ -145,9 +144,6 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	benchmark, err := hold(ctx, c, o.Data)
 	if err != nil {
 		return nil, err
-	}
-	if o.Watch != nil {
-		o.Watch.Hold = benchmark.Qty
 	}
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{

@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
@@ -36,7 +36,6 @@ type book struct {
 	byCandle bool
 	point    Point   // the candle that is forming, or the last tick
 	curve    []Point // nil if it is not kept
-	lost     int64   // the drawdown at the last point, in millionths
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -47,8 +46,7 @@ type book struct {
 	last                            core.State
 	lastPrice                       fixed.Value
 
-	picture *picture.Picture
-	err     error // the first overflow
+	err error // the first overflow
 }
 
 // done is an order and the venue's response. more is true if earlier responses had fills of the
@@ -62,7 +60,7 @@ type done struct {
 func newBook(c *config.Config, o *Options) *book {
 	cash := c.Params.Capital
 	b := &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		missed: missedEntries{}, stops: c.Params.Risk.Stops, byCandle: o.Data.Kind == Candles, picture: o.Watch}
+		missed: missedEntries{}, stops: c.Params.Risk.Stops, byCandle: o.Data.Kind == Candles}
 	if !o.noCurve {
 		b.curve = make([]Point, 0, len(o.Data.Candles))
 	}
@@ -137,11 +135,12 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 		b.begin(&candle.Candle{MS: o.MS, Open: price, High: price, Low: price, Close: price}, s)
 		b.end(s)
 	}
-	if b.picture != nil {
-		b.picture.Add(&picture.Tick{
-			Tick: s.Tick, MS: o.MS, Facts: &d.Facts, Quarantine: &s.Quarantine, Holding: s.Position.Qty > 0, Equity: b.point.Equity - s.Burned,
-			Drawdown: b.lost,
-		})
+	if len(b.curve) > 0 { // the tick is at the close of the last point
+		p := &b.curve[len(b.curve)-1]
+		p.Tick, p.Flags = s.Tick, chart.FlagsOf(&d.Facts, &s.Quarantine, p.Held)
+		if s.Quarantine.Active {
+			p.Quarantine = s.Quarantine.Reason
+		}
 	}
 }
 
@@ -172,10 +171,6 @@ func (b *book) end(s *core.State) {
 	}
 }
 
-// million is the number of parts of a peak of equity. A chart shows such a small drawdown, and a
-// hundred parts are a basis point.
-const million = 1_000_000
-
 // mark values the account at the current point's close, and tracks its drawdown. Burned amounts are
 // added back, because a burn is not a loss of the strategy.
 func (b *book) mark(s *core.State) {
@@ -184,11 +179,10 @@ func (b *book) mark(s *core.State) {
 	b.point.Equity = earned
 	b.peak = max(b.peak, earned)
 	lost := m.sub(b.peak, earned)
+	b.drawdown = max(b.drawdown, lost)
 	if b.peak > 0 {
-		b.lost = int64(m.keep(fixed.MulDiv(lost, million, b.peak, fixed.Ceil)))
+		b.drawdownBps = max(b.drawdownBps, int64(m.keep(fixed.MulDiv(lost, fixed.BpsScale, b.peak, fixed.Ceil))))
 	}
-	const bp = million / fixed.BpsScale
-	b.drawdown, b.drawdownBps = max(b.drawdown, lost), max(b.drawdownBps, (b.lost+bp-1)/bp)
 	b.err = m.err
 }
 
@@ -204,7 +198,6 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 			if n := len(b.trades); n > 0 {
 				b.trades[n-1].Burned = m.add(b.trades[n-1].Burned, did.Qty)
 			}
-			b.remember(did, b.lastPrice)
 		}
 		return
 	}
@@ -235,9 +228,6 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 		t.Gross, t.Costs.Slippage = m.add(t.Gross, ideal), m.add(t.Costs.Slippage, m.sub(ideal, real))
 		t.sold, t.got = m.add(t.sold, f.Qty), m.add(t.got, real)
 	}
-	if len(did.Fills) > 0 {
-		b.remember(did, did.Fills[0].Price)
-	}
 	if did.Result.Final() && did.Side == core.Buy {
 		b.buys++
 	} else if did.Result.Final() {
@@ -253,19 +243,12 @@ func (b *book) take(did *done, tick uint64, ms int64) {
 	b.trades, b.open = append(b.trades, *t), nil
 }
 
-// remember marks an order in the picture.
-func (b *book) remember(did *done, price fixed.Value) {
-	if b.picture != nil {
-		b.picture.Mark(did.Side, price, did.Qty, explain.Reason(did.Action.Reason))
-	}
-}
-
 // summary closes the accounts. An open position is marked at the last price.
 func (b *book) summary(d *Data) (*Summary, error) {
 	m := checked{b.err}
 	s := &Summary{
 		Data: DataSummary{Kind: d.Kind, Rows: len(d.Rows), Digest: d.Digest, SpacingMS: d.SpacingMS, FirstMS: d.Rows[0].MS,
-			LastMS: d.Rows[len(d.Rows)-1].MS},
+			LastMS: d.Rows[len(d.Rows)-1].MS, Notes: d.Notes},
 		Ticks: b.ticks, FreshTicks: b.fresh, QuarantinedTicks: b.quarantined,
 		Buys: b.buys, Sells: b.sells, RejectedOrders: b.rejected, Trades: b.trades,
 		Burned: b.last.Burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
@@ -286,6 +269,7 @@ func (b *book) summary(d *Data) (*Summary, error) {
 		}
 	}
 	if b.open != nil {
+		s.OpenEntry, s.OpenMS = b.last.Position.Entry, b.open.EntryMS
 		s.PnL.Costs.plus(&b.open.Costs, &m)
 		s.PnL.Gross = m.add(m.add(s.PnL.Gross, b.open.Gross), m.keep(s.OpenQty.Mul(b.lastPrice, fixed.Floor)))
 	}

@@ -1,8 +1,10 @@
 package backtest
 
 import (
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 // Point is one candle of a run, and the account at its close. In a recording of trades it is one
@@ -18,6 +20,10 @@ type Point struct {
 	// Stop is the higher of the stop-loss and the trailing stop during the candle, and Target is the
 	// take-profit. Each is 0 if it is not set, or without a position.
 	Stop, Target fixed.Value
+	// Tick is the tick at the close. Flags has its guards, and Quarantine the reason of an active one.
+	Tick       uint64
+	Flags      chart.Flags
+	Quarantine core.Code
 }
 
 // MissedEntries counts the long signals that met no position and opened none, for one reason.

@@ -1,71 +1,118 @@
 package backtest
 
 import (
+	"bytes"
+	"compress/gzip"
 	_ "embed"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"html/template"
 	"io"
-	"time"
+	"math"
 
-	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
-//go:embed report.html
-var reportPage string
+var (
+	//go:embed report.html
+	reportPage string
+	//go:embed report.css
+	reportStyle string
+	//go:embed report.js
+	reportScript string
+)
 
-var reportTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"moment": moment, "percent": percent, "share": share, "signed": signed, "direction": direction, "exitClock": exitClock,
-	"entryClock": func(ms int64) string { return time.UnixMilli(ms).UTC().Format(time.DateTime) },
-	"duration":   func(ms int64) time.Duration { return time.Duration(ms) * time.Millisecond },
-	"ordinal":    func(i int) int { return i + 1 },
-	"total": func(c Costs) (fixed.Value, error) {
-		var m checked
-		sum := c.total(&m)
-		return sum, m.err
-	},
-}).Parse(reportPage))
+// reportColumns is the most candles that a report holds one by one. A longer run is merged, which
+// bounds the chart's share of the file to a few megabytes.
+const reportColumns = 1 << 17
 
-// Report writes a run as one HTML page that needs no network and no other file. p is what Run was
-// given as Watch. Equal runs give equal pages.
-func Report(w io.Writer, name string, s *Summary, p *picture.Picture) error {
-	if p.Empty() {
-		return fmt.Errorf("report of %s: the chart data is empty, because no run was recorded in it", name)
+// Report writes the result of [Run] as one HTML page that needs no network and no other file. Equal
+// runs give equal pages.
+func Report(w io.Writer, name string, s *Summary) error {
+	if len(s.Curve) == 0 {
+		return fmt.Errorf("report of %s: the run has no candle to show", name)
 	}
-	return reportTemplate.Execute(w, struct {
+	page, err := template.New("report").Funcs(template.FuncMap{
+		"percent": percent, "share": share, "amount": amount, "change": change, "tone": tone, "heat": heat,
+		"money": s.money, "price": s.price, "gain": s.gain, "clock": s.clock,
+		"held":    func(t Trade) string { return span(t.ExitMS - t.EntryMS) },
+		"ordinal": func(i int) int { return i + 1 },
+		"costs":   func(t Trade) string { return s.money(t.Gross - t.Net) },
+	}).Parse(reportPage)
+	if err != nil {
+		return err
+	}
+	data, err := pack(s.chart())
+	if err != nil {
+		return err
+	}
+	style, script := chart.Style(reportStyle), chart.Script(reportScript)
+	return page.Execute(w, struct {
 		*Summary
-		Name    string
-		Picture *picture.Picture
-		Style   template.CSS
-		Charts  template.HTML
-		Script  template.JS
-	}{s, name, p, template.CSS(picture.Style), template.HTML(picture.Charts), template.JS(picture.Script)})
+		Name, Subtitle, Policy, Chart string
+		Figures                       []figure
+		Years                         []year
+		Style                         template.CSS
+		Charts                        template.HTML
+		Script                        template.JS
+	}{s, name, s.describeData(), chart.Policy(style, script), data, s.figures(), s.years(),
+		template.CSS(style), template.HTML(chart.HTML), template.JS(script)})
 }
 
-// exitClock returns the exit's time, with its day if that differs from the entry's.
-func exitClock(entry, exit int64) string {
-	const day = 86_400_000
-	layout := "15:04:05"
-	if exit/day != entry/day {
-		layout = "01-02 " + layout
+func (s *Summary) chart() *chart.Chart {
+	c := chart.New(reportColumns)
+	if s.Hold.Qty > 0 {
+		c.Hold = &chart.Hold{Capital: s.EquityStart, Qty: s.Hold.Qty, Entry: s.Hold.Entry}
 	}
-	return time.UnixMilli(exit).UTC().Format(layout)
+	s.drawdowns(func(p *Point, drawdown float64) {
+		c.Add(&chart.Point{Tick: p.Tick, MS: p.MS, Open: p.Open, High: p.High, Low: p.Low, Close: p.Close, Equity: p.Equity.Rounded(),
+			Drawdown: int64(math.Round(drawdown * 1e6)), Stop: p.Stop, TakeProfit: p.Target, Flags: p.Flags, Quarantine: p.Quarantine})
+	})
+	for i := range s.Trades {
+		t := &s.Trades[i]
+		c.Mark(t.EntryMS, chart.Order{Side: core.Buy, Price: t.Entry, Qty: t.Qty, Reason: fmt.Sprint("trade ", i+1)})
+		c.Mark(t.ExitMS, chart.Order{Side: core.Sell, Price: t.Exit, Qty: t.Qty, Reason: t.Reason + ", " + change(t.Return)})
+		if t.Burned > 0 {
+			c.Mark(t.ExitMS, chart.Order{Side: core.Burn, Qty: t.Burned})
+		}
+	}
+	if s.OpenQty > 0 {
+		c.Mark(s.OpenMS, chart.Order{Side: core.Buy, Price: s.OpenEntry, Qty: s.OpenQty, Reason: "still open"})
+	}
+	return c
 }
 
-// direction returns the CSS class of a gain or a loss.
-func direction(v fixed.Value) string {
+// pack returns the chart's JSON, gzipped and in URL-safe base64, as report.js unpacks it.
+func pack(c *chart.Chart) (string, error) {
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	err := errors.Join(json.NewEncoder(z).Encode(c), z.Close())
+	return base64.RawURLEncoding.EncodeToString(packed.Bytes()), err
+}
+
+// tone returns the CSS class of a gain or a loss.
+func tone(f *float64) string {
 	switch {
-	case v > 0:
+	case f == nil || *f == 0:
+		return ""
+	case *f > 0:
 		return "up"
-	case v < 0:
-		return "down"
 	}
-	return ""
+	return "down"
 }
 
-func signed(v fixed.Value) string {
-	if v > 0 {
-		return "+" + v.String()
+// heat returns the CSS class of a month's return. It is stronger from 1 % and from 5 %.
+func heat(f *float64) string {
+	switch {
+	case tone(f) == "":
+		return ""
+	case math.Abs(*f) >= 0.05:
+		return tone(f) + " heat3"
+	case math.Abs(*f) >= 0.01:
+		return tone(f) + " heat2"
 	}
-	return v.String()
+	return tone(f) + " heat1"
 }

@@ -5,35 +5,38 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/backtest"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
 // TestTheReportShowsEveryPartAndEscapesText also executes each optional part of the template,
 // because the compiler does not check its field names.
 func TestTheReportShowsEveryPartAndEscapesText(t *testing.T) {
-	p := picture.New(picture.Columns, false)
 	s, err := backtest.Run(t.Context(), backtest.Options{
-		Config: byHand(t), Data: readFile(t, "testdata/trades.csv"), Dir: t.TempDir(), Version: "test", Specs: bundled(t), Watch: p,
+		Config: byHand(t), Data: readFile(t, "testdata/trades.csv"), Dir: t.TempDir(), Version: "test", Specs: bundled(t),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	const markup = "<img src=x>"
 	s.Ended, s.Notes, s.Strategy = markup, []string{markup}, &backtest.StrategyStats{Requests: 3, Missing: 1, Why: markup}
+	s.Data.Notes, s.MissedEntries = []string{markup}, []backtest.MissedEntries{{Reason: markup, Signals: 7}}
 	s.Releases, s.RejectedOrders, s.OpenQty, s.Burned = 2, 4, val("1.5"), val("0.25")
 	s.Quarantines = []backtest.Quarantines{{Reason: "OracleStale", Incidents: 5, Ticks: 6}}
 	s.Trades[0].Reason, s.Trades[0].Forced, s.Trades[0].Burned = markup, true, s.Burned
 
 	var page strings.Builder
-	if err := backtest.Report(&page, markup, s, p); err != nil {
+	if err := backtest.Report(&page, markup, s); err != nil {
 		t.Fatal(err)
 	}
 	if strings.Contains(page.String(), markup) {
 		t.Errorf("expected %s to be escaped, found it in the page", markup)
 	}
+	if strings.Contains(page.String(), "unsafe-") {
+		t.Error("expected a policy of hashes, found one that allows unsafe sources")
+	}
 	for _, want := range []string{
 		"<h1>&lt;img src=x&gt;: backtest", "Ended early", "1.5 still open, 4 orders rejected", "5 OracleStale (6 ticks)", "2 quarantines",
-		"3 requests, 1 without a response", "forced</span>", "<td>0.25</td></tr>", s.Ledger.Head, ").show({",
+		"3 requests, 1 without a response", "forced</span>", "<td>0.25", s.Ledger.Head,
+		"<dt>Sharpe</dt><dd class=\"\">n/a<small>less than a day of data", "<dt>economics.capital</dt>", "<td>7</td>", "Copyright (c) 2022 Leon Sorokin",
 	} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("expected %q in the page, found none", want)

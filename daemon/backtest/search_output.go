@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // printed is how many candidates Print shows. WriteCSV and JSON have all.
@@ -82,4 +84,11 @@ func describe(keys, values []string) string {
 		all[i] = key + "=" + values[i]
 	}
 	return strings.Join(all, " ")
+}
+
+func signed(v fixed.Value) string {
+	if v > 0 {
+		return "+" + amount(v)
+	}
+	return amount(v)
 }

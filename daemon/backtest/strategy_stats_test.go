@@ -33,6 +33,7 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 	if want := (backtest.StrategyStats{Requests: 100, Missing: 50, Why: "it slept"}); s.Strategy == nil || *s.Strategy != want {
 		t.Errorf("expected %+v, found %+v", want, s.Strategy)
 	}
+	s.Statistics = nil // an undefined one is null
 	text, err := json.Marshal(s)
 	if err != nil || len(s.Trades) > 0 || strings.Contains(string(text), "null") {
 		t.Errorf("expected no trips and no null, found %s, %v", text, err)

@@ -2,9 +2,6 @@ package backtest
 
 import (
 	"fmt"
-	"io"
-	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -38,6 +35,9 @@ type Summary struct {
 	MissedEntries []MissedEntries `json:"missed_entries,omitempty"`
 	// Curve has a point for each candle. A search leaves it empty.
 	Curve []Point `json:"-"`
+	// Statistics and Settings are set by Run. A search leaves them empty.
+	Statistics *Statistics `json:"statistics,omitempty"`
+	Settings   []Setting   `json:"settings,omitempty"`
 	// Hold is the buy-and-hold benchmark.
 	Hold Hold `json:"hold"`
 	// Burned is the burned part of the realized profit.
@@ -49,6 +49,9 @@ type Summary struct {
 	// OpenQty is the position at the end, in base units. It is marked at the last price, without
 	// the costs of selling it.
 	OpenQty fixed.Value `json:"open_qty"`
+	// OpenEntry is that position's average entry price, and OpenMS the time of its first fill.
+	OpenEntry fixed.Value `json:"open_entry,omitzero"`
+	OpenMS    int64       `json:"open_ms,omitzero"`
 	// MaxDrawdown is the largest fall from a peak of equity, with burned amounts added back.
 	// MaxDrawdownBps is the largest fall in basis points of its peak.
 	MaxDrawdown    fixed.Value `json:"max_drawdown"`
@@ -113,6 +116,8 @@ type DataSummary struct {
 	LastMS  int64 `json:"last_ms"`
 	// TickMS is the time between two ticks.
 	TickMS int64 `json:"tick_ms"`
+	// Notes report what was detected and repaired in the files.
+	Notes []string `json:"notes,omitempty"`
 }
 
 // LedgerSummary describes the ledger of the run.
@@ -159,6 +164,8 @@ type Trade struct {
 	Gross fixed.Value `json:"gross"`
 	Costs
 	Net fixed.Value `json:"net"`
+	// Return is Net / (Qty * Entry). It is set with the Statistics.
+	Return *float64 `json:"return"`
 	// Burned is the burned part of the trade's profit.
 	Burned fixed.Value `json:"burned"`
 	// Reason is why the agent sold, such as strategy or stop-loss. Forced reports whether the
@@ -174,68 +181,6 @@ type Quarantines struct {
 	Reason    core.Code `json:"reason"`
 	Incidents int       `json:"incidents"`
 	Ticks     uint64    `json:"ticks"`
-}
-
-// Print writes a human-readable summary.
-func (s *Summary) Print(w io.Writer) error {
-	var b strings.Builder
-	t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	row := func(name, format string, args ...any) { fmt.Fprintf(t, name+"\t"+format+"\n", args...) }
-	row("data", "%d %s, %s to %s", s.Data.Rows, s.Data.Kind, moment(s.Data.FirstMS), moment(s.Data.LastMS))
-	if s.Ended != "" {
-		row("ended early", "%s; use --release-after to continue", s.Ended)
-	}
-	row("ticks", "%d, %s with fresh prices, %s in quarantine", s.Ticks, share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
-	row("trades", "%d, %d won; %d buys, %d sells, %d orders rejected", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
-	for i, e := range s.Exits {
-		row(first(i, "  exits"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, e.Net)
-	}
-	row("gross", "%s", s.PnL.Gross)
-	row("  fees", "%s", s.PnL.Fees)
-	row("  slippage", "%s", s.PnL.Slippage)
-	row("  gas", "%s", s.PnL.Gas)
-	row("net", "%s", s.PnL.Net)
-	row("buy and hold", "%s, %s bought at %s and sold at %s", s.Hold.Net, s.Hold.Qty, s.Hold.Entry, s.Hold.Exit)
-	row("burned", "%s", s.Burned)
-	row("equity", "%s to %s", s.EquityStart, s.EquityEnd)
-	if s.OpenQty > 0 {
-		row("open position", "%s at the last price", s.OpenQty)
-	}
-	row("max drawdown", "%s, at most %s of a peak", s.MaxDrawdown, percent(s.MaxDrawdownBps))
-	row("exposure", "%s of the ticks", percent(s.ExposureBps))
-	for i, q := range s.Quarantines {
-		row(first(i, "quarantines"), "%d %s, %d ticks", q.Incidents, q.Reason, q.Ticks)
-	}
-	if s.Releases > 0 {
-		row("", "%d released manually", s.Releases)
-	}
-	if a := s.Strategy; a != nil {
-		row("strategy", "%d requests, %d without a response", a.Requests, a.Missing)
-		if a.Missing > 0 {
-			row("", "the first one because %s", a.Why)
-		}
-	}
-	if s.Ledger != nil {
-		row("ledger", "%d records, %s", s.Ledger.Records, s.Ledger.Origin)
-		row("head", "%s", s.Ledger.Head)
-	}
-	row("took", "%v", s.Took.Round(time.Millisecond))
-	for _, n := range s.Notes {
-		row("note", "%s", n)
-	}
-	if err := t.Flush(); err != nil {
-		return err
-	}
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-// first returns name for the first of several rows, and nothing for the others.
-func first(i int, name string) string {
-	if i > 0 {
-		return ""
-	}
-	return name
 }
 
 func moment(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04:05.999Z") }

@@ -34,6 +34,10 @@ func (r *release) downloadable() error {
 	if err != nil {
 		return err
 	}
+	uplot, err := os.ReadFile(filepath.Join(r.root, "daemon/report/chart/uplot/LICENSE"))
+	if err != nil {
+		return err
+	}
 	var plugins []any
 	for _, p := range platforms {
 		for _, name := range p.programs {
@@ -48,7 +52,11 @@ func (r *release) downloadable() error {
 			if err != nil {
 				return err
 			}
-			packed, err := r.archive([]entry{{name, 0o755, content}, {"LICENSE", 0o644, license}})
+			files := []entry{{name, 0o755, content}, {"LICENSE", 0o644, license}}
+			if name == taud { // it embeds uPlot, which the list of Go modules does not show
+				files = append(files, entry{"LICENSE.uplot", 0o644, uplot})
+			}
+			packed, err := r.archive(files)
 			if err != nil {
 				return err
 			}

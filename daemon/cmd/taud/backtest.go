@@ -9,7 +9,6 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,7 +19,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
 type backtestFlags struct {
@@ -51,7 +49,7 @@ func backtestCommand() *cobra.Command {
 	c.Flags().StringArrayVar(&f.data, "data", nil,
 		"files of candles or trades (CSV or JSON, also in zip or gzip) that make one series, or sp500-daily, which comes with taud")
 	c.Flags().StringVar(&f.ledger, "ledger", "", "a new or empty folder for the ledger (default: nothing is recorded)")
-	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: price, equity, guards and trades")
+	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: statistics, candles, equity and trades")
 	c.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	c.Flags().BoolVar(&f.restart, "restart-strategy", false, "restart the strategy's program if it exits, instead of ending the run")
 	c.Flags().BoolVar(&f.candleByCandle, "candle-by-candle", false,
@@ -163,16 +161,12 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 	}
 	defer func() { err = errors.Join(err, end()) }()
 	o.Strategy = s
-	if f.report != "" {
-		o.Watch = picture.New(picture.Columns, false)
-	}
 	result, err := backtest.Run(ctx, o)
 	if err != nil {
 		return found(err)
 	}
-	result.Notes = slices.Concat(o.Data.Notes, result.Notes)
 	if f.report != "" {
-		if err := writeReport(f.report, o.Config.Name, result, o.Watch); err != nil {
+		if err := writeReport(f.report, o.Config.Name, result); err != nil {
 			return err
 		}
 	}
@@ -182,10 +176,10 @@ func single(ctx context.Context, out, warn io.Writer, f *backtestFlags, o backte
 	return result.Print(out)
 }
 
-func writeReport(file, name string, s *backtest.Summary, p *picture.Picture) error {
+func writeReport(file, name string, s *backtest.Summary) error {
 	out, err := os.Create(file)
 	if err != nil {
 		return err
 	}
-	return errors.Join(backtest.Report(out, name, s, p), out.Close())
+	return errors.Join(backtest.Report(out, name, s), out.Close())
 }

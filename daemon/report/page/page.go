@@ -15,12 +15,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
 )
 
 const (
-	// latestTicks are shown one by one. All other ticks share the columns of the whole run.
-	latestTicks, wholeColumns = 400, 600
 	// pastRecords is how far back the page reads the ledger after a start. That takes about a
 	// second of CPU time.
 	pastRecords = 10_000
@@ -53,8 +50,7 @@ type Page struct {
 	// next is the sequence number of the first record that was not shown yet.
 	next       uint64
 	last       *core.Tick
-	latest     *picture.Picture
-	whole      *picture.Picture
+	plots      plots
 	activities []activity // the newest first
 
 	made [2]struct { // the contents of latest and whole, as JSON
@@ -78,10 +74,9 @@ func New(o Options) *Page {
 	if o.History == nil {
 		o.History = history.New(history.Agent{})
 	}
-	return &Page{
-		Options: o, records: make(chan record, waitingRecords),
-		latest: picture.New(latestTicks, true), whole: picture.New(wholeColumns, false),
-	}
+	p := &Page{Options: o, records: make(chan record, waitingRecords)}
+	p.plots.reset()
+	return p
 }
 
 // Ledger is a ledger whose new records a page shows.
@@ -188,18 +183,18 @@ func (p *Page) take(r record) {
 			p.outcome(&o)
 			p.History.Outcome(&o)
 		}
-	case ledger.KindBoot, ledger.KindCommand, ledger.KindSnapshot, ledger.KindShutdown:
+	case ledger.KindBoot:
+		var b core.Boot
+		if json.Unmarshal(r.body, &b) == nil {
+			p.plots.stops = b.Params.Risk.Stops
+		}
+	case ledger.KindCommand, ledger.KindSnapshot, ledger.KindShutdown:
 	}
 }
 
 func (p *Page) tick(t *core.Tick) {
+	p.plots.tick(t)
 	p.last = t
-	shown := picture.Tick{
-		Tick: t.Tick, MS: t.Obs.MS, Facts: t.Facts, Quarantine: &t.Quarantine, Holding: t.Position > 0, Equity: t.Facts.Equity,
-		Drawdown: 100 * t.Facts.Risk.DrawdownBps,
-	}
-	p.latest.Add(&shown)
-	p.whole.Add(&shown)
 	kind := "idle"
 	switch {
 	case t.Act != nil:
@@ -211,6 +206,7 @@ func (p *Page) tick(t *core.Tick) {
 }
 
 func (p *Page) step(s *core.Step) {
+	p.plots.intent(s.Act)
 	kind := "idle"
 	if s.Exit != "" {
 		kind = string(core.Sell)
@@ -231,17 +227,10 @@ func (p *Page) outcome(o *core.Outcome) {
 		text += ": " + o.Reason
 	}
 	for i, f := range o.Fills {
-		if i == 0 {
-			p.latest.Mark(o.Side, f.Price, f.Qty, string(o.Result))
-			p.whole.Mark(o.Side, f.Price, f.Qty, string(o.Result))
-		}
 		if i < 3 {
 			text += fmt.Sprintf(", %s at %s", f.Qty, f.Price)
 		}
 	}
-	if o.Side == core.Burn && o.Result == core.Filled {
-		p.latest.Mark(o.Side, 0, 0, "")
-		p.whole.Mark(o.Side, 0, 0, "")
-	}
+	p.plots.outcome(o)
 	p.addActivity(activity{From: p.last.Tick, To: p.last.Tick, Kind: string(o.Result), Text: text})
 }

@@ -1,7 +1,7 @@
 
 // The page shows the content of the events. Every text is set as text, never as HTML.
 (() => {
-  const at = id => document.getElementById(id), pictures = charts(at("charts"));
+  const at = id => document.getElementById(id), view = charts(at("charts"));
   const make = (name, text, of = "") => Object.assign(document.createElement(name), { textContent: text, className: of });
   const group = (name, ...parts) => { const e = make(name, ""); e.append(...parts); return e; };
   const shown = {};
@@ -40,9 +40,9 @@
     list("sources", now.sources, check);
     list("preflight", now.preflight, check);
     list("activities", now.activities, s => Object.assign(group("li", make("b", s.from === s.to ? `tick ${s.to}` : `${s.from} to ${s.to}`), make("span", s.text)), { className: s.kind }));
-    at("empty").hidden = Boolean(now.picture.times);
-    at("charts").className = now.picture.times ? "" : "empty";
-    pictures.show(now.picture);
+    at("empty").hidden = now.chart.time.length > 0;
+    at("charts").className = now.chart.time.length ? "" : "empty";
+    view.show(now.chart);
   }
 
   function lost() {

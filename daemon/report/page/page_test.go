@@ -80,7 +80,8 @@ func start(t *testing.T, dir string, reading bool) *agent {
 	}
 	t.Cleanup(a.stop)
 	if led.Head().Size == 0 {
-		a.commit(ledger.KindBoot, core.Boot{Name: "sp500"})
+		a.commit(ledger.KindBoot, core.Boot{Name: "sp500", Params: core.Params{Risk: guard.RiskLimits{
+			Stops: guard.StopLimits{LossBps: 200, TrailingBps: 400, ProfitBps: 1000}}}})
 	}
 	return a
 }
@@ -159,15 +160,15 @@ type contents struct {
 		From, To   uint64
 		Kind, Text string
 	}
-	Picture struct {
-		First, Last, Width uint64
-		Price              struct{ Low, High []float64 }
-		Marks              []struct {
-			T uint64
-			S string
-			P float64
+	Chart struct {
+		Last                  uint64
+		Tick                  []int64
+		Low, Stop, TakeProfit []float64
+		Orders                []struct {
+			Column      int
+			Side, Price string
 		}
-		Quarantines []struct{ From, To uint64 }
+		Quarantine []core.Code
 	}
 }
 
@@ -206,7 +207,7 @@ func (a *agent) until(path string, as func(*contents) bool) *contents {
 }
 
 func at(tick uint64) func(*contents) bool {
-	return func(c *contents) bool { return c.Picture.Last == tick && strings.HasPrefix(c.State, "Trading") }
+	return func(c *contents) bool { return c.Chart.Last == tick && strings.HasPrefix(c.State, "Trading") }
 }
 
 func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
@@ -221,15 +222,19 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 			c.Why != a.why[7] {
 			t.Errorf("found %q, %q, %q, %q", c.Name, c.Level, c.State, c.Why)
 		}
-		p := c.Picture
-		if !reflect.DeepEqual(p.Price.Low, []float64{100, 101, 102, 103, 104, 105, 106, 107}) || p.First != 1 {
+		p := c.Chart
+		if !reflect.DeepEqual(p.Low, []float64{100, 101, 102, 103, 104, 105, 106, 107}) || p.Tick[0] != 1 {
 			t.Errorf("expected the prices 100 to 107 from tick 1 on, found %+v", p)
 		}
-		if len(p.Marks) != 1 || p.Marks[0].T != 3 || p.Marks[0].S != "buy" || p.Marks[0].P != 102.5 {
-			t.Errorf("expected the buy of tick 3 at the fill's price of 102.5, found %+v", p.Marks)
+		if len(p.Orders) != 1 || p.Orders[0].Column != 2 || p.Orders[0].Side != "buy" || p.Orders[0].Price != "102.5" {
+			t.Errorf("expected the buy of tick 3 at the fill's price of 102.5, found %+v", p.Orders)
 		}
-		if len(p.Quarantines) != 1 || p.Quarantines[0].From != 6 || p.Quarantines[0].To != 7 {
-			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantines)
+		if !reflect.DeepEqual(p.Quarantine, []core.Code{5: core.OracleStale, 6: core.OracleStale, 7: ""}) {
+			t.Errorf("expected a quarantine at ticks 6 to 7, found %+v", p.Quarantine)
+		}
+		// The trailing stop passes the stop-loss at a high of 105.
+		if !reflect.DeepEqual(p.Stop, []float64{0, 0, 0, 100.45, 100.45, 100.8, 101.76, 102.72}) || p.TakeProfit[7] != 112.75 {
+			t.Errorf("expected the stops and the take-profit of an entry at 102.5, found %v and %v", p.Stop, p.TakeProfit)
 		}
 		var said []string
 		for _, s := range c.Activities {
@@ -254,8 +259,8 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 
 	a = start(t, dir, true)
 	for i, path := range []string{"/events", "/events?whole"} {
-		c := a.until(path, func(c *contents) bool { return c.Picture.Last == 8 })
-		if !reflect.DeepEqual(c.Picture, before[i].Picture) || !reflect.DeepEqual(c.Activities, before[i].Activities) || c.Why != before[i].Why {
+		c := a.until(path, func(c *contents) bool { return c.Chart.Last == 8 })
+		if !reflect.DeepEqual(c.Chart, before[i].Chart) || !reflect.DeepEqual(c.Activities, before[i].Activities) || c.Why != before[i].Why {
 			t.Errorf("%s after a restart: expected\n%+v\nfound\n%+v", path, before[i], c)
 		}
 	}

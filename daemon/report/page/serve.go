@@ -4,13 +4,12 @@ import (
 	"bytes"
 	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"encoding/hex"
 	"net/http"
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 var (
@@ -25,18 +24,13 @@ var (
 // document is the whole page. It is the same for every agent: what it shows comes as events.
 // documentID identifies it, and policy allows its style and script.
 var (
-	document, policy = assemble(picture.Style+style, picture.Script+script)
+	document, policy = assemble(chart.Style(style), chart.Script(script))
 	documentID       = func() string { sum := sha256.Sum256(document); return hex.EncodeToString(sum[:8]) }()
 )
 
 func assemble(style, script string) (page []byte, policy string) {
-	hash := func(text string) string {
-		sum := sha256.Sum256([]byte(text))
-		return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
-	}
-	text := strings.NewReplacer("{{style}}", style, "{{script}}", script, "{{charts}}", picture.Charts).Replace(layout)
-	return []byte(text), "default-src 'none'; connect-src 'self'; img-src data:; style-src " + hash(style) + "; script-src " + hash(script) +
-		"; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	text := strings.NewReplacer("{{style}}", style, "{{script}}", script, "{{charts}}", chart.HTML).Replace(layout)
+	return []byte(text), chart.Policy(style, script) + "; connect-src 'self'; img-src data:; frame-ancestors 'none'"
 }
 
 // Document serves the page.

@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/preflight"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/report/picture"
+	"github.com/taudaemon/taudaemon/daemon/report/chart"
 )
 
 // contents is what the page's script shows. Its texts are human-readable.
@@ -24,16 +24,16 @@ type contents struct {
 	Document string `json:"document"`
 	Name     string `json:"name"`
 	// Level classifies the state: good, warn, bad or wait.
-	Level      string           `json:"level"`
-	State      string           `json:"state"`
-	Why        string           `json:"why"`
-	Cards      []fact           `json:"cards"`
-	Guards     []check          `json:"guards"`
-	Sources    []check          `json:"sources"`
-	Preflight  []check          `json:"preflight"`
-	Activities []activity       `json:"activities"`
-	Ledger     []fact           `json:"ledger"`
-	Picture    *picture.Picture `json:"picture"`
+	Level      string       `json:"level"`
+	State      string       `json:"state"`
+	Why        string       `json:"why"`
+	Cards      []fact       `json:"cards"`
+	Guards     []check      `json:"guards"`
+	Sources    []check      `json:"sources"`
+	Preflight  []check      `json:"preflight"`
+	Activities []activity   `json:"activities"`
+	Ledger     []fact       `json:"ledger"`
+	Chart      *chart.Chart `json:"chart"`
 }
 
 type fact struct {
@@ -121,8 +121,8 @@ func (p *Page) text(whole bool) ([]byte, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := p.contents(&status)
-	if c.Picture = p.latest; whole {
-		c.Picture = p.whole
+	if c.Chart = p.plots.latest; whole {
+		c.Chart = p.plots.whole
 	}
 	text, err := json.Marshal(c)
 	m.at, m.text = time.Now(), text

@@ -1,6 +1,6 @@
-// Package browser drives a headless Chromium with chromedp, to test the daemon's page and to take
-// screenshots of it. It is in the integration module because the DevTools bindings are slow to
-// compile.
+// Package browser drives a headless Chromium with chromedp, to test the daemon's page and the
+// backtest's report, and to take screenshots. It is in the integration module because the DevTools
+// bindings are slow to compile.
 package browser
 
 import (
@@ -9,10 +9,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
@@ -97,10 +100,27 @@ func (b *Browser) Until(expression string) error {
 // Press presses keys, which are characters or constants of chromedp's package kb.
 func (b *Browser) Press(keys string) error { return chromedp.Do(b.tab, chromedp.KeyEvent(keys)) }
 
-// Screenshot writes the whole page to a WebP file, a format that chromedp.FullScreenshot lacks.
+// Drag drags the mouse across an element, between two shares of its width.
+func (b *Browser) Drag(selector string, from, to float64) error {
+	box, err := chromedp.Run(b.tab, chromedp.Evaluate[struct{ X, Y, Width, Height float64 }](
+		fmt.Sprintf(`{ const e = document.querySelector(%q); e.scrollIntoView(); e.getBoundingClientRect().toJSON() }`, selector)))
+	if err != nil {
+		return err
+	}
+	x0, x1, y := box.X+from*box.Width, box.X+to*box.Width, box.Y+box.Height/2
+	return chromedp.Do(b.tab,
+		chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x0, y),
+		chromedp.MouseEvent(input.DispatchMouseEventTypeMousePressed, x0, y, chromedp.ButtonLeft),
+		chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, x1, y, chromedp.ButtonLeft),
+		chromedp.MouseEvent(input.DispatchMouseEventTypeMouseReleased, x1, y, chromedp.ButtonLeft))
+}
+
+// Screenshot writes the whole page to a file, in the format of its extension: png, or webp, which
+// chromedp.FullScreenshot lacks.
 func (b *Browser) Screenshot(file string) error {
 	shot, err := chromedp.Call(b.tab, page.CaptureScreenshot, page.CaptureScreenshotParams{
-		Format: page.CaptureScreenshotFormatWebp, Quality: new(int64(80)), CaptureBeyondViewport: new(true),
+		Format:  page.CaptureScreenshotFormat(strings.TrimPrefix(filepath.Ext(file), ".")),
+		Quality: new(int64(80)), CaptureBeyondViewport: new(true),
 	})
 	if err != nil {
 		return err

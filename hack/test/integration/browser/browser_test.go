@@ -77,8 +77,9 @@ func serve(t *testing.T) (url string, stop func()) {
 		}
 	}
 	server.Set(report.Snapshot{
-		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 9, Position: v1alpha1.PositionReport{Quantity: "0"},
-			Ledger: &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(led.Head().Size), Head: led.Head().Leaf.String()}},
+		Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 9, Capital: "1000", MaxLossPerDay: "50",
+			Position: v1alpha1.PositionReport{Quantity: "0", PnLToday: "0"},
+			Ledger:   &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(led.Head().Size), Head: led.Head().Leaf.String()}},
 		Sources: []report.Source{
 			{Name: "kraken", OK: true, Price: "100.5", AgeMillis: new(int64(1200))},
 			{Name: "coinbase", Why: markup + strings.Repeat("x", 200)},
@@ -87,11 +88,10 @@ func serve(t *testing.T) (url string, stop func()) {
 	return "http://" + server.Addr().String() + "/", stop
 }
 
-// TestInABrowser opens the page of an agent whose strategy writes HTML. It also reads the charts by
-// keyboard, and stops the daemon.
-func TestInABrowser(t *testing.T) {
+// start starts a browser. until waits for a JavaScript expression to be truthy.
+func start(t *testing.T) (b *browser.Browser, until func(expression string)) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
-	defer cancel()
+	t.Cleanup(cancel)
 	b, err := browser.Start(ctx)
 	if errors.Is(err, browser.ErrNotInstalled) {
 		tier.Missing(t, "Chromium: %v", err)
@@ -99,20 +99,26 @@ func TestInABrowser(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer b.Close()
-	until := func(expression string) {
+	t.Cleanup(func() { _ = b.Close() })
+	return b, func(expression string) {
 		t.Helper()
 		if err := b.Until(expression); err != nil {
 			t.Fatal(err)
 		}
 	}
+}
 
+// TestInABrowser opens the page of an agent whose strategy writes HTML. It also reads the charts by
+// keyboard, and stops the daemon.
+func TestInABrowser(t *testing.T) {
+	b, until := start(t)
 	url, stop := serve(t)
 	if err := b.Open(url, 390, 800, true); err != nil {
 		t.Fatal(err)
 	}
-	until(`document.querySelectorAll("#charts svg path").length > 2 && document.getElementById("why").textContent.includes("<img src=x")`)
+	until(`document.querySelectorAll("#charts canvas").length === 4 && document.getElementById("why").textContent.includes("<img src=x")`)
 	until(`document.querySelector("#sources .no:last-child")?.textContent.startsWith("coinbase<img src=x")`)
+	until(`/capital: 1,000Max loss per day50/.test(document.getElementById("cards").textContent)`)
 	until(`document.images.length === 0 && document.scripts.length === 1`)
 	until(`document.documentElement.scrollWidth <= 390`)
 

@@ -23,6 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/oracle/series"
@@ -34,8 +35,11 @@ import (
 // silentAt is the tick at which the prices stop for a while, which leads to a quarantine.
 const (
 	ticks, silentAt = 100_000, 900
-	interval        = 250 // milliseconds
+	interval        = 250                 // milliseconds
+	capital         = 100_000 * fixed.One // as in the manifest of taud init
 )
+
+var format = flag.String("format", "webp", "the pictures' format: webp or png")
 
 func main() {
 	taud := flag.String("taud", "bin/taud", "the program taud")
@@ -182,9 +186,11 @@ func play(dir string, to *page.Ledger, until func(*core.Tick) bool) (last *core.
 // report returns what the loop would report after the tick.
 func (s *scene) report(t *core.Tick, led *ledger.Ledger) v1alpha1.Report {
 	head := led.Head()
+	value, _ := t.Position.Mul(t.Facts.Price, fixed.Floor) // it is a part of the equity
 	r := v1alpha1.Report{
-		Phase: v1alpha1.PhaseRunning, Tick: int64(t.Tick), Healthy: t.Healthy, Position: v1alpha1.PositionReport{Quantity: t.Position.String()},
-		Ledger: &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(head.Size), Head: head.Leaf.String()},
+		Phase: v1alpha1.PhaseRunning, Tick: int64(t.Tick), Healthy: t.Healthy, Capital: capital.String(), MaxLossPerDay: (capital / 20).String(),
+		Position: v1alpha1.PositionReport{Quantity: t.Position.String(), Value: value.String(), PnLToday: (t.Facts.Equity - capital).String()},
+		Ledger:   &v1alpha1.LedgerReport{Origin: led.Origin(), Size: int64(head.Size), Head: head.Leaf.String()},
 	}
 	if q := t.Quarantine; q.Active {
 		r.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: q.Incident, Reason: string(q.Reason), SinceTick: int64(q.Since),
@@ -209,7 +215,7 @@ func sources(t *core.Tick) []report.Source {
 func (s *scene) pictures(b *browser.Browser, address string, tick uint64, out string) error {
 	ready := `document.getElementById("state").textContent !== "Connecting to the daemon"`
 	if tick > 0 {
-		ready = fmt.Sprintf(`document.getElementById("cards").textContent.endsWith("Tick%d") && document.querySelector("#charts svg")`, tick)
+		ready = fmt.Sprintf(`document.getElementById("cards").textContent.endsWith("Tick%d") && document.querySelector("#charts canvas")`, tick)
 	}
 	for _, width := range []int64{1280, 390} {
 		for _, dark := range []bool{false, true} {
@@ -220,14 +226,14 @@ func (s *scene) pictures(b *browser.Browser, address string, tick uint64, out st
 				return err
 			}
 			if s.whole { // the charts are redrawn
-				if err := b.Eval(`document.querySelector("#charts svg").id = "old"; document.getElementById("whole").click()`); err != nil {
+				if err := b.Eval(`document.getElementById("whole").click()`); err != nil {
 					return err
 				}
-				if err := b.Until(`!document.getElementById("old")`); err != nil {
+				if err := b.Until(`document.getElementById("span").textContent.startsWith("2023-11-14 22:13:2")`); err != nil {
 					return err
 				}
 			}
-			file := filepath.Join(out, fmt.Sprintf("%s-%d%s.webp", s.name, width, map[bool]string{true: "-dark"}[dark]))
+			file := filepath.Join(out, fmt.Sprintf("%s-%d%s.%s", s.name, width, map[bool]string{true: "-dark"}[dark], *format))
 			if err := b.Screenshot(file); err != nil {
 				return err
 			}

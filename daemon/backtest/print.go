@@ -1,0 +1,313 @@
+package backtest
+
+import (
+	"fmt"
+	"io"
+	"math"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// printedTrades is how many of the latest trades Print lists. The report and the JSON have all.
+const printedTrades = 10
+
+// Print writes the result of [Run] for a terminal: the tables first, and the key figures last, where
+// they stay on the screen.
+func (s *Summary) Print(w io.Writer) error {
+	var b strings.Builder
+	for _, part := range []struct {
+		write func(io.Writer)
+		flags uint
+	}{{s.printTrades, tabwriter.AlignRight}, {s.printMonths, tabwriter.AlignRight}, {s.printRun, 0}, {s.printFigures, 0}} {
+		before := b.Len()
+		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', part.flags)
+		part.write(t)
+		if err := t.Flush(); err != nil {
+			return err
+		}
+		if b.Len() > before {
+			b.WriteByte('\n')
+		}
+	}
+	_, err := io.WriteString(w, strings.TrimSuffix(b.String(), "\n"))
+	return err
+}
+
+func (s *Summary) printTrades(w io.Writer) {
+	if len(s.Trades) == 0 {
+		return
+	}
+	from := max(0, len(s.Trades)-printedTrades)
+	fmt.Fprintln(w, "trade\tentry (UTC)\texit (UTC)\tbought at\tsold at\tnet\treturn\t  exit reason")
+	for i, t := range s.Trades[from:] {
+		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\t%s\t%s\t  %s\n", from+i+1, s.clock(t.EntryMS), s.clock(t.ExitMS), s.price(t.Entry), s.price(t.Exit),
+			s.gain(t.Net), change(t.Return), t.Reason)
+	}
+	if from > 0 {
+		fmt.Fprintf(w, "  --report and --json list all %d trades\n", len(s.Trades))
+	}
+}
+
+func (s *Summary) printMonths(w io.Writer) {
+	if len(s.Statistics.Months) < 2 {
+		return
+	}
+	fmt.Fprintln(w, "%\tJan\tFeb\tMar\tApr\tMay\tJun\tJul\tAug\tSep\tOct\tNov\tDec\tyear\t")
+	for _, y := range s.years() {
+		fmt.Fprint(w, y.Name, "\t")
+		for _, m := range append(y.Months[:], &y.PeriodReturn) {
+			if m != nil {
+				fmt.Fprint(w, strings.TrimSuffix(change(m.Return), " %"))
+			}
+			fmt.Fprint(w, "\t")
+		}
+		fmt.Fprintln(w)
+	}
+}
+
+// rows returns a function that writes a named row.
+func rows(w io.Writer) func(name, format string, args ...any) {
+	return func(name, format string, args ...any) { fmt.Fprintf(w, name+"\t"+format+"\n", args...) }
+}
+
+func (s *Summary) printRun(w io.Writer) {
+	row := rows(w)
+	row("data", "%s", s.describeData())
+	for _, n := range s.Data.Notes {
+		row("", "%s", n)
+	}
+	name, line := "settings", ""
+	for _, set := range s.Settings {
+		pair := set.Path + "=" + set.Value
+		if line != "" && len(line)+len(pair) > 84 {
+			row(name, "%s", line[1:])
+			name, line = "", ""
+		}
+		line += " " + pair
+	}
+	row(name, "%s", strings.TrimSpace(line))
+	row("ticks", "%d, %s with fresh prices, %s in quarantine", s.Ticks, share(s.FreshTicks, s.Ticks), share(s.QuarantinedTicks, s.Ticks))
+	for i, q := range s.Quarantines {
+		row(first(i, "quarantines"), "%d %s, %d ticks", q.Incidents, q.Reason, q.Ticks)
+	}
+	if s.Releases > 0 {
+		row("", "%d released manually", s.Releases)
+	}
+	if a := s.Strategy; a != nil {
+		row("strategy", "%d requests, %d without a response", a.Requests, a.Missing)
+		if a.Missing > 0 {
+			row("", "the first one because %s", a.Why)
+		}
+	}
+	if s.Ledger != nil {
+		row("ledger", "%d records, %s", s.Ledger.Records, s.Ledger.Origin)
+		row("head", "%s", s.Ledger.Head)
+	}
+	row("took", "%v", s.Took.Round(time.Millisecond))
+	for _, n := range s.Notes {
+		row("note", "%s", n)
+	}
+}
+
+func (s *Summary) printFigures(w io.Writer) {
+	row, st := rows(w), s.Statistics
+	if s.Ended != "" {
+		row("ended early", "%s; use --release-after to continue", s.Ended)
+	}
+	row("trades", "%d, %d won; %d buys, %d sells, %d orders rejected", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
+	for i, e := range s.Exits {
+		row(first(i, "  exits"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, s.gain(e.Net))
+	}
+	for i, m := range s.MissedEntries {
+		row(first(i, "not entered"), "%s: %d", m.Reason, m.Signals)
+	}
+	if s.OpenQty > 0 {
+		row("open position", "%s bought at %s, valued at the last price", amount(s.OpenQty), s.price(s.OpenEntry))
+	}
+	row("gross", "%s", s.gain(s.PnL.Gross))
+	row("costs", "fees %s, slippage %s, gas %s", s.money(s.PnL.Fees), s.money(s.PnL.Slippage), s.money(s.PnL.Gas))
+	row("net", "%s", s.gain(s.PnL.Net))
+	if s.Burned != 0 {
+		row("burned", "%s", s.money(s.Burned))
+	}
+	for _, f := range s.figures() {
+		if f.Detail != "" {
+			f.Value += " (" + f.Detail + ")"
+		}
+		row(f.Name, "%s", f.Value)
+	}
+	row("exposure", "%s of the ticks", percent(s.ExposureBps))
+	if st.PeriodsPerYear != nil && s.Curve[len(s.Curve)-1].MS-s.Curve[0].MS < 90*dayMS {
+		row("", "annualized from less than 90 days: CAGR, Sharpe, Sortino and Calmar mean little")
+	}
+}
+
+// figure is a key figure, as the terminal and the report show it. Class is the CSS class of its
+// value.
+type figure struct{ Name, Value, Detail, Class string }
+
+// figures returns the key figures. The detail of an undefined one is the reason.
+func (s *Summary) figures() []figure {
+	st := s.Statistics
+	const short, noTrade = "less than a day of data", "no closed trade"
+	of := func(name string, v *float64, format func(*float64) string, detail, undefined string) figure {
+		if v == nil {
+			detail = undefined
+		}
+		return figure{Name: name, Value: format(v), Detail: detail}
+	}
+	// annual returns why an annualized figure is undefined.
+	annual := func(otherwise string) string {
+		if st.PeriodsPerYear == nil {
+			return short
+		}
+		return otherwise
+	}
+	perYear, expectancy := "", fixed.Value(0)
+	if st.PeriodsPerYear != nil {
+		perYear = fmt.Sprintf("%.0f returns a year", *st.PeriodsPerYear)
+	}
+	if st.Expectancy != nil {
+		expectancy = fixed.Value(math.Round(*st.Expectancy * float64(fixed.One)))
+	}
+	noCalmar := "no drawdown"
+	if st.CAGR == nil {
+		noCalmar = "no CAGR"
+	}
+	return []figure{
+		{"return", change(st.Return), fmt.Sprintf("equity %s to %s", s.money(s.EquityStart), s.money(s.EquityEnd)), tone(st.Return)},
+		{"buy and hold", change(st.HoldReturn), fmt.Sprintf("%s at equal size; market %s", s.gain(s.Hold.Net), change(st.MarketChange)),
+			tone(st.HoldReturn)},
+		of("CAGR", st.CAGR, change, "", annual("out of range")),
+		{Name: "max drawdown", Value: percent(s.MaxDrawdownBps), Detail: "at most " + s.money(s.MaxDrawdown)},
+		of("Sharpe", st.Sharpe, plain, perYear, annual("daily returns do not vary")),
+		of("Sortino", st.Sortino, plain, "", annual("no losing day, or only one day")),
+		of("Calmar", st.Calmar, plain, "", annual(noCalmar)),
+		of("win rate", st.WinRate, rate, fmt.Sprintf("%d of %d trades", s.Won, len(s.Trades)), noTrade),
+		of("profit factor", st.ProfitFactor, plain, "", "no losing trade"),
+		of("expectancy", st.MeanTrade, change, s.gain(expectancy)+" per trade", noTrade),
+		of("best trade", st.BestTrade, change, "", noTrade),
+		of("worst trade", st.WorstTrade, change, "", noTrade),
+	}
+}
+
+// year is a row of the monthly table. A month without a candle is nil.
+type year struct {
+	PeriodReturn
+	Months [12]*PeriodReturn
+}
+
+func (s *Summary) years() (all []year) {
+	months := s.Statistics.Months
+	for _, p := range s.periods(yearLayout) {
+		y := year{PeriodReturn: p}
+		for ; len(months) > 0 && strings.HasPrefix(months[0].Name, p.Name); months = months[1:] {
+			if t, err := time.Parse(monthLayout, months[0].Name); err == nil {
+				y.Months[t.Month()-1] = &months[0]
+			}
+		}
+		all = append(all, y)
+	}
+	return all
+}
+
+func (s *Summary) describeData() string {
+	kind := string(s.Data.Kind)
+	if s.Data.SpacingMS > 0 {
+		kind += " of " + span(s.Data.SpacingMS)
+	}
+	begin, end := s.Data.FirstMS-s.Data.SpacingMS, s.Data.LastMS-s.Data.SpacingMS // candles are named by their open
+	return fmt.Sprintf("%d %s, %s to %s UTC", s.Data.Rows, kind, s.clock(begin), s.clock(end))
+}
+
+// clock formats a UTC time as finely as the data needs.
+func (s *Summary) clock(ms int64) string {
+	layout := time.DateTime
+	if spacing := s.Data.SpacingMS; spacing >= dayMS {
+		layout = time.DateOnly
+	} else if spacing >= 60_000 {
+		layout = "2006-01-02 15:04"
+	}
+	return time.UnixMilli(ms).UTC().Format(layout)
+}
+
+// span formats a duration by its two largest units, such as "3d 4h".
+func span(ms int64) string {
+	units := []struct {
+		name string
+		ms   int64
+	}{{"d", dayMS}, {"h", 3_600_000}, {"m", 60_000}, {"s", 1000}, {"ms", 1}}
+	for i, u := range units {
+		if ms < u.ms {
+			continue
+		}
+		text := fmt.Sprint(ms/u.ms, u.name)
+		if rest := ms % u.ms; rest > 0 && rest >= units[i+1].ms {
+			text += fmt.Sprint(" ", rest/units[i+1].ms, units[i+1].name)
+		}
+		return text
+	}
+	return "0s"
+}
+
+// first returns name for the first of several rows, and nothing for the others.
+func first(i int, name string) string {
+	if i > 0 {
+		return ""
+	}
+	return name
+}
+
+func amount(v fixed.Value) string { return explain.Amount(v.String()) }
+
+// money formats a quote amount, and price a price. Each has the same decimals throughout a result.
+func (s *Summary) money(v fixed.Value) string {
+	return decimal(v, float(s.Hold.Entry)*float(s.Hold.Qty))
+}
+
+func (s *Summary) price(v fixed.Value) string {
+	return decimal(v, float(min(s.Hold.Entry, s.Hold.Exit))/10)
+}
+
+// decimal formats v with at least two decimals, and enough for five digits of a typical value.
+func decimal(v fixed.Value, typical float64) string {
+	decimals := 2
+	for ; typical > 0 && typical < 100 && decimals < 9; typical *= 10 {
+		decimals++
+	}
+	whole, fraction, _ := strings.Cut(strconv.FormatFloat(float(v), 'f', decimals, 64), ".")
+	for i := len(whole) - 3; i > 0 && whole[i-1] != '-'; i -= 3 {
+		whole = whole[:i] + "," + whole[i:]
+	}
+	return whole + "." + fraction
+}
+
+// gain is money with a sign.
+func (s *Summary) gain(v fixed.Value) string {
+	if v > 0 {
+		return "+" + s.money(v)
+	}
+	return s.money(v)
+}
+
+// number formats a figure times scale, or "n/a" if it is undefined.
+func number(f *float64, scale float64, format string) string {
+	switch {
+	case f == nil:
+		return "n/a"
+	case *f == 0:
+		format = strings.Replace(format, "+", "", 1)
+	case math.Abs(*f*scale) >= 1e6:
+		format = strings.Replace(format, ".2f", ".1e", 1)
+	}
+	return fmt.Sprintf(format, *f*scale)
+}
+
+func plain(f *float64) string  { return number(f, 1, "%.2f") }
+func rate(f *float64) string   { return number(f, 100, "%.1f %%") }
+func change(f *float64) string { return number(f, 100, "%+.2f %%") }

@@ -1,0 +1,195 @@
+// Package chart collects a run's candles, orders, stops and equity, and provides the script that
+// plots them with uPlot. The report of a backtest and the page of a running daemon both use it.
+//
+// A [Chart] has a bounded number of columns, so neither memory nor page grows with the run. The
+// script merges the visible columns into as many candles as fit, and so zooming in reveals detail
+// down to one column. Merging keeps the highest and lowest price and the deepest drawdown.
+package chart
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"sort"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Point is one candle, with the agent's state at its close.
+type Point struct {
+	Tick uint64
+	// MS is the open time, in Unix milliseconds.
+	MS                     int64
+	Open, High, Low, Close fixed.Value
+	Equity                 fixed.Value
+	// Drawdown is in millionths of the peak of equity.
+	Drawdown int64
+	// Stop and TakeProfit are the position's exit levels; 0 for none.
+	Stop, TakeProfit fixed.Value
+	Flags            Flags
+	// Quarantine is the reason of the active quarantine, or empty.
+	Quarantine core.Code
+}
+
+// Flags has one bit for each row of the chart of guards. chart.js names them in the same order.
+type Flags uint8
+
+// FlagsOf returns the flags of a tick.
+func FlagsOf(f *core.Facts, q *core.Quarantine, holding bool) (flags Flags) {
+	for i, set := range [...]bool{f.Fresh.OK, f.Profit.OK, f.Cooldown, f.Risk.OK, f.Echo, q.Active, holding} {
+		if set {
+			flags |= 1 << i
+		}
+	}
+	return flags
+}
+
+// Order is a filled order. A burn has no price.
+type Order struct {
+	Side   core.Side   `json:"side"`
+	Price  fixed.Value `json:"price"`
+	Qty    fixed.Value `json:"qty"`
+	Reason string      `json:"reason"`
+}
+
+// column is one or more consecutive points, merged. Flags are those set in any of them.
+type column struct {
+	Point
+	always Flags
+	orders []Order // the first of each side
+}
+
+func (c *column) merge(next *column) {
+	c.High, c.Low, c.Close = max(c.High, next.High), min(c.Low, next.Low), next.Close
+	c.Equity, c.Drawdown = next.Equity, max(c.Drawdown, next.Drawdown)
+	c.Stop, c.TakeProfit = cmp.Or(next.Stop, c.Stop), cmp.Or(next.TakeProfit, c.TakeProfit)
+	c.Flags, c.always, c.Quarantine = c.Flags|next.Flags, c.always&next.always, cmp.Or(c.Quarantine, next.Quarantine)
+	for _, o := range next.orders {
+		c.mark(o)
+	}
+}
+
+func (c *column) mark(o Order) {
+	if !slices.ContainsFunc(c.orders, func(had Order) bool { return had.Side == o.Side }) {
+		c.orders = append(c.orders, o)
+	}
+}
+
+// Chart is the data of a run's charts. Use [New] or [NewRolling].
+type Chart struct {
+	// Hold, if set, adds the buy-and-hold benchmark to the equity chart.
+	Hold *Hold
+
+	capacity int
+	rolling  bool
+	columns  []column
+	width    int // points per column
+	points   int // added so far
+	last     uint64
+}
+
+// Hold is a benchmark that buys Qty at the price Entry, out of Capital.
+type Hold struct {
+	Capital fixed.Value `json:"capital"`
+	Qty     fixed.Value `json:"qty"`
+	Entry   fixed.Value `json:"entry"`
+}
+
+// New returns a chart of a whole run. Whenever all columns are full, it merges them in pairs.
+func New(columns int) *Chart { return &Chart{capacity: columns + columns%2, width: 1} }
+
+// NewRolling returns a chart of the latest points, one per column.
+func NewRolling(columns int) *Chart { return &Chart{capacity: columns, rolling: true, width: 1} }
+
+// Add appends a point. Points without a price are left out.
+func (c *Chart) Add(p *Point) {
+	if p.Close == 0 {
+		return
+	}
+	next := column{Point: *p, always: p.Flags}
+	if c.points%c.width != 0 {
+		c.columns[len(c.columns)-1].merge(&next)
+	} else {
+		c.makeRoom()
+		c.columns = append(c.columns, next)
+	}
+	c.points++
+	c.last = p.Tick
+}
+
+func (c *Chart) makeRoom() {
+	switch {
+	case len(c.columns) < c.capacity:
+	case c.rolling:
+		c.columns = slices.Delete(c.columns, 0, 1)
+	default:
+		for i := range c.capacity / 2 {
+			c.columns[i] = c.columns[2*i]
+			c.columns[i].merge(&c.columns[2*i+1])
+		}
+		c.columns, c.width = c.columns[:c.capacity/2], 2*c.width
+	}
+}
+
+// Mark adds an order to the last column that opened at or before ms, if there is one.
+func (c *Chart) Mark(ms int64, o Order) {
+	if after := sort.Search(len(c.columns), func(i int) bool { return c.columns[i].MS > ms }); after > 0 {
+		c.columns[after-1].mark(o)
+	}
+}
+
+// number is a Value that is written as a JSON number.
+type number fixed.Value
+
+// MarshalJSON writes the exact decimal.
+func (n number) MarshalJSON() ([]byte, error) { return fixed.Value(n).AppendText(nil) }
+
+func series[T any](columns []column, of func(*column) T) []T {
+	all := make([]T, len(columns))
+	for i := range columns {
+		all[i] = of(&columns[i])
+	}
+	return all
+}
+
+// MarshalJSON writes one array per series, as chart.js reads them. Ticks and times are differences
+// from the previous column, which compress to almost nothing.
+func (c *Chart) MarshalJSON() ([]byte, error) {
+	type placed struct {
+		Column int `json:"column"`
+		Order
+	}
+	orders := []placed{}
+	for i := range c.columns {
+		for _, o := range c.columns[i].orders {
+			orders = append(orders, placed{i, o})
+		}
+	}
+	differences := func(of func(*column) int64) []int64 {
+		all := series(c.columns, of)
+		for i := len(all) - 1; i > 0; i-- {
+			all[i] -= all[i-1]
+		}
+		return all
+	}
+	numbers := func(of func(*column) fixed.Value) []number {
+		return series(c.columns, func(k *column) number { return number(of(k)) })
+	}
+	return json.Marshal(map[string]any{
+		"last": c.last, "width": c.width, "dropped": (c.points+c.width-1)/c.width - len(c.columns), "hold": c.Hold, "orders": orders,
+		"tick":       differences(func(k *column) int64 { return int64(k.Tick) }),
+		"time":       differences(func(k *column) int64 { return k.MS }),
+		"open":       numbers(func(k *column) fixed.Value { return k.Open }),
+		"high":       numbers(func(k *column) fixed.Value { return k.High }),
+		"low":        numbers(func(k *column) fixed.Value { return k.Low }),
+		"close":      numbers(func(k *column) fixed.Value { return k.Close }),
+		"equity":     numbers(func(k *column) fixed.Value { return k.Equity }),
+		"stop":       numbers(func(k *column) fixed.Value { return k.Stop.Rounded() }),
+		"takeProfit": numbers(func(k *column) fixed.Value { return k.TakeProfit.Rounded() }),
+		"drawdown":   series(c.columns, func(k *column) int64 { return k.Drawdown }),
+		"any":        series(c.columns, func(k *column) int { return int(k.Flags) }),
+		"always":     series(c.columns, func(k *column) int { return int(k.always) }),
+		"quarantine": series(c.columns, func(k *column) core.Code { return k.Quarantine }),
+	})
+}

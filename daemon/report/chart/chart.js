@@ -1,0 +1,246 @@
+"use strict";
+// charts plots a chart.Chart into box with uPlot. The x axis counts candles, not time, so a closed
+// market leaves no hole. All plots share one zoom and one cursor.
+function charts(box) {
+  const gutter = 72, candleWidth = 6, fewest = 12; // pixels, pixels, and columns at full zoom
+  const guards = [["fresh", "good"], ["profit", "good"], ["cooldown", "good"], ["risk", "good"], ["echo", "warn"], ["quarantine", "warn"], ["holding", "held"]];
+  const pane = name => box.querySelector(`[data-of=${name}]`), tip = box.querySelector("#tip"), theme = getComputedStyle(box);
+  const color = name => theme.getPropertyValue("--" + name);
+  let run, plots, frame = 0, width = 0;
+  let zoom = null; // [from, to) in columns since the run began, so it stays put while a rolling chart moves on
+  let bars = [], reading = -1, tipTop = 40; // the visible candles, and the one that the tooltip shows
+
+  const amount = v => v.toLocaleString("en", Math.abs(v) >= 1e4 ? { maximumFractionDigits: 2 } : { maximumSignificantDigits: 6 });
+  const iso = ms => new Date(ms).toISOString().replace("T", " ");
+  const moment = ms => iso(ms).slice(0, run.step >= 8e7 ? 10 : run.step >= 6e4 ? 16 : 19);
+  const visible = () => zoom ? zoom.map(c => c - run.dropped) : [0, run.time.length];
+
+  // merge returns the columns from a up to b as one candle.
+  function merge(a, b) {
+    const bar = { a, b, open: run.open[a], high: 0, low: Infinity, close: run.close[b - 1], equity: run.equity[b - 1], drawdown: 0, any: 0, always: ~0, orders: [] };
+    for (let c = a; c < b; c++) {
+      bar.high = Math.max(bar.high, run.high[c]);
+      bar.low = Math.min(bar.low, run.low[c]);
+      bar.drawdown = Math.max(bar.drawdown, run.drawdown[c] / 1e4);
+      bar.stop = run.stop[c] || bar.stop;
+      bar.takeProfit = run.takeProfit[c] || bar.takeProfit;
+      bar.quarantine ||= run.quarantine[c];
+      bar.any |= run.any[c];
+      bar.always &= run.always[c];
+      if (run.ordersAt.has(c)) bar.orders.push(...run.ordersAt.get(c));
+    }
+    return bar;
+  }
+
+  function setZoom(from, to) {
+    const n = run.time.length, size = Math.min(n, Math.max(fewest, Math.round(to - from)));
+    from = Math.max(0, Math.min(n - size, Math.round((from + to - size) / 2)));
+    zoom = size < n ? [run.dropped + from, run.dropped + from + size] : null;
+    later();
+  }
+  // scale zooms by a factor, and keeps the place at the given share of the width.
+  function scale(factor, at = .5) {
+    const [from, to] = visible(), pivot = from + (to - from) * at;
+    setZoom(pivot - (pivot - from) * factor, pivot + (to - pivot) * factor);
+  }
+  function pan(share) {
+    const [from, to] = visible(), by = (to - from) * share;
+    setZoom(from + by, to + by);
+  }
+  const actions = { in: () => scale(.5), out: () => scale(2), left: () => pan(-.5), right: () => pan(.5), all: () => setZoom(0, run.time.length) };
+
+  // The time axis labels the first candle of each round period, in UTC. A period is its length in
+  // seconds, or in months if negative.
+  const periods = [1, 2, 5, 15, 30, 60, 120, 300, 900, 1800, 3600, 7200, 10800, 21600, 43200, 86400, 172800, 604800, -1, -3, -6, -12, -24, -60, -120, -600];
+  let period;
+  function timeSplits(u) {
+    const room = u.width / 95, time = i => run.time[bars[i].a], span = (time(bars.length - 1) - time(0)) / 1e3;
+    period = periods.find(p => span / (p < 0 ? -p * 2.63e6 : p) <= room) ?? periods.at(-1);
+    const key = i => { const d = new Date(time(i)); return Math.floor(period < 0 ? (d.getUTCFullYear() * 12 + d.getUTCMonth()) / -period : d / 1e3 / period); };
+    const splits = [], gap = 62 / (u.width - gutter) * bars.length;
+    for (let i = 1; i < bars.length - gap / 3; i++) if (key(i) !== key(i - 1) && i - (splits.at(-1) ?? -gap) >= gap) splits.push(i);
+    return splits;
+  }
+  function timeLabel(i) {
+    const ms = run.time[bars[i].a], t = iso(ms), round = iso(ms - ms % (Math.abs(period) * 1e3));
+    if (period < 0) return t.slice(0, period <= -12 ? 4 : 7);
+    return period >= 86400 || round.includes("00:00:00") ? t.slice(5, 10) : round.slice(11, period < 60 ? 19 : 16);
+  }
+
+  // paint returns a uPlot hook that calls each for every candle, with its place in canvas pixels.
+  const paint = each => u => {
+    const w = u.bbox.width / bars.length, y = v => Math.round(u.valToPos(v, "y", true));
+    const colors = {}, fill = name => { u.ctx.fillStyle = colors[name] ??= color(name); };
+    u.ctx.save();
+    bars.forEach((bar, i) => {
+      const left = Math.round(u.bbox.left + i * w), right = Math.round(u.bbox.left + (i + 1) * w);
+      each(bar, { u, ctx: u.ctx, left, w: right - left, x: Math.round(u.bbox.left + (i + .5) * w), y, fill, px: Math.round(uPlot.pxRatio) || 1 });
+    });
+    u.ctx.restore();
+  };
+  const flat = () => bars.every(bar => bar.high === bar.low); // closes only: a line reads better
+  const candles = paint((bar, { u, ctx, left, w, x, y, fill, px }) => {
+    if (bar.quarantine) { fill("band"); ctx.fillRect(left, u.bbox.top, w, u.bbox.height); }
+    for (const [level, name] of [[bar.stop, "fall"], [bar.takeProfit, "buy"]]) {
+      if (level >= u.scales.y.min && level <= u.scales.y.max) { fill(name); ctx.fillRect(left, y(level), Math.max(px, w - px), px); }
+    }
+    if (u.data[1][0] !== null) return;
+    const half = Math.min(7 * px, Math.floor(u.bbox.width / bars.length * .33)), top = y(Math.max(bar.open, bar.close));
+    fill(bar.close >= bar.open ? "rise" : "drop");
+    ctx.fillRect(x, y(bar.high), px, y(bar.low) - y(bar.high));
+    ctx.fillRect(x - half, top, 2 * half + px, Math.max(px, y(Math.min(bar.open, bar.close)) - top));
+  });
+  let markSize;
+  const marks = paint((bar, { u, ctx, w, x, y, fill, px }) => {
+    for (const side of ["buy", "sell", "burn"]) {
+      const order = bar.orders.find(o => o.side === side), s = markSize * px;
+      if (!order) continue;
+      // A triangle points at the candle from outside, and a dot on it is the fill's price.
+      const shape = { buy: `l${s} ${1.7 * s}h${-2 * s}z`, sell: `l${s} ${-1.7 * s}h${-2 * s}z`, burn: `l${s} ${-s}l${-s} ${-s}l${-s} ${s}z` }[side];
+      const tipY = { buy: y(Math.min(bar.low, order.price)) + 5 * px, sell: y(Math.max(bar.high, order.price)) - 5 * px, burn: u.bbox.top + u.bbox.height }[side];
+      const path = new Path2D(`M${x + px / 2} ${tipY}${shape}`);
+      if (side !== "burn" && w >= 9 * px) path.addPath(new Path2D(`M${x - 2.5 * px} ${y(+order.price)}a${3 * px} ${3 * px} 0 1 1 0 .01z`));
+      Object.assign(ctx, { strokeStyle: color("card"), lineWidth: 2 * px });
+      ctx.stroke(path);
+      fill({ buy: "entry", sell: "sell", burn: "burn" }[side]);
+      ctx.fill(path);
+    }
+  });
+  const strips = paint((bar, { ctx, left, w, y, fill }) => guards.forEach(([, name], row) => {
+    fill(bar.any >> row & 1 ? name : "grid");
+    ctx.globalAlpha = (bar.any ^ bar.always) >> row & 1 ? .5 : 1; // set during a part of the candle
+    ctx.fillRect(left, y(-row + .36), w, y(-row - .36) - y(-row + .36));
+  }));
+
+  const padded = (low, high) => { const p = (high - low) * .08 || Math.abs(high) * .001 || 1; return [low - p, high + p]; };
+  function priceRange() {
+    const fills = bars.flatMap(bar => bar.orders.filter(o => o.side !== "burn").map(o => +o.price));
+    const low = fills.reduce((a, b) => Math.min(a, b), Math.min(...bars.map(bar => bar.low)));
+    const high = fills.reduce((a, b) => Math.max(a, b), Math.max(...bars.map(bar => bar.high)));
+    // A distant stop would flatten the candles. The tooltip still shows it.
+    const near = bars.flatMap(bar => [bar.stop, bar.takeProfit]).filter(v => v > 2 * low - high && v < 2 * high - low);
+    return padded(Math.min(low, ...near), Math.max(high, ...near));
+  }
+  const decimals = step => Math.min(9, (step.toFixed(9).replace(/0+$/, "").split(".")[1] || "").length);
+  const labels = unit => (u, splits, axis, space, step) =>
+    splits.map(v => (v || 0).toLocaleString("en", { minimumFractionDigits: decimals(step), maximumFractionDigits: decimals(step) }) + unit);
+
+  function plot(name, { series, range, axis, draw = [] }) {
+    const style = { stroke: () => color("soft"), font: "11.5px system-ui, sans-serif", ticks: { show: false }, grid: { stroke: () => color("grid"), width: 1 } };
+    const u = new uPlot({
+      width, height: pane(name).clientHeight, padding: [8, 2, 0, 0], legend: { show: false },
+      scales: { x: { time: false, range: () => [-.5, bars.length - .5] }, y: { range } },
+      axes: [{ ...style, size: 26, splits: timeSplits, values: (u, splits) => splits.map(timeLabel) }, { ...style, size: gutter, space: 30, values: labels(""), ...axis }],
+      series: [{}, ...series.map(([stroke, more]) => ({ stroke: () => color(stroke), width: 1.5, points: { show: bars.length === 1 }, ...more }))],
+      cursor: { y: false, points: { show: false }, drag: { setScale: false, dist: 6 }, bind: { dblclick: () => actions.all } },
+      hooks: {
+        draw,
+        setSelect: [u => {
+          if (!u.select.width) return;
+          const at = x => bars[u.posToIdx(x)];
+          setZoom(at(u.select.left).a, at(u.select.left + u.select.width).b);
+          u.setSelect({ width: 0, height: 0 }, false);
+        }],
+      },
+    }, [[], ...series.map(() => [])], pane(name));
+    const point = e => { tipTop = e.clientY - box.getBoundingClientRect().top + 14; read(u.posToIdx(e.clientX - u.over.getBoundingClientRect().left)); };
+    u.over.addEventListener("pointermove", point);
+    u.over.addEventListener("pointerdown", point);
+    u.over.addEventListener("mouseleave", () => read(-1));
+    // A trackpad's pinch arrives as a wheel event with Ctrl. The wheel alone scrolls the page.
+    u.over.addEventListener("wheel", e => {
+      if (!e.ctrlKey && !e.metaKey) return;
+      e.preventDefault();
+      scale(e.deltaY < 0 ? .8 : 1.25, e.offsetX / u.over.clientWidth);
+    }, { passive: false });
+    return u;
+  }
+
+  function render() {
+    frame = 0;
+    if (!run?.time.length || !(width = pane("price").clientWidth)) return;
+    const [from, to] = visible(), size = Math.ceil((to - from) / Math.max(1, (width - gutter) / candleWidth));
+    bars = [];
+    for (let a = from, b; a < to; a = b) bars.push(merge(a, b = Math.min(to, a + size - (a + run.dropped) % size)));
+    markSize = bars.filter(bar => bar.orders.length).length > bars.length / 3 && size > 1 ? 3.5 : 5.5;
+    plots ??= {
+      price: plot("price", { series: [["price"]], range: priceRange, draw: [candles, marks] }),
+      equity: plot("equity", { series: [["hold"], ["equity"]], range: (u, low, high) => padded(low, high) }),
+      drawdown: plot("drawdown", { series: [["fall", { fill: () => color("band"), width: 1 }]], range: (u, low) => [1.08 * low || -.01, 0], axis: { values: labels(" %"), space: 24 } }),
+      guards: plot("guards", {
+        series: [["held"]], range: () => [.5 - guards.length, .5], draw: [strips],
+        axis: { splits: () => guards.map((g, row) => -row), values: () => guards.map(g => g[0]), grid: { show: false } },
+      }),
+    };
+    const line = flat(), hold = run.hold, data = {
+      price: [bar => line ? bar.close : null],
+      equity: [bar => hold ? +hold.capital + hold.qty * (bar.close - hold.entry) : null, bar => bar.equity],
+      drawdown: [bar => -bar.drawdown],
+      guards: [() => null],
+    };
+    for (const [name, u] of Object.entries(plots)) u.batch(() => {
+      u.setSize({ width, height: pane(name).clientHeight });
+      u.setData([bars.map((bar, i) => i), ...data[name].map(of => bars.map(of))]);
+    });
+    const merged = size * run.width;
+    box.querySelector("#span").textContent = `${moment(run.time[from])} to ${moment(run.time[to - 1])} UTC` + (merged > 1 ? `, ${merged} ticks per candle` : "");
+    for (const b of box.querySelectorAll("button")) b.disabled = !zoom && b.dataset.do !== "in";
+    if (reading >= 0) read(Math.min(reading, bars.length - 1));
+  }
+  // later renders with the next frame, and so not while nobody sees the page.
+  const later = () => { frame ||= requestAnimationFrame(render); };
+
+  // read shows the values of a candle, with a cursor through all plots. -1 hides them.
+  function read(i) {
+    const bar = bars[reading = i], x = bar ? plots.price.valToPos(i, "x") : -10;
+    for (const u of Object.values(plots ?? {})) u.setCursor({ left: x, top: bar ? 1 : -10 }, false);
+    if (tip.hidden = !bar) return;
+    const first = run.tick[bar.a], last = (run.tick[bar.b] ?? run.last + 1) - 1;
+    const rows = [
+      [moment(run.time[bar.a]), first >= last ? `tick ${first}` : `ticks ${first} to ${last}`],
+      ...(bar.high === bar.low ? [["price", amount(bar.close)]] : ["open", "high", "low", "close"].map(k => [k, amount(bar[k])])),
+      bar.stop && ["stop", amount(bar.stop)], bar.takeProfit && ["take-profit", amount(bar.takeProfit)],
+      ["equity", amount(bar.equity)], ["drawdown", bar.drawdown.toFixed(2) + " %"], bar.quarantine && ["quarantine", bar.quarantine],
+      ...bar.orders.slice(0, 4).map(o => [`${o.side} ${amount(+o.qty)}` + (+o.price ? ` at ${amount(+o.price)}` : ""), o.reason]),
+      bar.orders.length > 4 && [`and ${bar.orders.length - 4} more orders`, "zoom in"],
+    ].filter(Boolean).flat();
+    if (tip.textContent !== rows.join("")) tip.replaceChildren(...rows.map(text => Object.assign(document.createElement("span"), { textContent: text })));
+    const left = pane("price").offsetLeft + gutter + x, room = tip.offsetWidth + 16;
+    tip.style.left = Math.max(4, left + room > box.clientWidth ? left - room : left + 14) + "px";
+    tip.style.top = tipTop + "px";
+  }
+
+  for (const b of box.querySelectorAll("button")) b.addEventListener("click", actions[b.dataset.do]);
+  pane("price").addEventListener("blur", () => read(-1));
+  pane("price").addEventListener("keydown", e => {
+    const at = reading < 0 ? bars.length : reading, to = { ArrowLeft: at - 1, ArrowRight: at + 1, Home: 0, End: bars.length }[e.key];
+    const action = actions[{ "+": "in", "=": "in", "-": "out", PageUp: "left", PageDown: "right", Escape: "all" }[e.key]];
+    if (!plots || e.ctrlKey || e.metaKey || (to === undefined && !action)) return;
+    e.preventDefault();
+    tipTop = pane("price").offsetTop;
+    read(action ? -1 : Math.max(0, Math.min(bars.length - 1, to)));
+    action?.();
+  });
+  new ResizeObserver(() => pane("price").clientWidth !== width && later()).observe(box);
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", later);
+
+  return {
+    // show takes the next chart. It keeps the zoom, if the zoomed columns are still there.
+    show(next) {
+      for (const sums of [next.tick, next.time]) for (let c = 1; c < sums.length; c++) sums[c] += sums[c - 1];
+      next.step = (next.time.at(-1) - next.time[0]) / (next.time.length - 1) / next.width;
+      next.ordersAt = new Map();
+      for (const o of next.orders) next.ordersAt.set(o.column, [...next.ordersAt.get(o.column) ?? [], o]);
+      if (zoom && (next.width !== run.width || zoom[0] < next.dropped || zoom[1] > next.dropped + next.time.length)) zoom = null;
+      run = next;
+      const has = { hold: run.hold, burn: run.orders.some(o => o.side === "burn") };
+      for (const e of box.querySelectorAll("[data-if]")) e.hidden = !(e.dataset.if in has ? has[e.dataset.if] : run[e.dataset.if].some(Boolean));
+      later();
+    },
+    // focus zooms to a period in Unix milliseconds, with some candles around it.
+    focus(begin, end) {
+      const [a, b] = [begin, end].map(ms => run.time.findLastIndex(t => t <= ms)), margin = Math.max(20, (b - a) / 2);
+      setZoom(a - margin, b + margin);
+    },
+  };
+}
