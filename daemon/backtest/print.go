@@ -300,8 +300,8 @@ func number(f *float64, scale float64, format string) string {
 	switch {
 	case f == nil:
 		return "n/a"
-	case *f == 0:
-		format = strings.Replace(format, "+", "", 1)
+	case math.Abs(*f*scale) < 0.005: // it rounds to 0, which has no sign
+		return fmt.Sprintf(strings.Replace(format, "+", "", 1), 0.0)
 	case math.Abs(*f*scale) >= 1e6:
 		format = strings.Replace(format, ".2f", ".1e", 1)
 	}

@@ -38,7 +38,7 @@ func Report(w io.Writer, name string, s *Summary) error {
 	page, err := template.New("report").Funcs(template.FuncMap{
 		"percent": percent, "share": share, "amount": amount, "change": change, "tone": tone, "heat": heat,
 		"money": s.money, "price": s.price, "gain": s.gain, "clock": s.clock,
-		"held":    func(t Trade) string { return span(t.ExitMS - t.EntryMS) },
+		"held":    s.held,
 		"ordinal": func(i int) int { return i + 1 },
 		"costs":   func(t Trade) string { return s.money(t.Gross - t.Net) },
 	}).Parse(reportPage)
@@ -83,6 +83,14 @@ func (s *Summary) chart() *chart.Chart {
 		c.Mark(s.OpenMS, chart.Order{Side: core.Buy, Price: s.OpenEntry, Qty: s.OpenQty, Reason: "still open"})
 	}
 	return c
+}
+
+// held returns a trade's duration. The time within a candle is unknown.
+func (s *Summary) held(t Trade) string {
+	if t.ExitMS == t.EntryMS && s.Data.SpacingMS > 0 {
+		return "< " + span(s.Data.SpacingMS)
+	}
+	return span(t.ExitMS - t.EntryMS)
 }
 
 // pack returns the chart's JSON, gzipped and in URL-safe base64, as report.js unpacks it.

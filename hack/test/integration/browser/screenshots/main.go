@@ -92,7 +92,8 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 	if err != nil {
 		return "", err
 	}
-	csv := bytes.NewBufferString("ts_ms,open,high,low,close,volume\n")
+	// These are trades, because a gap in candles is a closed market and no outage.
+	csv := bytes.NewBufferString("ts_ms,price,quantity,taker_side\n")
 	for i := range ticks {
 		if silentAt <= i && i < silentAt+60 {
 			continue
@@ -102,7 +103,7 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 		if at >= n {
 			at = 2*n - 1 - at
 		}
-		fmt.Fprintf(csv, "%d,%[2]s,%[2]s,%[2]s,%[2]s,0\n", 1_700_000_000_000+i*interval, recorded.Rows[at].Price)
+		fmt.Fprintf(csv, "%d,%s,1,buy\n", 1_700_000_000_000+i*interval, recorded.Rows[at].Price)
 	}
 	data, agent, dir := filepath.Join(work, "data.csv"), filepath.Join(work, "agent"), filepath.Join(work, "ledger")
 	if err := os.WriteFile(data, csv.Bytes(), 0o600); err != nil {
