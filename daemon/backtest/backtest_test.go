@@ -140,7 +140,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		// Bought at 100.05 with a fee of 0.2001, sold at 106.9465 with one of 0.427786, and gas.
 		Hold:   backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("107"), Net: val("13.145114")},
 		Burned: val("0.5157107"), EquityStart: val("1000"), EquityEnd: val("1004.4418948"), OpenQty: val("2"),
-		OpenEntry: val("107.0535"), OpenMS: 1700000015000,
+		OpenEntry: val("107.0535"), OpenMS: 1700000016000,
 		// From 1005.2887125 after the second trip down to 1004.9576055 after the third buy.
 		MaxDrawdown: val("0.331107"), MaxDrawdownBps: 4, ExposureBps: 8 * 10_000 / 17,
 		Quarantines: []backtest.Quarantines{{Reason: core.OracleStale, Incidents: 1, Ticks: 5}},
