@@ -143,8 +143,6 @@ func TestDialects(t *testing.T) {
 		{"freqtrade's trades", `[[1704153601000,"77",null,"sell",2,5,10],[1704153661000,"78",null,"buy",3,1,3]]`, "01-02 00:00 2 2 2 2 5", "price is column 5"},
 		{"ccxt's trades", `[{"info":{"a":1,"p":"2"},"timestamp":1704153601000,"price":2,"amount":5},{"timestamp":1704153661000,"price":3,"amount":1}]`,
 			"01-02 00:00 2 2 2 2 5", "2 trades"},
-		{"a row repeated with fewer digits", dated + "2024-01-02,9000.3,9001,9000,9001,50.6\n2024-01-02,9000.31,9001,9000,9001,50.598\n" + second,
-			"01-02 00:00 9000.31 9001 9000 9001 50.598", "differ slightly skipped: 1"},
 		{"only an adjusted close", "Date,Open,High,Low,Adj Close,Volume\n2024-01-02,2,4,1,3,5\n" + second, "01-02 00:00 2 4 1 3 5", `close is "Adj Close"`},
 		{"Coinbase with a header", "time,low,high,open,close,volume\n1704153600,1,4,2,3,5\n" + second, "01-02 00:00 2 4 1 3 5", ""},
 		{"quote volume first", "Date,Symbol,Open,High,Low,Close,Volume USD,Volume BTC\n2024-01-02 01-PM,BTCUSD,2,4,1,3,15,5\n2024-01-03,BTCUSD,1,1,1,1,1,1\n",

@@ -153,11 +153,6 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 			kept = append(kept, next)
 		case next.Candle == last.Candle:
 			r.notes.count("repeated rows skipped", next.table.name, next.line)
-		case nearlyEqual(&next.Candle, &last.Candle):
-			r.notes.count("repeated rows that differ slightly skipped", next.table.name, next.line)
-			if len(next.Volume) > len(last.Volume) {
-				*last = next
-			}
 		default:
 			return nil, refuse(next.table.name, next.line, "the candle of %s differs from the one at %s; delete the wrong one, "+
 				"and check for a second symbol, or local times that repeat when daylight saving ends",
@@ -165,15 +160,6 @@ func (r *reader) deduplicate(rows []row) ([]row, error) {
 		}
 	}
 	return kept, nil
-}
-
-// nearlyEqual allows 0.001 % in the close, and 0.1 % in the other values. CryptoDataDownload
-// repeats some rows with fewer digits, and with the previous close as the open. Without a volume,
-// two quiet candles could be that close by chance.
-func nearlyEqual(a, b *Candle) bool {
-	near := func(v, w, parts fixed.Value) bool { return max(v-w, w-v) <= v/parts }
-	return near(a.Open, b.Open, 1e3) && near(a.High, b.High, 1e3) && near(a.Low, b.Low, 1e3) && near(a.Close, b.Close, 1e5) &&
-		a.Volume != "0" && near(a.Volume.Clamped(), b.Volume.Clamped(), 1e3)
 }
 
 // commonestSpacing returns the shortest of the commonest distances between sorted rows. The lengths
