@@ -66,6 +66,8 @@ var mayImport = map[string][]string{
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy": {"config/samples/strategies", "daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed",
 		"daemon/httpx", "daemon/sandbox"},
+	"daemon/candle/exchange": {"daemon/candle", "daemon/config", "daemon/fixed", "daemon/httpx", "daemon/logging", "daemon/oracle/remote",
+		"daemon/strategy"},
 	"daemon/sandbox":       nil,
 	"daemon/httpx":         nil,
 	"daemon/command":       {"daemon/core"},

@@ -6,6 +6,8 @@ import corev1 "k8s.io/api/core/v1"
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x, x)",message="must set exactly one of signal, http, container and inbox"
 // +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="must not set every, history or timeout with inbox, which is never polled"
+// +kubebuilder:validation:XValidation:rule="!has(self.candles) || !has(self.inbox)",fieldPath=".candles",message="must not be set with inbox, which gets no bars"
+// +kubebuilder:validation:XValidation:rule="!has(self.candles) || self.candles == 'Sampled' || self.every == 1",fieldPath=".every",message="must be 1 with the candles of an exchange: set tick.interval to the length of a candle"
 type StrategySpec struct {
 	// signal is the built-in example: price band, target, trend and volume.
 	// +optional
@@ -24,6 +26,13 @@ type StrategySpec struct {
 	// Service NAME-taud.
 	// +optional
 	Inbox *InboxStrategy `json:"inbox,omitempty"`
+
+	// candles selects the strategy's bars: the closed candles of an exchange, or Sampled from the
+	// prices of the ticks. With an exchange, ticks follow its candles. If absent, it is the first of
+	// oracle.exchanges that has candles of tick.interval, provided that every is 1, and otherwise
+	// Sampled. The built-in signal does not use it.
+	// +optional
+	Candles CandleSource `json:"candles,omitempty"`
 
 	// every is the number of ticks between two requests to the strategy. Default: 1.
 	// +kubebuilder:default=1
@@ -53,6 +62,14 @@ type StrategySpec struct {
 	// +optional
 	SilentTicks int32 `json:"silentTicks,omitempty"`
 }
+
+// CandleSource is an Exchange whose candles are a strategy's bars, or Sampled.
+//
+// +kubebuilder:validation:Enum=Binance;Bitstamp;Coinbase;Kraken;Sampled
+type CandleSource string
+
+// CandlesSampled aggregates the prices of the ticks into bars.
+const CandlesSampled CandleSource = "Sampled"
 
 // SignalStrategy is the built-in example. Nothing is bought while its windows are filling.
 type SignalStrategy struct {

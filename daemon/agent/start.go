@@ -46,6 +46,7 @@ type daemon struct {
 	page        *page.Page
 	stopServer  func() // stops the server, and frees its address
 	stopProof   func() // ends the proof of the user's specs; nil if none was started
+	stopCandles func() // stops fetching candles; nil if that was not started
 	bootID      string
 	podUID      string
 	leadership  lease.Leadership
@@ -116,6 +117,9 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	defer func() {
 		if d.stopProof != nil {
 			d.stopProof()
+		}
+		if d.stopCandles != nil {
+			d.stopCandles()
 		}
 		if d.stopServer != nil {
 			d.stopServer()
@@ -253,7 +257,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
-		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Inbox: d.pushes,
+		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly, Preflight: c.Mode == config.ModeLive,
 		OnIdle: func(s loop.Status) {
 			d.notifier.Changed(s.State)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/taudaemon/taudaemon/daemon/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -39,6 +40,19 @@ func NewStrategy(c *config.Config, timeout time.Duration, log logr.Logger) Strat
 		return strategy.NewHTTP(s.HTTP, s.HTTPToken, timeout)
 	}
 	return nil
+}
+
+// followCandles starts to fetch the strategy's candles after those that s has seen. It returns nil
+// if bars are sampled.
+func (d *daemon) followCandles(ctx context.Context, s *core.State) loop.Candles {
+	c := &d.Config.Strategy
+	if c.Candles == nil {
+		return nil
+	}
+	feed := exchange.NewFeed(exchange.NewClient(c.Candles), c.History, s.Strategy.CandleMS, d.log.WithName("candles"))
+	ctx, d.stopCandles = context.WithCancel(ctx)
+	go feed.Run(ctx)
+	return feed
 }
 
 // portOf returns the port of a listen address, or 0 if it names none.

@@ -3,6 +3,7 @@ package config
 import (
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
@@ -37,6 +38,9 @@ type Config struct {
 	Warnings []string
 
 	origin agentspec.Origin
+	// market and candleExchange are the defaults of CandlesAt.
+	market         v1alpha1.Market
+	candleExchange v1alpha1.Exchange
 }
 
 // Mode selects whether orders are simulated or real.
@@ -128,6 +132,8 @@ type Strategy struct {
 	Timeout time.Duration
 	// History is the number of recent bars in the first request.
 	History int64
+	// Candles is the source of the bars; nil if they are sampled from the prices of the ticks.
+	Candles *CandleSource
 }
 
 // Inbox receives pushed proposals at the address Listen. Each must carry the token.

@@ -59,6 +59,9 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		origin: origin,
 	}
 	c.Params = newParams(s, c.Strategy.Kind())
+	if err := c.setCandles(s, e.Strategy.Candles); err != nil {
+		return nil, err
+	}
 	c.setAges()
 	c.setEngine(&s.Engine, &m)
 	if m.LedgerAnchor != "" {

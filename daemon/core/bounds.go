@@ -24,6 +24,8 @@ const (
 	maxShortText = 256
 	// maxStatusText is for a market's status, which is a word or two.
 	maxStatusText = 32
+	// maxVolumeText is for a candle's volume.
+	maxVolumeText = 64
 	// maxEngineText leaves room for the diagnostics of the Tau binary.
 	maxEngineText = 1536
 )
@@ -75,6 +77,12 @@ func (o *Observation) Clip() {
 	o.Account.MarketStatus = clip(o.Account.MarketStatus, maxStatusText)
 	for i := range o.Pushed {
 		o.Pushed[i].Clip()
+	}
+	if c := o.Candles; c != nil {
+		c.Volume = clip(c.Volume, maxVolumeText)
+		for i := range c.Missed {
+			c.Missed[i].Volume = clip(c.Missed[i].Volume, maxVolumeText)
+		}
 	}
 	if u := o.Unresolved; u != nil {
 		u.Err = Clip(u.Err)

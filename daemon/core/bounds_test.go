@@ -30,6 +30,7 @@ var ownLengths = map[string]int{
 	"Quote.Source": 32, "Observation.Quotes": maxSources, "Reading.Quotes": maxSources,
 	"FreshnessLimits.MaxAgeMS": maxSources, "Params.HeldMaxAgeMS": maxSources, "StrategyParams.Kind": 5,
 	"Observation.Pushed": core.MaxPushed, "Proposal.ID": 6 * core.MaxProposalID, "Facts.Counted": 6 * core.MaxProposalID,
+	"Candles.Missed": core.MaxMissedCandles, "WarmUp.Digest": 71,
 	"Account.ResendToken": 200, "Action.ResendToken": 200, "FallbackExit.ResendToken": 200,
 	"Intent.ID": 32, "Outcome.ID": 32, "FallbackExit.ID": 32, "Tick.Cancel": 32, "Step.Cancel": 32,
 	"Resolution.ID": 32, "UnresolvedOrder.ID": 32, "Observation.Verified": 32,
@@ -155,6 +156,10 @@ func largestRecords(t *rapid.T, text string) map[string]any {
 		{Code: core.NoVerdict, Detail: tick.NoVerdict}, {Code: core.VenueUnreachable, Detail: tick.Obs.Account.Err},
 	})
 
+	withCandles := *tick // an inbox gets no candles
+	withCandles.Obs = new(*tick.Obs)
+	tick.Obs.Candles, withCandles.Obs.Pushed = nil, nil
+
 	snapshot := inflate[core.Snapshot](text)
 	s := &snapshot.State
 	s.OutcomeAnomalies, s.Strategy.Seen, s.Released, s.Halted = pending, seen(text), tick.Obs.Release, clipped[core.Command](text).Halt
@@ -172,7 +177,8 @@ func largestRecords(t *rapid.T, text string) map[string]any {
 	boot.Specs[contract.Kernel].Name = strings.Repeat("&", 255) // the user names this file
 	return map[string]any{
 		"boot": boot, "tick": tick, "step": step, "outcome": clipped[core.Outcome](text), "command": clipped[core.Command](text),
-		"shutdown": clipped[core.Shutdown](text), "snapshot with the signal": ofSignal, "snapshot with a strategy": ofStrategy,
+		"tick with candles": withCandles,
+		"shutdown":          clipped[core.Shutdown](text), "snapshot with the signal": ofSignal, "snapshot with a strategy": ofStrategy,
 	}
 }
 

@@ -109,6 +109,9 @@ func (f *Facts) Propose(p *Params, s *State, o *Observation) {
 	if f.Want == Long && f.strategy.Stopped {
 		f.Want, f.WantWhy = Keep, reason.StoppedOut
 	}
+	if f.Want == Long && o.Candles != nil && o.Candles.Stale {
+		f.Want, f.WantWhy = Keep, reason.StaleCandle
+	}
 	enter := f.Want == Long
 	if enter && deciding.Size > 0 {
 		_ = f.sizeBuy(p, s, o, deciding.Size) // Assess has raised any overflow, for the full entry

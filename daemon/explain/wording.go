@@ -153,6 +153,10 @@ var reasons = map[reason.Code]wording{
 		"a stop was hit, and the strategy's target has not changed since",
 		"The strategy must target something other than long before it can buy again.",
 	},
+	reason.StaleCandle: {
+		"the candle closed too long ago for an entry",
+		"A long counts for one interval after the close, or for a tenth of that if the daemon started later.",
+	},
 	reason.DuplicateProposal: {"proposal {proposal} is a duplicate", "A proposal's ID is its idempotency key."},
 
 	reason.GuardPassedSpecFailed: {"spec {name} returned 0 where its guard returned 1", "A witness spec contradicts its guard."},

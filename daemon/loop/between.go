@@ -62,7 +62,7 @@ func (l *Loop) checksStops() bool { return l.Check != nil && l.Config.Tick.StopC
 // would act no later than the check's second reading.
 func (l *Loop) checkWanted() bool {
 	return l.checksStops() && l.state.Position.Qty > 0 && l.state.Exit == "" &&
-		(!l.due.breach.IsZero() || l.due.checkAt+confirmPause < l.lastBoot+l.Config.Tick.Interval)
+		(!l.due.breach.IsZero() || l.due.checkAt+confirmPause < l.NextTick())
 }
 
 // retryWanted reports whether an order awaits its status, a pending exit its next try, or a

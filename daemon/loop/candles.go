@@ -3,6 +3,7 @@ package loop
 import (
 	"crypto/sha256"
 	"fmt"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -17,6 +18,51 @@ type Candles interface {
 	// stale reports that the newest candle is too old for an entry. A result without candles has an
 	// error if one is overdue.
 	Closed(ms int64) (closed []candle.Candle, stale bool, err error)
+}
+
+// LiveCandles are Candles that arrive in real time. Run ticks at their closes.
+type LiveCandles interface {
+	Candles
+	// Ready reports whether Closed has a new candle.
+	Ready() bool
+	// Arrived returns a channel that fires when Ready may have become true.
+	Arrived() <-chan struct{}
+}
+
+const (
+	// closeDelay is the time from a candle's close to its tick.
+	closeDelay = 2 * time.Second
+	// candleWait is how long a tick waits for a late candle, if it has nothing to sell. So a slow
+	// exchange does not add ticks, which the cooldown counts.
+	candleWait = 30 * time.Second
+)
+
+// NextTick returns the time, by Clock.Boot, of the next scheduled tick. With LiveCandles, that is
+// just after the next close, or as soon as a late candle has arrived.
+func (l *Loop) NextTick() time.Duration {
+	live, ok := l.Candles.(LiveCandles)
+	interval := l.Config.Tick.Interval
+	if !ok {
+		return l.lastBoot + interval
+	}
+	at := l.lastBoot + l.lastWall.Truncate(interval).Add(interval+closeDelay).Sub(l.lastWall)
+	switch wall := l.Clock.Wall(); {
+	case live.Ready():
+		return min(at, l.Clock.Boot()+wall.Truncate(interval).Add(closeDelay).Sub(wall))
+	case l.Executor.Exposed() || l.Executor.Reconciling() != "":
+		return at
+	}
+	return at + candleWait
+}
+
+// candleBeat returns a channel that fires at NextTick, and one that fires when that may have
+// changed.
+func (l *Loop) candleBeat(live LiveCandles) (beat <-chan time.Time, changed <-chan struct{}) {
+	wait := l.NextTick() - l.Clock.Boot()
+	if l.waitsForEngine() {
+		wait = max(wait, time.Second)
+	}
+	return time.After(wait), live.Arrived()
 }
 
 // takeCandles passes the candles since the last tick to the strategy's bars, and records the new
@@ -44,13 +90,11 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 		l.Bars.AddCandle(c, i < unseen)
 	}
 	newest := len(closed) - 1
-	if unseen > newest { // a restart within the candle: the warm-up waits for the next request
-		l.warmUp = append(l.warmUp, closed...)
+	if unseen > newest {
 		return
 	}
 	missed := max(unseen, newest-core.MaxMissedCandles)
-	obs.Candles = &core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(append(l.warmUp, closed[:missed]...)), Stale: stale}
-	l.warmUp = nil
+	obs.Candles = &core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(closed[:missed]), Stale: stale}
 	for _, c := range closed[missed:newest] {
 		obs.Candles.Missed = append(obs.Candles.Missed, recorded(c))
 	}
@@ -65,8 +109,8 @@ func digest(candles []candle.Candle) core.WarmUp {
 		return core.WarmUp{}
 	}
 	var text []byte
-	for _, c := range candles {
-		text = fmt.Appendf(text, "%d,%s,%s,%s,%s,%s\n", c.MS, c.Open, c.High, c.Low, c.Close, c.Volume)
+	for i := range candles {
+		text = candles[i].AppendCSV(text)
 	}
 	return core.WarmUp{Count: len(candles), From: candles[0].MS, Digest: fmt.Sprintf("sha256:%x", sha256.Sum256(text))}
 }

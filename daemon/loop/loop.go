@@ -9,7 +9,6 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -113,8 +112,6 @@ type Loop struct {
 	deferred *strategy.Request
 	ended    error // why the loop stopped
 	window   int   // that the strategy last declared
-	// warmUp holds the candles from before this run, until a tick records their digest.
-	warmUp []candle.Candle
 
 	events      []core.Anomaly // found by the loop since the last tick
 	damage      chan error     // found by the scrubber

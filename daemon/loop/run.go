@@ -26,8 +26,8 @@ const (
 // ledger and may then start over.
 func (l *Loop) Run(ctx context.Context) error {
 	defer l.startMaintenance(ctx)() // stops before the caller closes the ledger
-	beat := time.NewTicker(l.Config.Tick.Interval)
-	defer beat.Stop()
+	ticker := time.NewTicker(l.Config.Tick.Interval)
+	defer ticker.Stop()
 	// Heartbeat for long tick intervals. It runs on this goroutine so that a hung loop loses the
 	// Lease.
 	alive := time.NewTicker(max(l.Config.Report.LeaseDuration/6, time.Second))
@@ -41,10 +41,15 @@ func (l *Loop) Run(ctx context.Context) error {
 		}
 		atRisk := l.leaseAtRisk()
 		for waiting := true; waiting; {
+			beat, arrived := ticker.C, (<-chan struct{})(nil)
+			if live, ok := l.Candles.(LiveCandles); ok {
+				beat, arrived = l.candleBeat(live)
+			}
 			select {
 			case <-ctx.Done():
 				return l.stop(context.WithoutCancel(ctx))
-			case <-beat.C:
+			case <-arrived:
+			case <-beat:
 				waiting = l.waitsForEngine()
 			case <-alive.C:
 				l.heartbeat()

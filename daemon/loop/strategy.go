@@ -6,6 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
@@ -62,6 +63,9 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		profit, _ = guard.Profit(p.Costs, held.Qty, held.Cost, q.Bar.Close, p.MinProfit) // 0 on an overflow
 	}
 	q.May.Why = explain.EntryBlocked(facts, &l.state, obs)
+	if q.May.Why == "" && obs.Candles != nil && obs.Candles.Stale {
+		q.May.Why = explain.Reason(reason.StaleCandle)
+	}
 	q.May.Enter = q.May.Why == ""
 	if held := &l.state.Position; held.Qty > 0 {
 		q.Position = &strategy.Position{

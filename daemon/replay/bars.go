@@ -16,9 +16,9 @@ const maxPastTicks = 100_000
 
 // ReadBars aggregates the most recent ticks of the ledger in dir into bars, so that a strategy's
 // first request includes history from before the daemon started. records is the ledger's size. It
-// returns nil if no history is configured.
+// returns nil if no history is configured, or if an exchange supplies it.
 func ReadBars(dir string, records uint64, c *config.Strategy) (*strategy.Bars, error) {
-	if c.History == 0 {
+	if c.History == 0 || c.Candles != nil {
 		return nil, nil
 	}
 	bars := strategy.NewBars(c.Every, c.History)

@@ -111,6 +111,9 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"burn", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
+	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
+		lines = slices.Insert(lines, 4, [2]string{"bars", bars(c)})
+	}
 	if c.Hours != nil {
 		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
 	}
@@ -121,6 +124,14 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		}
 	}
 	return lines
+}
+
+// bars describes the source of the strategy's bars.
+func bars(c *config.Config) string {
+	if s := c.Strategy.Candles; s != nil {
+		return "the closed candles of " + s.Symbol + " at " + s.Exchange
+	}
+	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
 }
 
 // worstDay describes the most that the first day can cost, and what a price gap can add.

@@ -9,6 +9,7 @@
 //	taud flatten   sell the position now, and buy nothing until taud release
 //	taud release   end such a halt, and release a quarantine's incident
 //	taud approve   let a Uniswap V2 router spend the account's tokens, before the first trade there
+//	taud download  download an exchange's candles for a backtest
 //	taud backtest  run a recording through the loop, print the results
 //	taud replay    run core and specs again from a ledger's records, compare every byte
 //	taud ledger    verify, show, prove, verify-proof, export, backup, restore, repair, rotate-key

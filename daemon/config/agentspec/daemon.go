@@ -26,6 +26,9 @@ func ForDaemon(td *v1alpha1.TauDaemon) *v1alpha1.TauDaemon {
 	s.Economics.Capital, s.Risk.MaxPositionQuantity = e.Economics.Capital, e.Risk.MaxPositionQuantity
 	s.Risk.MaxPositionTicks, s.Risk.MaxDrawdownBps = &e.Risk.MaxPositionTicks, &e.Risk.MaxDrawdownBps
 	s.Strategy = Strategy(s)
+	if e.Strategy.Candles != "" {
+		s.Strategy.Candles = e.Strategy.Candles
+	}
 
 	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel = false, "", "", ""
 	s.Ledger, s.Pod, s.Engine.Specs = v1alpha1.LedgerSpec{}, v1alpha1.PodSpec{}, nil

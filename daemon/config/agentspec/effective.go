@@ -41,6 +41,7 @@ func Effective(s *v1alpha1.TauDaemonSpec) (e v1alpha1.EffectiveStatus) {
 	e.Oracle.MinQuorum = ptr.Deref(s.Oracle.MinQuorum, sourceCount(s)/2+1)
 	e.Economics.Capital = cmp.Or(s.Economics.Capital, paperCapital)
 	e.Risk.MaxPositionQuantity = cmp.Or(s.Risk.MaxPositionQuantity, s.Economics.TradeQuantity)
+	e.Strategy.Candles = candles(s)
 	age, ticks, drawdown := s.Oracle.MaxAge, int32(12), int32(200)
 	if OwnStrategy(s) {
 		// A user's strategy manages its own exits.

@@ -100,6 +100,7 @@ const (
 	StrategySilent    Code = "StrategySilent"
 	FlatStillInEffect Code = "FlatStillInEffect"
 	StoppedOut        Code = "StoppedOut"
+	StaleCandle       Code = "StaleCandle"
 	DuplicateProposal Code = "DuplicateProposal"
 )
 

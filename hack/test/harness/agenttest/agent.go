@@ -82,6 +82,8 @@ type Agent struct {
 	// configure a strategy too.
 	Strategy loop.Strategy
 	Inbox    *strategy.Inbox
+	// NewCandles, if set, creates a process's source of candles.
+	NewCandles func(c *config.Config, s *core.State) loop.Candles
 	// Local delivers manual requests.
 	Local *command.Inbox
 
@@ -207,6 +209,9 @@ func (a *Agent) TryStart() error {
 		NewVenue: func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
 		OnTick:   func(e *loop.TickEvent) { a.event = e; a.reporter.Tick(e) },
 		OnIdle:   a.reporter.Publish, Metrics: a.Server.Metrics(),
+	}
+	if a.NewCandles != nil {
+		parts.Candles = a.NewCandles(cfg, &recovered.State)
 	}
 	a.Loop, err = loop.New(context.Background(), parts, recovered)
 	return err

@@ -1,0 +1,92 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"github.com/taudaemon/taudaemon/daemon/candle/exchange"
+)
+
+func downloadCommand() *cobra.Command {
+	var (
+		a    agentFlags
+		d    exchange.Download
+		name string
+	)
+	c := &cobra.Command{
+		Use: "download", Short: "Download the candles of the manifest's market and tick interval, for a backtest", Args: cobra.NoArgs,
+		Long: "Download the candles of the manifest's market and tick interval, for a backtest.\n" +
+			"The file is named like kraken-ETH-USD-5m.csv. If it exists, the download continues at its end.",
+		RunE: func(c *cobra.Command, _ []string) error {
+			cfg, err := a.load()
+			if err != nil {
+				return err
+			}
+			source, err := cfg.CandlesAt(name)
+			if err != nil {
+				return err
+			}
+			if now := time.Now(); d.To.IsZero() || d.To.After(now) {
+				d.To = now
+			}
+			if d.From.IsZero() {
+				d.From = d.To.AddDate(-1, 0, 0)
+			}
+			if !d.From.Before(d.To) {
+				return fmt.Errorf("--from: expected a time before %s, got %s", d.To.UTC().Format(time.RFC3339), d.From.Format(time.RFC3339))
+			}
+			bar := progressBar{io.Discard}
+			if term.IsTerminal(int(os.Stderr.Fd())) {
+				bar.w = os.Stderr // the command's own writer would escape the control characters
+			}
+			d.Progress = bar.draw
+			d.Waiting = func(pause time.Duration, cause error) {
+				bar.clear()
+				fmt.Fprintf(c.ErrOrStderr(), "%s: %v; retrying in %v\n", source.Exchange, cause, pause)
+			}
+			file, err := exchange.NewClient(source).Download(c.Context(), &d)
+			bar.clear()
+			return printDownload(c, &file, err)
+		},
+	}
+	a.addTo(c)
+	dates := []string{time.DateOnly, time.RFC3339}
+	c.Flags().StringVar(&name, "exchange", "", "Binance, Bitstamp, Coinbase or Kraken (default: as for spec.strategy.candles)")
+	c.Flags().TimeVar(&d.From, "from", time.Time{}, dates, "the first day, such as 2025-01-01, in UTC (default: a year before --to)")
+	c.Flags().TimeVar(&d.To, "to", time.Time{}, dates, "the day after the last (default: now)")
+	c.Flags().StringVar(&d.Dir, "dir", ".", "the folder of the file")
+	return c
+}
+
+// printDownload prints what a download has written, also if it failed with err.
+func printDownload(c *cobra.Command, file *exchange.File, err error) error {
+	for _, note := range file.Notes {
+		fmt.Fprintln(c.ErrOrStderr(), "warning:", note)
+	}
+	if file.Count == 0 {
+		return err
+	}
+	p := &printer{w: c.OutOrStdout()}
+	date := func(ms int64) string { return time.UnixMilli(ms).UTC().Format("2006-01-02 15:04") }
+	p.line("%s has %d candles from %s to %s UTC; %d are new", file.Path, file.Count, date(file.First), date(file.Last), file.Added)
+	if err != nil {
+		return fmt.Errorf("%w; run the command again to continue", err)
+	}
+	return p.err
+}
+
+// progressBar redraws one line of a terminal.
+type progressBar struct{ w io.Writer }
+
+func (b progressBar) draw(done float64) {
+	const width = 40
+	fmt.Fprintf(b.w, "\r[%-*s] %3.0f %%", width, strings.Repeat("=", int(done*width)), 100*done)
+}
+
+func (b progressBar) clear() { fmt.Fprint(b.w, "\r\x1b[K") }

@@ -1,0 +1,56 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// CandleSource names the candles of one market and interval at an exchange.
+type CandleSource struct {
+	// Exchange is spelled as in the spec, such as Kraken. URL is that of its API, without a path.
+	Exchange, URL string
+	// Market is spec.market, and Symbol the exchange's name for it.
+	Market, Symbol string
+	Interval       time.Duration
+}
+
+// CandlesAt returns the candles of the agent's market and interval at an exchange, whose name may be
+// in any case. Without a name, it is the exchange that a strategy gets its candles from by default.
+func (c *Config) CandlesAt(exchange string) (*CandleSource, error) {
+	if c.market == "" {
+		return nil, errors.New("spec.market: is required for candles, such as ETH/USD")
+	}
+	if exchange == "" {
+		if exchange = string(c.candleExchange); exchange == "" {
+			return nil, fmt.Errorf("spec.oracle.exchanges: none has candles of %v; change spec.tick.interval, or name an exchange with --exchange", c.Tick.Interval)
+		}
+	}
+	base, quote, _ := strings.Cut(string(c.market), "/")
+	for _, s := range []CandleSource{
+		{Exchange: "Binance", URL: "https://api.binance.com", Symbol: base + quote},
+		{Exchange: "Bitstamp", URL: "https://www.bitstamp.net", Symbol: strings.ToLower(base + quote)},
+		{Exchange: "Coinbase", URL: "https://api.exchange.coinbase.com", Symbol: base + "-" + quote},
+		{Exchange: "Kraken", URL: "https://api.kraken.com", Symbol: krakenPair(c.market)},
+	} {
+		if !strings.EqualFold(s.Exchange, exchange) {
+			continue
+		}
+		s.Market, s.Interval = string(c.market), c.Tick.Interval
+		return &s, agentspec.CheckCandleInterval(v1alpha1.Exchange(s.Exchange), s.Interval)
+	}
+	return nil, fmt.Errorf("exchange: expected Binance, Bitstamp, Coinbase or Kraken, got %q", exchange)
+}
+
+// setCandles sets the source of the strategy's bars.
+func (c *Config) setCandles(s *v1alpha1.TauDaemonSpec, source v1alpha1.CandleSource) (err error) {
+	c.market, c.candleExchange = s.Market, agentspec.CandleExchange(s)
+	if source != "" && source != v1alpha1.CandlesSampled {
+		c.Strategy.Candles, err = c.CandlesAt(string(source))
+	}
+	return err
+}
