@@ -2597,6 +2597,19 @@ spec:
                   strategy proposes the target position, long or flat. The specs and the risk limits decide. If
                   absent, the built-in signal is used.
                 properties:
+                  candles:
+                    description: |-
+                      candles selects the strategy's bars: the closed candles of an exchange, or Sampled from the
+                      prices of the ticks. With an exchange, ticks follow its candles. If absent, it is the first of
+                      oracle.exchanges that has candles of tick.interval, provided that every is 1, and otherwise
+                      Sampled. The built-in signal does not use it.
+                    enum:
+                    - Binance
+                    - Bitstamp
+                    - Coinbase
+                    - Kraken
+                    - Sampled
+                    type: string
                   container:
                     description: |-
                       container runs your own image in a pod of its own, NAME-strategy-0, which only the daemon may
@@ -2899,6 +2912,14 @@ spec:
                     is never polled
                   rule: '!has(self.inbox) || self.every == 1 && self.history == 0
                     && !has(self.timeout)'
+                - fieldPath: .candles
+                  message: must not be set with inbox, which gets no bars
+                  rule: '!has(self.candles) || !has(self.inbox)'
+                - fieldPath: .every
+                  message: 'must be 1 with the candles of an exchange: set tick.interval
+                    to the length of a candle'
+                  rule: '!has(self.candles) || self.candles == ''Sampled'' || self.every
+                    == 1'
               suspend:
                 description: |-
                   suspend stops the agent and keeps its volume. onStop selects what happens to a position. A
@@ -3354,6 +3375,44 @@ spec:
                 || duration(self.tick.deadline) >= duration(self.engine.tau.protocol
                 == ''File'' ? (self.engine.tau.runs == ''All'' ? ''30s'' : ''5s'')
                 : (self.engine.tau.runs == ''All'' ? ''1s'' : ''200ms'')))'
+            - fieldPath: .market
+              message: is required with the candles of an exchange, such as ETH/USD
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                == ''Sampled'' || has(self.market)'
+            - fieldPath: .strategy.candles
+              message: 'must not be Binance for a USD market: it quotes USDT'
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                != ''Binance'' || !has(self.market) || !self.market.endsWith(''/USD'')'
+            - fieldPath: .tick.interval
+              message: must be one of 1m, 3m, 5m, 15m, 30m, 1h, 2h, 4h, 6h, 8h, 12h,
+                24h for the candles of Binance
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                != ''Binance'' || duration(self.tick.interval) in [duration(''1m''),
+                duration(''3m''), duration(''5m''), duration(''15m''), duration(''30m''),
+                duration(''1h''), duration(''2h''), duration(''4h''), duration(''6h''),
+                duration(''8h''), duration(''12h''), duration(''24h'')]'
+            - fieldPath: .tick.interval
+              message: must be one of 1m, 3m, 5m, 15m, 30m, 1h, 2h, 4h, 6h, 12h, 24h
+                for the candles of Bitstamp
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                != ''Bitstamp'' || duration(self.tick.interval) in [duration(''1m''),
+                duration(''3m''), duration(''5m''), duration(''15m''), duration(''30m''),
+                duration(''1h''), duration(''2h''), duration(''4h''), duration(''6h''),
+                duration(''12h''), duration(''24h'')]'
+            - fieldPath: .tick.interval
+              message: must be one of 1m, 5m, 15m, 1h, 6h, 24h for the candles of
+                Coinbase
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                != ''Coinbase'' || duration(self.tick.interval) in [duration(''1m''),
+                duration(''5m''), duration(''15m''), duration(''1h''), duration(''6h''),
+                duration(''24h'')]'
+            - fieldPath: .tick.interval
+              message: must be one of 1m, 5m, 15m, 30m, 1h, 4h, 24h for the candles
+                of Kraken
+              rule: '!has(self.strategy) || !has(self.strategy.candles) || self.strategy.candles
+                != ''Kraken'' || duration(self.tick.interval) in [duration(''1m''),
+                duration(''5m''), duration(''15m''), duration(''30m''), duration(''1h''),
+                duration(''4h''), duration(''24h'')]'
           status:
             default: {}
             description: status is what the operator observed.
@@ -3531,6 +3590,20 @@ spec:
                           held.
                         format: int32
                         type: integer
+                    type: object
+                  strategy:
+                    description: strategy of the spec.
+                    properties:
+                      candles:
+                        description: candles is the source of the bars. It is absent
+                          for the built-in signal and an inbox.
+                        enum:
+                        - Binance
+                        - Bitstamp
+                        - Coinbase
+                        - Kraken
+                        - Sampled
+                        type: string
                     type: object
                   tick:
                     description: tick of the spec.

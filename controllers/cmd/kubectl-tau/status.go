@@ -158,6 +158,11 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("  capital        %s\n", explain.Amount(string(e.Economics.Capital)))
 		p.printf("  max loss       %s a day; %s\n", explain.Amount(e.MaxLossPerDay), explain.Gap(position.Value))
 	}
+	if e := s.Effective; e != nil && e.Strategy.Candles == v1alpha1.CandlesSampled {
+		p.printf("  bars           sampled from the prices of the ticks\n")
+	} else if e != nil && e.Strategy.Candles != "" {
+		p.printf("  bars           the closed candles of %s\n", e.Strategy.Candles)
+	}
 	if q := s.Quarantine; q != nil {
 		p.printf("  quarantine     since tick %d, because %s (%s)\n", q.SinceTick, explain.Meaning(core.Code(q.Reason)), q.Reason)
 		p.printf("                 %s\n", end(td))

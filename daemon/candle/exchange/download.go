@@ -76,8 +76,8 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 	case err != nil:
 		return file, fmt.Errorf("%s, %s: %w", s.Exchange, s.Symbol, err)
 	case c.api.onlyLatest && (first >= from+c.step || file.Count == 0):
-		file.Notes = append(file.Notes, fmt.Sprintf("%s serves only its latest %d candles, and none from %s; for more, use another exchange or %[1]s's OHLCVT files",
-			s.Exchange, c.api.page, timestamp(from)))
+		file.Notes = append(file.Notes, fmt.Sprintf("%s serves only its latest %d candles, and none from %s; "+
+			"for more, use another exchange or %[1]s's OHLCVT files", s.Exchange, c.api.page, timestamp(from)))
 	case first >= from+c.step && !resumed:
 		file.Notes = append(file.Notes, fmt.Sprintf("%s has no candles from %s until %s", s.Exchange, timestamp(from), timestamp(first)))
 	}
@@ -142,7 +142,7 @@ func (f *File) resume(out *os.File) error {
 	if err != nil {
 		return err
 	}
-	if strings.HasPrefix(header, string(text[:min(len(text), len(header)+1)])) {
+	if len(text) <= len(header) && strings.HasPrefix(header, string(text)) {
 		_, err := out.WriteString(header[len(text):])
 		return err
 	}

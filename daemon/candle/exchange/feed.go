@@ -128,7 +128,7 @@ func (f *Feed) since(ctx context.Context, from, ms int64) (all []candle.Candle, 
 
 // overdue reports whether the candle after the newest should have closed by ms.
 func (f *Feed) overdue(ms int64) bool {
-	return max(f.newest, f.seen)+2*f.client.step <= ms || f.newest == 0 && f.failure != nil
+	return max(f.newest, f.seen)+2*f.client.step <= ms
 }
 
 // Arrived returns a channel that fires when Ready may have become true.

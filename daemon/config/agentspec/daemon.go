@@ -26,8 +26,9 @@ func ForDaemon(td *v1alpha1.TauDaemon) *v1alpha1.TauDaemon {
 	s.Economics.Capital, s.Risk.MaxPositionQuantity = e.Economics.Capital, e.Risk.MaxPositionQuantity
 	s.Risk.MaxPositionTicks, s.Risk.MaxDrawdownBps = &e.Risk.MaxPositionTicks, &e.Risk.MaxDrawdownBps
 	s.Strategy = Strategy(s)
-	if e.Strategy.Candles != "" {
-		s.Strategy.Candles = e.Strategy.Candles
+	named := s.Strategy.Candles
+	if s.Strategy.Candles = ""; named != candles(s) { // naming the default changes nothing
+		s.Strategy.Candles = named
 	}
 
 	s.Suspend, s.OnStop, s.UpdatePolicy, s.LogLevel = false, "", "", ""

@@ -20,9 +20,11 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"
 )
 
 // stories are the folders of config/samples. Each function does what the reader of a story does,
@@ -119,8 +121,8 @@ func dryRunThenLive(s story, world *internet) {
 // ownModel has breakout.py in its image.
 func ownModel(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")
-	s.eventually("asked its model", func(td v1alpha1.TauDaemon) bool {
-		return isRunning(td) && strings.Contains(td.Status.Decision, "of 50 bars")
+	s.eventually("asked its model, with a warm-up", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && strings.Contains(td.Status.Decision, "within the range of 50 bars")
 	})
 }
 
@@ -349,6 +351,11 @@ func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, _ = fmt.Fprintf(w, `{"bids":[["%d","1",1]],"asks":[["%[1]d","1",1]],"time":%q}`, price, now.UTC().Format(time.RFC3339Nano))
 	case r.URL.Path == "/0/public/Ticker":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{%q:{"a":["%d","1","1"],"b":["%[2]d","1","1"]}}}`, pair, price)
+	case r.URL.Path == "/0/public/OHLC":
+		(&candletest.Exchange{Now: time.Now, At: func(ms int64) (candle.Candle, bool) {
+			const p = price * fixed.One
+			return candle.Candle{MS: ms, Open: p, High: p, Low: p, Close: p}, true
+		}}).ServeHTTP(w, r)
 	case r.URL.Path == "/0/public/Time":
 		_, _ = fmt.Fprintf(w, `{"error":[],"result":{"unixtime":%d}}`, now.Unix())
 	default:

@@ -57,6 +57,7 @@ spec:
   strategy:
     container:
       {image: registry.example/model:1, command: [python], args: [-m, model], env: [{name: A, value: b}], resources: {}}
+    candles: Sampled
     every: 1
     timeout: 2s
     history: 200

@@ -1,0 +1,39 @@
+package config_test
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+func TestSourceOfCandles(t *testing.T) {
+	for _, c := range []struct{ interval, strategy, effective, symbol string }{
+		{"5m", "container: {image: a}", "Coinbase", "BTC-USD"},
+		{"240m", "container: {image: a}", "Kraken", "XBTUSD"},
+		{"2h", "container: {image: a}", "Sampled", ""},
+		{"2h", "container: {image: a}, candles: Bitstamp", "Bitstamp", "btcusd"},
+		{"5m", "container: {image: a}, candles: Sampled", "Sampled", ""},
+		{"5m", "container: {image: a}, every: 2", "Sampled", ""},
+		{"5m", "signal: {}", "", ""},
+		{"5m", "inbox: {secretRef: {name: a}}", "", ""},
+	} {
+		td := configtest.Resource(`{metadata: {name: a}, spec: {market: BTC/USD, economics: {tradeQuantity: "1"}, oracle: {exchanges: [Coinbase, Kraken]},
+  tick: {interval: ` + c.interval + `}, strategy: {` + c.strategy + `}}}`)
+		cfg, err := config.New(td, config.Machine{}.WithDefaults(t.TempDir()), agentspec.Origin{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		effective, symbol := agentspec.Effective(&td.Spec).Strategy.Candles, ""
+		if s := cfg.Strategy.Candles; s != nil {
+			symbol = s.Symbol
+		}
+		if string(effective) != c.effective || symbol != c.symbol {
+			t.Errorf("%+v: got %q and %q", c, effective, symbol)
+		}
+		if td.Spec.Strategy.Candles = effective; config.Digest(td) != cfg.Digest {
+			t.Errorf("%+v: want the same digest with the effective value in the spec", c)
+		}
+	}
+}
