@@ -226,7 +226,7 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 		var seconds []int64
 		for _, r := range a.Records() {
 			if r.Kind == ledger.KindTick {
-				seconds = append(seconds, r.MS/1000-midnight.Unix())
+				seconds = append(seconds, r.UnixMilli/1000-midnight.Unix())
 			}
 		}
 		if got, want := fmt.Sprint(seconds), "[0 62 129 212 242]"; got != want {

@@ -143,7 +143,8 @@ func TestFeedPacesItsRequests(t *testing.T) {
 		pause := feed.Poll(t.Context(), m.now)
 		got, m.now = append(got, pause), m.now+pause.Milliseconds()
 	}
-	if want := []time.Duration{time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond}; !slices.Equal(got, want) {
+	want := []time.Duration{time.Minute, 500 * time.Millisecond, 750 * time.Millisecond, 90 * time.Second, 28750 * time.Millisecond}
+	if !slices.Equal(got, want) {
 		t.Errorf("want the pauses %v, got %v", want, got)
 	}
 }
