@@ -142,6 +142,7 @@ risk:
     to: "22:00"
   trailingStopBps: 500
 strategy:
+  candles: Sampled
   container:
     args:
     - -m
