@@ -302,7 +302,7 @@ var (
 				ExitCost: amount.Draw(t, "exit cost"), Edited: flag.Draw(t, "edited")},
 			Capital: amount.Draw(t, "capital"), CapitalLowered: flag.Draw(t, "lowered"),
 			Strategy: core.StrategyState{Seen: rapid.SliceOfN(text, 0, 3).Draw(t, "seen"), Silent: counts.Draw(t, "silent"),
-				Stopped: flag.Draw(t, "stopped"), Exiting: flag.Draw(t, "exiting")},
+				Stopped: flag.Draw(t, "stopped"), Exiting: flag.Draw(t, "exiting"), CandleMS: rapid.Int64().Draw(t, "candle")},
 			Exit: code.Draw(t, "exit"), BurnArmed: flag.Draw(t, "armed"), TradePnL: amount.Draw(t, "trade"),
 			RealizedPnL: amount.Draw(t, "realized"),
 			Burned:      amount.Draw(t, "burned"), Cash: amount.Draw(t, "cash"), Peak: amount.Draw(t, "peak"),
@@ -389,6 +389,8 @@ var (
 				Missing: text.Draw(t, "missing"), Size: amount.Draw(t, "size"),
 			}
 			tick.Obs.Pushed = []core.Proposal{*tick.Obs.Proposal, {ID: text.Draw(t, "another")}}
+			c := core.Candle{MS: 1, Open: 2, High: 4, Low: 1, Close: 3, Volume: text.Draw(t, "volume")}
+			tick.Obs.Candles = &core.Candles{Candle: c, Missed: []core.Candle{c}, WarmUp: core.WarmUp{Count: 1, From: 1, Digest: "sha256:"}, Stale: true}
 		}
 		if tick.Obs.Verified = text.Draw(t, "verified"); flag.Draw(t, "unresolved") {
 			tick.Obs.Unresolved = &core.UnresolvedOrder{ID: text.Draw(t, "id"), Side: core.Side(text.Draw(t, "side")), Qty: amount.Draw(t, "qty"),
