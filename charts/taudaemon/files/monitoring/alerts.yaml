@@ -67,6 +67,15 @@ spec:
         summary: 'The inbox of the agent {{ $labels.pod }} keeps receiving wrong tokens'
         description: 'An attacker is guessing the token, or a sender has an old one and its signals are lost.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonInboxUnauthorized.md
+    - alert: TauDaemonPreflightFailing
+      # Pending is no fault: the preflight does not run while a position is held.
+      expr: 'taud_preflight{state="Failed"} == 1'
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: 'The preflight of the agent {{ $labels.pod }} has been failing for 10 minutes'
+        description: 'Buys are blocked until it passes. Exits are not affected.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPreflightFailing.md
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine == 1'
       labels: {severity: warning}

@@ -38,8 +38,8 @@ type trouble struct {
 	begin func(*testing.T, *agent)
 }
 
-// troubles returns them all. FEED, EXCHANGE, DENYING and RESTRICTED in a spec are addresses of the
-// outside world.
+// troubles returns them all. FEED, EXCHANGE, DENYING, RESTRICTED and COSTLY in a spec are addresses
+// of the outside world.
 func troubles(o *outside) []trouble {
 	return []trouble{
 		{
@@ -157,6 +157,13 @@ func troubles(o *outside) []trouble {
 			alerts: []string{"TauDaemonExchangeStopMissing"},
 		},
 		{
+			agent: "overcharged", cause: "the exchange's fee is above the configured one",
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: COSTLY, secretRef: {name: costly}}},
+			  economics: {capital: "100000"}, risk: {maxDailyLossBps: 9000},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonPreflightFailing"},
+		},
+		{
 			agent: "refused", cause: "its spec asks for an image that the operator does not allow", spec: `{pod: {image: registry.test/mine}}`,
 			alerts: []string{"TauDaemonStalled"},
 		},
@@ -165,9 +172,9 @@ func troubles(o *outside) []trouble {
 
 // outside is the world that the agents ask.
 type outside struct {
-	feed, exchange, denying, restricted *httptest.Server
-	kraken                              *krakentest.Server
-	silent, gapped                      atomic.Bool
+	feed, exchange, denying, restricted, costly *httptest.Server
+	kraken                                      *krakentest.Server
+	silent, gapped                              atomic.Bool
 }
 
 const apiKey, apiSecret = "KEYkeyKEYkeyKEYkeyKEYkey", "U0VDUkVUc2VjcmV0U0VDUkVUc2VjcmV0"
@@ -185,7 +192,11 @@ func newOutside(t *testing.T) *outside {
 	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
 	t.Cleanup(o.denying.Close)
 	restricted := krakentest.New(options)
-	for _, s := range []*krakentest.Server{o.kraken, restricted} {
+	options.FeeBps = 500
+	costly := krakentest.New(options)
+	o.costly = httptest.NewTLSServer(costly)
+	t.Cleanup(o.costly.Close)
+	for _, s := range []*krakentest.Server{o.kraken, restricted, costly} {
 		s.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}}, []krakentest.Level{{Price: price("2001"), Qty: price("50")}})
 	}
 	o.restricted = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -273,7 +284,7 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	n, o := newNode(t), newOutside(t)
 	certificate := filepath.Join(n.dir, "exchange.pem")
 	must(t, os.WriteFile(certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: o.exchange.Certificate().Raw}), 0o600))
-	for _, name := range []string{"kraken", "denied", "restricted"} {
+	for _, name := range []string{"kraken", "denied", "restricted", "costly"} {
 		must(t, n.api.Create(t.Context(), &corev1.Secret{
 			ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name},
 			StringData: map[string]string{credential.APIKey: apiKey, credential.PrivateKey: apiSecret, credential.AllowedHosts: "127.0.0.1"},
@@ -286,7 +297,8 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 	stop := n.operator(t, "--agent-ca-file="+certificate)
 
 	all := troubles(o)
-	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL, "RESTRICTED", o.restricted.URL)
+	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL, "RESTRICTED", o.restricted.URL,
+		"COSTLY", o.costly.URL)
 	n.declare(t, "steady", steady)
 	for _, trouble := range all {
 		n.declare(t, trouble.agent, addresses.Replace(trouble.spec))

@@ -67,6 +67,7 @@ var causes = map[string][]string{
 	"TauDaemonQuarantineProlonged": {`taud_quarantine{` + agent + `} 1 1 1 _ 1x60`, // a scrape failed
 		`taud_quarantine_manual{` + agent + `} 1 1 1 _ 1x60`},
 	"TauDaemonInboxUnauthorized":   {`taud_inbox_unauthorized_total{` + agent + `} 0+5x60`},
+	"TauDaemonPreflightFailing":    {`taud_preflight{` + agent + `,state="Failed"} 1x60`},
 	"TauDaemonUnhealthy":           {`taud_health{` + agent + `} 0x60`},
 	"TauDaemonAnomalies":           {`taud_unhealthy_ticks_total{` + agent + `} 0+2x60`},
 	"TauDaemonTickLate":            {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
@@ -106,6 +107,8 @@ var cases = []struct {
 	{"a loss is within the daily limit", "TauDaemonDailyLossLimit", false, losing("19.99")},
 	{"an exit costs what it may", "TauDaemonMaxLossExceeded", false, losing("50")},
 	{"the capital is traded 18 times", "TauDaemonHighTurnover", false, trading("300")},
+	{"a preflight passes after five minutes", "TauDaemonPreflightFailing", false, []string{`taud_preflight{` + agent + `,state="Failed"} 1x5 stale`}},
+	{"a preflight waits for an exit", "TauDaemonPreflightFailing", false, []string{`taud_preflight{` + agent + `,state="Pending"} 1x60`}},
 	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
 	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
