@@ -64,6 +64,11 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 	if err := file.resume(out); err != nil {
 		return file, err
 	}
+	defer func() {
+		if file.Count == 0 {
+			err = errors.Join(err, os.Remove(file.Path))
+		}
+	}()
 	from, resumed := d.From.UnixMilli(), file.Count > 0
 	if resumed {
 		if file.First >= from+c.step && !c.api.onlyLatest {
@@ -82,8 +87,7 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 		file.Notes = append(file.Notes, fmt.Sprintf("%s has no candles from %s until %s", s.Exchange, timestamp(from), timestamp(first)))
 	}
 	if file.Count == 0 {
-		return file, errors.Join(fmt.Errorf("%s has no closed candles of %s from %s to %s", s.Exchange, s.Symbol, timestamp(from), timestamp(d.To.UnixMilli())),
-			os.Remove(file.Path))
+		return file, fmt.Errorf("%s has no closed candles of %s from %s to %s", s.Exchange, s.Symbol, timestamp(from), timestamp(d.To.UnixMilli()))
 	}
 	return file, nil
 }

@@ -232,8 +232,12 @@ func TestDownloadGivesUp(t *testing.T) {
 	for status, want := range map[int]int{http.StatusNotFound: 1, http.StatusBadGateway: 6} {
 		m := newMarket(t, "Binance")
 		m.fail = func(w http.ResponseWriter) bool { w.WriteHeader(status); return true }
-		if _, err := m.download(t.Context(), t.TempDir(), 10); err == nil || m.requests != want {
+		file, err := m.download(t.Context(), t.TempDir(), 10)
+		if err == nil || m.requests != want {
 			t.Errorf("status %d: want an error after %d requests, got %v after %d", status, want, err, m.requests)
+		}
+		if _, err := os.Stat(file.Path); !errors.Is(err, os.ErrNotExist) {
+			t.Errorf("status %d: want no empty file, got %v", status, err)
 		}
 	}
 }
