@@ -57,7 +57,7 @@ function charts(box) {
     const room = u.width / 95, time = i => run.time[bars[i].a], span = (time(bars.length - 1) - time(0)) / 1e3;
     period = periods.find(p => span / (p < 0 ? -p * 2.63e6 : p) <= room) ?? periods.at(-1);
     const key = i => { const d = new Date(time(i)); return Math.floor(period < 0 ? (d.getUTCFullYear() * 12 + d.getUTCMonth()) / -period : d / 1e3 / period); };
-    const splits = [], gap = 62 / (u.width - gutter) * bars.length;
+    const splits = [], gap = 72 / (u.width - gutter) * bars.length;
     for (let i = 1; i < bars.length - gap / 3; i++) if (key(i) !== key(i - 1) && i - (splits.at(-1) ?? -gap) >= gap) splits.push(i);
     return splits;
   }

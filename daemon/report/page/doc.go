@@ -1,6 +1,6 @@
 // Package page serves the status page of a running agent: one HTML page on the daemon's port. The
-// page shows what the agent is doing, and why it is not trading. It draws prices, orders,
-// quarantines, equity, guards and sources.
+// page shows what the agent is doing, and why it is not trading. It draws candles, orders,
+// stops, quarantines, equity, guards and sources.
 //
 //	p := page.New(page.Options{Name: name, LedgerDir: dir, Status: server.Status})
 //	server.Handle("GET /{$}", p.Document())

@@ -266,6 +266,19 @@ func TestThePageShowsWhatTheLedgerHasAlsoAfterARestart(t *testing.T) {
 	}
 }
 
+func TestTheChartShowsRecordedCandlesButNoUnlockTick(t *testing.T) {
+	a := start(t, t.TempDir(), true)
+	a.ticks(100, func(t *core.Tick) {
+		t.Obs.Candles = &core.Candles{Candle: core.Candle{MS: 2, Low: 98 * fixed.One, Close: 99 * fixed.One},
+			Missed: []core.Candle{{MS: 1, Low: 96 * fixed.One, Close: 97 * fixed.One}}}
+	})
+	a.ticks(100, func(t *core.Tick) { t.Obs.Unlock = true })
+	a.ticks(101, nil)
+	if got := a.until("/events", at(3)).Chart.Low; !reflect.DeepEqual(got, []float64{96, 98, 101}) {
+		t.Errorf("expected the lows of both candles and then the price of tick 3, found %v", got)
+	}
+}
+
 func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
 	a := start(t, t.TempDir(), true)
 	a.ticks(100, func(t *core.Tick) { t.Position = 7 * fixed.One })

@@ -74,10 +74,10 @@ func take(ctx context.Context, taud, out string) (err error) {
 	}
 	for _, s := range []scene{
 		{name: "start", waiting: "replaying the ledger"},
-		{name: "trading", until: func(t *core.Tick) bool { return t.Tick == 700 }},
+		{name: "trading", until: func(t *core.Tick) bool { return t.Tick == 560 }},
 		{name: "quarantined", until: func(t *core.Tick) bool { return t.Quarantine.Active && t.Quarantine.Since+8 < t.Tick }},
 		{name: "halted", until: func(t *core.Tick) bool { return t.Tick == 1300 }, halted: "halted manually to change the strategy"},
-		{name: "long", until: func(*core.Tick) bool { return false }, whole: true},
+		{name: "long", until: func(t *core.Tick) bool { return t.Tick == ticks }, whole: true},
 	} {
 		if err := s.take(ctx, b, ran, filepath.Join(work, s.name), out); err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)
@@ -111,7 +111,7 @@ func backtest(ctx context.Context, taud, work string) (dir string, err error) {
 	}
 	for _, args := range [][]string{
 		{"init", agent},
-		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir,
+		{"backtest", "--config", filepath.Join(agent, "agent.yaml"), "--data", data, "--ledger", dir, "--set", "oracle.maxAge=2s",
 			"--", "python3", filepath.Join(agent, "strategy", "ema.py")},
 	} {
 		if text, err := exec.CommandContext(ctx, taud, args...).CombinedOutput(); err != nil {
@@ -181,7 +181,7 @@ func play(dir string, to *page.Ledger, until func(*core.Tick) bool) (last *core.
 			return last, err
 		}
 	}
-	return last, nil
+	return nil, errors.New("the run never reached this state")
 }
 
 // report returns what the loop would report after the tick.
