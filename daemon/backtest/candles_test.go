@@ -204,3 +204,22 @@ func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
 		}
 	}
 }
+
+func TestTheUnlockTick(t *testing.T) {
+	for name, c := range map[string]struct {
+		spec, why string
+		ticks     uint64
+	}{
+		"follows the sale":      {"{}", "", 9},
+		"waits for a late fill": {"{venue: {paper: {latency: 500ms}}, oracle: {maxAge: 5s}}", "", 9},
+		"needs fresh quotes":    {"{venue: {paper: {latency: 500ms}}, oracle: {maxAge: 900ms}}", "the kernel's nonce from the previous buy is still set", 8},
+		"shortens no cooldown":  {"risk: {cooldownTicks: 1}", "cooldown has 1 tick left", 8},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, asked := scripted(t, readFile(t, "testdata/reentry.csv"), "L.FL", c.spec)
+			if why, last := asked[3].May.Why, asked[7].Tick; why != c.why || last != c.ticks || (s.Buys == 2) != (c.why == "") {
+				t.Errorf("expected %d ticks and may.why %q, found %d and %q, with %d buys", c.ticks, c.why, last, why, s.Buys)
+			}
+		})
+	}
+}

@@ -1,0 +1,35 @@
+package core_test
+
+import (
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+func TestBreachesAgreesWithCheck(t *testing.T) {
+	w := newWorld(t, testParams())
+	w.enter()
+	rapid.Check(t, func(t *rapid.T) {
+		bps := func(name string) int64 { return 500 * rapid.Int64Range(0, 4).Draw(t, name) }
+		near := func(v fixed.Value, name string) fixed.Value {
+			return v / 100 * fixed.Value(rapid.Int64Range(80, 120).Draw(t, name))
+		}
+		p, s := w.p, w.s
+		p.Risk.Stops = guard.StopLimits{LossBps: bps("loss"), TrailingBps: bps("trailing"), ProfitBps: bps("profit")}
+		p.Risk.MaxDailyLossBps, p.Risk.MaxDrawdownBps = bps("daily"), 500+bps("drawdown")
+		s.Position.High, s.Peak = near(s.Position.Entry, "high"), near(s.Peak, "peak")
+		s.DayStart.Equity, s.DayStart.Last = near(s.DayStart.Last, "day"), near(s.DayStart.Last, "last")
+		s.DayStart.Day -= rapid.Int64Range(0, 1).Draw(t, "days")
+		price := near(s.Position.Entry, "price")
+		o := w.observe(price.String())
+		r := core.Reading{MS: o.MS, Quotes: o.Quotes, Overnight: rapid.Bool().Draw(t, "overnight")}
+		fresh, want := core.Check(&p, &s, r)
+		if got := s.Breaches(&p, price, r.MS, r.Overnight); got != want || !fresh.OK {
+			t.Fatalf("at %s: expected %t, found %t; fresh: %t", price, want, got, fresh.OK)
+		}
+	})
+}
