@@ -206,13 +206,14 @@ func TestACandleOfAPendingExitIsNotMerged(t *testing.T) {
 }
 
 func TestTheUnlockTick(t *testing.T) {
+	const late = "venue: {paper: {latency: 500ms}}\n" // the fill is polled after 1 s
 	for name, c := range map[string]struct {
 		spec, why string
 		ticks     uint64
 	}{
-		"follows the sale":      {"{}", "", 9},
-		"waits for a late fill": {"{venue: {paper: {latency: 500ms}}, oracle: {maxAge: 5s}}", "", 9},
-		"needs fresh quotes":    {"{venue: {paper: {latency: 500ms}}, oracle: {maxAge: 900ms}}", "the kernel's nonce from the previous buy is still set", 8},
+		"follows the sale":      {"risk: {}", "", 9},
+		"waits for a late fill": {late + "oracle: {maxAge: 5s}", "", 9},
+		"needs fresh quotes":    {late + "oracle: {maxAge: 900ms}", "the kernel's nonce from the previous buy is still set", 8},
 		"shortens no cooldown":  {"risk: {cooldownTicks: 1}", "cooldown has 1 tick left", 8},
 	} {
 		t.Run(name, func(t *testing.T) {

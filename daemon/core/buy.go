@@ -77,10 +77,10 @@ func (c *buyCheck) blocked() reason.Code {
 		return reason.InsufficientFunds
 	case c.BelowMinimum:
 		return reason.BelowMinimum
-	case c.BurnArmed:
-		return reason.BurnPending
 	case c.NonceSet:
 		return reason.NonceSet
+	case c.BurnArmed:
+		return reason.BurnPending
 	case c.SellToo:
 		return reason.BuyAndSell
 	case c.Quantity > c.MaxPosition:

@@ -18,7 +18,7 @@ func TestBreachesAgreesWithCheck(t *testing.T) {
 		near := func(v fixed.Value, name string) fixed.Value {
 			return v / 100 * fixed.Value(rapid.Int64Range(80, 120).Draw(t, name))
 		}
-		p, s := w.p, w.s
+		p, s := w.params, w.state
 		p.Risk.Stops = guard.StopLimits{LossBps: bps("loss"), TrailingBps: bps("trailing"), ProfitBps: bps("profit")}
 		p.Risk.MaxDailyLossBps, p.Risk.MaxDrawdownBps = bps("daily"), 500+bps("drawdown")
 		s.Position.High, s.Peak = near(s.Position.Entry, "high"), near(s.Peak, "peak")
