@@ -110,8 +110,9 @@ type Loop struct {
 	preflight preflightState
 	// deferred is the strategy's request that waits for an exit to end, or nil.
 	deferred *strategy.Request
-	ended    error // why the loop stopped
-	window   int   // that the strategy last declared
+	request  strategy.Request // reused by each tick
+	ended    error            // why the loop stopped
+	window   int              // that the strategy last declared
 
 	events      []core.Anomaly // found by the loop since the last tick
 	damage      chan error     // found by the scrubber

@@ -15,7 +15,7 @@ import (
 // Strategy is a user strategy that the loop queries.
 type Strategy interface {
 	// Ask returns the strategy's proposal, or the reason why there is none. It returns by ctx's
-	// deadline even if the strategy hangs.
+	// deadline even if the strategy hangs, and does not keep q.
 	Ask(ctx context.Context, q *strategy.Request) core.Proposal
 	// WantsHistory reports whether the next request is the first since the strategy started.
 	WantsHistory() bool
@@ -55,7 +55,8 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		l.Strategy.Ask(ctx, l.deferred)
 	}
 	l.deferred = nil
-	q := strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
+	q := &l.request
+	*q = strategy.Request{Tick: tick, Time: time.UnixMilli(obs.MS), Price: strategy.Number(facts.Price)}
 	q.Bar, q.History, q.Missed = l.Bars.Next(!exiting && l.Strategy.WantsHistory())
 	profit := facts.Profit
 	if p, held := &l.boot.Params, &l.state.Position; l.Candles != nil { // in a backtest, the tick's price is the next open
@@ -74,10 +75,10 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		}
 	}
 	if exiting {
-		l.deferred = &q
+		l.deferred = new(*q)
 		return
 	}
-	p := l.Strategy.Ask(ctx, &q)
+	p := l.Strategy.Ask(ctx, q)
 	p.Clip()
 	l.checkWindow()
 	obs.Proposal = &p

@@ -253,7 +253,13 @@ func (*Signals) WantsHistory() bool { return false }
 
 // Ask returns the signal for the request's bar. Like taud.py, it repeats a flat that was missed.
 func (s *Signals) Ask(_ context.Context, q *Request) core.Proposal {
-	row, found := slices.BinarySearchFunc(s.candles, q.Bar.MS, func(c Bar, ms int64) int { return cmp.Compare(c.MS, ms) })
+	// Without gaps the row follows from the time. A search at each tick would cost 5 % of a backtest.
+	first, last := s.candles[0].MS, len(s.candles)-1
+	row := int((q.Bar.MS - first) / max((s.candles[last].MS-first)/int64(max(last, 1)), 1))
+	found := row >= 0 && row <= last && s.candles[row].MS == q.Bar.MS
+	if !found {
+		row, found = slices.BinarySearchFunc(s.candles, q.Bar.MS, func(c Bar, ms int64) int { return cmp.Compare(c.MS, ms) })
+	}
 	if !found {
 		return missing("the recording has no candle of %s", openTime(&q.Bar))
 	}
