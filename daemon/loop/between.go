@@ -20,6 +20,8 @@ const (
 	// readingTime bounds a reading between ticks, so that a source that hangs can't delay the sell
 	// for a lasting breach to more than 3 s after a stop check was due.
 	readingTime = 1800 * time.Millisecond
+	// restTime is how often the sources that have failed get another try between ticks.
+	restTime = time.Minute
 )
 
 // schedule holds what is due before the next tick. Times are those of Clock.Boot.
@@ -28,8 +30,10 @@ type schedule struct {
 	// breach is the last reading, if it showed a breach.
 	breach core.Reading
 	// resting marks the sources that have failed at the last tick or since. They are not polled
-	// before the next tick, whose quorum must not suffer from a rate limit that a check has hit.
+	// before wakeAt, nor in the restTime before the next tick, whose quorum must not suffer from a
+	// rate limit that a check has hit.
 	resting []bool
+	wakeAt  time.Duration
 	// step is the last step since the last tick, or nil.
 	step *core.Step
 	// sale holds the quotes of the last tick, if the kernel sold there: see unlock.go.
@@ -38,7 +42,7 @@ type schedule struct {
 
 // afterTick runs the steps that follow a tick at once, and schedules the later ones.
 func (l *Loop) afterTick(obs *core.Observation, d *core.Decision, begun time.Duration) (err error) {
-	l.due = schedule{checkAt: begun + l.Config.Tick.StopCheck, pause: firstPause, resting: l.due.resting[:0]}
+	l.due = schedule{checkAt: begun + l.Config.Tick.StopCheck, pause: firstPause, resting: l.due.resting[:0], wakeAt: begun + restTime}
 	for i := range obs.Quotes {
 		l.due.resting = append(l.due.resting, obs.Quotes[i].Err != "")
 	}
@@ -153,6 +157,10 @@ func (l *Loop) checkStops(ctx context.Context, now time.Duration) error {
 func (l *Loop) read(ctx context.Context) (r core.Reading, breach bool) {
 	ctx, cancel := l.Clock.WithTimeout(ctx, min(readingTime, l.inputTime()))
 	defer cancel()
+	if now := l.Clock.Boot(); now >= l.due.wakeAt && now+restTime < l.NextTick() {
+		clear(l.due.resting)
+		l.due.wakeAt = now + restTime
+	}
 	r.MS, r.Overnight = l.Clock.Wall().UnixMilli(), l.overnight()
 	r.Quotes = l.Check(ctx, r.MS, l.due.resting)
 	for i := range r.Quotes {

@@ -286,7 +286,7 @@ func TestWithoutABreachTheRecordsAreTheSameWithTheCheckOnAndOff(t *testing.T) {
 	}
 }
 
-func TestAFailedSourceRestsUntilTheNextTick(t *testing.T) {
+func TestAFailedSourceRestsBetweenTicks(t *testing.T) {
 	g := startGuarded(t, "oracle: {minQuorum: 2}")
 	var polled []bool
 	check := g.Loop.Check

@@ -47,12 +47,21 @@ func (l *Loop) NextTick() time.Duration {
 	}
 	at := l.lastBoot + l.lastWall.Truncate(interval).Add(interval+closeDelay).Sub(l.lastWall)
 	switch wall := l.Clock.Wall(); {
+	case live.Ready() && l.countsDown():
+		return at
 	case live.Ready():
 		return min(at, l.Clock.Boot()+wall.Truncate(interval).Add(closeDelay).Sub(wall))
 	case l.Executor.Exposed() || l.Executor.Reconciling() != "":
 		return at
 	}
 	return at + candleWait
+}
+
+// countsDown reports whether a flat agent waits out a cooldown, a failure echo or a quarantine. They
+// are counted in ticks, so a late candle's extra tick would shorten them, and it could not buy.
+func (l *Loop) countsDown() bool {
+	s := &l.state
+	return !l.Executor.Exposed() && l.Executor.Reconciling() == "" && (!s.Cooldown.Judge().OK || s.Echo.Left > 0 || s.Quarantine.Active)
 }
 
 // candleBeat returns a channel that fires at NextTick, and one that fires when that may have

@@ -18,6 +18,7 @@ import (
 	candles "github.com/taudaemon/taudaemon/daemon/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -233,4 +234,40 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 			t.Errorf("want ticks at the seconds %s, got %s", want, got)
 		}
 	})
+}
+
+func TestLateCandlesDoNotShortenTheCooldown(t *testing.T) {
+	a := newCandleAgent(t, core.Long, "risk: {cooldownTicks: 5}")
+	defer a.Stop()
+	a.Until("a position", 3, a.Holding)
+	a.want = func(*strategy.Request) core.Want { return core.Flat }
+	a.Until("a sale", 3, func() bool { return !a.Holding() })
+	a.Clock.Advance(a.Loop.NextTick() - a.Clock.Elapsed()) // 32 s after the close, without the candle
+	a.Must(a.Loop.Tick(t.Context()))
+	a.Clock.Advance(10 * time.Second)
+	a.poll()
+	if got := a.Loop.NextTick() - a.Clock.Elapsed(); !a.feed.Ready() || got != 20*time.Second {
+		t.Errorf("want the late candle to wait 20 s for the next close's tick, got %v", got)
+	}
+}
+
+func TestStopChecksResumeAfterSourcesFailedInALongInterval(t *testing.T) {
+	g := startGuarded(t, "tick: {interval: 24h}")
+	defer g.Stop()
+	check, failed := g.Loop.Check, false
+	g.Loop.Check = func(ctx context.Context, ms int64, resting []bool) []guard.Quote {
+		quotes := check(ctx, ms, resting)
+		if !failed {
+			for i := range quotes {
+				quotes[i] = guard.Quote{Source: quotes[i].Source, Err: "timeout"}
+			}
+		}
+		failed = true
+		return quotes
+	}
+	g.Idle(30 * time.Second)
+	g.move("96")
+	if g.Idle(time.Minute); !failed || g.Holding() {
+		t.Error("want the stop to sell within a minute of one failed reading, not at tomorrow's tick")
+	}
 }

@@ -79,7 +79,7 @@ func Check(ctx context.Context, sources []Source, resting []bool, nowMS int64) [
 type rester struct{ Source }
 
 func (rester) Poll(context.Context, uint64, int64) Quote {
-	return Quote{Err: string(remote.Breaker) + ": not polled again before the next tick"}
+	return Quote{Err: string(remote.Breaker) + ": not polled so soon after a failure"}
 }
 
 // SteppedByTick reports whether a source's price depends on the tick's number. Such a source has no

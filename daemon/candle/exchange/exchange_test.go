@@ -3,6 +3,7 @@ package exchange_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -251,5 +252,47 @@ func TestDownloadLeavesAForeignFileAlone(t *testing.T) {
 	file, err := newMarket(t, "Binance").download(t.Context(), dir, 10)
 	if after, _ := os.ReadFile(file.Path); err == nil || string(after) != text {
 		t.Errorf("want an error and the file unchanged, got %v and %q", err, after)
+	}
+}
+
+func TestASlowFetchDoesNotDelayTheNextOne(t *testing.T) {
+	const slow = 20 * time.Millisecond
+	m := newMarket(t, "Kraken")
+	var requested time.Time
+	m.Now = func() time.Time {
+		requested = time.Now()
+		time.Sleep(slow)
+		return requested
+	}
+	var pause time.Duration
+	m.client.Sleep = func(_ context.Context, d time.Duration) error {
+		pause = d
+		return context.Canceled
+	}
+	begun := time.Now().Truncate(time.Millisecond)
+	exchange.NewFeed(m.client, 5, 0, logr.Discard()).Run(t.Context())
+	due := requested.Truncate(time.Minute).Add(time.Minute + time.Second)
+	if limit := due.Sub(begun) - slow; pause > limit && pause > time.Second { // a shorter one is a retry across a close
+		t.Errorf("want a pause of at most %v, got %v", limit, pause)
+	}
+}
+
+func TestAFloodOfCandlesIsRejected(t *testing.T) {
+	m := newMarket(t, "Binance")
+	ms := int64(midnight - 6*minute)
+	m.fail = func(w http.ResponseWriter) bool {
+		if m.requests > 10 {
+			return false
+		}
+		rows := make([]string, 1000)
+		for i := range rows {
+			ms++
+			rows[i] = fmt.Sprintf("[%d,1,1,1,1,1]", ms)
+		}
+		fmt.Fprintf(w, "[%s]", strings.Join(rows, ","))
+		return true
+	}
+	if closed, _, err := m.poll(t, exchange.NewFeed(m.client, 5, 0, logr.Discard())); err == nil || m.requests > 2 {
+		t.Errorf("want an error for candles 1 ms apart, got %d of them in %d requests", len(closed), m.requests)
 	}
 }

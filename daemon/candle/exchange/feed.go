@@ -34,7 +34,7 @@ type Feed struct {
 	arrived chan struct{}
 	// seen is the open time of the newest candle of earlier runs, or 0.
 	seen int64
-	// retry is the last pause, or 0 after a success. Only Poll uses it.
+	// retry is the last pause, or 0 after a success. Only the polling goroutine uses it.
 	retry time.Duration
 
 	mu sync.Mutex // guards the fields below; times are Unix milliseconds
@@ -56,7 +56,12 @@ func NewFeed(c *Client, history, seen int64, log logr.Logger) *Feed {
 // Run polls until ctx is done.
 func (f *Feed) Run(ctx context.Context) {
 	for {
-		if f.client.Sleep(ctx, f.Poll(ctx, time.Now().UnixMilli())) != nil {
+		begun := time.Now()
+		pause := f.Poll(ctx, begun.UnixMilli())
+		if f.retry == 0 { // the next poll is due at a close, however long this one took
+			pause -= time.Since(begun)
+		}
+		if f.client.Sleep(ctx, pause) != nil {
 			return
 		}
 	}
@@ -116,8 +121,11 @@ func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 }
 
 func (f *Feed) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
+	most := 2*(ms-from)/f.client.step + f.client.api.page // generous, for candles off the grid
 	err := f.client.read(ctx, from, ms, func(closed []candle.Candle, _ int64) error {
-		all = append(all, closed...)
+		if all = append(all, closed...); int64(len(all)) > most {
+			return fmt.Errorf("expected at most %d candles since %s, found more", most, timestamp(from))
+		}
 		return nil
 	})
 	if err != nil {
