@@ -106,6 +106,9 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 		}
 		return parseSignal(wants[len(wants)-1])
 	})
+	if err != nil || differ > 0 {
+		err = cmp.Or(b.checkRepeatable(ctx, args, s), err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -114,6 +117,19 @@ func (b *Batch) compute(ctx context.Context, p Program) (*Signals, error) {
 			"raise the window, or test with --candle-by-candle", strings.Join(p.Command, " "), differ, probed, s.window))
 	}
 	return s, nil
+}
+
+// checkRepeatable returns an error if the program's signals are no longer s, which the probes would
+// mistake for look-ahead bias or a short window. If the program fails, it leaves the probes' result.
+func (b *Batch) checkRepeatable(ctx context.Context, args []string, s *Signals) error {
+	wants, _ := b.program.askColumns(ctx, args, b.all, len(b.Candles))
+	for row, text := range wants {
+		if p, err := parseSignal(text); err == nil && !sameTarget(p, s.at(row)) {
+			return fmt.Errorf("the strategy keeps state between calls, or is random: on the same candles, its signal for %s was %s, and then %s; "+
+				"compute it from the candles alone, or test with --candle-by-candle", openTime(&b.Candles[row]), target(s.at(row)), target(p))
+		}
+	}
+	return nil
 }
 
 // argsFor returns the arguments with which the running program responds as command would, and

@@ -37,7 +37,8 @@ func batch(t *testing.T, n int) (*strategy.Batch, *strings.Builder) {
 
 func TestProbesRefuseLookAheadAndWarnOfAShortWindow(t *testing.T) {
 	const prelude = `
-import statistics, taud
+import itertools, statistics, taud
+calls = itertools.count()
 def ema(c, n):
     a = c[0]
     return [a := a + (x - a) * 2 / (n + 1) for x in c]
@@ -55,6 +56,7 @@ taud.run(wants, window=30)
 		"a centered mean":   {condition: "x < statistics.fmean(c[max(0, i - 5):i + 6])", refusal: "look-ahead"},
 		"a global z-score":  {condition: "(x - mean) / deviation < -0.5", refusal: "look-ahead"},
 		"a resampling leak": {condition: "day[t[i] // 86400000] > x", refusal: "look-ahead"},
+		"a global state":    {condition: "next(calls) > 700", refusal: "keeps state between calls"},
 		"an exception":      {condition: "len(c) <= 30 or 1 / 0", refusal: "ZeroDivisionError"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -68,6 +70,25 @@ taud.run(wants, window=30)
 				t.Errorf("expected the warning %q, found %q", c.warning, got)
 			}
 		})
+	}
+}
+
+func TestASizeOfNaNMattersOnlyInALong(t *testing.T) {
+	const script = `
+import decimal, taud
+taud.run(lambda c: [{"want": "WANT", "size": float("nan")} if ms == 3600000 else {"want": "long", "size": decimal.Decimal("0.5")} for ms in c["time"]], 5)
+`
+	b, _ := batch(t, 20)
+	signals, err := b.Signals(t.Context(), program(t, strings.Replace(script, "WANT", "keep", 1), long).Program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := signals.Ask(t.Context(), &strategy.Request{Bar: b.Candles[7]}); got.Size != fixed.One/2 {
+		t.Errorf("expected half a long, found %+v", got)
+	}
+	_, err = b.Signals(t.Context(), program(t, strings.Replace(script, "WANT", "long", 1), long).Program)
+	if want := "1970-01-01T01:00:00Z: size: expected a number"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("expected %q, found %v", want, err)
 	}
 }
 

@@ -68,7 +68,9 @@ func TestAnExceptionShowsTheUsersTraceback(t *testing.T) {
 		"c['Close']": "line 3, in wants",
 		"'long'":     "one signal for each candle, got only 'long'",
 		"[]":         "must return 1 signals",
-		"[True]":     `must be "long", "flat" or "keep", got True`,
+		"[True]":     `must be "long", "flat" or "keep", got True; convert a condition`,
+		"True":       "one signal for each candle, got only True",
+		"[None]":     `got None; return "keep" during the warm-up`,
 	} {
 		s := program(t, "import taud\ndef wants(c):\n    return "+body+"\ntaud.run(wants)", long)
 		var stderr strings.Builder

@@ -12,6 +12,7 @@ It uses only the standard library. docs/strategies.md describes the protocol tha
 """
 import inspect
 import json
+import math
 import os
 import signal
 import sys
@@ -81,19 +82,34 @@ class _Strategy:
     def call(self, candles, args):
         count = len(candles["close"])
         result = self.wants(candles, *map(_parse, args if self.takes_args else ()))
-        if result is None or isinstance(result, (str, dict)):
+        if isinstance(result, (str, dict)) or not hasattr(result, "__iter__"):
             raise TypeError(f"the strategy must return one signal for each candle, got only {result!r:.80}")
         signals = result.tolist() if hasattr(result, "tolist") else list(result)
         if len(signals) != count:
             raise ValueError(f"the strategy must return {count} signals, one for each candle, got {len(signals)}")
         for i, each in enumerate(signals):
-            if each not in WANTS and _want(each) not in WANTS:
-                raise ValueError(f'signal {i} of {count} must be "long", "flat" or "keep", got {each!r:.80}')
+            want = each
+            if isinstance(each, dict):
+                want, size = each.get("want"), each.get("size")
+                # JSON has no NaN and no numbers of numpy. taud accepts a size as text, and validates it.
+                if size is not None and not (isinstance(size, (int, float)) and math.isfinite(size)):
+                    signals[i] = {**each, "size": str(size)}
+            if not isinstance(want, str) or want not in WANTS:
+                raise ValueError(f'signal {i} of {count} must be "long", "flat" or "keep", got {each!r:.80}{_hint(want)}')
         return signals
 
 
 def _want(each):
     return each.get("want") if isinstance(each, dict) else each
+
+
+def _hint(want):
+    """Returns advice on the usual mistakes."""
+    if str(want) in ("True", "False"):
+        return '; convert a condition, as with numpy.where(condition, "long", "flat")'
+    if str(want) in ("None", "nan", "<NA>"):
+        return '; return "keep" during the warm-up, as with fillna("keep")'
+    return ""
 
 
 def _parse(arg):

@@ -26,7 +26,7 @@ spec:
   strategy:
     signal: {targetBps: 700} # the built-in example; to deploy ema.py, use container: {image: ...}
     history: 300             # the bars that your strategy gets when it starts
-  risk:                      # no strategy can override these
+  risk:                      # no strategy can override these; to do without a stop, delete its line
     stopLossBps: 500         # sell 5 % below the entry price
     trailingStopBps: 800     # sell 8 % below the highest price since then
     maxTradesPerDay: 1000    # the whole recording passes in 21 minutes
