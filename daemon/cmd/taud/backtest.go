@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -124,6 +125,11 @@ func beforeDash(c *cobra.Command, args []string) []string {
 // readRecording reads files, or the recording of that name that is bundled with taud. tick is the
 // length of the candles that are built from trades.
 func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
+	for _, name := range names {
+		if strings.HasSuffix(name, ".py") {
+			return nil, fmt.Errorf("--data: expected price files, found %s; a strategy's program goes after --, as in -- python3 %[1]s", name)
+		}
+	}
 	shipped, err := series.Get(names[0])
 	if err != nil {
 		s, err := candle.ReadFiles(names, tick)

@@ -74,3 +74,10 @@ func TestASearchOverRiskSettingsAsksOnce(t *testing.T) {
 		t.Errorf("expected one request for all candles, found %d, %s", code, stderr)
 	}
 }
+
+func TestAScriptWithoutTheDashIsNotReadAsPrices(t *testing.T) {
+	_, err := readRecording([]string{"prices.csv", "python3", "ema.py"}, 0)
+	if want := "as in -- python3 ema.py"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("expected %q, found %v", want, err)
+	}
+}
