@@ -31,6 +31,7 @@ linters:
     errcheck:
       exclude-functions:
         # What a command prints, and writers that keep their first error for the end.
+        - fmt.Fprint
         - fmt.Fprintf
         - fmt.Fprintln
         - (*encoding/csv.Writer).Write

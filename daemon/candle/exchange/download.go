@@ -58,7 +58,7 @@ func (c *Client) Download(ctx context.Context, d *Download) (file File, err erro
 		return file, err
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
-	if unix.Flock(int(out.Fd()), unix.LOCK_EX|unix.LOCK_NB) == unix.EWOULDBLOCK { //nolint:errorlint // a system call's own number
+	if errors.Is(unix.Flock(int(out.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK) {
 		return file, fmt.Errorf("%s: another download is writing it", file.Path)
 	}
 	if err := file.resume(out); err != nil {
