@@ -20,7 +20,7 @@ var (
 )
 
 func addKnownTypes(s *runtime.Scheme) error {
-	s.AddKnownTypes(GroupVersion, &TauDaemon{}, &TauDaemonList{})
+	s.AddKnownTypes(GroupVersion, &TauDaemon{}, &TauDaemonList{}, &RiskPolicy{}, &RiskPolicyList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }

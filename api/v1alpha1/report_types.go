@@ -90,6 +90,8 @@ type Report struct {
 	// summarizes the checks that did not pass.
 	Preflight         PreflightState `json:"preflight,omitempty"`
 	PreflightFindings string         `json:"preflightFindings,omitempty"`
+	// policy is the RiskPolicy that a Live daemon saw last. It is absent on paper.
+	Policy *PolicyReport `json:"policy,omitempty"`
 	// reduceOnly: the daemon has acknowledged the ReduceOnly command. After this report it buys
 	// nothing until the command is withdrawn.
 	ReduceOnly bool `json:"reduceOnly,omitempty"`

@@ -1,0 +1,315 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// RiskPolicyName is the only name that a RiskPolicy may have, so that a daemon's Role can name it.
+const RiskPolicyName = "default"
+
+// RiskPolicyResource is the resource's name in API paths and RBAC rules.
+const RiskPolicyResource = "riskpolicies"
+
+// AnnotationKillSwitch on a RiskPolicy restricts every Live agent of the namespace until it is
+// removed. Its value is a KillSwitch. Write it with --field-manager=taudaemon-cli.
+const AnnotationKillSwitch = "taudaemon.io/kill-switch"
+
+// KillSwitch is the position of a policy's kill switch. It is empty while the switch is off.
+type KillSwitch string
+
+const (
+	// KillSwitchCloseOnly blocks buys. Stops and the strategy still sell.
+	KillSwitchCloseOnly KillSwitch = "CloseOnly"
+	// KillSwitchFlatten blocks buys, and sells every position.
+	KillSwitchFlatten KillSwitch = "Flatten"
+)
+
+// KillSwitch returns the position of the kill switch. Every value of the annotation other than
+// Flatten means CloseOnly, even an empty one, so that a typing error still blocks buys.
+func (p *RiskPolicy) KillSwitch() KillSwitch {
+	switch value, set := p.Annotations[AnnotationKillSwitch]; {
+	case !set:
+		return ""
+	case value == string(KillSwitchFlatten):
+		return KillSwitchFlatten
+	}
+	return KillSwitchCloseOnly
+}
+
+// The condition of a RiskPolicy, and its reasons.
+const (
+	// ConditionEnforced: every Live agent, and every known position, has a current report of this
+	// policy.
+	ConditionEnforced = "Enforced"
+	// ReasonEnforced: the policy is in force everywhere.
+	ReasonEnforced = "Enforced"
+	// ReasonUnguarded: an agent may hold a position, and has no current report.
+	ReasonUnguarded = "Unguarded"
+	// ReasonNotSeen: a Live agent has not reported this generation and kill switch.
+	ReasonNotSeen = "NotSeen"
+)
+
+// ReasonPolicyViolated is the reason of a TauDaemon's Stalled condition while its spec, or its
+// daemon, is outside the namespace's RiskPolicy.
+const ReasonPolicyViolated = "PolicyViolated"
+
+// RiskPolicySpec divides a budget among the Live agents of a namespace, and sets ceilings for their
+// limits. Under any policy, an agent must also use the bundled specs, engine.type Embedded or Both,
+// and lease.onRisk Exit. An agent outside the policy sells its position and buys nothing.
+//
+// +kubebuilder:validation:XValidation:rule="!isQuantity(self.budget) || self.allocations.exists(a, !isQuantity(a.capital)) || self.allocations.map(a, int(a.capital.split('.')[0])).sum() + self.allocations.map(a, a.capital.contains('.') ? int((a.capital.split('.')[1] + '000000000').substring(0, 9)) : 0).sum() / 1000000000 < int(self.budget.split('.')[0]) || self.allocations.map(a, int(a.capital.split('.')[0])).sum() <= int(self.budget.split('.')[0]) && self.allocations.map(a, int(a.capital.split('.')[0]) * 1000000000 + (a.capital.contains('.') ? int((a.capital.split('.')[1] + '000000000').substring(0, 9)) : 0)).sum() <= int(self.budget.split('.')[0]) * 1000000000 + (self.budget.contains('.') ? int((self.budget.split('.')[1] + '000000000').substring(0, 9)) : 0)",fieldPath=".allocations",messageExpression="'must not sum to more than the budget of ' + self.budget + ': lower a capital, or raise the budget'"
+type RiskPolicySpec struct {
+	// budget is the most that the allocations may sum to, in quote units, as a string such as "5000".
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message="must not be negative"
+	Budget Decimal `json:"budget"`
+
+	// allocations lists the agents that may trade in mode Live. All have the same quote currency. If
+	// it is empty, no Live agent may trade.
+	// +kubebuilder:default={}
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:XValidation:rule="self.all(a, !a.market.contains('/') || !self[0].market.contains('/') || a.market.split('/', 2)[1] == self[0].market.split('/', 2)[1])",message="must all have the same quote currency, which is the budget's: use a namespace for each currency"
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Allocations []Allocation `json:"allocations,omitempty"`
+
+	// limits are ceilings for the settings of every Live agent. Where one is set, the agent's value
+	// must exist and be no higher. No value is ever adjusted.
+	// +optional
+	Limits PolicyLimits `json:"limits,omitzero"`
+}
+
+// Allocation returns the allocation of the agent with that name, or nil if it has none.
+func (s *RiskPolicySpec) Allocation(name string) *Allocation {
+	for i := range s.Allocations {
+		if s.Allocations[i].Name == name {
+			return &s.Allocations[i]
+		}
+	}
+	return nil
+}
+
+// Allocation lets one agent trade one market with one Secret. Another name or market would start
+// a new ledger, and with it a new daily loss limit.
+type Allocation struct {
+	// name of the TauDaemon. It need not exist yet.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="must be the name of a TauDaemon: lowercase letters and digits, with '-' between them"
+	Name string `json:"name"`
+
+	// market that the agent must have as spec.market, such as ETH/USD.
+	Market Market `json:"market"`
+
+	// secretRef names the Secret that the agent's venue must use.
+	SecretRef SecretReference `json:"secretRef"`
+
+	// capital is the most that the agent's economics.capital may be, as a string such as "3000".
+	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-') && self.matches('[1-9]')",message="must be above 0: remove the allocation to stop the agent"
+	Capital Decimal `json:"capital"`
+}
+
+// PolicyLimits are ceilings for the settings of an agent. An absent one is no ceiling.
+type PolicyLimits struct {
+	// maxDailyLossBps bounds risk.maxDailyLossBps.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	MaxDailyLossBps *int32 `json:"maxDailyLossBps,omitempty"`
+
+	// stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=9999
+	// +optional
+	StopLossBps *int32 `json:"stopLossBps,omitempty"`
+
+	// slippageBpsLimit bounds economics.slippageBpsLimit.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=5000
+	// +optional
+	SlippageBpsLimit *int32 `json:"slippageBpsLimit,omitempty"`
+
+	// emergencySlippageBps bounds risk.emergencySlippageBps.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=5000
+	// +optional
+	EmergencySlippageBps *int32 `json:"emergencySlippageBps,omitempty"`
+
+	// maxPriceAge bounds risk.stopCheckInterval (tick.interval if that is 0s), oracle.maxAge,
+	// oracle.maxAgeHeld, and the maxAge of each source.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('24h')",message="must be from 1s to 24h"
+	// +optional
+	MaxPriceAge Duration `json:"maxPriceAge,omitempty"`
+
+	// requireExchangeStop requires risk.exchangeStop, which sells even while no daemon runs.
+	// +optional
+	RequireExchangeStop bool `json:"requireExchangeStop,omitempty"`
+
+	// maxTotalLossBps is the most that an agent may lose since the start of its ledger, in basis
+	// points of its allocation's capital. After that it is outside the policy.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=10000
+	// +optional
+	MaxTotalLossBps *int32 `json:"maxTotalLossBps,omitempty"`
+
+	// exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
+	// oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=4
+	// +listType=set
+	// +optional
+	Exchanges []Exchange `json:"exchanges,omitempty"`
+}
+
+// RiskPolicyStatus is a view of the agents' reports. Nothing is decided by it. A sum is "unknown"
+// while one of its terms is.
+type RiskPolicyStatus struct {
+	// observedGeneration is the generation of the spec that this status describes. It is -1 until an
+	// operator has seen the policy.
+	// +kubebuilder:default=-1
+	// +optional
+	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// killSwitch that this status describes: CloseOnly, Flatten, or absent. The annotation changes no
+	// generation, so compare it with this field before you rely on the Enforced condition.
+	// +optional
+	KillSwitch KillSwitch `json:"killSwitch,omitempty"`
+
+	// allocated is the sum of the allocations, in quote units.
+	// +optional
+	Allocated string `json:"allocated,omitempty"`
+
+	// PolicyFigures are the sums over agents.
+	PolicyFigures `json:",inline"`
+
+	// agents has an entry for each allocation, and for each Live agent without one.
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Agents []PolicyAgent `json:"agents,omitempty"`
+
+	// conditions: Enforced is False while a Live agent, or a known position, has no current report of
+	// this policy.
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// PolicyFigures are the amounts of one agent or of all, in quote units, as last reported.
+type PolicyFigures struct {
+	// exposure is the value of what is held, at the last good price.
+	// +optional
+	Exposure string `json:"exposure,omitempty"`
+	// pnl since the start of the ledger, realized and unrealized, net of all costs.
+	// +optional
+	PnL string `json:"pnl,omitempty"`
+	// pnlToday is the part of pnl in the current UTC day.
+	// +optional
+	PnLToday string `json:"pnlToday,omitempty"`
+	// maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
+	// runs. The sum is the fleet's daily limit.
+	// +optional
+	MaxLossPerDay string `json:"maxLossPerDay,omitempty"`
+}
+
+// StateAbsent is the state of an allocation that has no Live TauDaemon.
+const StateAbsent State = "Absent"
+
+// PolicyAgent is one agent in the status of a RiskPolicy.
+type PolicyAgent struct {
+	// name of the TauDaemon.
+	Name string `json:"name"`
+	// state of the TauDaemon, or Absent if there is no Live one.
+	State State `json:"state"`
+	// PolicyFigures outlive the TauDaemon. Only a Live report of the allocation's market replaces them.
+	PolicyFigures `json:",inline"`
+	// reportTime is when the daemon reported the figures, on its clock.
+	// +optional
+	ReportTime *metav1.Time `json:"reportTime,omitempty"`
+}
+
+// PolicyVerdict is what a Live daemon concluded from its last read of the RiskPolicy.
+type PolicyVerdict string
+
+const (
+	// PolicyAbsent: the namespace has no policy, and none is required.
+	PolicyAbsent PolicyVerdict = "Absent"
+	// PolicyCompliant: the daemon is within the policy. A kill switch may still block its buys.
+	PolicyCompliant PolicyVerdict = "Compliant"
+	// PolicyViolated: the daemon is outside the policy. It sells, and buys nothing.
+	PolicyViolated PolicyVerdict = "Violated"
+	// PolicyRequired: the namespace has no policy, and the operator requires one. It buys nothing.
+	PolicyRequired PolicyVerdict = "Required"
+	// PolicyUnreadable: the daemon has no valid copy of the policy. It buys nothing.
+	PolicyUnreadable PolicyVerdict = "Unreadable"
+)
+
+// PolicyReport is the RiskPolicy that a Live daemon saw last, and its verdict.
+type PolicyReport struct {
+	// uid of the policy. It is absent if there is none.
+	// +optional
+	UID types.UID `json:"uid,omitempty"`
+	// generation of the policy.
+	// +optional
+	Generation int64 `json:"generation,omitempty"`
+	// killSwitch of the policy: CloseOnly, Flatten, or absent.
+	// +optional
+	KillSwitch KillSwitch `json:"killSwitch,omitempty"`
+	// verdict: Absent, Compliant, Violated, Required or Unreadable.
+	Verdict PolicyVerdict `json:"verdict"`
+	// message has the violation, or the reason why the policy can't be read.
+	// +optional
+	Message string `json:"message,omitempty"`
+}
+
+// Restricts reports whether the policy forbids buys. It is false for nil.
+func (r *PolicyReport) Restricts() bool {
+	return r != nil && (r.KillSwitch != "" || r.Verdict != PolicyAbsent && r.Verdict != PolicyCompliant)
+}
+
+// Saw reports whether the daemon has a valid copy of p, with its current spec and kill switch. It
+// is false for nil.
+func (r *PolicyReport) Saw(p *RiskPolicy) bool {
+	return r != nil && r.Verdict != PolicyUnreadable && r.UID == p.UID && r.Generation == p.Generation && r.KillSwitch == p.KillSwitch()
+}
+
+// RiskPolicy is a risk officer's budget, limits and kill switch for all Live agents of a namespace.
+// Each daemon reads it for itself, so it holds while the operator is down. Its name must be default.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:categories=tau
+// +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
+// +kubebuilder:printcolumn:name="Switch",type=string,JSONPath=`.metadata.annotations.taudaemon\.io/kill-switch`
+// +kubebuilder:printcolumn:name="Enforced",type=string,JSONPath=`.status.conditions[?(@.type=="Enforced")].status`
+// +kubebuilder:printcolumn:name="Budget",type=string,JSONPath=`.spec.budget`
+// +kubebuilder:printcolumn:name="Allocated",type=string,JSONPath=`.status.allocated`
+// +kubebuilder:printcolumn:name="Exposure",type=string,JSONPath=`.status.exposure`
+// +kubebuilder:printcolumn:name="Today",type=string,JSONPath=`.status.pnlToday`
+// +kubebuilder:printcolumn:name="PnL",type=string,JSONPath=`.status.pnl`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="MaxLoss",type=string,priority=1,JSONPath=`.status.maxLossPerDay`
+// +kubebuilder:validation:XValidation:rule="self.metadata.name == 'default'",message="metadata.name must be default: a namespace has one RiskPolicy, which covers all of its Live agents. Use another namespace for other limits"
+type RiskPolicy struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// spec declares the budget and the limits.
+	Spec RiskPolicySpec `json:"spec"`
+
+	// status is what the agents reported.
+	// +kubebuilder:default={}
+	// +optional
+	Status RiskPolicyStatus `json:"status,omitzero"`
+}
+
+// RiskPolicyList is a list of RiskPolicies.
+//
+// +kubebuilder:object:root=true
+type RiskPolicyList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []RiskPolicy `json:"items"`
+}

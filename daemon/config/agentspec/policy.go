@@ -1,0 +1,136 @@
+package agentspec
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// Violations returns every way in which an agent is outside a RiskPolicy, in a fixed order. An
+// agent in mode Paper has none. The result is the same for td and for ForDaemon(td), so the
+// operator and the daemon agree.
+//
+// ownSpecs is set if any of the agent's Tau specs differs from the bundled one. The caller judges
+// limits.maxTotalLossBps, which depends on the ledger.
+func Violations(td *v1alpha1.TauDaemon, ownSpecs bool, policy *v1alpha1.RiskPolicySpec) Problems {
+	s := &td.Spec
+	if s.Mode != v1alpha1.ModeLive {
+		return nil
+	}
+	var j judgement
+	j.checkAllocation(td.Name, s, policy.Allocation(td.Name))
+	j.checkCeilings(s, &policy.Limits)
+	j.checkPrices(s, &policy.Limits)
+	// The trader's own code must not decide about exits.
+	if ownSpecs {
+		j.expect("spec.engine.specs", "the bundled specs", "others")
+	}
+	if s.Engine.Type == v1alpha1.EngineTau {
+		j.expect("spec.engine.type", "Embedded or Both", s.Engine.Type)
+	}
+	if s.Lease.OnRisk != v1alpha1.LeaseRiskExit {
+		j.expect("spec.lease.onRisk", v1alpha1.LeaseRiskExit, s.Lease.OnRisk)
+	}
+	return j.Problems
+}
+
+// none stands for an absent value in a violation.
+const none = "none"
+
+// judgement collects violations.
+type judgement struct{ Problems }
+
+func (j *judgement) expect(path string, expected, found any) {
+	j.Add(path, "expected %v by RiskPolicy %s, found %v", expected, v1alpha1.RiskPolicyName, found)
+}
+
+func (j *judgement) checkAllocation(name string, s *v1alpha1.TauDaemonSpec, a *v1alpha1.Allocation) {
+	if a == nil {
+		j.expect("metadata.name", "a name with an allocation", name)
+		return
+	}
+	if s.Market != a.Market {
+		j.expect("spec.market", a.Market, cmp.Or(s.Market, none))
+	}
+	if field, secret := venueSecret(&s.Venue); secret != a.SecretRef.Name {
+		j.expect(field, a.SecretRef.Name, cmp.Or(secret, none))
+	}
+	capital, err := fixed.Parse(string(s.Economics.Capital))
+	most, _ := fixed.Parse(string(a.Capital)) // 0 if it is malformed, which allows nothing
+	if err != nil {
+		j.expect("spec.economics.capital", "at most "+most.String(), cmp.Or(s.Economics.Capital, none))
+	} else if capital > most {
+		j.expect("spec.economics.capital", "at most "+most.String(), capital)
+	}
+}
+
+// venueSecret returns the path and the value of the name of the venue's Secret.
+func venueSecret(v *v1alpha1.VenueSpec) (path, name string) {
+	if e := v.Exchange(); e != nil && e.SecretRef != nil {
+		return "spec.venue." + e.Field + ".secretRef.name", e.SecretRef.Name
+	}
+	if u := v.UniswapV2; u != nil && u.SecretRef != nil {
+		return "spec.venue.uniswapV2.secretRef.name", u.SecretRef.Name
+	}
+	return "spec.venue", ""
+}
+
+func (j *judgement) checkCeilings(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
+	j.atMost("spec.risk.maxDailyLossBps", s.Risk.MaxDailyLossBps, l.MaxDailyLossBps)
+	// A trailing stop is never below a fixed stop of the same distance, so the tighter one counts.
+	if stop, trailing := s.Risk.StopLossBps, s.Risk.TrailingStopBps; trailing != nil && (stop == nil || *trailing < *stop) {
+		j.atMost("spec.risk.trailingStopBps", trailing, l.StopLossBps)
+	} else {
+		j.atMost("spec.risk.stopLossBps", stop, l.StopLossBps)
+	}
+	j.atMost("spec.economics.slippageBpsLimit", s.Economics.SlippageBpsLimit, l.SlippageBpsLimit)
+	j.atMost("spec.risk.emergencySlippageBps", s.Risk.EmergencySlippageBps, l.EmergencySlippageBps)
+	if l.RequireExchangeStop && s.Risk.ExchangeStop == nil {
+		j.expect("spec.risk.exchangeStop", "an exchange stop", none)
+	}
+}
+
+func (j *judgement) atMost(path string, value, ceiling *int32) {
+	switch {
+	case ceiling == nil:
+	case value == nil:
+		j.expect(path, fmt.Sprint("at most ", *ceiling), none)
+	case *value > *ceiling:
+		j.expect(path, fmt.Sprint("at most ", *ceiling), *value)
+	}
+}
+
+// checkPrices checks where prices come from and how old they may be. A limit that sees a frozen or
+// an invented price is never breached.
+func (j *judgement) checkPrices(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
+	if len(l.Exchanges) > 0 {
+		want, got := slices.Sorted(slices.Values(l.Exchanges)), slices.Sorted(slices.Values(s.Oracle.Exchanges))
+		if !slices.Equal(want, got) {
+			j.expect("spec.oracle.exchanges", want, got)
+		}
+		if len(s.Oracle.Sources) > 0 {
+			j.expect("spec.oracle.sources", none, s.Oracle.Sources[0].Name)
+		}
+	}
+	if l.MaxPriceAge == "" {
+		return
+	}
+	age := func(path string, d v1alpha1.Duration) {
+		if d.Value() > l.MaxPriceAge.Value() {
+			j.expect(path, "at most "+text(l.MaxPriceAge.Value()), text(d.Value()))
+		}
+	}
+	if s.Risk.StopCheckInterval.Value() > 0 {
+		age("spec.risk.stopCheckInterval", s.Risk.StopCheckInterval)
+	} else {
+		age("spec.tick.interval", s.Tick.Interval)
+	}
+	age("spec.oracle.maxAge", s.Oracle.MaxAge)
+	age("spec.oracle.maxAgeHeld", Effective(s).Oracle.MaxAgeHeld)
+	for i, source := range s.Oracle.Sources {
+		age(fmt.Sprintf("spec.oracle.sources[%d].maxAge", i), source.MaxAge)
+	}
+}
