@@ -60,6 +60,9 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 	if err := o.RequireProof(); err != nil {
 		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
+	if err := r.observePolicy(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
 	o.ObserveGuard(func(why desired.Guard) (*desired.Agent, error) {
 		return desired.RenderGuard(td, r.Settings, o.Memory.Specs.Set, &r.Allowed, why)
 	})

@@ -47,7 +47,10 @@ type Reconciler struct {
 	Network desired.Network
 	// Specs are the Tau specs that the pod is given, by file name.
 	Specs map[string]string
+	// Class is the operator's class, as in Scope.
+	Class string
 
+	policies policyAccess
 	memories memories
 	accounts accounts
 	slots    rolloutSlots

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
 // LabelClass is the label of a TauDaemon that names the class of operator that serves it.
@@ -33,16 +35,28 @@ func (s Scope) CacheOptions() cache.Options {
 			o.DefaultNamespaces[namespace] = cache.Config{}
 		}
 	}
-	// The default applies only to TauDaemons. Every other kind has its own selector.
-	o.DefaultLabelSelector = s.Selector()
+	// A RiskPolicy covers every class. It can have no entry of its own, because its CRD may be missing.
+	for kind, by := range o.ByObject {
+		if _, is := kind.(*v1alpha1.TauDaemon); is {
+			by.Label = s.Selector()
+			o.ByObject[kind] = by
+		}
+	}
 	return o
 }
 
 // Selector selects the TauDaemons of the scope's class.
 func (s Scope) Selector() labels.Selector {
-	operator, values := selection.DoesNotExist, []string(nil)
+	return s.byClass(selection.DoesNotExist, selection.Equals)
+}
+
+// others selects the TauDaemons of all other classes.
+func (s Scope) others() labels.Selector { return s.byClass(selection.Exists, selection.NotEquals) }
+
+func (s Scope) byClass(withoutClass, withClass selection.Operator) labels.Selector {
+	operator, values := withoutClass, []string(nil)
 	if s.Class != "" {
-		operator, values = selection.Equals, []string{s.Class}
+		operator, values = withClass, []string{s.Class}
 	}
 	requirement, err := labels.NewRequirement(LabelClass, operator, values)
 	if err != nil {

@@ -184,7 +184,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := mgr.AddHealthzCheck("passes", r.hung); err != nil {
 		return err
 	}
-	return ctrl.NewControllerManagedBy(mgr).
+	agents, err := ctrl.NewControllerManagedBy(mgr).
 		Named("taudaemon").
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout}).
 		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(userChanged)).
@@ -199,7 +199,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		// A claim may have no owner, and the owner of a pod is the StatefulSet.
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel).
 		Watches(&corev1.Pod{}, byLabel).
-		Complete(r)
+		Build(r)
+	if err != nil {
+		return err
+	}
+	return r.watchPolicies(mgr, agents)
 }
 
 // userChanged filters out the operator's own status writes. An edit or a deletion changes the

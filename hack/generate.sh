@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# hack/generate.sh generates what follows from Go types: the deepcopy code, the CRD, the manager's
-# ClusterRole, and the CRD's reference page. It copies the CRD, the RBAC rules, the alerts and the
+# hack/generate.sh generates what follows from Go types: the deepcopy code, the CRDs, the manager's
+# ClusterRole, and the CRDs' reference pages. It copies the CRDs, the RBAC rules, the alerts and the
 # dashboards into the Helm chart, because a chart can only read its own files.
 #
 #   hack/generate.sh           writes them into the tree
@@ -28,6 +28,7 @@ generated=(
 	config/rbac/role.yaml
 	charts/taudaemon/files
 	docs/configuration.md
+	docs/risk-policy-reference.md
 )
 
 work=$(mktemp -d)
@@ -45,6 +46,7 @@ api=./api/v1alpha1
 cd "$root"
 mkdir -p "$work/tree/docs"
 go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/docs/configuration.md"
+go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_riskpolicies.yaml" >"$work/tree/docs/risk-policy-reference.md"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"
 cp "$work/tree"/config/crd/bases/*.yaml config/crd/user_roles.yaml "$files/"

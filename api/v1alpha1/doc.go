@@ -1,5 +1,5 @@
-// Package v1alpha1 is the API of taudaemon.io. It defines the TauDaemon resource, its condition
-// types and reasons, and the Report that a daemon publishes on its Lease.
+// Package v1alpha1 is the API of taudaemon.io. It defines the TauDaemon and RiskPolicy resources,
+// their condition types and reasons, and the Report that a daemon publishes on its Lease.
 //
 // A TauDaemon declares one trading agent. The operator (package controllers) turns it into one pod
 // that runs taud. Only the operator writes the status, and only taud writes the Report.

@@ -54,11 +54,17 @@ const (
 // daemon, is outside the namespace's RiskPolicy.
 const ReasonPolicyViolated = "PolicyViolated"
 
+// ReasonRestricted is the reason of a TauDaemon's Ready condition in the state Restricted.
+const ReasonRestricted = "Restricted"
+
 // RiskPolicySpec divides a budget among the Live agents of a namespace, and sets ceilings for their
 // limits. Under any policy, an agent must also use the bundled specs, engine.type Embedded or Both,
 // and lease.onRisk Exit. An agent outside the policy sells its position and buys nothing.
+// ---
+// The suffix G turns a Decimal into an exact integer of 1e-9 units. The sum of the whole units comes
+// first, because the exact one could overflow.
 //
-// +kubebuilder:validation:XValidation:rule="!isQuantity(self.budget) || self.allocations.exists(a, !isQuantity(a.capital)) || self.allocations.map(a, int(a.capital.split('.')[0])).sum() + self.allocations.map(a, a.capital.contains('.') ? int((a.capital.split('.')[1] + '000000000').substring(0, 9)) : 0).sum() / 1000000000 < int(self.budget.split('.')[0]) || self.allocations.map(a, int(a.capital.split('.')[0])).sum() <= int(self.budget.split('.')[0]) && self.allocations.map(a, int(a.capital.split('.')[0]) * 1000000000 + (a.capital.contains('.') ? int((a.capital.split('.')[1] + '000000000').substring(0, 9)) : 0)).sum() <= int(self.budget.split('.')[0]) * 1000000000 + (self.budget.contains('.') ? int((self.budget.split('.')[1] + '000000000').substring(0, 9)) : 0)",fieldPath=".allocations",messageExpression="'must not sum to more than the budget of ' + self.budget + ': lower a capital, or raise the budget'"
+// +kubebuilder:validation:XValidation:rule="!isQuantity(self.budget + 'G') || self.allocations.exists(a, !isQuantity(a.capital + 'G')) || self.allocations.map(a, int(double(a.capital))).sum() <= 1000000000 && self.allocations.map(a, quantity(a.capital + 'G').asInteger()).sum() <= quantity(self.budget + 'G').asInteger()",fieldPath=".allocations",messageExpression="'must not sum to more than the budget of ' + self.budget + ': lower a capital, or raise the budget'"
 type RiskPolicySpec struct {
 	// budget is the most that the allocations may sum to, in quote units, as a string such as "5000".
 	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message="must not be negative"
@@ -68,7 +74,7 @@ type RiskPolicySpec struct {
 	// it is empty, no Live agent may trade.
 	// +kubebuilder:default={}
 	// +kubebuilder:validation:MaxItems=100
-	// +kubebuilder:validation:XValidation:rule="self.all(a, !a.market.contains('/') || !self[0].market.contains('/') || a.market.split('/', 2)[1] == self[0].market.split('/', 2)[1])",message="must all have the same quote currency, which is the budget's: use a namespace for each currency"
+	// +kubebuilder:validation:XValidation:rule="self.all(a, a.market.find('/.*') == self[0].market.find('/.*'))",message="must all have the same quote currency, which is the budget's: use a namespace for each currency"
 	// +listType=map
 	// +listMapKey=name
 	// +optional
@@ -162,8 +168,8 @@ type PolicyLimits struct {
 	Exchanges []Exchange `json:"exchanges,omitempty"`
 }
 
-// RiskPolicyStatus is a view of the agents' reports. Nothing is decided by it. A sum is "unknown"
-// while one of its terms is.
+// RiskPolicyStatus is a view of the agents' reports. Nothing is decided by it. Its amounts are the
+// sums over all agents, and a sum is "unknown" while one of its terms is.
 type RiskPolicyStatus struct {
 	// observedGeneration is the generation of the spec that this status describes. It is -1 until an
 	// operator has seen the policy.
@@ -180,7 +186,6 @@ type RiskPolicyStatus struct {
 	// +optional
 	Allocated string `json:"allocated,omitempty"`
 
-	// PolicyFigures are the sums over agents.
 	PolicyFigures `json:",inline"`
 
 	// agents has an entry for each allocation, and for each Live agent without one.
@@ -223,7 +228,11 @@ type PolicyAgent struct {
 	Name string `json:"name"`
 	// state of the TauDaemon, or Absent if there is no Live one.
 	State State `json:"state"`
-	// PolicyFigures outlive the TauDaemon. Only a Live report of the allocation's market replaces them.
+	// market of the figures. They outlive the TauDaemon: only a Live report of this market, or of the
+	// allocation's, replaces them.
+	// +optional
+	Market Market `json:"market,omitempty"`
+
 	PolicyFigures `json:",inline"`
 	// reportTime is when the daemon reported the figures, on its clock.
 	// +optional

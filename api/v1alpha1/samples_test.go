@@ -41,6 +41,14 @@ var sampleLines = map[string]int{
 	"15-tau-binary/from-image.yaml":                  9,
 	"15-tau-binary/from-claim.yaml":                  10,
 	"16-binance-testnet/agent.yaml":                  12,
+	"17-risk-policy/1-capital.yaml":                  12,
+	"17-risk-policy/2-one-account-btc.yaml":          12,
+	"17-risk-policy/2-one-account-eth.yaml":          12,
+	"17-risk-policy/3-policy.yaml":                   15,
+	"17-risk-policy/3-roles.yaml":                    11,
+	"17-risk-policy/5-another-market.yaml":           12,
+	"17-risk-policy/5-another-name.yaml":             12,
+	"17-risk-policy/5-higher-limit.yaml":             12,
 }
 
 // TestTheSamplesAreAccepted applies every sample to the API server, as its reader would. It counts
@@ -66,7 +74,7 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 	serverSide := func(manager string) func(*testing.T, string, string) {
 		c := envtest.Client(t)
 		return func(t *testing.T, ns, text string) {
-			for _, object := range taudaemons(t, text) {
+			for _, object := range ourResources(t, text) {
 				object.SetNamespace(ns)
 				err := c.Apply(context.Background(), client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(manager),
 					client.ForceOwnership)
@@ -88,6 +96,9 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 	} {
 		t.Run(tool, func(t *testing.T) {
 			for step, text := range samples(t, samplesDir) {
+				if len(ourResources(t, text)) == 0 {
+					continue
+				}
 				ns := envtest.Namespace(t)
 				applyWith(t, ns, text)
 				seenByTheOperator(t, ns)
@@ -101,15 +112,15 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 	}
 }
 
-// taudaemons returns the TauDaemons of a manifest.
-func taudaemons(t *testing.T, text string) (all []*unstructured.Unstructured) {
+// ourResources returns the TauDaemons and RiskPolicies of a manifest.
+func ourResources(t *testing.T, text string) (all []*unstructured.Unstructured) {
 	t.Helper()
 	for document := range strings.SplitSeq(text, "\n---\n") {
 		object := &unstructured.Unstructured{}
 		if err := yaml.UnmarshalStrict([]byte(document), &object.Object); err != nil {
 			t.Fatal(err)
 		}
-		if object.GetKind() == "TauDaemon" {
+		if object.GetAPIVersion() == v1alpha1.GroupVersion.String() {
 			all = append(all, object)
 		}
 	}
@@ -146,20 +157,22 @@ func seenByTheOperator(t *testing.T, ns string) {
 	}
 }
 
-// resources returns name and resource version of each TauDaemon.
+// resources returns name and resource version of each TauDaemon and RiskPolicy.
 func resources(t *testing.T, ns string) []string {
 	t.Helper()
-	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("TauDaemonList"))
-	if err := envtest.Client(t).List(context.Background(), list, client.InNamespace(ns)); err != nil {
-		t.Fatal(err)
-	}
 	var all []string
-	for i := range list.Items {
-		all = append(all, list.Items[i].GetName()+" "+list.Items[i].GetResourceVersion())
+	for _, kind := range []string{"TauDaemonList", "RiskPolicyList"} {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		if err := envtest.Client(t).List(context.Background(), list, client.InNamespace(ns)); err != nil {
+			t.Fatal(err)
+		}
+		for i := range list.Items {
+			all = append(all, list.Items[i].GetName()+" "+list.Items[i].GetResourceVersion())
+		}
 	}
 	if len(all) == 0 {
-		t.Fatal("expected TauDaemons, found none")
+		t.Fatal("expected resources, found none")
 	}
 	return all
 }

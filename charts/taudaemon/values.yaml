@@ -44,6 +44,10 @@ allowedPodLabels: []
 # Annotations allowed in spec.pod.annotations, as KEY for any value or as KEY=VALUE.
 allowedPodAnnotations: []
 
+# Live agents buy nothing while their namespace has no RiskPolicy, so deleting one lifts no limit. A
+# change reaches the agents like a new version of the daemon.
+requirePolicy: false
+
 # The namespaces that the operator watches. It then has permissions only in those. If empty, it
 # watches all namespaces.
 watchNamespaces: []
@@ -53,10 +57,11 @@ watchNamespaces: []
 class: ""
 
 crds:
-  # Install and upgrade the CRD, and the user roles to view and edit TauDaemons. Use false if
+  # Install and upgrade the CRDs, and the roles for viewers, editors and risk officers. Use false if
   # another release or an administrator installs them.
   install: true
-  # Keep the CRD when the release is uninstalled. With false, all TauDaemons are deleted with it.
+  # Keep the CRDs when the release is uninstalled. With false, all TauDaemons and RiskPolicies are
+  # deleted with them.
   keep: true
 
 rbac:

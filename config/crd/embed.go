@@ -1,4 +1,4 @@
-// Package crd embeds the generated CustomResourceDefinition, so that taud can apply the cluster's
+// Package crd embeds the generated CustomResourceDefinitions, so that taud can apply the cluster's
 // defaults and validation without a cluster.
 package crd
 
@@ -8,3 +8,8 @@ import _ "embed"
 //
 //go:embed bases/taudaemon.io_taudaemons.yaml
 var TauDaemon []byte
+
+// RiskPolicy is the CustomResourceDefinition of RiskPolicy, in the same form.
+//
+//go:embed bases/taudaemon.io_riskpolicies.yaml
+var RiskPolicy []byte

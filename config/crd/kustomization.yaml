@@ -2,5 +2,6 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
+- bases/taudaemon.io_riskpolicies.yaml
 - bases/taudaemon.io_taudaemons.yaml
 - user_roles.yaml

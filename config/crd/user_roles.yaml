@@ -1,5 +1,5 @@
-# User roles, aggregated into the built-in view, edit and admin roles. Only the operator writes
-# status.
+# User roles. The viewer and the editor are aggregated into the built-in view, edit and admin roles.
+# Only the operator writes status.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -8,10 +8,10 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [taudaemon.io]
-  resources: [taudaemons]
+  resources: [taudaemons, riskpolicies]
   verbs: [get, list, watch]
 - apiGroups: [taudaemon.io]
-  resources: [taudaemons/status]
+  resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -25,5 +25,24 @@ rules:
   resources: [taudaemons]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [taudaemon.io]
-  resources: [taudaemons/status]
+  resources: [riskpolicies]
+  verbs: [get, list, watch]
+- apiGroups: [taudaemon.io]
+  resources: [taudaemons/status, riskpolicies/status]
+  verbs: [get]
+---
+# Not aggregated: whoever edits agents must not set their limits.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: taudaemon-risk-officer
+rules:
+- apiGroups: [taudaemon.io]
+  resources: [riskpolicies]
+  verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [taudaemon.io]
+  resources: [taudaemons]
+  verbs: [get, list, watch]
+- apiGroups: [taudaemon.io]
+  resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]

@@ -1,4 +1,4 @@
-# Argo CD's health of a TauDaemon. Add it to Argo CD's settings:
+# Argo CD's health of a TauDaemon and of a RiskPolicy. Add it to Argo CD's settings:
 #   kubectl -n argocd patch configmap argocd-cm --type merge --patch-file config/health/argocd.yaml
 data:
   resource.customizations.health.taudaemon.io_TauDaemon: |
@@ -21,3 +21,13 @@ data:
       end
     end
     return health
+  resource.customizations.health.taudaemon.io_RiskPolicy: |
+    if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+      return {status = "Progressing", message = "the operator has not observed this generation yet"}
+    end
+    for _, condition in ipairs(obj.status.conditions or {}) do
+      if condition.type == "Enforced" then
+        return {status = condition.status == "True" and "Healthy" or "Progressing", message = condition.message}
+      end
+    end
+    return {status = "Progressing", message = "the operator has not reported the policy's status yet"}

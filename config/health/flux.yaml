@@ -11,3 +11,7 @@ spec:
     inProgress: status.?conditions.orValue([]).exists(c, c.type == 'Reconciling' && c.status == 'True')
     failed: status.?conditions.orValue([]).exists(c, c.type == 'Stalled' && c.status == 'True')
     current: status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+  # Without this entry, Flux does not wait until the daemons report the policy.
+  - apiVersion: taudaemon.io/v1alpha1
+    kind: RiskPolicy
+    current: status.?conditions.orValue([]).exists(c, c.type == 'Enforced' && c.status == 'True')

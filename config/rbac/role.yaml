@@ -112,6 +112,21 @@ rules:
 - apiGroups:
   - taudaemon.io
   resources:
+  - riskpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - taudaemon.io
+  resources:
+  - riskpolicies/status
+  - taudaemons/status
+  verbs:
+  - patch
+- apiGroups:
+  - taudaemon.io
+  resources:
   - taudaemons
   verbs:
   - get
@@ -124,9 +139,3 @@ rules:
   - taudaemons/finalizers
   verbs:
   - update
-- apiGroups:
-  - taudaemon.io
-  resources:
-  - taudaemons/status
-  verbs:
-  - patch

@@ -23,6 +23,8 @@ type Settings struct {
 	CABundle string
 	// PlatformUser: the cluster assigns the user and groups of a pod, as OpenShift does.
 	PlatformUser bool
+	// RequirePolicy: a Live daemon buys nothing while its namespace has no RiskPolicy.
+	RequirePolicy bool
 }
 
 // EnvCertificates names the folder with the certificates that the daemon trusts in addition to the
@@ -62,7 +64,8 @@ func checkPod(td *v1alpha1.TauDaemon, secrets secretKeys) error {
 // fieldError prefixes err with the path of a spec field.
 func fieldError(field string, err error) error { return fmt.Errorf("spec.%s: %w", field, err) }
 
-// mountSettings gives the daemon's container its proxy and the certificates that it trusts.
+// mountSettings gives the daemon's container its proxy, the certificates that it trusts, and
+// whether it needs a RiskPolicy.
 func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDaemon, settings *Settings) {
 	variables := map[string]string{}
 	for _, v := range slices.Concat(settings.Proxy, td.Spec.Pod.Env) {
@@ -71,6 +74,9 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 	if settings.CABundle != "" || td.Spec.Pod.CABundleRef != nil {
 		variables[EnvCertificates] = certificatesDir
 		c.WithVolumeMounts(applycore.VolumeMount().WithName(certificatesVolume).WithMountPath(certificatesDir).WithReadOnly(true))
+	}
+	if settings.RequirePolicy && td.Spec.Mode == v1alpha1.ModeLive {
+		variables["TAUD_REQUIRE_POLICY"] = "true"
 	}
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		c.WithEnv(applycore.EnvVar().WithName(name).WithValue(variables[name]))

@@ -112,6 +112,8 @@ func decideStalled(o *Observed, p *Plan) {
 		p.Stalled = &Problem{ReasonNotAllowed, o.NotAllowed.Error()}
 	case o.WantedErr != nil:
 		p.Stalled = &Problem{v1alpha1.ReasonInvalidConfig, o.WantedErr.Error()}
+	case o.Violation != nil:
+		p.Stalled = &Problem{v1alpha1.ReasonPolicyViolated, o.Violation.Error()}
 	case o.proofFailed():
 		p.Stalled = &Problem{v1alpha1.ReasonSpecsNotProven,
 			fmt.Sprintf("the specs may not trade Live, because their proof is %s: see the SpecsProven condition", o.Proof.Status.Outcome)}
@@ -119,7 +121,7 @@ func decideStalled(o *Observed, p *Plan) {
 	// Create no children for an agent that cannot start. The exceptions are an invalid configuration
 	// and unproven specs, which may be fixed at any time, and a position to guard.
 	p.HandsOff = o.StatefulSet == nil && p.Stalled != nil && p.Stalled.Reason != v1alpha1.ReasonInvalidConfig &&
-		p.Stalled.Reason != v1alpha1.ReasonSpecsNotProven && o.Guard == ""
+		p.Stalled.Reason != v1alpha1.ReasonSpecsNotProven && o.Guard == "" && !o.mayHaveToSell(p.Stalled)
 	if len(o.Leaving) > 0 {
 		p.Waiting = o.Leaving[0] + " of an earlier resource is being deleted"
 	}

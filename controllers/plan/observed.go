@@ -20,7 +20,7 @@ type Observed struct {
 	Now       time.Time
 
 	// Wanted is the rendered spec, forced to mode Live if LostLive is true. It is nil if WantedErr is
-	// set, or if Proof blocks it.
+	// set, or if Proof or Violation blocks it.
 	Wanted    *desired.Agent
 	WantedErr error
 	// Proof is the state of the proof of the wanted specs.
@@ -33,6 +33,8 @@ type Observed struct {
 	NoSlot *Problem
 	// NotAllowed lists the fields of the spec that the operator's allow lists reject, or is nil.
 	NotAllowed error
+	// Violation lists how the spec is outside the namespace's RiskPolicy, or is nil: see policy.go.
+	Violation error
 	// Guard is why Wanted is a guard-only pod instead of the rendered spec, or "": see guard.go.
 	Guard desired.Guard
 

@@ -45,6 +45,7 @@ import (
 // Under every policy, the pod stays in these cases:
 //
 //   - The spec has mode Live, and its own specs are not proven: see RequireProof.
+//   - The spec violates the RiskPolicy: see RequirePolicy.
 //   - The spec is invalid, or the operator's allow lists reject it.
 //   - The spec needs an image volume, and the cluster has none.
 //   - The volume claim does not fit the spec, or is being deleted.

@@ -49,6 +49,8 @@ var states = []struct {
 	{halted, v1alpha1.StateHalted},             // the daemon refuses to tick
 	{stopped, v1alpha1.StatePending},           // the daemon has shut down
 	{leaseNotHeld, v1alpha1.StatePending},      // the daemon may not act
+	{outsidePolicy, v1alpha1.StateStalled},     // the daemon sells, and buys nothing
+	{restricted, v1alpha1.StateRestricted},     // the RiskPolicy forbids buys
 	{quarantined, v1alpha1.StateQuarantined},   // the daemon takes on no risk
 	{noQuorum, v1alpha1.StatePending},          // the daemon has no price yet
 	{proving, v1alpha1.StatePending},           // the wanted specs wait for their proof
@@ -64,6 +66,7 @@ var kstatus = map[v1alpha1.State]struct {
 	also  string
 }{
 	v1alpha1.StateRunning:     {metav1.ConditionTrue, ""},
+	v1alpha1.StateRestricted:  {metav1.ConditionTrue, ""},
 	v1alpha1.StateQuarantined: {metav1.ConditionTrue, ""},
 	v1alpha1.StateSuspended:   {metav1.ConditionTrue, ""},
 	v1alpha1.StatePending:     {metav1.ConditionFalse, v1alpha1.ConditionReconciling},

@@ -81,6 +81,8 @@ func Transitions(before, after *v1alpha1.TauDaemonStatus) []Event {
 	switch after.State {
 	case v1alpha1.StateSuspended:
 		add(normal, "Suspended", "Suspend", ready.Message)
+	case v1alpha1.StateRestricted:
+		add(warning, "Restricted", "Restrict", ready.Message)
 	case v1alpha1.StateRunning:
 		add(normal, "Running", "Run", ready.Message)
 	}

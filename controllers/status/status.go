@@ -34,7 +34,7 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	}
 	if before := o.TauDaemon.Status.Mode; p.NewLedger || before != "" && before != s.Mode {
 		// These facts belong to the previous ledger. A paper position must not show as a live one.
-		s.Tick, s.Decision, s.Position, s.ExchangeStop, s.Quarantine = 0, "", nil, nil, nil
+		s.Tick, s.Decision, s.Position, s.ExchangeStop, s.Quarantine, s.Policy = 0, "", nil, nil, nil, nil
 	}
 	if o.Wanted != nil && p.Template != nil && p.Template.Digest == o.Wanted.Template.Digest {
 		s.Effective = effective(&o.TauDaemon.Spec, s)
@@ -112,7 +112,7 @@ func mirror(s *v1alpha1.TauDaemonStatus, o *plan.Observed) {
 	if r.Tick > 0 || r.Phase == v1alpha1.PhaseRunning {
 		s.Tick = r.Tick
 	}
-	s.Decision = orElse(r.Decision, s.Decision)
+	s.Decision, s.Policy = orElse(r.Decision, s.Decision), r.Policy.DeepCopy()
 	if s.Effective != nil {
 		s.Effective.MaxLossPerDay = orElse(r.MaxLossPerDay, s.Effective.MaxLossPerDay)
 	}

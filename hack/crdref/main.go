@@ -1,5 +1,5 @@
-// Command crdref renders a CRD as docs/configuration.md, with one table for each object of its spec
-// and status. hack/generate.sh runs it.
+// Command crdref renders a CRD as a reference page, with one table for each object of its spec and
+// status. hack/generate.sh runs it.
 //
 //	go run ./hack/crdref <CRD.yaml >docs/configuration.md
 package main
@@ -18,7 +18,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-const head = `# TauDaemon reference
+// head follows the name of the kind.
+const head = ` reference
 
 This page lists every field of the manifest. It is generated from the CRD by ` + "`make generate`" + `.
 
@@ -55,7 +56,7 @@ func main() {
 	if len(crd.Spec.Versions) != 1 {
 		log.Fatalf("expected a CRD with one version, found %d", len(crd.Spec.Versions))
 	}
-	fmt.Print(head)
+	fmt.Print("# ", crd.Spec.Names.Kind, head)
 	for _, name := range []string{"spec", "status"} {
 		printObject(name, crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties[name])
 	}

@@ -3729,6 +3729,33 @@ spec:
                   operator has reconciled the resource.
                 format: int64
                 type: integer
+              policy:
+                description: |-
+                  policy is the RiskPolicy that the daemon saw at its last report, and its verdict. It is absent
+                  in mode Paper.
+                properties:
+                  generation:
+                    description: generation of the policy.
+                    format: int64
+                    type: integer
+                  killSwitch:
+                    description: 'killSwitch of the policy: CloseOnly, Flatten, or
+                      absent.'
+                    type: string
+                  message:
+                    description: message has the violation, or the reason why the
+                      policy can't be read.
+                    type: string
+                  uid:
+                    description: uid of the policy. It is absent if there is none.
+                    type: string
+                  verdict:
+                    description: 'verdict: Absent, Compliant, Violated, Required or
+                      Unreadable.'
+                    type: string
+                required:
+                - verdict
+                type: object
               position:
                 description: position last reported.
                 properties:
@@ -3898,8 +3925,8 @@ spec:
                 type: object
               state:
                 description: |-
-                  state in one word: Pending, Running, Quarantined, Suspended, Halted, Stalled, Unknown or
-                  Deleting.
+                  state in one word: Pending, Running, Restricted, Quarantined, Suspended, Halted, Stalled,
+                  Unknown or Deleting.
                 type: string
               tick:
                 description: tick last reported.

@@ -52,6 +52,9 @@ spec:
         {{- with .Values.allowedPodAnnotations }}
         - --allowed-pod-annotations={{ join "," . }}
         {{- end }}
+        {{- if .Values.requirePolicy }}
+        - --require-policy
+        {{- end }}
         {{- with .Values.scraperNamespace }}
         - --scraper-namespace={{ . }}
         {{- end }}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers"
 )
 
 // check is the command that `helm test` runs.
@@ -23,6 +24,9 @@ func check(ctx context.Context, config *rest.Config, o options) error {
 	}
 	if err := o.scope.Reader(c).List(ctx, &v1alpha1.TauDaemonList{}, client.Limit(1)); err != nil {
 		return fmt.Errorf("the API server does not serve TauDaemons; install the CRD: %w", err)
+	}
+	if err := controllers.CheckPolicies(ctx, o.scope.Reader(c)); err != nil {
+		return err
 	}
 	lease, key := &coordinationv1.Lease{}, client.ObjectKey{Namespace: o.leaderNamespace, Name: leaderLease(o.scope.Class)}
 	led := func(ctx context.Context) (bool, error) {

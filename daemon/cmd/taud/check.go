@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/engine"
@@ -29,9 +30,18 @@ func checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check [-- PROGRAM [ARG...]]", Short: "Validate and summarize the manifest without starting anything", Args: programArgs(0),
 		Long: "Validate and summarize the manifest without starting anything.\n" +
+			"If the file also holds a RiskPolicy, validate that, and check the agent against it.\n" +
 			"With --venue, also run the preflight of a Live start, which trades nothing. Exit code 1: the preflight failed.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			cfg, err := a.load()
+			file, err := manifest.Read(a.file, a.machine)
+			if err != nil {
+				return err
+			}
+			cfg, err := file.Config()
+			if err != nil {
+				return err
+			}
+			policy, err := file.CheckPolicy()
 			if err != nil {
 				return err
 			}
@@ -49,6 +59,9 @@ func checkCommand() *cobra.Command {
 			p.line("%s is valid", a.file)
 			for _, line := range meaning(c.Context(), s) {
 				p.line("%-15s %s", line[0], line[1])
+			}
+			if policy != nil {
+				p.line("%-15s %s", "risk policy", "valid, and not violated; it binds only agents in mode Live, and only in a cluster")
 			}
 			if atVenue {
 				return checkVenue(c.Context(), p, s)

@@ -27,12 +27,32 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// structural returns the schema that applies when a TauDaemon is created. That excludes the status,
-// and the transition rules, which are the most expensive ones to compile.
-var structural = sync.OnceValue(func() *schema.Structural {
-	var definition extv1.CustomResourceDefinition
-	must(yaml.Unmarshal(crd.TauDaemon, &definition))
-	published := definition.Spec.Versions[0].Schema.OpenAPIV3Schema
+// definition is an embedded CRD. Each part is prepared when it is first used.
+type definition struct {
+	structural func() *schema.Structural
+	openAPI    func() validation.SchemaValidator
+	rules      func() *cel.Validator
+}
+
+var tauDaemons, riskPolicies = newDefinition(crd.TauDaemon), newDefinition(crd.RiskPolicy)
+
+func newDefinition(text []byte) definition {
+	structural := sync.OnceValue(func() *schema.Structural { return creationSchema(text) })
+	return definition{
+		structural: structural,
+		openAPI: sync.OnceValue(func() validation.SchemaValidator {
+			return validation.NewSchemaValidatorFromOpenAPI(structural().ToKubeOpenAPI())
+		}),
+		rules: sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural(), true, celconfig.PerCallLimit) }),
+	}
+}
+
+// creationSchema returns the schema of a CRD that applies when a resource is created. That excludes
+// the status, and the transition rules, which are the most expensive ones to compile.
+func creationSchema(text []byte) *schema.Structural {
+	var parsed extv1.CustomResourceDefinition
+	must(yaml.Unmarshal(text, &parsed))
+	published := parsed.Spec.Versions[0].Schema.OpenAPIV3Schema
 	delete(published.Properties, "status")
 	var props apiextensions.JSONSchemaProps
 	must(extv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(published, &props, nil))
@@ -43,16 +63,9 @@ var structural = sync.OnceValue(func() *schema.Structural {
 		return true
 	}}).Visit(s)
 	return s
-})
+}
 
-var (
-	openAPI = sync.OnceValue(func() validation.SchemaValidator {
-		return validation.NewSchemaValidatorFromOpenAPI(structural().ToKubeOpenAPI())
-	})
-	rules = sync.OnceValue(func() *cel.Validator { return cel.NewValidator(structural(), true, celconfig.PerCallLimit) })
-)
-
-// ruleText returns the source of all CEL rules.
+// ruleText returns the source of all CEL rules of a TauDaemon.
 var ruleText = sync.OnceValue(func() string {
 	var text strings.Builder
 	(&schema.Visitor{Structural: func(s *schema.Structural) bool {
@@ -60,7 +73,7 @@ var ruleText = sync.OnceValue(func() string {
 			text.WriteString(r.Rule + "\n")
 		}
 		return false
-	}}).Visit(structural())
+	}}).Visit(tauDaemons.structural())
 	return text.String()
 })
 
@@ -73,8 +86,8 @@ func must(err error) {
 
 // setDefaults does what an API server does when it decodes a new resource with strict field
 // validation.
-func setDefaults(object map[string]any, p *agentspec.Problems) {
-	s := structural()
+func (d definition) setDefaults(object map[string]any, p *agentspec.Problems) {
+	s := d.structural()
 	delete(object, "status") // the output of kubectl get has one
 	for _, path := range pruning.PruneWithOptions(object, s, true, schema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}) {
 		p.Add(path, "unknown field")
@@ -84,7 +97,7 @@ func setDefaults(object map[string]any, p *agentspec.Problems) {
 }
 
 // validate does what an API server does before it stores a new resource.
-func validate(object map[string]any, p *agentspec.Problems) {
+func (d definition) validate(object map[string]any, p *agentspec.Problems) {
 	if want := v1alpha1.GroupVersion.String(); object["apiVersion"] != want {
 		p.Add("apiVersion", "must be %s", want)
 	}
@@ -97,10 +110,10 @@ func validate(object map[string]any, p *agentspec.Problems) {
 		return
 	}
 	errs := metavalidation.ValidateObjectMeta(meta, meta.Namespace != "", metavalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
-	errs = append(errs, validation.ValidateCustomResource(nil, object, openAPI())...)
-	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, structural(), object)...)
+	errs = append(errs, validation.ValidateCustomResource(nil, object, d.openAPI())...)
+	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, d.structural(), object)...)
 	if !slices.ContainsFunc(errs, blocksRules) {
-		more, _ := rules().Validate(context.Background(), nil, structural(), object, nil, celconfig.RuntimeCELCostBudget)
+		more, _ := d.rules().Validate(context.Background(), nil, d.structural(), object, nil, celconfig.RuntimeCELCostBudget)
 		errs = append(errs, more...)
 	}
 	for _, e := range errs {

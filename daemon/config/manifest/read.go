@@ -33,6 +33,8 @@ type File struct {
 
 	object map[string]any
 	origin agentspec.Origin
+	// policies are the file's documents of kind RiskPolicy. Only CheckPolicy reads them.
+	policies []*yamlv3.Node
 	// accepted holds the groups of settings that have passed the CRD's validation: see groups.
 	accepted map[string]bool
 }
@@ -113,19 +115,26 @@ func (f *File) parseYAML(text []byte) error {
 		} else if err != nil {
 			return f.syntaxError(err)
 		}
-		if len(document.Content) == 1 && isTauDaemon(document.Content[0]) {
+		if len(document.Content) == 1 && hasKind(document.Content[0], kind) {
 			found = append(found, document.Content[0])
+		} else if len(document.Content) == 1 && hasKind(document.Content[0], policyKind) {
+			f.policies = append(f.policies, document.Content[0])
 		}
 	}
 	if len(found) != 1 {
 		return &agentspec.Error{File: f.origin.File, Message: fmt.Sprintf("expected one YAML document of kind %s, found %d", kind, len(found))}
 	}
+	return f.parseDocument(found[0])
+}
+
+// parseDocument makes n the file's object.
+func (f *File) parseDocument(n *yamlv3.Node) error {
 	var problems agentspec.Problems
-	f.index("", found[0], &problems)
+	f.index("", n, &problems)
 	if err := problems.Err(f.origin); err != nil {
 		return err
 	}
-	value, err := decode(found[0])
+	value, err := decode(n)
 	if err != nil {
 		return f.syntaxError(err)
 	}
@@ -145,7 +154,7 @@ func (f *File) syntaxError(err error) error {
 	return e
 }
 
-func isTauDaemon(n *yamlv3.Node) bool {
+func hasKind(n *yamlv3.Node, kind string) bool {
 	for i := 0; n.Kind == yamlv3.MappingNode && i < len(n.Content); i += 2 {
 		if n.Content[i].Value == "kind" && n.Content[i+1].Value == kind {
 			return true
@@ -237,9 +246,9 @@ func Defaults() *config.Config {
 // admit fills in the defaults of f's object, validates it if asked to, and decodes it.
 func (f *File) admit(validated bool, problems agentspec.Problems) (*v1alpha1.TauDaemon, error) {
 	if !f.Machine.Admitted {
-		setDefaults(f.object, &problems)
+		tauDaemons.setDefaults(f.object, &problems)
 		if validated {
-			validate(f.object, &problems)
+			tauDaemons.validate(f.object, &problems)
 		}
 	}
 	if err := problems.Err(f.origin); err != nil {

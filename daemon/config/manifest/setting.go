@@ -42,7 +42,7 @@ func (f *File) apply(settings []Setting, p *agentspec.Problems) {
 			continue
 		}
 		path := "spec." + strings.TrimPrefix(s.Key, "spec.")
-		if _, err := set(object, structural(), strings.Split(strings.ReplaceAll(path, "[", ".["), "."), s.Value); err != nil {
+		if _, err := set(object, tauDaemons.structural(), strings.Split(strings.ReplaceAll(path, "[", ".["), "."), s.Value); err != nil {
 			p.Add("--set "+s.Key, "%v", err)
 		}
 		o.Lines[path] = -1 // the value is on no line of the file

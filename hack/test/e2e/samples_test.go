@@ -46,6 +46,7 @@ var stories = map[string]func(story, *internet){
 	"14-restore-a-ledger":           restoreALedger,
 	"15-tau-binary":                 tauBinary,
 	"16-binance-testnet":            binanceTestnet,
+	"17-risk-policy":                riskPolicy,
 }
 
 // TestTheSamplesRun tells all stories with the manifests and scripts as they are. Doubles stand in
@@ -74,6 +75,13 @@ func TestTheSamplesRun(t *testing.T) {
 
 // binanceTestnet only has the manifest admitted, because the cluster has no double of Binance.
 func binanceTestnet(s story, _ *internet) { s.run("kubectl apply --dry-run=server -f agent.yaml") }
+
+// riskPolicy has the agents admitted, and the kill switch seen by the operator. It starts no pod,
+// because other tests trade under a policy.
+func riskPolicy(s story, _ *internet) {
+	s.run("kubectl apply --dry-run=server -f . && kubectl apply -f 3-policy.yaml && sh 4-kill-switch.sh")
+	s.run("kubectl wait riskpolicy default --for=jsonpath='{.status.killSwitch}'=Flatten --timeout=3m")
+}
 
 func firstTry(s story, _ *internet) {
 	s.run("kubectl apply -f agent.yaml")

@@ -176,7 +176,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`,
 		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`, `allowedTolerations=["gpu"]`,
 		`allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
-		`class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
+		`requirePolicy=true`, `class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
 		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
 		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
 		`podLabels={"mesh":"off","app.kubernetes.io/name":"other"}`, `topologySpreadConstraints=[{"topologyKey":"zone"}]`,
@@ -219,7 +219,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b", "--class=blue",
 			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1", "--allowed-tau-claims=a/tau",
 			"--allowed-priority-classes=high", "--allowed-tolerations=gpu", "--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
-			"--scraper-namespace=monitoring", "--log-level=debug",
+			"--require-policy", "--scraper-namespace=monitoring", "--log-level=debug",
 			"--agent-ca-file=/etc/agent-ca/ca.crt", "--api-server-ports=8443"}},
 		{"certificates for the agents", pod["volumes"], []any{map[string]any{
 			"name": "agent-ca", "configMap": map[string]any{"name": "corp-ca"}}}},
@@ -373,15 +373,16 @@ func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 // TestTheCRDOutlivesTheOperator matters because all agents are deleted with their CRD. The test of
 // kustomize above shows that config/ has the same mark for Flux.
 func TestTheCRDOutlivesTheOperator(t *testing.T) {
-	const crd = "CustomResourceDefinition /taudaemons.taudaemon.io"
-	kept := rendered(t, "taudaemon-system")[crd].GetAnnotations()
-	notKept := rendered(t, "taudaemon-system", "crds.keep=false")[crd].GetAnnotations()
-	for key, value := range map[string]string{"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled"} {
-		if kept[key] != value {
-			t.Errorf("expected the annotation %s=%s, found %q", key, value, kept[key])
-		}
-		if notKept[key] != "" {
-			t.Errorf("crds.keep=false: expected no annotation %s, found %q", key, notKept[key])
+	keeping, notKeeping := rendered(t, "taudaemon-system"), rendered(t, "taudaemon-system", "crds.keep=false")
+	for _, crd := range []string{"CustomResourceDefinition /taudaemons.taudaemon.io", "CustomResourceDefinition /riskpolicies.taudaemon.io"} {
+		kept, notKept := keeping[crd].GetAnnotations(), notKeeping[crd].GetAnnotations()
+		for key, value := range map[string]string{"helm.sh/resource-policy": "keep", "kustomize.toolkit.fluxcd.io/prune": "disabled"} {
+			if kept[key] != value {
+				t.Errorf("%s: expected the annotation %s=%s, found %q", crd, key, value, kept[key])
+			}
+			if notKept[key] != "" {
+				t.Errorf("%s with crds.keep=false: expected no annotation %s, found %q", crd, key, notKept[key])
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@ package gitops
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/fluxcd/pkg/apis/kustomize"
@@ -22,7 +23,7 @@ var argoCD = map[status.Status]string{
 
 // TestEveryToolJudgesAStateAlike has each tool judge a TauDaemon in each of its states.
 func TestEveryToolJudgesAStateAlike(t *testing.T) {
-	flux, script := fluxsEvaluator(t), argoCDsScript(t)
+	flux, script := fluxsEvaluator(t, "TauDaemon"), argoCDsScript(t, "TauDaemon")
 	for state, want := range map[string]status.Status{
 		"no-operator":    status.InProgressStatus,
 		"unseen-edit":    status.InProgressStatus,
@@ -53,6 +54,27 @@ func TestEveryToolJudgesAStateAlike(t *testing.T) {
 	}
 }
 
+func TestAPolicyIsHealthyOnceItIsEnforced(t *testing.T) {
+	flux, script := fluxsEvaluator(t, "RiskPolicy"), argoCDsScript(t, "RiskPolicy")
+	for seen, want := range map[string]status.Status{
+		`{observedGeneration: -1}`: status.InProgressStatus,
+		`{observedGeneration: 1, conditions: [{type: Enforced, status: "True", message: m}]}`:  status.InProgressStatus,
+		`{observedGeneration: 2, conditions: [{type: Enforced, status: "False", message: m}]}`: status.InProgressStatus,
+		`{observedGeneration: 2, conditions: [{type: Enforced, status: "True", message: m}]}`:  status.CurrentStatus,
+	} {
+		policy := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte("kind: RiskPolicy\nmetadata: {generation: 2}\nstatus: "+seen), &policy.Object); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := flux.Evaluate(t.Context(), policy); err != nil || string(got.Status) != string(want) {
+			t.Errorf("Flux, %s: expected %s, found %+v, error %v", seen, want, got, err)
+		}
+		if got, message := argoCDsHealth(t, script, policy); got != argoCD[want] || message == "" {
+			t.Errorf("Argo CD, %s: expected %s with a message, found %q with %q", seen, argoCD[want], got, message)
+		}
+	}
+}
+
 func decode(t *testing.T, file string, into any) {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -64,7 +86,7 @@ func decode(t *testing.T, file string, into any) {
 	}
 }
 
-func fluxsEvaluator(t *testing.T) *cel.StatusEvaluator {
+func fluxsEvaluator(t *testing.T, kind string) *cel.StatusEvaluator {
 	t.Helper()
 	var kustomization struct {
 		Spec struct {
@@ -72,20 +94,25 @@ func fluxsEvaluator(t *testing.T) *cel.StatusEvaluator {
 		} `json:"spec"`
 	}
 	decode(t, config+"flux.yaml", &kustomization)
-	evaluator, err := cel.NewStatusEvaluator(&kustomization.Spec.HealthCheckExprs[0].HealthCheckExpressions)
+	checks := kustomization.Spec.HealthCheckExprs
+	i := slices.IndexFunc(checks, func(c kustomize.CustomHealthCheck) bool { return c.Kind == kind })
+	if i < 0 {
+		t.Fatalf("expected a health check for %s, found none", kind)
+	}
+	evaluator, err := cel.NewStatusEvaluator(&checks[i].HealthCheckExpressions)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return evaluator
 }
 
-func argoCDsScript(t *testing.T) string {
+func argoCDsScript(t *testing.T, kind string) string {
 	t.Helper()
 	var settings struct {
 		Data map[string]string `json:"data"`
 	}
 	decode(t, config+"argocd.yaml", &settings)
-	return settings.Data["resource.customizations.health.taudaemon.io_TauDaemon"]
+	return settings.Data["resource.customizations.health.taudaemon.io_"+kind]
 }
 
 // argoCDsHealth runs the script with the libraries that Argo CD gives to a script from its

@@ -1,0 +1,407 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+    kustomize.toolkit.fluxcd.io/prune: disabled
+  name: riskpolicies.taudaemon.io
+spec:
+  group: taudaemon.io
+  names:
+    categories:
+    - tau
+    kind: RiskPolicy
+    listKind: RiskPolicyList
+    plural: riskpolicies
+    singular: riskpolicy
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .metadata.annotations.taudaemon\.io/kill-switch
+      name: Switch
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Enforced")].status
+      name: Enforced
+      type: string
+    - jsonPath: .spec.budget
+      name: Budget
+      type: string
+    - jsonPath: .status.allocated
+      name: Allocated
+      type: string
+    - jsonPath: .status.exposure
+      name: Exposure
+      type: string
+    - jsonPath: .status.pnlToday
+      name: Today
+      type: string
+    - jsonPath: .status.pnl
+      name: PnL
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.maxLossPerDay
+      name: MaxLoss
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          RiskPolicy is a risk officer's budget, limits and kill switch for all Live agents of a namespace.
+          Each daemon reads it for itself, so it holds while the operator is down. Its name must be default.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: spec declares the budget and the limits.
+            properties:
+              allocations:
+                default: []
+                description: |-
+                  allocations lists the agents that may trade in mode Live. All have the same quote currency. If
+                  it is empty, no Live agent may trade.
+                items:
+                  description: |-
+                    Allocation lets one agent trade one market with one Secret. Another name or market would start
+                    a new ledger, and with it a new daily loss limit.
+                  properties:
+                    capital:
+                      description: capital is the most that the agent's economics.capital
+                        may be, as a string such as "3000".
+                      maxLength: 20
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'must be above 0: remove the allocation to stop the
+                          agent'
+                        rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
+                      - message: must be a decimal number in quotes, such as '0.02',
+                          with at most nine digits before and nine after the point
+                        rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                    market:
+                      description: market that the agent must have as spec.market,
+                        such as ETH/USD.
+                      maxLength: 33
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a base and a quote asset in uppercase, such
+                          as ETH/USD
+                        rule: self.matches('^[A-Z0-9.]{1,16}/[A-Z0-9.]{1,16}$')
+                    name:
+                      description: name of the TauDaemon. It need not exist yet.
+                      maxLength: 40
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'must be the name of a TauDaemon: lowercase letters
+                          and digits, with ''-'' between them'
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                    secretRef:
+                      description: secretRef names the Secret that the agent's venue
+                        must use.
+                      properties:
+                        name:
+                          description: name of the Secret.
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'must be a valid object name: lowercase letters
+                              and digits, with ''-'' or ''.'' between them'
+                            rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                          - message: 'looks like a secret value, not the name of a
+                              Secret. It is now in your terminal and in the audit
+                              log: rotate it'
+                            rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
+                      required:
+                      - name
+                      type: object
+                  required:
+                  - capital
+                  - market
+                  - name
+                  - secretRef
+                  type: object
+                maxItems: 100
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+                x-kubernetes-validations:
+                - message: 'must all have the same quote currency, which is the budget''s:
+                    use a namespace for each currency'
+                  rule: self.all(a, a.market.find('/.*') == self[0].market.find('/.*'))
+              budget:
+                description: budget is the most that the allocations may sum to, in
+                  quote units, as a string such as "5000".
+                maxLength: 20
+                type: string
+                x-kubernetes-validations:
+                - message: must not be negative
+                  rule: '!self.startsWith(''-'')'
+                - message: must be a decimal number in quotes, such as '0.02', with
+                    at most nine digits before and nine after the point
+                  rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+              limits:
+                description: |-
+                  limits are ceilings for the settings of every Live agent. Where one is set, the agent's value
+                  must exist and be no higher. No value is ever adjusted.
+                properties:
+                  emergencySlippageBps:
+                    description: emergencySlippageBps bounds risk.emergencySlippageBps.
+                    format: int32
+                    maximum: 5000
+                    minimum: 0
+                    type: integer
+                  exchanges:
+                    description: |-
+                      exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
+                      oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
+                    items:
+                      description: Exchange is an exchange whose public ticker the
+                        daemon can poll.
+                      enum:
+                      - Binance
+                      - Bitstamp
+                      - Coinbase
+                      - Kraken
+                      type: string
+                    maxItems: 4
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
+                  maxDailyLossBps:
+                    description: maxDailyLossBps bounds risk.maxDailyLossBps.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                  maxPriceAge:
+                    description: |-
+                      maxPriceAge bounds risk.stopCheckInterval (tick.interval if that is 0s), oracle.maxAge,
+                      oracle.maxAgeHeld, and the maxAge of each source.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be from 1s to 24h
+                      rule: duration(self) >= duration('1s') && duration(self) <=
+                        duration('24h')
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
+                  maxTotalLossBps:
+                    description: |-
+                      maxTotalLossBps is the most that an agent may lose since the start of its ledger, in basis
+                      points of its allocation's capital. After that it is outside the policy.
+                    format: int32
+                    maximum: 10000
+                    minimum: 1
+                    type: integer
+                  requireExchangeStop:
+                    description: requireExchangeStop requires risk.exchangeStop, which
+                      sells even while no daemon runs.
+                    type: boolean
+                  slippageBpsLimit:
+                    description: slippageBpsLimit bounds economics.slippageBpsLimit.
+                    format: int32
+                    maximum: 5000
+                    minimum: 0
+                    type: integer
+                  stopLossBps:
+                    description: stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps
+                      of at most this value.
+                    format: int32
+                    maximum: 9999
+                    minimum: 1
+                    type: integer
+                type: object
+            required:
+            - budget
+            type: object
+            x-kubernetes-validations:
+            - fieldPath: .allocations
+              messageExpression: '''must not sum to more than the budget of '' + self.budget
+                + '': lower a capital, or raise the budget'''
+              rule: '!isQuantity(self.budget + ''G'') || self.allocations.exists(a,
+                !isQuantity(a.capital + ''G'')) || self.allocations.map(a, int(double(a.capital))).sum()
+                <= 1000000000 && self.allocations.map(a, quantity(a.capital + ''G'').asInteger()).sum()
+                <= quantity(self.budget + ''G'').asInteger()'
+          status:
+            default: {}
+            description: status is what the agents reported.
+            properties:
+              agents:
+                description: agents has an entry for each allocation, and for each
+                  Live agent without one.
+                items:
+                  description: PolicyAgent is one agent in the status of a RiskPolicy.
+                  properties:
+                    exposure:
+                      description: exposure is the value of what is held, at the last
+                        good price.
+                      type: string
+                    market:
+                      description: |-
+                        market of the figures. They outlive the TauDaemon: only a Live report of this market, or of the
+                        allocation's, replaces them.
+                      maxLength: 33
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be a base and a quote asset in uppercase, such
+                          as ETH/USD
+                        rule: self.matches('^[A-Z0-9.]{1,16}/[A-Z0-9.]{1,16}$')
+                    maxLossPerDay:
+                      description: |-
+                        maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
+                        runs. The sum is the fleet's daily limit.
+                      type: string
+                    name:
+                      description: name of the TauDaemon.
+                      type: string
+                    pnl:
+                      description: pnl since the start of the ledger, realized and
+                        unrealized, net of all costs.
+                      type: string
+                    pnlToday:
+                      description: pnlToday is the part of pnl in the current UTC
+                        day.
+                      type: string
+                    reportTime:
+                      description: reportTime is when the daemon reported the figures,
+                        on its clock.
+                      format: date-time
+                      type: string
+                    state:
+                      description: state of the TauDaemon, or Absent if there is no
+                        Live one.
+                      type: string
+                  required:
+                  - name
+                  - state
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              allocated:
+                description: allocated is the sum of the allocations, in quote units.
+                type: string
+              conditions:
+                description: |-
+                  conditions: Enforced is False while a Live agent, or a known position, has no current report of
+                  this policy.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              exposure:
+                description: exposure is the value of what is held, at the last good
+                  price.
+                type: string
+              killSwitch:
+                description: |-
+                  killSwitch that this status describes: CloseOnly, Flatten, or absent. The annotation changes no
+                  generation, so compare it with this field before you rely on the Enforced condition.
+                type: string
+              maxLossPerDay:
+                description: |-
+                  maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
+                  runs. The sum is the fleet's daily limit.
+                type: string
+              observedGeneration:
+                default: -1
+                description: |-
+                  observedGeneration is the generation of the spec that this status describes. It is -1 until an
+                  operator has seen the policy.
+                format: int64
+                type: integer
+              pnl:
+                description: pnl since the start of the ledger, realized and unrealized,
+                  net of all costs.
+                type: string
+              pnlToday:
+                description: pnlToday is the part of pnl in the current UTC day.
+                type: string
+            type: object
+        required:
+        - spec
+        type: object
+        x-kubernetes-validations:
+        - message: 'metadata.name must be default: a namespace has one RiskPolicy,
+            which covers all of its Live agents. Use another namespace for other limits'
+          rule: self.metadata.name == 'default'
+    served: true
+    storage: true
+    subresources:
+      status: {}

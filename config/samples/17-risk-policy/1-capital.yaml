@@ -1,0 +1,13 @@
+# The account may hold much more. This agent trades 1,000 USD, and status.effective.maxLossPerDay is 58.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth}
+spec:
+  mode: Live
+  market: ETH/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "1000", tradeQuantity: "0.2", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-eth}}}

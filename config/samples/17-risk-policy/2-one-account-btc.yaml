@@ -1,0 +1,13 @@
+# The second agent on the account. A loss of one does not stop the other.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: btc}
+spec:
+  mode: Live
+  market: BTC/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "1000", tradeQuantity: "0.007", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-btc}}}

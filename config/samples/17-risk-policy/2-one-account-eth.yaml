@@ -1,0 +1,13 @@
+# Two agents share one Kraken account, each with an API key and a coin of its own.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth}
+spec:
+  mode: Live
+  market: ETH/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "3000", tradeQuantity: "0.6", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-eth}}}

@@ -1,0 +1,13 @@
+# So would another market, after eth was deleted. The allocation is for ETH/USD.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth}
+spec:
+  mode: Live
+  market: SOL/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "3000", tradeQuantity: "12", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-eth}}}

@@ -1,0 +1,13 @@
+# Another name would start a new ledger, with a new daily limit. It has no allocation.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth-2}
+spec:
+  mode: Live
+  market: ETH/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "3000", tradeQuantity: "0.6", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-eth}}}

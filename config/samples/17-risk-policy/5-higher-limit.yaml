@@ -1,0 +1,14 @@
+# eth has reached its daily limit, and its trader raises it. The agent is Stalled, and keeps its pod.
+# Deleting and applying it again, or Paper and back, finds the same ledger with the same loss.
+apiVersion: taudaemon.io/v1alpha1
+kind: TauDaemon
+metadata: {name: eth}
+spec:
+  mode: Live
+  market: ETH/USD
+  tick: {interval: 5m}
+  oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+  economics: {capital: "3000", tradeQuantity: "0.6", feeBpsBuy: 80, feeBpsSell: 80, slippageBpsLimit: 20}
+  risk: {maxDailyLossBps: 900, maxDrawdownBps: 1000, stopLossBps: 300}
+  strategy: {signal: {targetBps: 300}}     # round-trip costs are 202 bps
+  venue: {kraken: {secretRef: {name: kraken-eth}}}

@@ -1,0 +1,31 @@
+package plan
+
+import "github.com/taudaemon/taudaemon/api/v1alpha1"
+
+// This file holds the rules for a spec that violates the namespace's RiskPolicy. The daemon enforces
+// the policy: outside it, it sells and buys nothing. The operator only keeps a typing error from
+// selling a position, and never keeps a position from being sold.
+
+// RequirePolicy withholds a wanted template that violates the policy, as for an invalid spec: the
+// running pod stays, and returns unchanged after an eviction. violation is nil if there is none. It
+// must be called after RequireProof.
+//
+// Nothing is withheld if there is no pod worth keeping: without an approved template, or if the
+// daemon does not run or is outside the policy itself. The edit may be what it needs to sell.
+func (o *Observed) RequirePolicy(violation error) {
+	o.Violation = violation
+	if violation == nil || o.Wanted == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
+		return
+	}
+	r := o.ReportState.Current()
+	broken := failsToRun(o.Pod) || r != nil && (r.Phase == v1alpha1.PhaseHalted || r.Policy != nil && r.Policy.Verdict == v1alpha1.PolicyViolated)
+	if !broken || o.mode() != v1alpha1.ModeLive {
+		o.Wanted = nil
+	}
+}
+
+// mayHaveToSell reports whether an agent outside the policy needs a pod, although it has no
+// StatefulSet. An earlier resource of its name may have left a position in the ledger.
+func (o *Observed) mayHaveToSell(stalled *Problem) bool {
+	return stalled.Reason == v1alpha1.ReasonPolicyViolated && o.Claim != nil
+}

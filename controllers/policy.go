@@ -1,0 +1,208 @@
+package controllers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+// The operator may not write a policy, only its status. It grants get to each Live daemon.
+//
+// +kubebuilder:rbac:groups=taudaemon.io,resources=riskpolicies,verbs=get;list;watch
+// +kubebuilder:rbac:groups=taudaemon.io,resources=riskpolicies/status,verbs=patch
+
+const (
+	// policyRefresh is how often the figures in a policy's status are refreshed, and how often an
+	// operator that can't read policies tries again.
+	policyRefresh = 30 * time.Second
+	// policyBatch is the delay that merges the changes of many agents into one status write.
+	policyBatch = 250 * time.Millisecond
+)
+
+// errNoPolicies marks a cluster in which the operator can't read RiskPolicies until an
+// administrator acts.
+var errNoPolicies = errors.New("the operator can't read RiskPolicies, and serves agents without checking them against one")
+
+// CheckPolicies returns an error that names the fix if c can't list RiskPolicies.
+func CheckPolicies(ctx context.Context, c client.Reader) error {
+	switch err := c.List(ctx, &v1alpha1.RiskPolicyList{}, client.Limit(1)); {
+	case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
+		return fmt.Errorf("%w: install the CRD riskpolicies.taudaemon.io with kubectl apply --server-side -k config/crd: %w", errNoPolicies, err)
+	case apierrors.IsForbidden(err):
+		return fmt.Errorf("%w: give it the permissions in config/rbac/role.yaml: %w", errNoPolicies, err)
+	case err != nil:
+		return fmt.Errorf("list RiskPolicies: %w", err)
+	}
+	return nil
+}
+
+// policyAccess remembers the result of CheckPolicies. The cache must not be used for policies
+// before that has passed: a read would wait for a list that never succeeds.
+type policyAccess struct {
+	mu sync.Mutex
+	// checked is set once err is nil or errNoPolicies.
+	checked bool
+	err     error
+}
+
+// check returns the result of CheckPolicies. It repeats a failed check only if again is set.
+func (a *policyAccess) check(ctx context.Context, c client.Reader, again bool) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !a.checked || again && a.err != nil {
+		a.err = CheckPolicies(ctx, c)
+		a.checked = a.err == nil || errors.Is(a.err, errNoPolicies)
+	}
+	return a.err
+}
+
+// observePolicy judges the spec against the namespace's policy, if there is one.
+func (r *Reconciler) observePolicy(ctx context.Context, o *plan.Observed) error {
+	td, policy := o.TauDaemon, &v1alpha1.RiskPolicy{}
+	if td.Spec.Mode != v1alpha1.ModeLive {
+		return nil
+	}
+	err := r.policies.check(ctx, r.Live, false)
+	if err == nil {
+		err = r.Client.Get(ctx, policyKey(td), policy)
+	}
+	switch {
+	case errors.Is(err, errNoPolicies), apierrors.IsNotFound(err):
+		return nil
+	case err != nil:
+		return fmt.Errorf("read the RiskPolicy: %w", err)
+	}
+	ownSpecs := td.Spec.Engine.Specs != nil && (o.Proof.Request == nil || !o.Proof.Request.Bundled())
+	var all []string
+	for _, violation := range agentspec.Violations(td, ownSpecs, &policy.Spec) {
+		all = append(all, violation.Error())
+	}
+	if all != nil {
+		o.RequirePolicy(errors.New(strings.Join(all, "; ")))
+	}
+	return nil
+}
+
+// policyKey names the policy of obj's namespace.
+func policyKey(obj client.Object) client.ObjectKey {
+	return client.ObjectKey{Namespace: obj.GetNamespace(), Name: v1alpha1.RiskPolicyName}
+}
+
+// reconcilePolicy writes the status of a RiskPolicy. Of several operators, the one whose class the
+// policy is labelled with does so.
+func (r *Reconciler) reconcilePolicy(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	policy := &v1alpha1.RiskPolicy{}
+	if err := r.Client.Get(ctx, req.NamespacedName, policy); err != nil || policy.Labels[LabelClass] != r.Class {
+		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	// The policy also covers the agents of other classes, which the cache does not hold.
+	var own, others v1alpha1.TauDaemonList
+	if err := errors.Join(
+		r.Client.List(ctx, &own, client.InNamespace(req.Namespace), client.UnsafeDisableDeepCopy),
+		r.Live.List(ctx, &others, client.InNamespace(req.Namespace), client.MatchingLabelsSelector{Selector: Scope{Class: r.Class}.others()}),
+	); err != nil {
+		return ctrl.Result{}, fmt.Errorf("list the TauDaemons of RiskPolicy %s: %w", req, err)
+	}
+	after := policy.DeepCopy()
+	after.Status = status.OfPolicy(policy, own.Items, others.Items, r.Clock.Now())
+	if equality.Semantic.DeepEqual(policy.Status, after.Status) {
+		return ctrl.Result{RequeueAfter: policyRefresh}, nil
+	}
+	err := r.Client.Status().Patch(ctx, after, client.MergeFromWithOptions(policy, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldOwner))
+	switch {
+	case apierrors.IsConflict(err):
+		return ctrl.Result{RequeueAfter: conflictRetry}, nil
+	case client.IgnoreNotFound(err) != nil:
+		return ctrl.Result{}, fmt.Errorf("write status of RiskPolicy %s: %w", req, err)
+	}
+	return ctrl.Result{RequeueAfter: policyRefresh}, nil
+}
+
+// watchPolicies starts the controller of RiskPolicies, and makes the controller of agents watch
+// them, as soon as the operator can read them. An administrator may install the CRD after the
+// operator was upgraded, and the agents must be served until then.
+func (r *Reconciler) watchPolicies(mgr ctrl.Manager, agents controller.Controller) error {
+	policies, err := controller.New("riskpolicy", mgr, controller.Options{
+		Reconciler: reconcile.Func(r.reconcilePolicy), ReconciliationTimeout: reconcileTimeout,
+	})
+	if err != nil {
+		return err
+	}
+	kind := func(obj client.Object, h handler.EventHandler, p ...predicate.Predicate) source.Source {
+		return source.Kind(mgr.GetCache(), obj, h, p...)
+	}
+	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
+		readable := func(ctx context.Context) (bool, error) {
+			err := r.policies.check(ctx, r.Live, true)
+			if err != nil && ctx.Err() == nil {
+				mgr.GetLogger().Error(err, "RiskPolicies are unavailable", "retryIn", policyRefresh.String())
+			}
+			return err == nil, nil
+		}
+		if _ = wait.PollUntilContextCancel(ctx, policyRefresh, true, readable); ctx.Err() != nil {
+			return nil //nolint:nilerr // the manager is stopping
+		}
+		return errors.Join(
+			agents.Watch(kind(&v1alpha1.RiskPolicy{}, handler.EnqueueRequestsFromMapFunc(r.liveAgents), predicate.GenerationChangedPredicate{})),
+			policies.Watch(kind(&v1alpha1.RiskPolicy{}, &handler.EnqueueRequestForObject{},
+				predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}, predicate.LabelChangedPredicate{}))),
+			policies.Watch(kind(&v1alpha1.TauDaemon{}, policyOfAgent)),
+		)
+	}))
+}
+
+// liveAgents returns a request for each agent that a policy judges.
+func (r *Reconciler) liveAgents(ctx context.Context, policy client.Object) (all []reconcile.Request) {
+	var list v1alpha1.TauDaemonList
+	if err := r.Client.List(ctx, &list, client.InNamespace(policy.GetNamespace()), client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "list the TauDaemons of a RiskPolicy", "namespace", policy.GetNamespace())
+	}
+	for i := range list.Items {
+		if td := &list.Items[i]; td.Spec.Mode == v1alpha1.ModeLive {
+			all = append(all, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(td)})
+		}
+	}
+	return all
+}
+
+type requestQueue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+
+// policyOfAgent requests a policy's status when one of its agents changes in more than its figures.
+var policyOfAgent = handler.Funcs{
+	CreateFunc: func(_ context.Context, e event.CreateEvent, q requestQueue) { requestPolicy(q, e.Object) },
+	DeleteFunc: func(_ context.Context, e event.DeleteEvent, q requestQueue) { requestPolicy(q, e.Object) },
+	UpdateFunc: func(_ context.Context, e event.UpdateEvent, q requestQueue) {
+		before, ok := e.ObjectOld.(*v1alpha1.TauDaemon)
+		after, ok2 := e.ObjectNew.(*v1alpha1.TauDaemon)
+		if !ok || !ok2 || status.ConcernsPolicy(before, after) {
+			requestPolicy(q, e.ObjectNew)
+		}
+	},
+}
+
+func requestPolicy(q requestQueue, agent client.Object) {
+	q.AddAfter(reconcile.Request{NamespacedName: policyKey(agent)}, policyBatch)
+}

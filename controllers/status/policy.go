@@ -1,0 +1,226 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+const unknownAmount = v1alpha1.QuantityUnknown
+
+// outsidePolicy: the daemon found itself outside the RiskPolicy, whatever the spec is now.
+func outsidePolicy(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.Policy == nil || r.Policy.Verdict != v1alpha1.PolicyViolated {
+		return "", "", false
+	}
+	return v1alpha1.ReasonPolicyViolated, "the daemon sells and buys nothing: " + r.Policy.Message, true
+}
+
+// restricted: the RiskPolicy forbids buys, through no fault of the agent.
+func restricted(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || !r.Policy.Restricts() {
+		return "", "", false
+	}
+	why := "the kill switch of the RiskPolicy is set to " + string(r.Policy.KillSwitch)
+	if r.Policy.Verdict == v1alpha1.PolicyRequired {
+		why = "the operator requires a RiskPolicy, and the namespace has none"
+	} else if r.Policy.Verdict == v1alpha1.PolicyUnreadable {
+		why = strings.TrimSuffix("the daemon can't read the RiskPolicy: "+r.Policy.Message, ": ")
+	}
+	return v1alpha1.ReasonRestricted, "running as specified, with buys blocked: " + why, true
+}
+
+// member is a name that a policy covers.
+type member struct {
+	// td is nil unless a TauDaemon of the name is Live, or is to be.
+	td *v1alpha1.TauDaemon
+	// current: td's status shows a current report of a tick.
+	current bool
+}
+
+// OfPolicy returns the status of a RiskPolicy. It is a pure function of the policy, with its previous
+// status, and of the TauDaemons of its namespace. own are those that this operator serves. The status
+// of the others may be abandoned, so it counts only while its report is recent.
+func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now time.Time) v1alpha1.RiskPolicyStatus {
+	members := map[string]member{}
+	var capitals []string
+	for _, a := range policy.Spec.Allocations {
+		members[a.Name], capitals = member{}, append(capitals, string(a.Capital))
+	}
+	for i := range own {
+		if td := &own[i]; isLive(td) {
+			members[td.Name] = member{td, ticking(td)}
+		}
+	}
+	for i := range others {
+		if td := &others[i]; isLive(td) {
+			members[td.Name] = member{td, ticking(td) && reportedLately(td, now)}
+		}
+	}
+
+	s := v1alpha1.RiskPolicyStatus{
+		ObservedGeneration: policy.Generation, KillSwitch: policy.KillSwitch(), Allocated: sum(capitals),
+		Conditions: slices.Clone(policy.Status.Conditions),
+	}
+	var unguarded, notSeen, exposure, pnl, today, maxLoss []string
+	for _, name := range slices.Sorted(maps.Keys(members)) {
+		m := members[name]
+		a := m.entry(policy, name, now)
+		s.Agents = append(s.Agents, a)
+		if a.Exposure != "" && a.Exposure != "0" && (!m.current || m.td.Spec.Market != a.Market) {
+			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %s is %s", name, a.State, cmp.Or(a.Market, "its market"), a.Exposure))
+		} else if m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)) {
+			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
+		}
+		f := a.PolicyFigures
+		if a.ReportTime == nil && m.mayTrade() || a.ReportTime != nil && !inBudgetCurrency(policy, a.Market) {
+			f = v1alpha1.PolicyFigures{Exposure: unknownAmount, PnL: unknownAmount, PnLToday: unknownAmount, MaxLossPerDay: unknownAmount}
+		}
+		exposure, pnl, today, maxLoss = append(exposure, f.Exposure), append(pnl, f.PnL), append(today, f.PnLToday), append(maxLoss, f.MaxLossPerDay)
+	}
+	s.PolicyFigures = v1alpha1.PolicyFigures{Exposure: sum(exposure), PnL: sum(pnl), PnLToday: sum(today), MaxLossPerDay: sum(maxLoss)}
+
+	c := enforced(unguarded, notSeen)
+	c.ObservedGeneration, c.LastTransitionTime = policy.Generation, metav1.NewTime(now.Truncate(time.Second))
+	meta.SetStatusCondition(&s.Conditions, c)
+	return s
+}
+
+// enforced returns the Enforced condition. Its message describes the first few agents that make it
+// False.
+func enforced(unguarded, notSeen []string) metav1.Condition {
+	const shown = 5
+	all := slices.Concat(unguarded, notSeen)
+	if len(all) == 0 {
+		return metav1.Condition{Type: v1alpha1.ConditionEnforced, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonEnforced,
+			Message: "every Live daemon reports this policy"}
+	}
+	if len(all) > shown {
+		all = append(all[:shown], fmt.Sprintf("and %d more", len(all)-shown))
+	}
+	c := metav1.Condition{Type: v1alpha1.ConditionEnforced, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNotSeen, Message: strings.Join(all, "; ")}
+	if len(unguarded) > 0 {
+		c.Reason = v1alpha1.ReasonUnguarded
+	}
+	return c
+}
+
+// entry returns the member's entry in status.agents. Deleting an agent, or recreating it on paper or
+// in another market, neither sells its position nor undoes its loss. So the previous figures stay.
+func (m member) entry(policy *v1alpha1.RiskPolicy, name string, now time.Time) v1alpha1.PolicyAgent {
+	a := v1alpha1.PolicyAgent{Name: name}
+	if i := slices.IndexFunc(policy.Status.Agents, func(was v1alpha1.PolicyAgent) bool { return was.Name == name }); i >= 0 {
+		a = policy.Status.Agents[i]
+	}
+	allocation := policy.Spec.Allocation(name)
+	if td := m.td; td != nil && td.Status.Mode == v1alpha1.ModeLive && td.Status.Position != nil && td.Status.Daemon != nil &&
+		(a.ReportTime == nil || td.Spec.Market == a.Market || allocation != nil && td.Spec.Market == allocation.Market) {
+		a.Market, a.PolicyFigures, a.ReportTime = td.Spec.Market, figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
+	} else if a.Exposure == "0" && a.State == v1alpha1.StateRunning {
+		a.Exposure, a.PnLToday = unknownAmount, unknownAmount // it was free to buy after its last report
+	}
+	if a.State = v1alpha1.StateAbsent; m.td != nil {
+		a.State = cmp.Or(m.td.Status.State, v1alpha1.StateUnknown)
+	}
+	const day = 24 * time.Hour
+	if a.ReportTime != nil && a.ReportTime.Truncate(day).Before(now.Truncate(day)) {
+		if a.PnLToday = unknownAmount; a.Exposure == "0" {
+			a.PnLToday = "0"
+		}
+	}
+	return a
+}
+
+// figures returns the amounts of an agent that has reported a position.
+func figures(s *v1alpha1.TauDaemonStatus) v1alpha1.PolicyFigures {
+	shown := func(amount string) string {
+		if v, err := fixed.Parse(amount); err == nil {
+			return v.Rounded().String()
+		}
+		return unknownAmount
+	}
+	p := s.Position
+	f := v1alpha1.PolicyFigures{Exposure: shown(p.Value), PnL: shown(p.PnL), PnLToday: shown(p.PnLToday),
+		MaxLossPerDay: shown(ptr.Deref(s.Effective, v1alpha1.EffectiveStatus{}).MaxLossPerDay)}
+	if p.Quantity == "0" {
+		f.Exposure = "0"
+	} else if f.Exposure == "0" || p.Quantity == unknownAmount { // a position that has no price yet
+		f.Exposure = unknownAmount
+	}
+	return f
+}
+
+// mayTrade reports whether a Live daemon runs or is about to. One that is stopped, or that the
+// operator refuses to start, reads the policy before its first buy.
+func (m member) mayTrade() bool {
+	if m.td == nil {
+		return false
+	}
+	s := &m.td.Status
+	return s.State != v1alpha1.StateSuspended && (s.Mode == v1alpha1.ModeLive || s.State != v1alpha1.StateStalled)
+}
+
+func isLive(td *v1alpha1.TauDaemon) bool {
+	return td.Spec.Mode == v1alpha1.ModeLive || td.Status.Mode == v1alpha1.ModeLive
+}
+
+// ticking reports whether the status shows a Live daemon that ticks. Otherwise Healthy is Unknown.
+func ticking(td *v1alpha1.TauDaemon) bool {
+	c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
+	return td.Status.Mode == v1alpha1.ModeLive && c != nil && c.Status != metav1.ConditionUnknown
+}
+
+// reportedLately compares the daemon's clock with the operator's, so a wrong one makes it false.
+func reportedLately(td *v1alpha1.TauDaemon, now time.Time) bool {
+	d := td.Status.Daemon
+	return d != nil && d.ReportTime != nil && now.Sub(d.ReportTime.Time).Abs() < desired.LeaseDuration(td)+plan.StaleSlack
+}
+
+// inBudgetCurrency reports whether the amounts of a market can be added to those of the allocations.
+func inBudgetCurrency(policy *v1alpha1.RiskPolicy, market v1alpha1.Market) bool {
+	if len(policy.Spec.Allocations) == 0 {
+		return true
+	}
+	_, quote, _ := strings.Cut(string(market), "/")
+	return strings.HasSuffix(string(policy.Spec.Allocations[0].Market), "/"+quote)
+}
+
+// sum adds the amounts that are not empty. It is unknown if one of them is, or after an overflow.
+func sum(amounts []string) string {
+	var total fixed.Value
+	for _, amount := range amounts {
+		v, err := fixed.Parse(cmp.Or(amount, "0"))
+		if err == nil {
+			total, err = total.Add(v)
+		}
+		if err != nil {
+			return unknownAmount
+		}
+	}
+	return total.String()
+}
+
+// ConcernsPolicy reports whether a change of an agent must show in the status of its policy at once.
+// Amounts that only follow the price can wait.
+func ConcernsPolicy(before, after *v1alpha1.TauDaemon) bool {
+	facts := func(td *v1alpha1.TauDaemon) [6]any {
+		s := &td.Status
+		return [...]any{td.Generation, s.State, s.Mode, ticking(td), ptr.Deref(s.Policy, v1alpha1.PolicyReport{}),
+			ptr.Deref(s.Position, v1alpha1.PositionReport{}).Quantity}
+	}
+	return (isLive(before) || isLive(after)) && facts(before) != facts(after)
+}

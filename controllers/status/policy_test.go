@@ -1,0 +1,115 @@
+package status
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// desk is a policy whose two agents run, and have been seen once. eth holds a position.
+type desk struct {
+	policy      v1alpha1.RiskPolicy
+	own, others []v1alpha1.TauDaemon
+	now         time.Time
+}
+
+func newDesk() *desk {
+	d := &desk{now: time.Date(2026, 1, 2, 23, 0, 0, 0, time.UTC)}
+	d.policy.UID, d.policy.Generation = "uid-1", 3
+	d.policy.Spec.Allocations = []v1alpha1.Allocation{{Name: "eth", Market: "ETH/USD", Capital: "3000"}, {Name: "btc", Market: "BTC/USD", Capital: "1000.5"}}
+	d.own = []v1alpha1.TauDaemon{d.agent("eth", "ETH/USD", "0.25", "750"), d.agent("btc", "BTC/USD", "0", "")}
+	d.refresh()
+	return d
+}
+
+func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.others, d.now) }
+
+func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string) (td v1alpha1.TauDaemon) {
+	td.Name, td.Spec.Mode, td.Spec.Market = name, v1alpha1.ModeLive, market
+	td.Status = v1alpha1.TauDaemonStatus{
+		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive,
+		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
+		Position:   &v1alpha1.PositionReport{Quantity: quantity, Value: value, PnL: "20", PnLToday: "-6"},
+		Effective:  &v1alpha1.EffectiveStatus{MaxLossPerDay: "58"},
+		Daemon:     &v1alpha1.DaemonStatus{ReportTime: new(metav1.NewTime(d.now))},
+		Policy:     &v1alpha1.PolicyReport{UID: "uid-1", Generation: 3, Verdict: v1alpha1.PolicyCompliant},
+	}
+	return td
+}
+
+// silence gives an agent a state without a current report.
+func silence(td *v1alpha1.TauDaemon, state v1alpha1.State) {
+	td.Status.State, td.Status.Conditions[0].Status = state, metav1.ConditionUnknown
+}
+
+func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
+	const eth, btc = 0, 1
+	for name, c := range map[string]struct {
+		then func(*desk)
+		// want has the reason of Enforced, exposure, pnl, pnlToday and maxLossPerDay.
+		want string
+	}{
+		"nothing happens":           {func(*desk) {}, "Enforced 750 40 -12 116"},
+		"an edit":                   {func(d *desk) { d.policy.Generation++ }, "NotSeen 750 40 -12 116"},
+		"a new policy":              {func(d *desk) { d.policy.UID = "uid-2" }, "NotSeen 750 40 -12 116"},
+		"a kill switch":             {func(d *desk) { d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: ""} }, "NotSeen 750 40 -12 116"},
+		"an old image":              {func(d *desk) { d.own[btc].Status.Policy = nil }, "NotSeen 750 40 -12 116"},
+		"an expired copy":           {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyUnreadable }, "NotSeen 750 40 -12 116"},
+		"stopped flat":              {func(d *desk) { silence(&d.own[btc], v1alpha1.StateSuspended) }, "Enforced 750 40 -12 116"},
+		"stopped holding":           {func(d *desk) { silence(&d.own[eth], v1alpha1.StateSuspended) }, "Unguarded 750 40 -12 116"},
+		"deleted holding":           {func(d *desk) { d.own = d.own[btc:] }, "Unguarded 750 40 -12 116"},
+		"deleted while free to buy": {func(d *desk) { d.own = d.own[:btc] }, "Unguarded unknown 40 unknown 116"},
+		"deleted after a stop": {func(d *desk) {
+			silence(&d.own[btc], v1alpha1.StateSuspended)
+			d.refresh()
+			d.own = d.own[:btc]
+		}, "Enforced 750 40 -12 116"},
+		"an unknown position": {func(d *desk) {
+			silence(&d.own[btc], v1alpha1.StateUnknown)
+			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
+		}, "Unguarded unknown 40 -12 116"},
+		"recreated on paper": {func(d *desk) {
+			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
+			d.own[eth].Spec.Mode, d.own[eth].Status.Mode = v1alpha1.ModePaper, v1alpha1.ModePaper
+		}, "Unguarded 750 40 -12 116"},
+		"recreated in another market": {func(d *desk) { d.own[eth] = d.agent("eth", "SOL/USD", "0", "") }, "Unguarded 750 40 -12 116"},
+		"sold after its allocation moved": {func(d *desk) {
+			d.policy.Spec.Allocations[eth].Market, d.own[eth] = "SOL/USD", d.agent("eth", "ETH/USD", "0", "")
+		}, "Enforced 0 40 -12 116"},
+		"without an allocation": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/USD", "1", "100")) }, "Enforced 850 60 -18 174"},
+		"in another currency": {func(d *desk) { d.own = append(d.own, d.agent("sol", "SOL/EUR", "1", "100")) },
+			"Enforced unknown unknown unknown unknown"},
+		"before its first report": {func(d *desk) {
+			d.own = append(d.own, d.agent("sol", "SOL/USD", "", ""))
+			d.own[2].Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StatePending, Mode: v1alpha1.ModeLive}
+		}, "NotSeen unknown unknown unknown unknown"},
+		"refused a pod": {func(d *desk) {
+			d.own = append(d.own, d.agent("sol", "SOL/USD", "", ""))
+			d.own[2].Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateStalled}
+		}, "Enforced 750 40 -12 116"},
+		"served by another operator": {func(d *desk) { d.own, d.others = d.own[btc:], d.own[:btc] }, "Enforced 750 40 -12 116"},
+		"served by no operator": {func(d *desk) { d.own, d.others, d.now = d.own[btc:], d.own[:btc], d.now.Add(time.Minute) },
+			"Unguarded 750 40 -12 116"},
+		"yesterday's reports": {func(d *desk) { d.now = d.now.Add(time.Hour) }, "Enforced 750 40 unknown 116"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk()
+			c.then(d)
+			for range 2 { // the status is its own input
+				d.refresh()
+				s := d.policy.Status
+				enforced := s.Conditions[0]
+				if got := fmt.Sprintf("%s %s %s %s %s", enforced.Reason, s.Exposure, s.PnL, s.PnLToday, s.MaxLossPerDay); got != c.want {
+					t.Errorf("expected %q, found %q: %s", c.want, got, enforced.Message)
+				}
+				if s.Allocated != "4000.5" || (enforced.Status == metav1.ConditionTrue) != (enforced.Reason == v1alpha1.ReasonEnforced) {
+					t.Errorf("expected 4000.5 allocated and a status that fits the reason, found %s and %+v", s.Allocated, enforced)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,110 @@
+package agentspec_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+const (
+	deskPolicy = `
+allocations: [{name: eth, market: ETH/USD, secretRef: {name: kraken-eth}, capital: "3000"}]
+limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergencySlippageBps: 200, maxPriceAge: 5m,
+  requireExchangeStop: true, exchanges: [Kraken, Coinbase]}`
+	// atEveryLimit is as risky as deskPolicy allows.
+	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
+  oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
+  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m, exchangeStop: {}}}`
+)
+
+func TestNoEditGetsAroundAPolicy(t *testing.T) {
+	type agent = v1alpha1.TauDaemon
+	own := v1alpha1.OracleSource{Name: "kraken", MaxAge: "1h", HTTP: &v1alpha1.HTTPSource{URL: "https://trader.example", Price: "$.p"}}
+	for name, c := range map[string]struct {
+		edit     func(*agent)
+		ownSpecs bool
+		// want has each violation without " by RiskPolicy default".
+		want []string
+	}{
+		"no edit":       {edit: func(*agent) {}},
+		"paper trading": {edit: func(a *agent) { a.Name, a.Spec.Mode = "other", v1alpha1.ModePaper }, ownSpecs: true},
+		"both engines":  {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineBoth }},
+		"only trailing": {edit: func(a *agent) { a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = nil, new(int32(500)) }},
+		"tight trailing": {edit: func(a *agent) {
+			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = new(int32(900)), new(int32(500))
+		}},
+		"wide trailing":  {edit: func(a *agent) { a.Spec.Risk.TrailingStopBps = new(int32(900)) }},
+		"another name":   {edit: func(a *agent) { a.Name = "eth-2" }, want: []string{"metadata.name: expected a name with an allocation, found eth-2"}},
+		"another market": {edit: func(a *agent) { a.Spec.Market = "SOL/USD" }, want: []string{"spec.market: expected ETH/USD, found SOL/USD"}},
+		"no market":      {edit: func(a *agent) { a.Spec.Market = "" }, want: []string{"spec.market: expected ETH/USD, found none"}},
+		"another key": {edit: func(a *agent) { a.Spec.Venue.Kraken.SecretRef.Name = "kraken-btc" },
+			want: []string{"spec.venue.kraken.secretRef.name: expected kraken-eth, found kraken-btc"}},
+		"a wallet": {edit: func(a *agent) {
+			a.Spec.Venue = v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}}}
+		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet"}},
+		"more capital": {edit: func(a *agent) { a.Spec.Economics.Capital = "3000.000000001" },
+			want: []string{"spec.economics.capital: expected at most 3000, found 3000.000000001"}},
+		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = new(int32(201)) },
+			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found 201"}},
+		"no daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = nil },
+			want: []string{"spec.risk.maxDailyLossBps: expected at most 200, found none"}},
+		"no stop": {edit: func(a *agent) { a.Spec.Risk.StopLossBps = nil }, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
+		"two wide stops": {edit: func(a *agent) {
+			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = new(int32(900)), new(int32(501))
+		},
+			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
+		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = nil },
+			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
+		"more slippage": {edit: func(a *agent) {
+			a.Spec.Economics.SlippageBpsLimit, a.Spec.Risk.EmergencySlippageBps = new(int32(21)), new(int32(201))
+		},
+			want: []string{"spec.economics.slippageBpsLimit: expected at most 20, found 21", "spec.risk.emergencySlippageBps: expected at most 200, found 201"}},
+		"rare stop checks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "301s" },
+			want: []string{"spec.risk.stopCheckInterval: expected at most 5m, found 5m1s"}},
+		"stops only at rare ticks": {edit: func(a *agent) { a.Spec.Risk.StopCheckInterval = "0s" },
+			want: []string{"spec.tick.interval: expected at most 5m, found 1h"}},
+		"old prices": {edit: func(a *agent) { a.Spec.Oracle.MaxAge, a.Spec.Oracle.MaxAgeHeld = "1h", "1s" },
+			want: []string{"spec.oracle.maxAge: expected at most 5m, found 1h"}},
+		"old prices by a derived default": {edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
+			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 15m"}},
+		"the trader's feed under an exchange's name": {edit: func(a *agent) {
+			a.Spec.Oracle.Exchanges, a.Spec.Oracle.Sources = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}, []v1alpha1.OracleSource{own}
+		}, want: []string{"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]", "spec.oracle.sources: expected none, found kraken",
+			"spec.oracle.sources[0].maxAge: expected at most 5m, found 1h"}},
+		"own specs": {edit: func(*agent) {}, ownSpecs: true, want: []string{"spec.engine.specs: expected the bundled specs, found others"}},
+		"own binary": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineTau },
+			want: []string{"spec.engine.type: expected Embedded or Both, found Tau"}},
+		"holding without a Lease": {edit: func(a *agent) { a.Spec.Lease.OnRisk = v1alpha1.LeaseRiskHold },
+			want: []string{"spec.lease.onRisk: expected Exit, found Hold"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var policy v1alpha1.RiskPolicySpec
+			if err := yaml.UnmarshalStrict([]byte(deskPolicy), &policy); err != nil {
+				t.Fatal(err)
+			}
+			td := configtest.Resource("metadata: {name: eth}\nspec: " + atEveryLimit)
+			c.edit(td)
+			for judge, seen := range map[string]*agent{"operator": td, "daemon": agentspec.ForDaemon(td)} {
+				var got []string
+				for _, v := range agentspec.Violations(seen, c.ownSpecs, &policy) {
+					got = append(got, strings.Replace(v.Error(), " by RiskPolicy default", "", 1))
+				}
+				if !slices.Equal(got, c.want) {
+					t.Errorf("the %s: expected %q, found %q", judge, c.want, got)
+				}
+			}
+			policy.Limits = v1alpha1.PolicyLimits{}
+			for _, v := range agentspec.Violations(td, c.ownSpecs, &policy) {
+				if strings.HasPrefix(v.Path, "spec.risk") || strings.HasPrefix(v.Path, "spec.oracle") {
+					t.Errorf("a policy without limits: expected no ceiling, found %v", v)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,44 @@
+package manifest
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+const policyKind = "RiskPolicy"
+
+// CheckPolicy admits the file's RiskPolicy as an API server would, and judges the TauDaemon against
+// it. It returns nil and no error if the file has no policy. The error joins one *agentspec.Error for
+// each problem of the policy, or else for each violation.
+func (f *File) CheckPolicy() (*v1alpha1.RiskPolicy, error) {
+	if len(f.policies) == 0 {
+		return nil, nil
+	}
+	if len(f.policies) > 1 {
+		return nil, &agentspec.Error{File: f.origin.File, Line: f.policies[1].Line,
+			Message: fmt.Sprintf("expected at most one YAML document of kind %s, found %d", policyKind, len(f.policies))}
+	}
+	document := &File{origin: agentspec.Origin{File: f.origin.File, Lines: map[string]int{}}}
+	if err := document.parseDocument(f.policies[0]); err != nil {
+		return nil, err
+	}
+	var problems agentspec.Problems
+	riskPolicies.setDefaults(document.object, &problems)
+	riskPolicies.validate(document.object, &problems)
+	if err := problems.Err(document.origin); err != nil {
+		return nil, err
+	}
+	policy := &v1alpha1.RiskPolicy{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(document.object, policy); err != nil {
+		return nil, &agentspec.Error{File: f.origin.File, Message: err.Error()}
+	}
+	td, err := f.Unvalidated()
+	if err != nil {
+		return nil, err
+	}
+	return policy, agentspec.Violations(td, td.Spec.Engine.Specs != nil, &policy.Spec).Err(f.origin)
+}
