@@ -18,20 +18,15 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// underPolicy is a Live agent that policyFor allows.
-func underPolicy(s *v1alpha1.TauDaemonSpec) {
-	liveOnKraken(s)
-	s.Risk.MaxDailyLossBps = new(int32(200))
-}
-
 func overTheLimit(s *v1alpha1.TauDaemonSpec) {
-	underPolicy(s)
+	liveOnKraken(s)
 	s.Risk.MaxDailyLossBps = new(int32(900))
 }
 
+// policyFor returns the tightest policy that allows liveOnKraken.
 func policyFor(ns string) *v1alpha1.RiskPolicy {
 	var s v1alpha1.TauDaemonSpec
-	underPolicy(&s)
+	liveOnKraken(&s)
 	return &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName}, Spec: v1alpha1.RiskPolicySpec{
 		Budget:      s.Economics.Capital,
 		Allocations: []v1alpha1.Allocation{{Name: agentName, Market: s.Market, SecretRef: *s.Venue.Kraken.SecretRef, Capital: s.Economics.Capital}},
@@ -52,7 +47,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	w := newWorld(t)
-	w.holding(underPolicy)
+	w.holding(liveOnKraken)
 	w.must(w.c.Create(w.ctx, policyFor(w.ns)))
 	w.expectReplaced("under a new policy", false)
 	w.expectNo(v1alpha1.ConditionStalled)
@@ -103,7 +98,7 @@ func TestALiveDaemonMayOnlyGetTheDefaultPolicy(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.r.Settings.RequirePolicy = true
-	w.holding(underPolicy)
+	w.holding(liveOnKraken)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Mode = v1alpha1.ModePaper }) // it stays Live until it has sold
 	w.settle()
 	may := func(ctx context.Context, verb, name string) (bool, error) {
@@ -171,7 +166,7 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 	f.must(f.c.Create(f.ctx, policyFor(f.ns)))
 	shows("an allocation without an agent", agentIs(v1alpha1.StateAbsent))
 
-	w.create(func(s *v1alpha1.TauDaemonSpec) { underPolicy(s); s.Venue.Kraken.SecretRef.Name = "not-allocated" })
+	w.create(func(s *v1alpha1.TauDaemonSpec) { liveOnKraken(s); s.Venue.Kraken.SecretRef.Name = "not-allocated" })
 	shows("a violation", agentIs(v1alpha1.StateStalled))
 	before := policy.DeepCopy()
 	policy.Spec.Allocations[0].SecretRef.Name = "not-allocated"
@@ -189,7 +184,7 @@ func TestAPolicyCoversEveryClassAndHasOneWriter(t *testing.T) {
 	w := newWorld(t)
 	td, policy := w.manifest(), policyFor(w.ns)
 	td.Labels, policy.Labels = map[string]string{LabelClass: "nobody"}, map[string]string{LabelClass: "blue"}
-	underPolicy(&td.Spec)
+	liveOnKraken(&td.Spec)
 	w.must(errors.Join(w.c.Create(w.ctx, td), w.c.Create(w.ctx, policy)))
 	// The cache holds no agent of another class.
 	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{

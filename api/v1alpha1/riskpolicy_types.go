@@ -231,7 +231,7 @@ type PolicyAgent struct {
 	// market of the figures. They outlive the TauDaemon: only a Live report of this market, or of the
 	// allocation's, replaces them.
 	// +optional
-	Market Market `json:"market,omitempty"`
+	Market string `json:"market,omitempty"`
 
 	PolicyFigures `json:",inline"`
 	// reportTime is when the daemon reported the figures, on its clock.

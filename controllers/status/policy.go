@@ -81,8 +81,8 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 		m := members[name]
 		a := m.entry(policy, name, now)
 		s.Agents = append(s.Agents, a)
-		if a.Exposure != "" && a.Exposure != "0" && (!m.current || m.td.Spec.Market != a.Market) {
-			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %s is %s", name, a.State, cmp.Or(a.Market, "its market"), a.Exposure))
+		if a.Exposure != "" && a.Exposure != "0" && (!m.current || string(m.td.Spec.Market) != a.Market) {
+			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %q is %s", name, a.State, a.Market, a.Exposure))
 		} else if m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)) {
 			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
 		}
@@ -128,8 +128,8 @@ func (m member) entry(policy *v1alpha1.RiskPolicy, name string, now time.Time) v
 	}
 	allocation := policy.Spec.Allocation(name)
 	if td := m.td; td != nil && td.Status.Mode == v1alpha1.ModeLive && td.Status.Position != nil && td.Status.Daemon != nil &&
-		(a.ReportTime == nil || td.Spec.Market == a.Market || allocation != nil && td.Spec.Market == allocation.Market) {
-		a.Market, a.PolicyFigures, a.ReportTime = td.Spec.Market, figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
+		(a.ReportTime == nil || string(td.Spec.Market) == a.Market || allocation != nil && td.Spec.Market == allocation.Market) {
+		a.Market, a.PolicyFigures, a.ReportTime = string(td.Spec.Market), figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
 	} else if a.Exposure == "0" && a.State == v1alpha1.StateRunning {
 		a.Exposure, a.PnLToday = unknownAmount, unknownAmount // it was free to buy after its last report
 	}
@@ -191,11 +191,11 @@ func reportedLately(td *v1alpha1.TauDaemon, now time.Time) bool {
 }
 
 // inBudgetCurrency reports whether the amounts of a market can be added to those of the allocations.
-func inBudgetCurrency(policy *v1alpha1.RiskPolicy, market v1alpha1.Market) bool {
+func inBudgetCurrency(policy *v1alpha1.RiskPolicy, market string) bool {
 	if len(policy.Spec.Allocations) == 0 {
 		return true
 	}
-	_, quote, _ := strings.Cut(string(market), "/")
+	_, quote, _ := strings.Cut(market, "/")
 	return strings.HasSuffix(string(policy.Spec.Allocations[0].Market), "/"+quote)
 }
 

@@ -25,14 +25,21 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
 var resources = flag.Int("resources", 0, "how many resources each program gets")
 
-// idle is how long the programs are watched with nothing to do.
-const idle = 30 * time.Second
+const (
+	// idle is how long the programs are watched with nothing to do.
+	idle = 30 * time.Second
+	// perNamespace is the most allocations that a RiskPolicy can have.
+	perNamespace = 100
+	// policyInterval is how often a Live daemon reads its policy.
+	policyInterval = 5 * time.Second
+)
 
 func TestMain(m *testing.M) {
 	flag.Parse()
@@ -46,7 +53,7 @@ type figures struct {
 	took              time.Duration
 	work, idle        time.Duration // processor time
 	memory            int64         // bytes
-	heap              string        // what the last garbage collection left, in MiB
+	heap              int           // what the last garbage collection left, in MiB
 	writtenByARestart int
 }
 
@@ -64,55 +71,71 @@ func TestTheOperatorBesideTheStatefulSetController(t *testing.T) {
 	}
 	kubeconfig := envtest.KubeConfig(t)
 	t.Setenv("KUBECONFIG", kubeconfig) // for the operator
+	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=0",
+		"--health-probe-bind-address=0"}
+	empty, log := start(t, manager, args)
+	time.Sleep(idle / 3)
+	emptyHeap := liveHeap(t, log)
+	must(t, empty.Process.Signal(os.Interrupt)) // so that it releases its leadership
+	_ = empty.Wait()                            // it was interrupted
 	all := []figures{
-		measure(t, "TauDaemon operator", agent, &appsv1.StatefulSetList{}, manager, "--taud-image=registry.test/taud:1",
-			"--leader-election-namespace=default", "--metrics-bind-address=0", "--health-probe-bind-address=0"),
-		measure(t, "StatefulSet controller", statefulSet, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
+		measure(t, "TauDaemon operator", desk, &appsv1.StatefulSetList{}, manager, args...),
+		measure(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
 			"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0"),
 	}
 	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(table, "%d resources\ttime\tCPU\tCPU, idle for %s\tmemory\theap\tobjects written by a restart\n", *resources, idle)
 	for _, f := range all {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d MiB\t%s MiB\t%d\n", f.name, f.took.Round(time.Second), f.work.Round(100*time.Millisecond),
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d MiB\t%d MiB\t%d\n", f.name, f.took.Round(time.Second), f.work.Round(100*time.Millisecond),
 			f.idle.Round(10*time.Millisecond), f.memory>>20, f.heap, f.writtenByARestart)
 	}
 	must(t, table.Flush())
+	fmt.Printf("operator's heap: %d KiB for each Live agent, with a RiskPolicy for every %d; %d MiB without resources\n",
+		(all[0].heap-emptyHeap)<<10 / *resources, perNamespace, emptyHeap)
+	fmt.Printf("daemons' reads of their policy: %.0f requests a second (calculated, because no daemon runs here: one each in %s)\n",
+		float64(*resources)/policyInterval.Seconds(), policyInterval)
 	if all[0].writtenByARestart != 0 {
 		t.Errorf("restart of the operator: expected no write, found %d objects written", all[0].writtenByARestart)
 	}
 }
 
-// measure has a program handle the resources of a namespace, and waits until there is a child for
-// each. Then it watches the program idle, and restarts it.
-func measure(t *testing.T, name string, resource func(ns string, i int) client.Object, children client.ObjectList, program string,
+// measure has a program handle the resources of several namespaces, and waits until there is a child
+// for each. Then it watches the program idle, and restarts it.
+func measure(t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList, program string,
 	args ...string) (f figures) {
 	t.Helper()
 	fmt.Printf("%s: making %d resources, and waiting for their children; this takes minutes\n", name, *resources)
-	c, ns := envtest.Client(t), envtest.Namespace(t)
-	for i := range *resources {
-		must(t, c.Create(t.Context(), resource(ns, i)))
-	}
+	c := envtest.Client(t)
 	f.name = name
+	var scope controllers.Scope
+	for left := *resources; left > 0; left -= perNamespace {
+		ns := envtest.Namespace(t)
+		scope.Namespaces = append(scope.Namespaces, ns)
+		for _, object := range objects(ns, min(left, perNamespace)) {
+			must(t, c.Create(t.Context(), object))
+		}
+	}
+	own := scope.Reader(c)
 	cmd, log := start(t, program, args)
 	begun := time.Now()
 	err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
-		err := c.List(ctx, children, client.InNamespace(ns), client.Limit(int64(*resources)))
+		err := own.List(ctx, children)
 		return len(versions(t, children)) == *resources, err
 	})
 	must(t, err)
 	f.took = time.Since(begun)
-	settled(t, c, ns)
+	settled(t, own)
 	f.work, f.memory = used(t, cmd.Process.Pid)
 	time.Sleep(idle)
 	after, _ := used(t, cmd.Process.Pid)
 	f.idle, f.heap = after-f.work, liveHeap(t, log)
 
-	before := settled(t, c, ns)
+	before := settled(t, own)
 	must(t, cmd.Process.Kill())
 	_ = cmd.Wait() // it was killed
 	start(t, program, args)
 	time.Sleep(idle)
-	for object, version := range settled(t, c, ns) {
+	for object, version := range settled(t, own) {
 		if before[object] != version {
 			f.writtenByARestart++
 		}
@@ -134,7 +157,7 @@ func start(t *testing.T, program string, args []string) (*exec.Cmd, string) {
 }
 
 // liveHeap returns the size of the heap after the last garbage collection in a program's log.
-func liveHeap(t *testing.T, log string) string {
+func liveHeap(t *testing.T, log string) int {
 	t.Helper()
 	text, err := os.ReadFile(log)
 	must(t, err)
@@ -142,19 +165,20 @@ func liveHeap(t *testing.T, log string) string {
 	if len(sizes) == 0 {
 		t.Fatalf("expected a garbage collection in %s, found none", log)
 	}
-	return string(sizes[len(sizes)-1][1])
+	size, err := strconv.Atoi(string(sizes[len(sizes)-1][1]))
+	must(t, err)
+	return size
 }
 
-// settled waits until no object of the namespace changes for ten seconds, and returns their
-// versions.
-func settled(t *testing.T, c client.Client, ns string) map[string]string {
+// settled waits until no object changes for ten seconds, and returns their versions.
+func settled(t *testing.T, c client.Reader) map[string]string {
 	t.Helper()
 	var last map[string]string
 	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
 		now := map[string]string{}
 		for _, list := range []client.ObjectList{&v1alpha1.TauDaemonList{}, &appsv1.StatefulSetList{}, &corev1.PodList{},
-			&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}} {
-			if err := c.List(ctx, list, client.InNamespace(ns)); err != nil {
+			&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &v1alpha1.RiskPolicyList{}} {
+			if err := c.List(ctx, list); err != nil {
 				return false, err
 			}
 			for name, version := range versions(t, list) {
@@ -172,13 +196,13 @@ func settled(t *testing.T, c client.Client, ns string) map[string]string {
 	return last
 }
 
-// versions returns the resource versions of a list's objects, by name.
+// versions returns the resource versions of a list's objects, by namespace and name.
 func versions(t *testing.T, list client.ObjectList) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	must(t, meta.EachListItem(list, func(o runtime.Object) error {
 		object := o.(client.Object)
-		all[object.GetName()] = object.GetResourceVersion()
+		all[client.ObjectKeyFromObject(object).String()] = object.GetResourceVersion()
 		return nil
 	}))
 	return all
@@ -207,10 +231,30 @@ func controllerManager(t *testing.T) string {
 	return filepath.Join(found.Dir, "kube-controller-manager")
 }
 
-func agent(ns string, i int) client.Object {
-	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprint("agent-", i)}}
-	td.Spec.Economics.TradeQuantity = "1"
-	return td
+// desk returns n Live agents, and a RiskPolicy that allows them.
+func desk(ns string, n int) (all []client.Object) {
+	policy := &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: v1alpha1.RiskPolicyName}}
+	policy.Spec.Budget, policy.Spec.Limits.MaxDailyLossBps = "100000", new(int32(200))
+	for i := range n {
+		name := fmt.Sprint("agent-", i)
+		a := v1alpha1.Allocation{Name: name, Market: "ETH/USD", SecretRef: v1alpha1.SecretReference{Name: name}, Capital: "1000"}
+		policy.Spec.Allocations = append(policy.Spec.Allocations, a)
+		all = append(all, &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, Spec: v1alpha1.TauDaemonSpec{
+			Mode: v1alpha1.ModeLive, Market: a.Market,
+			Economics: v1alpha1.EconomicsSpec{Capital: a.Capital, TradeQuantity: "0.1"},
+			Risk:      v1alpha1.RiskSpec{MaxDailyLossBps: policy.Spec.Limits.MaxDailyLossBps},
+			Oracle:    v1alpha1.OracleSpec{Exchanges: []v1alpha1.Exchange{v1alpha1.ExchangeKraken}},
+			Venue:     v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: &a.SecretRef}},
+		}})
+	}
+	return append(all, policy)
+}
+
+func statefulSets(ns string, n int) (all []client.Object) {
+	for i := range n {
+		all = append(all, statefulSet(ns, i))
+	}
+	return all
 }
 
 func statefulSet(ns string, i int) client.Object {
