@@ -61,6 +61,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 			if len(rows) != 3 || !slices.Equal(rows[0], headings) {
 				t.Fatalf("expected %q and two rows, found %q", headings, rows)
 			}
+			rows[1][0] = strings.TrimPrefix(rows[1][0], "taudaemon.taudaemon.io/") // the category has several kinds
 			if found := rows[1][:len(row)]; !slices.Equal(found, row) {
 				t.Errorf("expected %q, found %q", row, found)
 			}

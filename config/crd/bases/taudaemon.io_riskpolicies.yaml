@@ -261,12 +261,7 @@ spec:
                       description: |-
                         market of the figures. They outlive the TauDaemon: only a Live report of this market, or of the
                         allocation's, replaces them.
-                      maxLength: 33
                       type: string
-                      x-kubernetes-validations:
-                      - message: must be a base and a quote asset in uppercase, such
-                          as ETH/USD
-                        rule: self.matches('^[A-Z0-9.]{1,16}/[A-Z0-9.]{1,16}$')
                     maxLossPerDay:
                       description: |-
                         maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
