@@ -1,12 +1,9 @@
 package status
 
 import (
-	"fmt"
 	"sort"
-	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -147,58 +144,4 @@ func setConditions(s *v1alpha1.TauDaemonStatus, all []metav1.Condition, o *plan.
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
 	sort.Slice(s.Conditions, func(i, j int) bool { return s.Conditions[i].Type < s.Conditions[j].Type })
-}
-
-// podTrouble returns why the pod is not running, or "" if it is.
-func podTrouble(pod *corev1.Pod) string {
-	if pod == nil {
-		return "the pod has not been created yet"
-	}
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name != desired.ContainerName {
-			continue // an injected container does not stop the daemon
-		}
-		switch {
-		case c.State.Running != nil:
-			return ""
-		case c.State.Waiting != nil:
-			return fmt.Sprintf("pod %s: container %s is waiting: %s %s", pod.Name, c.Name, c.State.Waiting.Reason,
-				orElse(c.State.Waiting.Message, secretsNeeded(pod)))
-		case c.State.Terminated != nil:
-			return fmt.Sprintf("pod %s: container %s exited with code %d: %s", pod.Name, c.Name, c.State.Terminated.ExitCode,
-				c.State.Terminated.Reason)
-		}
-	}
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
-			return fmt.Sprintf("pod %s is not scheduled: %s", pod.Name, c.Message)
-		}
-	}
-	return fmt.Sprintf("pod %s is %s", pod.Name, pod.Status.Phase)
-}
-
-// secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether
-// they exist.
-func secretsNeeded(pod *corev1.Pod) string {
-	var names []string
-	for _, v := range pod.Spec.Volumes {
-		if v.Projected == nil {
-			continue
-		}
-		for _, source := range v.Projected.Sources {
-			if source.Secret == nil || source.Secret.Optional != nil && *source.Secret.Optional {
-				continue
-			}
-			keys := make([]string, len(source.Secret.Items))
-			for i, item := range source.Secret.Items {
-				keys[i] = item.Key
-			}
-			names = append(names, source.Secret.Name+" with "+strings.Join(keys, ", "))
-		}
-	}
-	if names == nil {
-		return ""
-	}
-	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
-		strings.Join(names, ", and the Secret "), pod.Name)
 }

@@ -1,0 +1,148 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// This file holds the rules for why the daemon's or the strategy's pod does not run.
+
+func podMissing(v view) (string, string, bool) {
+	if v.p.Replicas == 0 && v.o.Pod == nil {
+		return "", "", false
+	}
+	if trouble := podTrouble(v.o.Pod); trouble != "" {
+		return v1alpha1.ReasonWaitingForPod, trouble + unboundClaim(v.o), true
+	}
+	return "", "", false
+}
+
+func podStopping(v view) (string, string, bool) {
+	if v.o.Pod == nil || v.o.Pod.DeletionTimestamp.IsZero() && v.p.Replicas > 0 {
+		return "", "", false
+	}
+	return plan.ReasonStopping, fmt.Sprintf("pod %s is terminating", v.o.Pod.Name), true
+}
+
+// podTrouble returns why the pod is not running, or "" if it is.
+func podTrouble(pod *corev1.Pod) string {
+	if pod == nil {
+		return "the pod has not been created yet"
+	}
+	for _, c := range pod.Status.ContainerStatuses {
+		if c.Name != desired.ContainerName {
+			continue // an injected container does not stop the daemon
+		}
+		switch {
+		case c.State.Running != nil:
+			return ""
+		case c.State.Waiting != nil:
+			return fmt.Sprintf("pod %s: container %s is waiting: %s %s", pod.Name, c.Name, c.State.Waiting.Reason,
+				orElse(c.State.Waiting.Message, secretsNeeded(pod)))
+		case c.State.Terminated != nil:
+			return fmt.Sprintf("pod %s: container %s exited with code %d: %s", pod.Name, c.Name, c.State.Terminated.ExitCode,
+				c.State.Terminated.Reason)
+		}
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			return fmt.Sprintf("pod %s is not scheduled: %s", pod.Name, c.Message)
+		}
+	}
+	return fmt.Sprintf("pod %s is %s", pod.Name, pod.Status.Phase)
+}
+
+// secretsNeeded names the Secrets that the pod needs to start. The operator cannot check whether
+// they exist.
+func secretsNeeded(pod *corev1.Pod) string {
+	var names []string
+	for _, v := range pod.Spec.Volumes {
+		if v.Projected == nil {
+			continue
+		}
+		for _, source := range v.Projected.Sources {
+			if source.Secret == nil || source.Secret.Optional != nil && *source.Secret.Optional {
+				continue
+			}
+			keys := make([]string, len(source.Secret.Items))
+			for i, item := range source.Secret.Items {
+				keys[i] = item.Key
+			}
+			names = append(names, source.Secret.Name+" with "+strings.Join(keys, ", "))
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return fmt.Sprintf("(it needs the Secret %s; see kubectl describe pod %s)",
+		strings.Join(names, ", and the Secret "), pod.Name)
+}
+
+// unboundClaim returns advice on fixing a mistyped storage class if the pod may be waiting for one,
+// and "" otherwise. The operator has no permission to check whether the class exists.
+func unboundClaim(o *plan.Observed) string {
+	class := o.TauDaemon.Spec.Ledger.Volume.StorageClassName
+	if class == nil || o.Pod == nil || o.Pod.Spec.NodeName != "" || o.Claim == nil || o.Claim.Status.Phase != corev1.ClaimPending {
+		return ""
+	}
+	return fmt.Sprintf(" (PersistentVolumeClaim %s has no volume of the class %q yet. If the class is wrong, "+
+		"delete this resource and that claim, and apply the resource with the right class)", o.Claim.Name, *class)
+}
+
+// strategyDown: the pod of the user's strategy is missing, has failed, or cannot start.
+func strategyDown(v view) (string, string, bool) {
+	runsWanted := v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest
+	if v.o.Strategy.StatefulSet == nil && !runsWanted || runsWanted && v.o.Wanted.Strategy == nil {
+		return "", "", false
+	}
+	trouble := strategyTrouble(v.o)
+	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy's " + trouble, trouble != ""
+}
+
+// strategyStart is how long a strategy's container may run without listening before it counts as
+// down.
+const strategyStart = 10 * time.Second
+
+// strategyTrouble returns why the strategy is down, or "" if it is serving or starting. It quotes
+// no termination message, because the strategy writes that.
+func strategyTrouble(o *plan.Observed) string {
+	pod := o.Strategy.Pod
+	if pod == nil {
+		return "pod has not been created: see kubectl describe statefulset " + desired.StrategyName(o.TauDaemon.Name)
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionFalse {
+			return "pod is not scheduled: " + c.Message
+		}
+	}
+	if !pod.DeletionTimestamp.IsZero() {
+		return "pod is terminating"
+	}
+	exited := func(t *corev1.ContainerStateTerminated) string {
+		return fmt.Sprintf("exited with code %d (%s)", t.ExitCode, t.Reason)
+	}
+	for _, c := range pod.Status.ContainerStatuses {
+		var what string
+		switch {
+		case c.State.Terminated != nil:
+			what = exited(c.State.Terminated)
+		case plan.Stuck(c.State.Waiting) && c.LastTerminationState.Terminated != nil:
+			what = exited(c.LastTerminationState.Terminated) + ", and is waiting: " + c.State.Waiting.Reason
+		case plan.Stuck(c.State.Waiting):
+			what = "is waiting: " + c.State.Waiting.Reason
+		case c.State.Running != nil && !c.Ready && o.Now.Sub(c.State.Running.StartedAt.Time) > strategyStart:
+			what = "is not listening"
+		default:
+			continue
+		}
+		return fmt.Sprintf("container %s. It must keep serving HTTP on $HOST:$PORT: see kubectl logs %s", what, pod.Name)
+	}
+	return ""
+}

@@ -1,0 +1,146 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// This file holds the rules for what follows from the daemon's report.
+
+// reported returns a condition that only a running daemon can determine. It is Unknown without a
+// current report of a tick.
+func reported(v view, kind string, of func(*v1alpha1.Report) (holds bool, reason, message string)) metav1.Condition {
+	c := metav1.Condition{Type: kind, Status: metav1.ConditionUnknown}
+	var violated bool
+	for _, rule := range []rule{suspended, podMissing, reportUnusable, noReport, halted, stopped, noTick} {
+		if c.Reason, c.Message, violated = rule(v); violated {
+			return c
+		}
+	}
+	holds, reason, message := of(v.o.ReportState.Current())
+	c.Status, c.Reason, c.Message = metav1.ConditionFalse, reason, message
+	if holds {
+		c.Status = metav1.ConditionTrue
+	}
+	return c
+}
+
+func notListening(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.NotListening == "" {
+		return "", "", false
+	}
+	return v1alpha1.ReasonNotListening, "the daemon is running, and keeps trying to listen: " + r.NotListening, true
+}
+
+// strategySilent: the daemon reports that its strategy keeps missing responses.
+func strategySilent(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.StrategyDown == "" {
+		return "", "", false
+	}
+	return v1alpha1.ReasonStrategyDown, "the daemon is running, but its strategy " + r.StrategyDown, true
+}
+
+// reportUnusable: the report is stale or cannot be decoded.
+func reportUnusable(v view) (string, string, bool) {
+	switch v.o.ReportState.Verdict {
+	case plan.ReportStale:
+		return v1alpha1.ReasonStaleReport, v.o.ReportState.Detail, true
+	case plan.ReportUndecodable:
+		return v1alpha1.ReasonUndecodableReport, v.o.ReportState.Detail, true
+	}
+	return "", "", false
+}
+
+func noReport(v view) (string, string, bool) {
+	return v1alpha1.ReasonNoReport, v.o.ReportState.Detail, v.o.ReportState.Current() == nil
+}
+
+// noTick: the daemon has just started, and has not reported a tick.
+func noTick(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	return v1alpha1.ReasonNoReport, "the daemon has started but not ticked yet", r != nil && !r.Healthy && r.Anomaly == nil && r.Decision == ""
+}
+
+func halted(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || r.Phase != v1alpha1.PhaseHalted {
+		return "", "", false
+	}
+	return v1alpha1.ReasonHalted, strings.TrimPrefix(r.Reason+": "+r.Message, ": "), true
+}
+
+func stopped(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	return plan.ReasonStopped, "the daemon has shut down cleanly", r != nil && r.Phase == v1alpha1.PhaseStopped
+}
+
+func ledgerRejected(v view) (string, string, bool) {
+	r := v.o.HeadState.Rejected
+	if r == nil {
+		return "", "", false
+	}
+	return r.Reason, fmt.Sprintf("the reported ledger failed verification, and the daemon is ordered to halt: expected %s, found %s; "+
+		"see status.rejectedHead", r.Expected, r.Found), true
+}
+
+// ledgerConsistent returns the condition about the reported head. Only a rejection outlives its
+// report.
+func ledgerConsistent(v view) metav1.Condition {
+	c := metav1.Condition{Type: v1alpha1.ConditionLedgerConsistent, Status: metav1.ConditionFalse}
+	var violated bool
+	if c.Reason, c.Message, violated = ledgerRejected(v); violated {
+		return c
+	}
+	c.Status = metav1.ConditionUnknown
+	for _, rule := range []rule{suspended, podMissing, reportUnusable, noReport} {
+		if c.Reason, c.Message, violated = rule(v); violated {
+			return c
+		}
+	}
+	w := &v.o.HeadState
+	switch {
+	case w.Head == nil:
+		c.Reason, c.Message = v1alpha1.ReasonNoReport, "the daemon reports no ledger"
+	case w.Unproven():
+		c.Reason, c.Message = w.Verdict.Reason, fmt.Sprintf("the reported head is not proven yet: %s; the previous head remains in effect",
+			w.Verdict.Message())
+	default:
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, plan.ReasonWitnessed,
+			"signed by the pinned key, and consistent with all previously witnessed heads"
+	}
+	return c
+}
+
+func leaseNotHeld(v view) (string, string, bool) {
+	return plan.ReasonLeaseNotHeld, "the reporting daemon does not hold the Lease, so it may not trade", !v.o.ReportState.LeaseHeld
+}
+
+func quarantined(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	if r == nil || !r.Quarantine.Active {
+		return "", "", false
+	}
+	return v1alpha1.ReasonQuarantined, "running as specified, with buys blocked: " + quarantineMessage(v.o.TauDaemon, r.Quarantine), true
+}
+
+// noQuorum: after a start the daemon waits for its first quorum, which is no quarantine.
+func noQuorum(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	return plan.ReasonNoQuorum, "no quorum of fresh price sources, so buys are blocked", r != nil && !r.OracleFresh
+}
+
+func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
+	text := fmt.Sprintf("%s since tick %d, incident %s; ", orElse(q.Reason, "no reason given"), q.SinceTick, q.Incident)
+	if q.Release == v1alpha1.ReleaseManual {
+		return text + fmt.Sprintf("to release it: kubectl annotate td %s --overwrite --field-manager=taudaemon-cli %s=%s", td.Name,
+			v1alpha1.AnnotationRelease, q.Incident)
+	}
+	return text + fmt.Sprintf("it ends automatically after %d clean ticks", td.Spec.Quarantine.ClearTicks)
+}

@@ -1,0 +1,128 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// This file holds the rules for the UpToDate condition, and the states of a rollout.
+
+// updateRules lists the reasons why the pod may not be running this generation.
+var updateRules = []rule{updateHeld, frozen, proofBlocks, notApplied, replacing, progressing}
+
+// upToDate returns the condition that shows whether the pod runs this generation with the wanted
+// version of the daemon. A volume that cannot grow does not affect the pod, so the condition stays
+// True, with a different reason.
+func upToDate(v view) metav1.Condition {
+	for _, rule := range updateRules {
+		if reason, message, is := rule(v); is {
+			return metav1.Condition{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionFalse, Reason: reason, Message: message}
+		}
+	}
+	c := metav1.Condition{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonUpToDate,
+		Message: fmt.Sprintf("the pod runs generation %d", v.o.TauDaemon.Generation)}
+	switch {
+	case v.done.ResizeError != "":
+		c.Reason, c.Message = plan.ReasonVolumeTooSmall,
+			"up to date, except that the volume could not be expanded: revert spec.ledger.volume.size, or allow expansion in the "+
+				"storage class: "+v.done.ResizeError
+	case v.o.Pod == nil:
+		c.Message = fmt.Sprintf("the next pod runs generation %d", v.o.TauDaemon.Generation)
+	}
+	return c
+}
+
+func updateHeld(v view) (string, string, bool) {
+	if v.p.Held == nil {
+		return "", "", false
+	}
+	return v.p.Held.Reason, v.p.Held.Message, true
+}
+
+// frozen: the spec is stalled, so the pod keeps its configuration.
+func frozen(v view) (string, string, bool) {
+	if v.o.Guard != "" {
+		return plan.ReasonGuardOnly, string(v.o.Guard), true
+	}
+	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
+		return "", "", false
+	}
+	return v.p.Stalled.Reason, "the pod keeps its configuration: see the Stalled condition", true
+}
+
+// notApplied: the API server did not accept the wanted template, or something that its pod needs.
+func notApplied(v view) (string, string, bool) {
+	const keeps = "the pod keeps its configuration: "
+	switch {
+	case v.done.Err == nil || v.o.Wanted == nil || v.o.PodDigest() == v.o.Wanted.Template.Digest:
+		return "", "", false
+	case v.p.DeletePod != "" && v.p.Template == v.o.Wanted.Template: // the template was applied, but deleting the pod failed
+		return "", "", false
+	case v.done.Rejected != nil:
+		return plan.ReasonApplyRejected, keeps + v.done.Rejected.Message, true
+	}
+	// After a transient error, the next reconcile must still know that the previous version failed.
+	return plan.ReasonApplyFailed, keeps + v.done.Err.Error(), v.p.Template != v.o.Wanted.Template && !v.o.UpdateFailed()
+}
+
+// replacing: the pod was made from another template than the applied one.
+func replacing(v view) (string, string, bool) {
+	if v.o.Pod == nil || v.p.Template == nil || v.p.Replicas == 0 || v.o.PodDigest() == v.p.Template.Digest {
+		return "", "", false
+	}
+	reason := v1alpha1.ReasonRolling
+	if v.o.NewVersion() || plan.Progressing(v.o.UpToDateBefore()) && !v.o.Edited() {
+		reason = v.o.UpdatingReason()
+	}
+	if v.o.UpdateFailed() && v.o.Pod.DeletionTimestamp.IsZero() {
+		reason = plan.ReasonUpdateFailed // otherwise the next reconcile would wait for this pod to sell
+	}
+	return reason, fmt.Sprintf("pod %s is being replaced to run configuration %s with image %s", v.o.Pod.Name, v.p.Template.ConfigMap,
+		v.p.Template.Image), true
+}
+
+// progressing: the agent got a new version of the daemon, and has not been healthy with it yet. If
+// it was already unhealthy, any report ends this, and so does plan.LongestStart without a report.
+func progressing(v view) (string, string, bool) {
+	r := v.o.ReportState.Current()
+	over := r != nil && r.Healthy || v.o.WasUnhealthy() && (r != nil || v.o.ProgressTimeLeft() <= 0)
+	if !plan.Progressing(v.o.UpToDateBefore()) || v.p.Replicas == 0 || over {
+		return "", "", false
+	}
+	switch {
+	case r != nil && r.Phase == v1alpha1.PhaseHalted:
+		return plan.ReasonUpdateFailed, "the new version of the daemon is halted: " + strings.TrimPrefix(r.Reason+": "+r.Message, ": "), true
+	case r != nil && r.Anomaly != nil:
+		return plan.ReasonUpdateFailed,
+			fmt.Sprintf("unhealthy on the new version of the daemon: %s: %s", r.Anomaly.Code, r.Anomaly.Detail), true
+	case r == nil && v.o.ProgressTimeLeft() <= 0:
+		return plan.ReasonUpdateFailed, fmt.Sprintf("the new version of the daemon has not reported within %s: %s", plan.LongestStart,
+			orElse(podTrouble(v.o.Pod), v.o.ReportState.Detail)), true
+	}
+	return v.o.UpdatingReason(), "waiting for the first healthy tick of the new version of the daemon", true
+}
+
+// rolling: the pod is being replaced, and the update is not held.
+func rolling(v view) (string, string, bool) {
+	_, message, is := replacing(v)
+	return v1alpha1.ReasonRolling, message, is && v.p.Held == nil
+}
+
+// changingMode: the agent is switching mode or market, and only its position delays that. If the
+// daemon that should sell is halted or not reporting, the state shows that instead.
+func changingMode(v view) (string, string, bool) {
+	if v.p.Held == nil || v.p.Held.Reason != v1alpha1.ReasonChangingMode {
+		return "", "", false
+	}
+	for _, worse := range []rule{ledgerRejected, reportUnusable, halted} {
+		if _, _, is := worse(v); is && v.p.Replicas > 0 {
+			return "", "", false
+		}
+	}
+	return v.p.Held.Reason, v.p.Held.Message, true
+}
