@@ -63,7 +63,10 @@ type applier struct {
 }
 
 // rejected reports whether err is a permanent rejection, which a retry would only repeat.
-func rejected(err error) bool { return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) }
+// An admission webhook denies with BadRequest by default.
+func rejected(err error) bool {
+	return apierrors.IsInvalid(err) || apierrors.IsForbidden(err) || apierrors.IsBadRequest(err)
+}
 
 // do records the error of a step. It ignores the rejection of a new child by a terminating
 // namespace, because the resource is about to be deleted too.
@@ -82,14 +85,15 @@ func (a *applier) do(err error) {
 // children.
 func (a *applier) childrenIfChanged(ctx context.Context) {
 	seen := a.fingerprint()
-	if seen == a.o.Memory.InPlace && a.p.DeletePod == "" {
+	if seen == a.o.Memory.InPlace && !a.o.NeedsDryRun(a.p) && a.p.DeletePod == "" {
 		a.done.ResizeError = a.o.Memory.ResizeError
 		return
 	}
 	before := a.done.Wrote
 	a.done.Wrote = false
 	a.children(ctx)
-	if a.o.Memory.InPlace = 0; !a.done.Wrote && a.done.Err == nil {
+	a.o.Memory.Retry = a.done.PodRejected != "" || a.done.SpareRejected != ""
+	if a.o.Memory.InPlace = 0; !a.done.Wrote && a.done.Err == nil && !a.o.Memory.Retry {
 		a.o.Memory.InPlace = seen
 	}
 	a.done.Wrote = a.done.Wrote || before
@@ -104,7 +108,7 @@ func (a *applier) fingerprint() uint64 {
 		string(o.TauDaemon.Status.Mode), o.PodDigest(), o.AccountUser, strings.Join(o.Taken, ","), strings.Join(o.Leaving, ","),
 	}
 	if p.Template != nil {
-		all = append(all, p.Template.Digest)
+		all = append(all, p.Template.Digest, fmt.Sprint(o.Fallback(p.Template) == o.LastTicked))
 	}
 	for _, child := range []client.Object{o.ServiceAccount, o.Role, o.RoleBinding, o.Service, o.NetworkPolicy, o.Claim, o.StatefulSet,
 		o.Strategy.StatefulSet, o.Strategy.Service, o.Strategy.NetworkPolicy, o.Strategy.Pod} {
@@ -126,14 +130,19 @@ func (a *applier) children(ctx context.Context) {
 	a.do(applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td)))
 	a.do(applyChild(ctx, a, o.Role, desired.BuildRole(td)))
 	a.do(applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td)))
-	a.do(a.service(ctx))
-	a.do(a.networkPolicy(ctx))
+	a.spare(ctx, a.service)
+	if o.NetworkPolicy == nil && o.LiveReplicas() > 0 { // the running pod has no policy either
+		a.spare(ctx, a.networkPolicy)
+	} else {
+		a.do(a.networkPolicy(ctx))
+	}
 	if !o.HasLease() && o.AccountUser == "" {
 		a.do(a.lease(ctx))
 	}
 	if o.Claim == nil {
 		a.do(applyChild(ctx, a, o.Claim, desired.BuildVolumeClaim(td, nil)))
 	}
+	a.checkNextPod(ctx)
 	if o.Wanted != nil && p.Template == o.Wanted.Template {
 		if err := errors.Join(a.checkStrategy(ctx), a.configMap(ctx)); err != nil {
 			a.do(err)
@@ -146,14 +155,20 @@ func (a *applier) children(ctx context.Context) {
 			p.Template, p.Replicas = o.Approved(), 0
 		}
 	}
+	if a.done.Err != nil && o.LiveReplicas() == 0 && !plan.ShowsPosition(td) {
+		p.Replicas = 0 // no agent starts on half of its children, except to guard a position
+	}
 	if p.Template != nil {
-		template, err := a.whole(ctx, p.Template)
+		template, err := a.whole(ctx, o, p.Template)
 		var set *applyapps.StatefulSetApplyConfiguration
 		if err == nil {
 			set, err = desired.BuildStatefulSet(td, template, p.Replicas)
 		}
 		if err == nil {
 			set.WithAnnotations(map[string]string{desired.AnnotationInputs: o.InputsToRecord(template).String()})
+			err = a.recordFallback(ctx, set)
+		}
+		if err == nil {
 			err = applyChild(ctx, a, o.StatefulSet, set)
 		}
 		a.do(err)
@@ -194,51 +209,6 @@ func (a *applier) growClaim(ctx context.Context) error {
 	}
 	a.done.ResizeError = m.ResizeError
 	return nil
-}
-
-// whole returns the template with its Apply field set. The cache holds only an outline of the
-// approved template.
-func (a *applier) whole(ctx context.Context, t *desired.Template) (*desired.Template, error) {
-	if t.Apply != nil {
-		return t, nil
-	}
-	set := &appsv1.StatefulSet{}
-	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(a.o.StatefulSet), set); err != nil {
-		return nil, fmt.Errorf("get StatefulSet %s: %w", a.o.StatefulSet.Name, err)
-	}
-	return desired.ApprovedTemplate(set)
-}
-
-func (a *applier) service(ctx context.Context) error {
-	before, err := ofOldPod(ctx, a, a.o.Service)
-	if err != nil {
-		return err
-	}
-	return applyChild(ctx, a, a.o.Service, desired.BuildService(a.o.TauDaemon, before))
-}
-
-func (a *applier) networkPolicy(ctx context.Context) error {
-	if a.o.Wanted == nil {
-		return nil
-	}
-	before, err := ofOldPod(ctx, a, a.o.NetworkPolicy)
-	if err != nil {
-		return err
-	}
-	return applyChild(ctx, a, a.o.NetworkPolicy, desired.BuildNetworkPolicy(a.o.TauDaemon, a.o.Wanted.Addresses(), a.Network, before))
-}
-
-// ofOldPod returns a child with all its fields while the pod still runs another configuration, else
-// nil.
-func ofOldPod[T client.Object](ctx context.Context, a *applier, cached T) (before T, err error) {
-	if isNil(cached) || a.o.Wanted != nil && a.o.PodDigest() == a.o.Wanted.Template.Digest {
-		return before, nil
-	}
-	whole, err := a.content(ctx, cached)
-	if err != nil {
-		return before, err
-	}
-	return whole.(T), nil
 }
 
 // anchor writes the witnessed head to the volume claim if that is due.
@@ -326,7 +296,7 @@ func (a *applier) roll(ctx context.Context) error {
 	return nil
 }
 
-// prune deletes the ConfigMaps that neither the template nor a pod uses. It waits for a reconcile
+// prune deletes the ConfigMaps that no recorded template and no pod uses. It waits for a reconcile
 // that finds everything up to date, because until then a pod may still be created from the previous
 // template.
 func (a *applier) prune(ctx context.Context) error {
@@ -336,7 +306,7 @@ func (a *applier) prune(ctx context.Context) error {
 	}
 	for i := range a.o.ConfigMaps {
 		cm := &a.o.ConfigMaps[i]
-		if cm.Name == a.p.Template.ConfigMap || !cm.DeletionTimestamp.IsZero() {
+		if cm.Name == a.p.Template.ConfigMap || a.o.LastTicked != nil && cm.Name == a.o.LastTicked.ConfigMap || !cm.DeletionTimestamp.IsZero() {
 			continue
 		}
 		a.done.Wrote = true

@@ -15,6 +15,8 @@
 //   - The pod template changes only after package config accepted the configuration and
 //     updatePolicy allows the change. A rollout deletes the old pod once, with its grace period,
 //     and never runs two.
+//   - A pod is replaced only after its successor has passed a dry run. If a Live agent's new pod
+//     does not tick in time, the last template that ticked comes back to guard the position.
 //   - Upgrading the operator restarts no agent, unless it renders a different pod template for the
 //     same spec. Like a new image, that counts as a new version of the daemon, and rolls out to a
 //     few agents at a time. With updatePolicy Automatic, an agent that holds a position is left

@@ -133,3 +133,84 @@ func TestTheProverRunsOnTheAgentsNodesIfThatIsAllowed(t *testing.T) {
 		t.Errorf("expected the agent's node selector and toleration, found %v and %v", pod.NodeSelector, pod.Tolerations)
 	}
 }
+
+// editUntilOOMKilled replaces the pod of a Live agent with one that keeps running out of memory,
+// and returns the old and the new pod.
+func (w *world) editUntilOOMKilled() (old, failing *corev1.Pod) {
+	w.t.Helper()
+	old = w.pod()
+	w.edit(memoryLimit("6Mi"))
+	w.expectReplaced("the edit", true)
+	w.endPod()
+	failing = w.startPod()
+	status := &failing.Status.ContainerStatuses[0]
+	status.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+	status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
+	w.must(w.c.Status().Update(w.ctx, failing))
+	w.clock.SetTime(failing.CreationTimestamp.Add(plan.LongestFailure - time.Second))
+	w.expectReplaced("before the deadline", false)
+	w.clock.SetTime(failing.CreationTimestamp.Add(plan.LongestFailure))
+	return old, failing
+}
+
+func TestAPodThatNeverTicksIsRolledBackToGuardThePosition(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(func(s *v1alpha1.TauDaemonSpec) { liveOnKraken(s); s.Risk.StopLossBps = new(int32(300)) })
+	w.edit(tighterStop) // a ConfigMap of its own, which must outlive the next edit
+	w.expectReplaced("an edit that works", true)
+	w.endPod()
+	ticks := func(epoch int64) *corev1.Pod {
+		pod := w.startPod()
+		r := w.goodReport(pod)
+		r.Epoch, r.Position.Quantity = epoch, "10"
+		w.report(r)
+		w.settle()
+		return pod
+	}
+	if ticks(2); w.set().Annotations[desired.AnnotationLastTicked] != "" {
+		t.Error("the new template has ticked: expected no record of the earlier one")
+	}
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = new(int32(40)) })
+	old, _ := w.editUntilOOMKilled()
+	w.restartOperator()
+	w.expectReplaced("at the deadline", true)
+	w.expectStalled(plan.ReasonGuardOnly, "No daemon is known to guard the position yet")
+	w.endPod()
+	w.settle()
+	guard := ticks(3)
+	w.restartOperator()
+	w.expectReplaced("the guard-only pod runs", false)
+	w.expectStalled(plan.ReasonGuardOnly, "OOMKilled")
+	config := guard.Spec.Volumes[0].ConfigMap.Name
+	w.must(w.c.Get(w.ctx, w.key(config), &corev1.ConfigMap{}))
+	if commands, _ := w.commands(); !commands.ReduceOnly || !w.guardOnly() || config != old.Spec.Volumes[0].ConfigMap.Name ||
+		guard.Spec.Containers[0].Resources.Limits.Memory().String() != "128Mi" || w.resource().Status.Effective != nil {
+		t.Errorf("expected the earlier pod, guard-only, and no effective values; found %+v and %s", commands, guard.Spec.String())
+	}
+
+	w.edit(memoryLimit("256Mi"))
+	w.expectReplaced("the spec is corrected", true)
+	w.endPod()
+	ticks(4)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
+	if commands, _ := w.commands(); commands.ReduceOnly || w.guardOnly() {
+		t.Errorf("expected an agent that may buy, found %+v", commands)
+	}
+}
+
+func TestARollbackDoesNotMountAForgedConfigMap(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(liveOnKraken)
+	w.edit(tighterStop)
+	old, _ := w.editUntilOOMKilled()
+	config := &corev1.ConfigMap{}
+	w.must(w.c.Get(w.ctx, w.key(old.Spec.Volumes[0].ConfigMap.Name), config))
+	w.must(w.c.Delete(w.ctx, config))
+	config.ResourceVersion, config.Data["agent.yaml"] = "", "forged"
+	w.must(w.c.Create(w.ctx, config))
+	w.expectReplaced("at the deadline", false)
+}

@@ -106,7 +106,9 @@ func kindOfAny(v any) string {
 func counting(c client.WithWatch, w *writes) client.WithWatch {
 	return interceptor.NewClient(c, interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
-			w.note("create", obj)
+			if len((&client.CreateOptions{}).ApplyOptions(opts).DryRun) == 0 {
+				w.note("create", obj)
+			}
 			return c.Create(ctx, obj, opts...)
 		},
 		Update: func(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.UpdateOption) error {

@@ -63,9 +63,9 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 	if err := r.observePolicy(ctx, o); err != nil {
 		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
-	o.ObserveGuard(func(why desired.Guard) (*desired.Agent, error) {
-		return desired.RenderGuard(td, r.Settings, o.Memory.Specs.Set, &r.Allowed, why)
-	})
+	if err := r.observeGuard(ctx, o); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
 	if o.Guard != "" { // it has a ConfigMap of its own
 		if err := r.findConfigMaps(ctx, o); err != nil {
 			return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
@@ -118,7 +118,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) erro
 		find(ctx, r, o, name, &o.Role),
 		find(ctx, r, o, name, &o.RoleBinding),
 		find(ctx, r, o, name, &o.Service),
-		find(ctx, r, o, name, &o.NetworkPolicy),
+		findIf(ctx, r, o, !r.Network.Disabled, name, &o.NetworkPolicy),
 		find(ctx, r, o, name, &o.Lease),
 		find(ctx, r, o, name, &o.Claim),
 		find(ctx, r, o, name, &o.StatefulSet),

@@ -99,7 +99,7 @@ func (r *Reconciler) reconcile(ctx context.Context, key types.NamespacedName) (c
 	}
 	p := plan.Decide(seen)
 	done := r.apply(ctx, seen, p)
-	if done.Rejected != nil {
+	if done.Rejected != nil || done.PodRejected != "" {
 		r.slots.release(key) // a rejection may persist, and must not block other agents
 	}
 	// Write the status even if apply failed, so that it shows the error before the retry.

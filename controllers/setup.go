@@ -36,13 +36,14 @@ import (
 
 // The operator's RBAC permissions. They include those on Leases and namespaces that it grants to a
 // daemon, because Kubernetes prevents privilege escalation. It has no access to Secrets or Nodes.
+// It creates pods only as dry runs.
 //
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons/status,verbs=patch
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons/finalizers,verbs=update
 // +kubebuilder:rbac:groups="",resources=configmaps;services,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",resources=serviceaccounts;persistentvolumeclaims,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;delete
+// +kubebuilder:rbac:groups="",resources=pods,verbs=get;list;watch;create;delete
 // +kubebuilder:rbac:groups="",resources=namespaces,verbs=get
 // +kubebuilder:rbac:groups=rbac.authorization.k8s.io,resources=roles;rolebindings,verbs=get;list;watch;create;patch
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=get;create;delete
@@ -127,8 +128,10 @@ func outline(bare, set *appsv1.StatefulSet) {
 	bare.Generation, bare.Spec.Replicas = set.Generation, set.Spec.Replicas
 	bare.Status.ObservedGeneration, bare.Status.Replicas = set.Status.ObservedGeneration, set.Status.Replicas
 	bare.Annotations[desired.AnnotationInputs] = set.Annotations[desired.AnnotationInputs]
-	if t, err := desired.ApprovedTemplate(set); err == nil {
-		bare.Annotations[desired.AnnotationTemplate] = t.Outline()
+	for _, annotation := range []string{desired.AnnotationTemplate, desired.AnnotationLastTicked} {
+		if t, err := desired.RecordedTemplate(set, annotation); err == nil {
+			bare.Annotations[annotation] = t.Outline()
+		}
 	}
 }
 

@@ -82,10 +82,8 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	w.running(nil)
 	w.r.Allowed.PodLabels = []string{"team"}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
-	if _, err := w.tryPass(); !rejected(err) {
-		t.Fatalf("expected the API server to refuse the pod, found %v", err)
-	}
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonApplyRejected)
+	w.settle()
+	w.expectStalled(plan.ReasonPodRejected, "not a label")
 	w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopKeep))
 	if _, err := w.tryPass(); !rejected(err) {
 		t.Errorf("expected the refusal to show, found %v", err)

@@ -20,7 +20,9 @@ import (
 func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err error) {
 	s := &o.Strategy
 	s.StatefulSet, s.Service, s.NetworkPolicy = &appsv1.StatefulSet{}, &corev1.Service{}, &networkingv1.NetworkPolicy{}
-	err = errors.Join(findOfStrategy(ctx, r, o, &s.StatefulSet), findOfStrategy(ctx, r, o, &s.Service), findOfStrategy(ctx, r, o, &s.NetworkPolicy))
+	name, wanted := desired.StrategyName(o.TauDaemon.Name), desired.HasStrategyPod(o.TauDaemon)
+	err = errors.Join(findIf(ctx, r, o, wanted, name, &s.StatefulSet), findIf(ctx, r, o, wanted, name, &s.Service),
+		findIf(ctx, r, o, wanted, name, &s.NetworkPolicy))
 	if err != nil || s.StatefulSet == nil {
 		return err
 	}
@@ -28,11 +30,10 @@ func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err
 	return err
 }
 
-// findOfStrategy is find for a child of the strategy. If the spec has no container, it only looks
-// in the cache for what an earlier spec left: the name is then free for the user's own objects.
-func findOfStrategy[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, slot *T) error {
-	name := desired.StrategyName(o.TauDaemon.Name)
-	if desired.HasStrategyPod(o.TauDaemon) {
+// findIf is find for an optional child. If that is not wanted, it only looks in the cache for one
+// that is left over: the name is then free for the user's own objects.
+func findIf[T client.Object](ctx context.Context, r *Reconciler, o *plan.Observed, wanted bool, name string, slot *T) error {
+	if wanted {
 		return find(ctx, r, o, name, slot)
 	}
 	err := r.Client.Get(ctx, client.ObjectKey{Namespace: o.TauDaemon.Namespace, Name: name}, *slot)

@@ -77,6 +77,15 @@ networkPolicy:
   # Create the NetworkPolicy that closes the operator's ports. Each agent still has its own policy.
   enabled: true
 
+agentNetworkPolicy:
+  # Create a NetworkPolicy for each daemon's pod. With false, the existing ones are deleted, and any
+  # pod may read an agent's position. A strategy's pod always has its policy.
+  enabled: true
+  # Ingress rules to add to each daemon's NetworkPolicy, such as for a service mesh.
+  extraIngress: []
+  # Egress rules to add to each daemon's NetworkPolicy: [{ports: [{port: 15012}]}].
+  extraEgress: []
+
 # The namespace whose pods may read the metrics of the operator and the agents, such as monitoring. No
 # other pod may read them. Your network plugin must enforce network policies.
 scraperNamespace: ""

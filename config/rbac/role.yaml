@@ -38,6 +38,7 @@ rules:
   resources:
   - pods
   verbs:
+  - create
   - delete
   - get
   - list

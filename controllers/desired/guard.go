@@ -1,6 +1,8 @@
 package desired
 
 import (
+	"fmt"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
@@ -13,7 +15,26 @@ type Guard string
 const (
 	GuardNotAllowed Guard = "the pod runs without the fields that the operator does not allow"
 	GuardNoSecrets  Guard = "the pod runs with the venue's Secret only, because the one with all Secrets did not start"
+	GuardRolledBack Guard = "the pod was rolled back to the last template that ticked"
 )
+
+// The annotations of a rolled-back pod: see Template.RolledBackFrom.
+const (
+	annotationRolledBackFrom = "taudaemon.io/rolled-back-from"
+	annotationRollbackCause  = "taudaemon.io/rollback-cause"
+)
+
+// RollBack turns t, an earlier template, into a guard-only one that replaces the template with the
+// digest from. data is the content of t's ConfigMap. RollBack fails if that content is forged.
+func RollBack(td *v1alpha1.TauDaemon, t *Template, data map[string]string, from, cause string) (*Agent, error) {
+	configMap := buildConfigMap(td, data)
+	if *configMap.Name != t.ConfigMap {
+		return nil, fmt.Errorf("the content of ConfigMap %s does not match the hash in its name", t.ConfigMap)
+	}
+	t.RolledBackFrom, t.RollbackCause = from, cause
+	t.Apply.WithAnnotations(map[string]string{annotationRolledBackFrom: from, annotationRollbackCause: cause})
+	return &Agent{ConfigMap: configMap, Template: t}, t.setEnv(agentspec.EnvGuardOnly, string(GuardRolledBack))
+}
 
 // RenderGuard is like Render, for a guard-only pod in mode Live. It has nothing that the lists
 // don't allow.

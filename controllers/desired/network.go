@@ -23,6 +23,10 @@ type Network struct {
 	ScraperNamespace string
 	// APIPorts are the ports of the API server's endpoints. Port 443 is always allowed.
 	APIPorts []int32
+	// Disabled: the daemons' pods get no NetworkPolicy. A strategy's pod always has one.
+	Disabled bool
+	// Extra has the administrator's rules for every daemon's pod.
+	Extra ExtraRules
 }
 
 // dnsPorts are the ports of DNS pods: usually 53, and 5353 on OpenShift.
@@ -46,12 +50,13 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 	}
 	inbox, strategy := hasInbox(td), HasStrategyPod(td)
 	if before != nil {
-		for _, rule := range before.Spec.Ingress {
+		ingress, egress := ownRules(before)
+		for _, rule := range ingress {
 			inbox = inbox || slices.ContainsFunc(rule.Ports, func(p networkingv1.NetworkPolicyPort) bool {
 				return p.Port != nil && p.Port.IntVal == inboxPort
 			})
 		}
-		for _, rule := range before.Spec.Egress {
+		for _, rule := range egress {
 			if len(rule.To) > 0 && rule.To[0].PodSelector != nil {
 				strategy = true
 				continue
@@ -92,10 +97,10 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 		// Proposals may come from anywhere, usually through an Ingress. Each needs the token.
 		spec.WithIngress(applynetworking.NetworkPolicyIngressRule().WithPorts(policyPorts(corev1.ProtocolTCP, []int32{inboxPort})...))
 	}
-	return applynetworking.NetworkPolicy(ChildName(td.Name), td.Namespace).
+	return n.Extra.addTo(applynetworking.NetworkPolicy(ChildName(td.Name), td.Namespace).
 		WithLabels(Labels(td.Name)).
 		WithOwnerReferences(owner(td)).
-		WithSpec(spec)
+		WithSpec(spec))
 }
 
 // urlForm matches a URL and captures the s of https or wss, the host, and the port.

@@ -3,6 +3,7 @@ package desired_test
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 
 	networkingv1 "k8s.io/api/networking/v1"
@@ -64,5 +65,39 @@ func TestAnOldDaemonKeepsItsWayOutWhileItIsReplaced(t *testing.T) {
 	}
 	if _, again, _ := openTo(t, `"http://feed.test:9000"`, during); !slices.Equal(again, ports) {
 		t.Errorf("expected no further change, found %v", again)
+	}
+}
+
+func TestAnExtraRuleIsNotWidenedWhileAPodIsReplaced(t *testing.T) {
+	n := desired.Network{}
+	if err := n.Extra.AddEgress("[{to: [{namespaceSelector: {matchLabels: {mesh: control}}}], ports: [{port: 15012}]}]"); err != nil {
+		t.Fatal(err)
+	}
+	first, err := json.Marshal(desired.BuildNetworkPolicy(sample(), "", n, nil))
+	before := &networkingv1.NetworkPolicy{}
+	if err != nil || json.Unmarshal(first, before) != nil || len(before.Spec.Egress) != 3 {
+		t.Fatalf("expected two rules and the extra one, found %s and the error %v", first, err)
+	}
+	if during, _ := json.Marshal(desired.BuildNetworkPolicy(sample(), "", n, before)); string(during) != string(first) {
+		t.Errorf("expected %s, found %s", first, during)
+	}
+}
+
+func TestAnInvalidExtraRuleIsRefused(t *testing.T) {
+	for rules, want := range map[string]string{
+		"{ports: []}":                                                    "expected a list",
+		"[{from: [{podSelector: {}}]}]":                                  `unknown field "from"`,
+		"[{}, {ports: [{port: 70000}]}]":                                 "rule 2: port",
+		"[{ports: [{port: '53'}]}]":                                      "port",
+		"[{ports: [{port: 53, protocol: udp}]}]":                         "protocol",
+		"[{ports: [{port: 53, endPort: 52}]}]":                           "endPort",
+		"[{to: [{}]}]":                                                   "expected a peer",
+		"[{to: [{ipBlock: {cidr: 169.254.20.10}}]}]":                     "ipBlock.cidr",
+		"[{to: [{ipBlock: {cidr: 10.0.0.0/8, except: [11.0.0.0/16]}}]}]": "ipBlock.except",
+		"[{to: [{podSelector: {matchLabels: {'a b': c}}}]}]":             "a b",
+	} {
+		if err := new(desired.ExtraRules).AddEgress(rules); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: expected an error with %q, found %v", rules, want, err)
+		}
 	}
 }

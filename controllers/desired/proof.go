@@ -1,6 +1,8 @@
 package desired
 
 import (
+	"slices"
+
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
@@ -40,10 +42,11 @@ func (a *Agent) ProofRequest(s *v1alpha1.TauDaemonSpec) *proof.Request {
 // user's specs guards its position and never buys.
 func (t *Template) MarkProven(digest string) error { return t.setEnv(proof.EnvProven, digest) }
 
-// setEnv adds a variable to the daemon's container, and updates the template's digest.
+// setEnv sets a variable of the daemon's container, and updates the template's digest.
 func (t *Template) setEnv(name, value string) (err error) {
 	for i := range t.Apply.Spec.Containers {
 		if c := &t.Apply.Spec.Containers[i]; *c.Name == ContainerName {
+			c.Env = slices.DeleteFunc(c.Env, func(v applycore.EnvVarApplyConfiguration) bool { return *v.Name == name })
 			c.WithEnv(applycore.EnvVar().WithName(name).WithValue(value))
 		}
 	}

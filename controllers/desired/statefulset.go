@@ -22,6 +22,9 @@ type Template struct {
 	ConfigMap, Image string
 	// Ledger is the folder of the ledger: see LedgerFolder.
 	Ledger string
+	// RolledBackFrom is the digest of the template that this guard-only one replaced, and
+	// RollbackCause why that one did not tick. Both are "" unless RollBack made the template.
+	RolledBackFrom, RollbackCause string
 }
 
 // Outline returns, as JSON, the parts of the template from which ApprovedTemplate reads every field
@@ -32,6 +35,9 @@ func (t *Template) Outline() string {
 		WithSpec(applycore.PodSpec().
 			WithContainers(applycore.Container().WithName(ContainerName).WithImage(t.Image)).
 			WithVolumes(applycore.Volume().WithConfigMap(applycore.ConfigMapVolumeSource().WithName(t.ConfigMap))))
+	if t.RolledBackFrom != "" {
+		outline.WithAnnotations(map[string]string{annotationRolledBackFrom: t.RolledBackFrom, annotationRollbackCause: t.RollbackCause})
+	}
 	encoded, err := json.Marshal(outline)
 	if err != nil {
 		panic(err) // it contains only strings
@@ -63,25 +69,32 @@ func BuildStatefulSet(td *v1alpha1.TauDaemon, t *Template, replicas int32) (*app
 
 // ApprovedTemplate returns the template that was approved last, from the StatefulSet that runs it.
 func ApprovedTemplate(live *appsv1.StatefulSet) (*Template, error) {
-	encoded, found := live.Annotations[AnnotationTemplate]
+	return RecordedTemplate(live, AnnotationTemplate)
+}
+
+// RecordedTemplate returns the template in an annotation of the StatefulSet: AnnotationTemplate or
+// AnnotationLastTicked.
+func RecordedTemplate(live *appsv1.StatefulSet, annotation string) (*Template, error) {
+	encoded, found := live.Annotations[annotation]
 	if !found {
-		return nil, fmt.Errorf("StatefulSet %s: annotation %s is missing", live.Name, AnnotationTemplate)
+		return nil, fmt.Errorf("StatefulSet %s: annotation %s is missing", live.Name, annotation)
 	}
 	ac := &applycore.PodTemplateSpecApplyConfiguration{}
 	if err := json.Unmarshal([]byte(encoded), ac); err != nil {
-		return nil, fmt.Errorf("StatefulSet %s: annotation %s: %w", live.Name, AnnotationTemplate, err)
+		return nil, fmt.Errorf("StatefulSet %s: annotation %s: %w", live.Name, annotation, err)
 	}
 	if ac.Spec == nil || ac.ObjectMetaApplyConfiguration == nil {
-		return nil, fmt.Errorf("StatefulSet %s: annotation %s: expected a pod template", live.Name, AnnotationTemplate)
+		return nil, fmt.Errorf("StatefulSet %s: annotation %s: expected a pod template", live.Name, annotation)
 	}
-	t := &Template{Apply: ac, Digest: ac.Annotations[AnnotationTemplateDigest], Ledger: ac.Annotations[AnnotationLedger]}
+	t := &Template{Apply: ac, Digest: ac.Annotations[AnnotationTemplateDigest], Ledger: ac.Annotations[AnnotationLedger],
+		RolledBackFrom: ac.Annotations[annotationRolledBackFrom], RollbackCause: ac.Annotations[annotationRollbackCause]}
 	for _, c := range ac.Spec.Containers {
 		if c.Name != nil && *c.Name == ContainerName && c.Image != nil {
 			t.Image = *c.Image
 		}
 	}
 	if t.Image == "" {
-		return nil, fmt.Errorf("StatefulSet %s: annotation %s: expected a container %s with an image", live.Name, AnnotationTemplate,
+		return nil, fmt.Errorf("StatefulSet %s: annotation %s: expected a container %s with an image", live.Name, annotation,
 			ContainerName)
 	}
 	for _, v := range ac.Spec.Volumes {

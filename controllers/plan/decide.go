@@ -103,9 +103,13 @@ func decideStalled(o *Observed, p *Plan) {
 		p.Stalled = volume
 	case o.Guard != "":
 		p.Stalled = &Problem{ReasonGuardOnly, "the agent guards its position and buys nothing: " + string(o.Guard)}
-		if o.NotAllowed != nil {
+		switch {
+		case o.Guard == desired.GuardRolledBack:
+			p.Stalled.Message += fmt.Sprintf(", so its earlier limits apply. The new one did not tick: %s. Correct the spec, "+
+				"or delete pod %s to try it again", o.Wanted.Template.RollbackCause, desired.PodName(o.TauDaemon.Name))
+		case o.NotAllowed != nil:
 			p.Stalled.Message += ": " + o.NotAllowed.Error()
-		} else {
+		default:
 			p.Stalled.Message += "; correct the Secrets, then delete pod " + desired.PodName(o.TauDaemon.Name)
 		}
 	case o.NotAllowed != nil:

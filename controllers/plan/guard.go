@@ -15,11 +15,13 @@ import (
 //   - No pod runs, and the operator's allow lists reject the spec.
 //   - The pod's container was not created within LongestStart, and it needs Secrets besides the
 //     venue's. The operator cannot read Secrets, so it leaves out all of those.
+//   - A new template did not tick in time. The last one that did comes back: see rollback.go.
 
 // ObserveGuard replaces o.Wanted with a guard-only pod if one is due. render is
-// desired.RenderGuard. It must be called after RequireProof: a pod that never buys needs no proof.
+// desired.RenderGuard, or desired.RollBack. It must be called after RequireProof: a pod that never
+// buys needs no proof.
 func (o *Observed) ObserveGuard(render func(desired.Guard) (*desired.Agent, error)) {
-	if o.WantedErr != nil || o.Lease == nil || o.TauDaemon.Status.Mode == v1alpha1.ModePaper || o.mode() != v1alpha1.ModeLive ||
+	if o.Lease == nil || o.TauDaemon.Status.Mode == v1alpha1.ModePaper || o.mode() != v1alpha1.ModeLive ||
 		o.cannotRun() || o.AccountUser != "" {
 		return
 	}
@@ -36,12 +38,18 @@ func (o *Observed) ObserveGuard(render func(desired.Guard) (*desired.Agent, erro
 		o.Wanted, o.Guard = guard, why
 		return true
 	}
+	deleted := o.Pod != nil && !o.Pod.DeletionTimestamp.IsZero() && !disrupted(o.Pod) && mayStay && o.PodDigest() == o.Applied.Digest
+	last, current := o.ReportState.Last, o.ReportState.Current()
+	mayHold := o.MayHold() != "" && (last == nil || !o.provesFlat(last))
+	lacksSecret := o.notCreated() && o.ProgressTimeLeft() <= 0 && mayHold && o.WantedErr == nil && desired.HasOtherSecrets(o.TauDaemon)
+	// A rolled-back pod may lack a Secret too.
+	exhausted := lacksSecret && o.rolledBack() && o.PodDigest() == o.Applied.Digest
+	if try(desired.GuardRolledBack, mayHold && o.failedToTick(), mayStay && !deleted && !exhausted && o.rollbackStays()) || o.WantedErr != nil {
+		return
+	}
 	if desired.HasOtherSecrets(o.TauDaemon) {
-		last, current := o.ReportState.Last, o.ReportState.Current()
-		start := o.notCreated() && o.ProgressTimeLeft() <= 0 && o.MayHold() != "" && (last == nil || !o.provesFlat(last))
 		// The complete pod gets its next chance when the position is sold, or the user deletes this one.
-		deleted := o.Pod != nil && !o.Pod.DeletionTimestamp.IsZero() && !disrupted(o.Pod) && mayStay && o.PodDigest() == o.Applied.Digest
-		if try(desired.GuardNoSecrets, start, mayStay && !deleted && (current == nil || !holdsNothing(current))) {
+		if try(desired.GuardNoSecrets, lacksSecret, mayStay && !deleted && (current == nil || !holdsNothing(current))) {
 			return
 		}
 	}
@@ -66,7 +74,8 @@ func decideGuard(o *Observed, p *Plan) {
 		p.Replicas = min(p.Replicas, o.LiveReplicas())
 		return
 	}
-	if o.StatefulSet.Status.ObservedGeneration >= o.StatefulSet.Generation && o.notCreated() && o.PodDigest() != p.Template.Digest {
+	failed := o.notCreated() || o.Guard == desired.GuardRolledBack && o.Pod != nil && o.Pod.DeletionTimestamp.IsZero()
+	if o.StatefulSet.Status.ObservedGeneration >= o.StatefulSet.Generation && failed && o.PodDigest() != p.Template.Digest {
 		p.DeletePod = o.Pod.UID
 	}
 }

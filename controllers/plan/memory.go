@@ -36,11 +36,20 @@ type Memory struct {
 	WithStop *v1alpha1.TauDaemon
 	// ImageVolume is the last dry run of a template with an image volume.
 	ImageVolume ImageVolumeCheck
+	// DryRun is the last dry run of a pod.
+	DryRun DryRun
+	// NoPodSince is when the operator first saw the StatefulSet lack its pod, or zero.
+	NoPodSince time.Time
+	// Retry: the API server rejected the pod, or a child that the pod does not need.
+	Retry bool
 }
 
 // Remember returns the Memory for the next reconcile.
 func Remember(o *Observed, p *Plan) Memory {
 	m := o.Memory
+	if m.NoPodSince = (time.Time{}); o.lacksPod() {
+		m.NoPodSince = o.Now.Add(-o.withoutPod())
+	}
 	switch {
 	case p.Flattening && m.FlattenSince.IsZero():
 		m.FlattenSince = o.Now

@@ -49,6 +49,8 @@ type Observed struct {
 	StatefulSet    *appsv1.StatefulSet
 	// Applied is the template on the StatefulSet, without its Apply, or nil.
 	Applied *desired.Template
+	// LastTicked is the template to roll back to, without its Apply, or nil: see rollback.go.
+	LastTicked *desired.Template
 	// ConfigMaps come without their data, which the cache does not hold.
 	ConfigMaps []corev1.ConfigMap
 	// Pod is the one that our StatefulSet controls, or nil.
@@ -80,8 +82,8 @@ type Strategy struct {
 	Pod           *corev1.Pod
 }
 
-// ReadTemplate sets o.Applied from the StatefulSet. The cache holds only an outline of the
-// template, so Apply is left nil: see applier.whole in package controllers.
+// ReadTemplate sets o.Applied and o.LastTicked from the StatefulSet. The cache holds only an
+// outline of a template, so Apply is left nil: see Reconciler.whole in package controllers.
 func (o *Observed) ReadTemplate() {
 	if o.StatefulSet == nil {
 		return
@@ -89,6 +91,10 @@ func (o *Observed) ReadTemplate() {
 	if t, err := desired.ApprovedTemplate(o.StatefulSet); err == nil {
 		t.Apply = nil
 		o.Applied = t
+	}
+	if t, err := desired.RecordedTemplate(o.StatefulSet, desired.AnnotationLastTicked); err == nil {
+		t.Apply = nil
+		o.LastTicked = t
 	}
 }
 

@@ -38,6 +38,15 @@ func RequeueAfter(o *Observed, p *Plan) time.Duration {
 	if o.Memory.ImageVolume.Err != nil {
 		sooner(ImageVolumeRetry)
 	}
+	if o.Memory.Retry {
+		sooner(RejectionRetry)
+	}
+	if o.lacksPod() {
+		sooner(PodOverdue - o.withoutPod())
+	}
+	if o.LastTicked != nil {
+		sooner(o.tickTimeLeft())
+	}
 	if o.Proof.Running() {
 		sooner(ProofPoll)
 	}

@@ -51,7 +51,7 @@ import (
 //   - The volume claim does not fit the spec, or is being deleted.
 //   - A foreign object has the name of a child that the pod needs (NameTaken).
 //   - A paper agent is going live, and its venue account is in use (AccountInUse).
-//   - The API server rejects a child.
+//   - The API server rejects a child that the pod needs, or the next pod: see dryrun.go.
 //
 // The operator cannot predict that the next pod will lack a Secret or a node: guard.go covers a
 // pod that cannot start. Nothing else replaces a pod. stop.go covers stopping one without a
@@ -81,6 +81,8 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 	switch {
 	case leaving && (!disrupted(o.Pod) || o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest):
 		return nil
+	case o.rolledBack():
+		return nil // the pod buys nothing, so no policy keeps it
 	case policy == v1alpha1.UpdateManual:
 		return &Problem{v1alpha1.ReasonUpdateHeld, fmt.Sprintf("updatePolicy Manual: delete pod %s to run the new configuration",
 			desired.PodName(o.TauDaemon.Name))}
@@ -108,7 +110,7 @@ func whyNotReplace(o *Observed, p *Plan) *Problem {
 // NewVersion reports whether the pod is outdated without an edit by the user: the operator was
 // upgraded, or has a different daemon image.
 func (o *Observed) NewVersion() bool {
-	return o.Wanted != nil && o.Guard == "" && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
+	return o.Wanted != nil && o.Guard == "" && !o.rolledBack() && o.StatefulSet != nil && !o.Edited() && !o.changesLedger() && o.outdated()
 }
 
 // WhyNotInterrupt returns why the agent's own state forbids a restart now, or nil. A pod that
@@ -174,7 +176,7 @@ func (o *Observed) UpdateFailed() bool {
 // this reconcile only retries: it neither sets the daemon to reduce-only nor deletes the pod.
 func (o *Observed) rejectedBefore() bool {
 	c := o.UpToDateBefore()
-	return c != nil && c.Reason == ReasonApplyRejected
+	return c != nil && (c.Reason == ReasonApplyRejected || c.Reason == ReasonPodRejected)
 }
 
 // Progressing reports whether the UpToDate condition c shows a new version that has not been
@@ -379,9 +381,10 @@ func (o *Observed) outdated() bool {
 }
 
 // StrategyMayUpdate reports whether the strategy's children may follow the spec. They wait until no
-// daemon of an earlier configuration is trading, so a held update holds the strategy too.
+// daemon of an earlier configuration is trading, so a held update holds the strategy too. A
+// rollback leaves the strategy as it is.
 func (o *Observed) StrategyMayUpdate(p *Plan) bool {
-	return o.Wanted != nil && p.Template == o.Wanted.Template &&
+	return o.Wanted != nil && p.Template == o.Wanted.Template && o.Guard != desired.GuardRolledBack &&
 		(o.Pod == nil || !o.Pod.DeletionTimestamp.IsZero() || o.PodDigest() == p.Template.Digest)
 }
 

@@ -30,6 +30,7 @@ var states = []struct {
 	{deleting, v1alpha1.StateDeleting},         // nothing else matters
 	{planStalled, v1alpha1.StateStalled},       // needs manual intervention
 	{applyRejected, v1alpha1.StateStalled},     // needs manual intervention
+	{podRejected, v1alpha1.StateStalled},       // needs manual intervention
 	{waiting, v1alpha1.StatePending},           // an earlier resource's children are being deleted
 	{flattening, v1alpha1.StatePending},        // the daemon sells and stops
 	{changingMode, v1alpha1.StatePending},      // another mode or market begins soon
@@ -47,6 +48,7 @@ var states = []struct {
 	{stopped, v1alpha1.StatePending},           // the daemon has shut down
 	{leaseNotHeld, v1alpha1.StatePending},      // the daemon may not act
 	{outsidePolicy, v1alpha1.StateStalled},     // the daemon sells, and buys nothing
+	{spareRejected, v1alpha1.StateStalled},     // the daemon runs without a child
 	{restricted, v1alpha1.StateRestricted},     // the RiskPolicy forbids buys
 	{quarantined, v1alpha1.StateQuarantined},   // the daemon takes on no risk
 	{noQuorum, v1alpha1.StatePending},          // the daemon has no price yet
@@ -132,7 +134,7 @@ func planStalled(v view) (string, string, bool) {
 	if v.p.Stalled == nil {
 		return "", "", false
 	}
-	return v.p.Stalled.Reason, v.p.Stalled.Message, true
+	return v.p.Stalled.Reason, v.p.Stalled.Message + guardTrouble(v), true
 }
 
 func applyRejected(v view) (string, string, bool) {
@@ -140,6 +142,10 @@ func applyRejected(v view) (string, string, bool) {
 		return "", "", false
 	}
 	return v.done.Rejected.Reason, v.done.Rejected.Message, true
+}
+
+func spareRejected(v view) (string, string, bool) {
+	return plan.ReasonApplyRejected, v.done.SpareRejected, v.done.SpareRejected != ""
 }
 
 func suspended(v view) (string, string, bool) {

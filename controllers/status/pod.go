@@ -24,6 +24,37 @@ func podMissing(v view) (string, string, bool) {
 	return "", "", false
 }
 
+// podRejected: the next pod failed its dry run.
+func podRejected(v view) (string, string, bool) {
+	message := "the pod keeps its configuration, because the API server rejects the next one: "
+	if v.o.Pod == nil {
+		message = "no pod runs, and the API server rejects the next one: "
+	}
+	return plan.ReasonPodRejected, message + v.done.PodRejected, v.done.PodRejected != ""
+}
+
+// guardTrouble returns a sentence on why a guard-only pod is not guarding, or "".
+func guardTrouble(v view) string {
+	if v.o.Guard == "" {
+		return ""
+	}
+	for _, rule := range []rule{podRejected, podMissing, reportUnusable, noReport, halted} {
+		if _, message, is := rule(v); is {
+			return ". No daemon is known to guard the position yet: " + message
+		}
+	}
+	return ""
+}
+
+// WhyNoTick returns why the applied template has not ticked, for the record of a rollback.
+func WhyNoTick(o *plan.Observed) string {
+	if o.Pod == nil {
+		return orElse(o.Memory.DryRun.Rejection, "no pod was created")
+	}
+	_, halt, _ := halted(view{o: o})
+	return orElse(podTrouble(o.Pod), orElse(halt, o.ReportState.Detail))
+}
+
 func podStopping(v view) (string, string, bool) {
 	if v.o.Pod == nil || v.o.Pod.DeletionTimestamp.IsZero() && v.p.Replicas > 0 {
 		return "", "", false
@@ -43,6 +74,10 @@ func podTrouble(pod *corev1.Pod) string {
 		switch {
 		case c.State.Running != nil:
 			return ""
+		case c.State.Waiting != nil && c.LastTerminationState.Terminated != nil:
+			last := c.LastTerminationState.Terminated
+			return fmt.Sprintf("pod %s: container %s exited with code %d (%s), and is waiting: %s", pod.Name, c.Name, last.ExitCode, last.Reason,
+				c.State.Waiting.Reason)
 		case c.State.Waiting != nil:
 			return fmt.Sprintf("pod %s: container %s is waiting: %s %s", pod.Name, c.Name, c.State.Waiting.Reason,
 				orElse(c.State.Waiting.Message, secretsNeeded(pod)))

@@ -15,6 +15,11 @@ type Result struct {
 	Wrote bool
 	// Rejected is a permanent rejection by the API server, or nil.
 	Rejected *plan.Problem
+	// PodRejected is why the API server rejected the next pod in a dry run, or "".
+	PodRejected string
+	// SpareRejected is why it rejected a child that the pod can do without, or "". Neither rejection is
+	// part of Err.
+	SpareRejected string
 	// ResizeError is the reason why the volume was not expanded to the requested size, or "".
 	ResizeError string
 	// Events describe the actions taken. Other Events come from Transitions.

@@ -7,13 +7,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // This file holds the rules for the UpToDate condition, and the states of a rollout.
 
 // updateRules lists the reasons why the pod may not be running this generation.
-var updateRules = []rule{updateHeld, frozen, proofBlocks, notApplied, replacing, progressing}
+var updateRules = []rule{updateHeld, frozen, podRejected, proofBlocks, notApplied, replacing, progressing}
 
 // upToDate returns the condition that shows whether the pod runs this generation with the wanted
 // version of the daemon. A volume that cannot grow does not affect the pod, so the condition stays
@@ -46,6 +47,9 @@ func updateHeld(v view) (string, string, bool) {
 
 // frozen: the spec is stalled, so the pod keeps its configuration.
 func frozen(v view) (string, string, bool) {
+	if v.o.Guard == desired.GuardRolledBack && plan.Progressing(v.o.UpToDateBefore()) && !v.o.WasUnhealthy() {
+		return plan.ReasonUpdateFailed, string(v.o.Guard), true // keeps that version from the other agents
+	}
 	if v.o.Guard != "" {
 		return plan.ReasonGuardOnly, string(v.o.Guard), true
 	}

@@ -3966,9 +3966,9 @@ spec:
         - spec
         type: object
         x-kubernetes-validations:
-        - message: 'metadata.name must be a DNS label of at most 40 characters: the
-            names of child objects are derived from it'
-          rule: self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && size(self.metadata.name)
+        - message: 'metadata.name must be a DNS label of at most 40 characters that
+            begins with a letter: the names of child objects are derived from it'
+          rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$') && size(self.metadata.name)
             <= 40
         - fieldPath: .status.ledger
           message: 'must not be removed: it is the last witnessed head'

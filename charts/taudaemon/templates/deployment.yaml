@@ -58,6 +58,15 @@ spec:
         {{- with .Values.scraperNamespace }}
         - --scraper-namespace={{ . }}
         {{- end }}
+        {{- if not .Values.agentNetworkPolicy.enabled }}
+        - --no-agent-network-policy
+        {{- end }}
+        {{- with .Values.agentNetworkPolicy.extraIngress }}
+        - {{ print "--agent-extra-ingress=" (toJson .) | toJson }}
+        {{- end }}
+        {{- with .Values.agentNetworkPolicy.extraEgress }}
+        - {{ print "--agent-extra-egress=" (toJson .) | toJson }}
+        {{- end }}
         {{- if ne .Values.logLevel "info" }}
         - --log-level={{ .Values.logLevel }}
         {{- end }}

@@ -111,6 +111,7 @@ func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {
 		"unknown log level": {[]string{"--taud-image=x", "--log-level=loud"}, `found "loud"`},
 		"unknown flag":      {[]string{"--taud-imag=x"}, "-taud-imag"},
 		"no leader":         {[]string{"--taud-image=x", "--leader-elect=false"}, "-leader-elect"},
+		"a bad extra rule":  {[]string{"--taud-image=x", "--agent-extra-egress=[{ports: [{port: 0}]}]"}, "-agent-extra-egress: rule 1: port"},
 		"an argument":       {[]string{"run"}, "run"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -87,8 +87,10 @@ var badFiles = map[string]string{
 	strings.Replace(shortest, "v1alpha1", "v1", 1):             "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
 	strings.Replace(shortest, "name: a", "name: a, nme: b", 1): "a.yaml:3: metadata.nme: unknown field",
 	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must be object metadata with a name",
-	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters: " +
-		"the names of child objects are derived from it",
+	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters " +
+		"that begins with a letter: the names of child objects are derived from it",
+	strings.Replace(shortest, "name: a", "name: 1inch", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters " +
+		"that begins with a letter: the names of child objects are derived from it",
 	shortest + "  risk: {stopLossBps: 99999999999}": "a.yaml:6: spec.risk.stopLossBps: must be of type integer with format int32\n" +
 		"a.yaml:6: spec.risk.stopLossBps: should be less than or equal to 9999, got 99999999999",
 	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +

@@ -176,6 +176,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		`allowedImages=["registry.example/tau:1","registry.example/tau:2"]`,
 		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`, `allowedTolerations=["gpu"]`,
 		`allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
+		`agentNetworkPolicy={"enabled":false,"extraIngress":[{"ports":[{"port":15008}]}],"extraEgress":[{"ports":[{"port":15012}]}]}`,
 		`requirePolicy=true`, `class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
 		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
 		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
@@ -219,7 +220,8 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b", "--class=blue",
 			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1", "--allowed-tau-claims=a/tau",
 			"--allowed-priority-classes=high", "--allowed-tolerations=gpu", "--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
-			"--require-policy", "--scraper-namespace=monitoring", "--log-level=debug",
+			"--require-policy", "--scraper-namespace=monitoring", "--no-agent-network-policy", `--agent-extra-ingress=[{"ports":[{"port":15008}]}]`,
+			`--agent-extra-egress=[{"ports":[{"port":15012}]}]`, "--log-level=debug",
 			"--agent-ca-file=/etc/agent-ca/ca.crt", "--api-server-ports=8443"}},
 		{"certificates for the agents", pod["volumes"], []any{map[string]any{
 			"name": "agent-ca", "configMap": map[string]any{"name": "corp-ca"}}}},

@@ -1,0 +1,84 @@
+package controllers
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	applycore "k8s.io/client-go/applyconfigurations/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+)
+
+// checkNextPod creates the next pod as a dry run if that is due. Unless the pod passes, the plan
+// keeps the approved template and the old pod. plan/dryrun.go has the rules.
+func (a *applier) checkNextPod(ctx context.Context) {
+	o, p, last := a.o, a.p, &a.o.Memory.DryRun
+	if !o.NeedsDryRun(p) {
+		*last = plan.DryRun{}
+		return
+	}
+	var err error
+	if of := plan.Hash(p.Template.Digest, o.PodDigest()); last.Of != of || o.Now.Sub(last.At) >= plan.RejectionRetry {
+		*last = plan.DryRun{Of: of, At: o.Now}
+		switch err = a.dryRunPods(ctx); {
+		case rejected(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
+			last.Rejection, err = err.Error(), nil
+		case err != nil:
+			*last = plan.DryRun{}
+			a.do(fmt.Errorf("dry run of the next pod: %w", err))
+		}
+	}
+	if a.done.PodRejected = last.Rejection; err != nil || last.Rejection != "" {
+		p.Template, p.DeletePod = o.Approved(), ""
+	}
+}
+
+// dryRunPods checks the daemon's next pod, and the strategy's if that replaces one too.
+func (a *applier) dryRunPods(ctx context.Context) error {
+	o := a.o
+	template, err := a.whole(ctx, o, a.p.Template)
+	if err != nil {
+		return err
+	}
+	if err := a.dryRunPod(ctx, o.StatefulSet, template.Apply); err != nil {
+		return err
+	}
+	if o.Pod == nil || o.Strategy.Pod == nil || o.Wanted == nil || o.Wanted.Strategy == nil || a.p.Template != o.Wanted.Template || o.Guard != "" {
+		return nil
+	}
+	return a.dryRunPod(ctx, o.Strategy.StatefulSet, desired.BuildStrategyStatefulSet(o.TauDaemon, o.Wanted, 1).Spec.Template)
+}
+
+// dryRunPod submits the pod that set would create from the template. The pod has its real name,
+// which policies may match. The API server finds that name taken only after admission has passed.
+func (a *applier) dryRunPod(ctx context.Context, set *appsv1.StatefulSet, template *applycore.PodTemplateSpecApplyConfiguration) error {
+	next := &corev1.Pod{}
+	encoded, err := json.Marshal(template)
+	if err == nil {
+		err = json.Unmarshal(encoded, next)
+	}
+	if err != nil {
+		return err
+	}
+	next.Namespace, next.Name = set.Namespace, set.Name+"-0"
+	next.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: set.Name, UID: set.UID, Controller: new(true)}}
+	rejection := client.IgnoreAlreadyExists(a.Client.Create(ctx, next, client.DryRunAll, client.DisableReadYourWritesConsistency))
+	if !apierrors.IsForbidden(rejection) {
+		return rejection
+	}
+	old := &corev1.Pod{} // the cached one has no resources
+	switch err := a.Live.Get(ctx, client.ObjectKeyFromObject(next), old); {
+	case err == nil && plan.FitsWithout(rejection.Error(), old, next):
+		return nil
+	case client.IgnoreNotFound(err) != nil:
+		return fmt.Errorf("get Pod %s: %w", next.Name, err)
+	}
+	return rejection
+}

@@ -1,0 +1,91 @@
+package plan_test
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+func TestWhenANewTemplateIsRolledBack(t *testing.T) {
+	crashes := func(s *scene) {
+		s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+	}
+	reports := func(phase v1alpha1.Phase, reason string) func(*scene) {
+		return func(s *scene) {
+			s.Report.PodUID, s.Report.Phase, s.Report.Reason, s.Report.Healthy, s.Report.Decision = "pod", phase, reason, false, ""
+		}
+	}
+	for name, c := range map[string]struct {
+		given func(*scene)
+		age   time.Duration
+		want  bool
+	}{
+		"it is still starting":     {func(*scene) {}, plan.LongestStart - time.Second, false},
+		"it never reports":         {func(*scene) {}, plan.LongestStart, true},
+		"it has just crashed":      {crashes, plan.LongestFailure - time.Second, false},
+		"it keeps crashing":        {crashes, plan.LongestFailure, true},
+		"its pod is late":          {func(s *scene) { s.NoPod = true }, plan.LongestFailure - time.Second, false},
+		"it gets no pod":           {func(s *scene) { s.NoPod = true }, plan.LongestFailure, true},
+		"it halts":                 {reports(v1alpha1.PhaseHalted, "InvalidConfig"), plan.LongestStart, true},
+		"a user halted it":         {reports(v1alpha1.PhaseHalted, "HaltOrdered"), plan.LongestStart, false},
+		"it waits for a candle":    {reports(v1alpha1.PhaseRunning, ""), plan.LongestStart, false},
+		"it crashes after a tick":  {func(s *scene) { crashes(s); s.Report.PodUID, s.Report.Phase = "pod", v1alpha1.PhaseRunning }, time.Hour, false},
+		"the agent is flat":        {func(s *scene) { s.Report.Position.Quantity = "0" }, time.Hour, false},
+		"the agent is stopped":     {func(s *scene) { s.Replicas = 0 }, time.Hour, false},
+		"the next edit is invalid": {func(s *scene) { s.Image = "" }, time.Hour, true},
+	} {
+		s := plantest.New(t)
+		s.Live()
+		s.Report.PodUID, s.Report.Phase, s.Report.Position.Quantity = "previous", v1alpha1.PhaseStopped, "10"
+		s.Pod.CreationTimestamp.Time = s.Now.Add(-c.age)
+		c.given(s)
+		o := s.Observed()
+		o.LastTicked, o.Memory.NoPodSince = &desired.Template{Digest: "earlier", Ledger: o.Applied.Ledger}, s.Now.Add(-c.age)
+		o.ObserveGuard(func(desired.Guard) (*desired.Agent, error) { return &desired.Agent{Template: o.LastTicked}, nil })
+		p := plan.Decide(o)
+		if got := p.Template == o.LastTicked && p.Commands.ReduceOnly && p.Stalled.Reason == plan.ReasonGuardOnly; got != c.want {
+			t.Errorf("%s: want a rollback: %t, got the plan %+v", name, c.want, p)
+		}
+	}
+}
+
+func TestAQuotaIsJudgedWithoutTheOldPod(t *testing.T) {
+	limited := func(cpu string) corev1.Container {
+		return corev1.Container{Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cpu)}}}
+	}
+	const (
+		exceeded = `pods "a" is forbidden: exceeded quota: team, requested: `
+		twoCPUs  = exceeded + "limits.cpu=2,pods=1, used: limits.cpu=3,pods=4, limited: limits.cpu=3,pods=4"
+	)
+	sidecar := limited("1")
+	sidecar.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+	for name, c := range map[string]struct {
+		rejection string
+		given     func(old, next *corev1.Pod)
+		want      bool
+	}{
+		"it frees too little":   {twoCPUs, func(_, _ *corev1.Pod) {}, false},
+		"with its sidecar":      {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{sidecar} }, true},
+		"a small init step":     {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("1")} }, false},
+		"a large init step":     {twoCPUs, func(old, _ *corev1.Pod) { old.Spec.InitContainers = []corev1.Container{limited("2")} }, true},
+		"its own place":         {exceeded + "pods=1, used: pods=4, limited: pods=4", func(_, _ *corev1.Pod) {}, true},
+		"a lowered quota":       {exceeded + "pods=1, used: pods=4, limited: pods=3", func(_, _ *corev1.Pod) {}, false},
+		"it has ended":          {exceeded + "pods=1, used: pods=4, limited: pods=4", func(old, _ *corev1.Pod) { old.Status.Phase = "Failed" }, false},
+		"another class":         {exceeded + "pods=1, used: pods=4, limited: pods=4", func(_, next *corev1.Pod) { next.Spec.PriorityClassName = "x" }, false},
+		"an unreadable message": {exceeded + "pods=1, used: pods=many, limited: pods=4", func(_, _ *corev1.Pod) {}, false},
+		"another rejection":     {"failed quota: team: must specify limits.cpu", func(_, _ *corev1.Pod) {}, false},
+	} {
+		old, next := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{limited("1")}}}, &corev1.Pod{}
+		c.given(old, next)
+		if got := plan.FitsWithout(c.rejection, old, next); got != c.want {
+			t.Errorf("%s: want %t, got %t", name, c.want, got)
+		}
+	}
+}

@@ -1,0 +1,53 @@
+package status
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
+	oomKilled := func(s *scene) {
+		c := &s.Pod.Status.ContainerStatuses[0]
+		c.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
+		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
+	}
+	for want, c := range map[string]struct {
+		given func(*scene)
+		done  Result
+	}{
+		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled, Result{}},
+		"Stalled PodRejected: no pod runs, and the API server rejects the next one: quota": {
+			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
+		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics, Result{PodRejected: "quota"}},
+		"Stalled ApplyRejected: no Service":                    {func(*scene) {}, Result{SpareRejected: "no Service"}},
+		"Halted Halted":                                        {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, Result{SpareRejected: "no Service"}},
+	} {
+		s := plantest.New(t)
+		c.given(s)
+		o := s.Observed()
+		status := Compute(o, plan.Decide(o), c.done)
+		ready := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionReady)
+		if got := string(status.State) + " " + ready.Reason + ": " + ready.Message; !strings.HasPrefix(got, want) || ready.Status != "False" {
+			t.Errorf("want Ready False with %q, got %s with %q", want, ready.Status, got)
+		}
+	}
+}
+
+func TestARolledBackVersionStillPausesTheRollout(t *testing.T) {
+	s := plantest.New(t)
+	s.Upgrade(v1alpha1.UpdateAutomatic)
+	s.TD.Status.Conditions[0].Type, s.TD.Status.Conditions[0].Reason = v1alpha1.ConditionUpToDate, plan.ReasonUpdating
+	o := s.Observed()
+	o.Guard = desired.GuardRolledBack
+	if c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionUpToDate); c.Reason != plan.ReasonUpdateFailed {
+		t.Errorf("want UpToDate with the reason UpdateFailed, got %+v", c)
+	}
+}
