@@ -103,6 +103,7 @@ var mayImport = map[string][]string{
 		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain", "daemon/fixed",
 		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/preflight", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
+	"daemon/policy": {"api/v1alpha1", "daemon/config/agentspec", "daemon/core", "daemon/fixed", "daemon/logging", "daemon/loop"},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
 	"daemon/backtest": {

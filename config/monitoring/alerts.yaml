@@ -76,6 +76,29 @@ spec:
         summary: 'The preflight of the agent {{ $labels.pod }} has been failing for 10 minutes'
         description: 'Buys are blocked until it passes. Exits are not affected.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPreflightFailing.md
+    - alert: TauDaemonKillSwitch
+      expr: 'taud_policy_kill_switch == 1'
+      labels: {severity: warning}
+      annotations:
+        summary: 'The kill switch of the agent {{ $labels.pod }} is set to {{ $labels.mode }}'
+        description: 'Buys are blocked until the annotation is removed from the RiskPolicy. Flatten also sells.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonKillSwitch.md
+    - alert: TauDaemonPolicyViolated
+      expr: 'taud_policy{verdict=~"Violated|Required"} == 1'
+      for: 1m
+      labels: {severity: warning}
+      annotations:
+        summary: 'The agent {{ $labels.pod }} is outside its RiskPolicy: {{ $labels.verdict }}'
+        description: 'Buys are blocked. With the verdict Violated, it also sells its position.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyViolated.md
+    - alert: TauDaemonPolicyUnreadable
+      expr: 'taud_policy{verdict="Unreadable"} == 1'
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: 'The agent {{ $labels.pod }} cannot read its RiskPolicy'
+        description: 'Buys are blocked, and a kill switch cannot make it sell. Its stops still work.'
+        runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyUnreadable.md
     - alert: TauDaemonQuarantined
       expr: 'taud_quarantine == 1'
       labels: {severity: warning}

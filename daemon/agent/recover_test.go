@@ -64,6 +64,10 @@ func (l *oneLease) Get(context.Context) (*coordinationv1.Lease, error) {
 	return l.lease.DeepCopy(), nil
 }
 
+func (l *oneLease) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
+	return nil, apierrors.NewNotFound(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource}, v1alpha1.RiskPolicyName)
+}
+
 func (l *oneLease) NamespaceDeleted(context.Context) (bool, error) { return false, nil }
 
 func (l *oneLease) Update(_ context.Context, in *coordinationv1.Lease) (*coordinationv1.Lease, error) {

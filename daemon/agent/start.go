@@ -47,6 +47,7 @@ type daemon struct {
 	stopServer  func() // stops the server, and frees its address
 	stopProof   func() // ends the proof of the user's specs; nil if none was started
 	stopCandles func() // stops fetching candles; nil if that was not started
+	stopPolicy  func() // stops polling the RiskPolicy; nil if that was not started
 	bootID      string
 	podUID      string
 	leadership  lease.Leadership
@@ -121,6 +122,9 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		if d.stopCandles != nil {
 			d.stopCandles()
 		}
+		if d.stopPolicy != nil {
+			d.stopPolicy()
+		}
 		if d.stopServer != nil {
 			d.stopServer()
 		}
@@ -188,6 +192,7 @@ func (d *daemon) configure() error {
 func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.Config
 	d.notifier = notify.New(c, d.log) //nolint:contextcheck // the last notifications are sent after the signal to stop
+	riskPolicy := d.pollPolicy(ctx)   // first, so that the first tick has a copy without waiting for it
 	recovery, err := d.waitForLedger(ctx)
 	if err != nil {
 		return nil, err
@@ -256,7 +261,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.notifier.Resume(&recovered.State)
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
-		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox,
+		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly, Preflight: c.Mode == config.ModeLive,
 		OnIdle: func(s loop.Status) {

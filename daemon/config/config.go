@@ -34,6 +34,8 @@ type Config struct {
 	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
 	// machine, or on the manifest's comments and layout.
 	Digest string
+	// Resource is agentspec.ForDaemon, which a RiskPolicy judges.
+	Resource *v1alpha1.TauDaemon
 	// Warnings are problems that do not prevent a start, one line each.
 	Warnings []string
 

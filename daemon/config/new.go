@@ -54,9 +54,10 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 			Interval:      (duration(e.Lease.Duration) / reportsPerLease).Truncate(time.Millisecond),
 			LeaseDuration: duration(e.Lease.Duration), Listen: m.Listen,
 		},
-		Log:    Log{Level: cmp.Or(m.LogLevel, s.LogLevel)},
-		Digest: Digest(td),
-		origin: origin,
+		Log:      Log{Level: cmp.Or(m.LogLevel, s.LogLevel)},
+		Digest:   Digest(td),
+		Resource: agentspec.ForDaemon(td),
+		origin:   origin,
 	}
 	c.Params = newParams(s, c.Strategy.Kind())
 	if err := c.setCandles(s, e.Strategy.Candles); err != nil {

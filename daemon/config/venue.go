@@ -17,6 +17,8 @@ type Venue struct {
 	Live LiveVenue
 	// Testnet is set if Live is an exchange's testnet, whose funds have no value.
 	Testnet bool
+	// Secret is the name of the Secret with an exchange's API key; empty for other venues.
+	Secret string
 
 	symbol v1alpha1.Market // spec.market
 }
@@ -72,6 +74,9 @@ func newVenue(s *v1alpha1.TauDaemonSpec, m *Machine) Venue {
 	case s.Venue.Exchange() != nil:
 		e := s.Venue.Exchange()
 		v.Kind, v.Testnet, v.Live = e.Field, e.Testnet, newExchange(e, s.Market, m)
+		if e.SecretRef != nil {
+			v.Secret = e.SecretRef.Name
+		}
 	case s.Venue.UniswapV2 != nil:
 		v.Kind, v.Live = "uniswapV2", newUniswapV2(s.Venue.UniswapV2, m)
 	}

@@ -161,6 +161,7 @@ func (f *Facts) guards(p *Params, s *State, o *Observation, riskReleased bool) {
 	if o.ReduceOnly {
 		f.Risk.NoEntry = reason.ReduceOnly
 	}
+	f.applyPolicy(s, o, equity)
 	f.failed("buy_cost", f.sizeBuy(p, s, o, 0))
 	if s.Position.Qty == 0 && f.Fresh.OK && f.Risk.OK && f.Risk.NoEntry == "" {
 		f.Risk.NoEntry = f.unfitMarket(p)

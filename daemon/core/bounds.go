@@ -126,7 +126,7 @@ func (p *Proposal) Clip() { p.Why, p.Missing = Clip(p.Why), Clip(p.Missing) }
 // Clip bounds the reason for a missing verdict.
 func (v *Verdicts) Clip() { v.Err = clip(v.Err, maxEngineText) }
 
-// Clip bounds the command's texts.
+// Clip bounds the command's texts. Its Policy must be clipped already.
 func (c *Command) Clip() { c.Incident, c.Halt = Clip(c.Incident), Clip(c.Halt) }
 
 // Clip bounds the shutdown's texts.
@@ -134,7 +134,7 @@ func (s *Shutdown) Clip() { s.Reason, s.Reconciling = Clip(s.Reason), Clip(s.Rec
 
 // Clip bounds the texts that come from the environment, the venue and the Tau binary.
 func (b *Boot) Clip() {
-	for _, text := range []*string{&b.Version, &b.Name, &b.PodUID, &b.Engine, &b.Kept, &b.Baseline.Err} {
+	for _, text := range []*string{&b.Version, &b.Name, &b.PodUID, &b.Secret, &b.Engine, &b.Kept, &b.Baseline.Err} {
 		*text = Clip(*text)
 	}
 	b.Baseline.MarketStatus = clip(b.Baseline.MarketStatus, maxStatusText)

@@ -163,6 +163,9 @@ func largestRecords(t *rapid.T, text string) map[string]any {
 	snapshot := inflate[core.Snapshot](text)
 	s := &snapshot.State
 	s.OutcomeAnomalies, s.Strategy.Seen, s.Released, s.Halted = pending, seen(text), tick.Obs.Release, clipped[core.Command](text).Halt
+	command := clipped[core.Command](text)
+	command.Policy.Clip()
+	s.Policy = command.Policy
 	for i := range s.Resolved {
 		s.Resolved[i].Resolution = *resolution
 	}
@@ -176,7 +179,7 @@ func largestRecords(t *rapid.T, text string) map[string]any {
 	boot := clipped[core.Boot](text)
 	boot.Specs[contract.Kernel].Name = strings.Repeat("&", 255) // the user names this file
 	return map[string]any{
-		"boot": boot, "tick": tick, "step": step, "outcome": clipped[core.Outcome](text), "command": clipped[core.Command](text),
+		"boot": boot, "tick": tick, "step": step, "outcome": clipped[core.Outcome](text), "command": command,
 		"tick with candles": withCandles,
 		"shutdown":          clipped[core.Shutdown](text), "snapshot with the signal": ofSignal, "snapshot with a strategy": ofStrategy,
 	}

@@ -17,7 +17,8 @@ import (
 //  3. The kernel, the spec that makes the trading decision, buys. What blocks it is listed below.
 //  4. The pre-trade check passes on the daemon's own facts: see preTradeCheck.
 //  5. The tick's record is durable.
-//  6. The tick met its deadline, and the Lease is still held.
+//  6. The tick met its deadline, the Lease is still held, and the RiskPolicy is known to be
+//     unchanged.
 //  7. The venue accepts the order. It may reject one that the account cannot pay for, or that the
 //     venue's Secret does not allow. Uniswap also needs gas, and an allowance for the later sell.
 //
@@ -33,6 +34,7 @@ import (
 //	risk       a limit is breached, equity is 0 or less, or MaxTradesPerDay is reached
 //	commands   flatten, or reduce-only, which the operator sets before it replaces the pod
 //	preflight  of a Live agent has not passed: see package preflight
+//	policy     its kill switch is engaged, the agent is outside it, or it is unknown: see policy.go
 //	funds      in cash or in the account are insufficient, or the balances are unknown
 //	market     the venue reports that it is not open
 //	size       is below the venue's minimum: see size.go

@@ -11,6 +11,7 @@ import (
 //
 //   - Begin an exit, if two consecutive readings, ConfirmMS apart, breach a stop or a loss limit.
 //     A reading is judged by its quorum's median bid. One without a quorum is no anomaly.
+//   - Begin an exit that the RiskPolicy requires: see policy.go.
 //   - Sell for a pending exit. A retry, and the exit for a breach, has the emergency slippage.
 //   - Place or cancel the exchange stop: see stop.go.
 //
@@ -81,7 +82,7 @@ func (d *Step) Idle() bool { return !d.Began && d.Act == nil && d.Cancel == "" }
 
 // NeedsStep reports whether a step could do anything without a new breach.
 func (s *State) NeedsStep(p *Params) bool {
-	return s.Exit != "" || s.Position.Qty > 0 && p.StopOffsetBps > 0 || s.Stop() != nil
+	return s.Exit != "" || s.PolicyExit() != "" || s.Position.Qty > 0 && p.StopOffsetBps > 0 || s.Stop() != nil
 }
 
 // Check judges a reading as a tick would judge its prices. It returns the freshness result, and
@@ -136,14 +137,18 @@ func (d DayStart) betweenTicks(overnight bool) DayStart {
 func Execute(p *Params, s State, o *StepObservation) (State, Step) {
 	next, d := s, Step{Tick: s.Tick, Obs: o, Position: s.Position.Qty}
 	fresh, risk := check(p, s, o.Reading)
-	if s.Exit == "" && risk.Reason != "" && o.Reading.MS-o.First.MS >= ConfirmMS {
+	confirmed := false
+	if why := s.PolicyExit(); s.Exit == "" && why != "" {
+		next.stopOut(guard.RiskResult{Reason: why})
+		d.Began = true
+	} else if s.Exit == "" && risk.Reason != "" && o.Reading.MS-o.First.MS >= ConfirmMS {
 		if _, first := check(p, s, o.First); first.Reason != "" {
 			next.stopOut(risk)
-			d.Began = true
+			d.Began, confirmed = true, true
 		}
 	}
 	// One reading is not enough to confirm a jump.
-	priced := fresh.OK && (d.Began || p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, fresh.Median).OK)
+	priced := fresh.OK && (confirmed || p.MaxMoveBps == 0 || guard.Move(p.MaxMoveBps, s.LastPrice, fresh.Median).OK)
 	if priced && next.Exit != "" {
 		next.LastPrice = fresh.Median
 		_ = next.moveFallbackLimit(p) // on an overflow the old limit stays, and the next tick raises it

@@ -70,7 +70,8 @@ type Observation struct {
 	// Lease is the leadership status.
 	Lease LeaseState `json:"lease"`
 	// Expires is the Unix time in milliseconds after which the venue must not execute this tick's
-	// order. It is no later than the Lease's expiry, as known after the specs ran.
+	// order. It is no later than the Lease's expiry, as known after the specs ran. That of a
+	// buy is also no later than the expiry of the copy of the RiskPolicy.
 	Expires int64 `json:"expires,omitempty"`
 	// Reconciling describes the orders of a previous process that startup reconciliation has not
 	// resolved yet; empty if there are none. One of them may be live, so no other order is
@@ -100,6 +101,8 @@ type Observation struct {
 	Unproven bool `json:"unproven,omitempty"`
 	// PreflightBlocks blocks new entries, because a Live agent's preflight has not passed.
 	PreflightBlocks bool `json:"preflight_blocks,omitempty"`
+	// PolicyUnreadable blocks new entries, because a Live agent has no valid copy of the RiskPolicy.
+	PolicyUnreadable bool `json:"policy_unreadable,omitempty"`
 	// Candles holds the candles that closed since the last tick; nil if there are none.
 	Candles *Candles `json:"candle,omitempty"`
 	// Unlock marks the extra tick after a sale: see State.Locked. It only explains the tick, and

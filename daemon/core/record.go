@@ -38,6 +38,8 @@ type Boot struct {
 	// Market identifies where the position is held; empty on paper without spec.market. A ledger
 	// covers one market.
 	Market string `json:"market,omitempty"`
+	// Secret is the name of the Secret with an exchange's API key, which stands for the account.
+	Secret string `json:"secret,omitempty"`
 	// Config is the digest of the configuration file. Params is the part that affects decisions.
 	Config string `json:"config"`
 	Params Params `json:"params"`
@@ -69,12 +71,15 @@ type Spec struct {
 //
 // If any spec changed, all specs, the failure echo and the cooldown are reset. The kernel then
 // considers itself flat, so an open position is sold. If the configuration changed, the signal's
-// windows are cleared.
+// windows are cleared. After either change, the policy's verdict no longer applies.
 func ApplyBoot(s State, b *Boot) State {
 	s.fund(b.Params.Capital)
 	var specs [contract.Count]string
 	for i := range specs {
 		specs[i] = b.Specs[i].Digest
+	}
+	if s.Specs != specs || s.Config != b.Config {
+		s.Policy = s.Policy.unjudged()
 	}
 	if s.Specs != specs {
 		s.Kernel, s.Words = contract.KernelOutputs{}, Words{}
@@ -150,7 +155,8 @@ func (t *Tick) Outputs() (contract.KernelOutputs, error) {
 	return contract.ParseKernelOutputs(t.Out)
 }
 
-// Command is the body of a command record: an operator command or a manual request.
+// Command is the body of a command record: an operator command, a manual request, or a change of
+// the RiskPolicy.
 type Command struct {
 	// Incident is the quarantine to release; empty if there is no new release.
 	Incident string `json:"acknowledge,omitempty"`
@@ -170,6 +176,8 @@ type Command struct {
 	Unrecorded bool `json:"unrecorded,omitempty"`
 	// WriteOff is the part of the position that the release writes off: see writeoff.go.
 	WriteOff Fill `json:"write_off,omitzero"`
+	// Policy replaces the policy in force: see policy.go. It is nil if that is unchanged.
+	Policy *Policy `json:"policy,omitempty"`
 }
 
 // ApplyCommand returns the state after a command. Incident and Flatten take effect with the next
@@ -181,6 +189,11 @@ func ApplyCommand(s State, c *Command) State {
 	s.Selling = s.Selling || c.Sell
 	if c.Release {
 		s.Halted, s.Selling = "", false
+	}
+	if c.Policy != nil {
+		if s.Policy = c.Policy; c.Policy.Verdict == PolicyAbsent {
+			s.Policy = nil
+		}
 	}
 	if c.WriteOff.Qty != 0 {
 		return s.writeOff(c.WriteOff)

@@ -18,7 +18,7 @@ import (
 //	health    quarantine, or an anomaly now or in the last FailHoldTicks ticks
 //	strategy  its target position is flat, or the built-in signal's price target is reached
 //	silence   the strategy has not responded for SilentTicks ticks; disabled by default
-//	risk      a limit is breached, or a stop is hit
+//	risk      a limit is breached, a stop is hit, or the RiskPolicy requires it: see policy.go
 //	commands  flatten, or trading hours end with onStop: Flatten
 //	time      the kernel's maximum holding time is reached
 //
@@ -61,9 +61,10 @@ func sellBlocked(s *State, o *Observation) reason.Code {
 }
 
 // cutsLoss reports whether a breach means that the price is falling, so that a sell must not miss.
+// A kill switch is assumed to mean that.
 func cutsLoss(breach reason.Code) bool {
 	switch breach {
-	case reason.StopLoss, reason.TrailingStop, reason.MaxDailyLoss, reason.MaxDrawdown, reason.NoEquity:
+	case reason.StopLoss, reason.TrailingStop, reason.MaxDailyLoss, reason.MaxDrawdown, reason.NoEquity, reason.MaxTotalLoss, reason.KillSwitch:
 		return true
 	}
 	return false

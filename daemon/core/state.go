@@ -94,6 +94,8 @@ type State struct {
 	Halted string `json:"halted,omitempty"`
 	// Selling is true after a manual flatten. It lasts until a release.
 	Selling bool `json:"selling,omitempty"`
+	// Policy is the RiskPolicy in force; nil if there is none.
+	Policy *Policy `json:"policy,omitempty"`
 	// Config and Specs are the digests of the configuration and the specs at the last boot.
 	Config string                 `json:"config"`
 	Specs  [contract.Count]string `json:"specs"`

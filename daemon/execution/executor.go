@@ -26,6 +26,8 @@ type Deps struct {
 	// Margin returns the time until the Lease expires, and Lease classifies it.
 	Margin func() time.Duration
 	Lease  func() core.LeaseState
+	// BuyTime returns for how long the RiskPolicy still permits a buy.
+	BuyTime func() time.Duration
 
 	// Raise queues an anomaly for the next tick.
 	Raise func(code core.Code, detail string)
@@ -80,6 +82,9 @@ func (e *Executor) Submit(observed time.Duration) error {
 		"trigger", open.Trigger.String(), "forced", open.Forced, "why", string(open.Reason), "id", open.ID)
 	if why := e.tooLate(open.Side, observed); why != "" {
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why, Transient: true}, submitted)
+	}
+	if open.Side == core.Buy && e.BuyTime() <= 0 { // as for any buy that is cancelled unfilled, no quarantine follows
+		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled, Reason: "not sent: the RiskPolicy has changed, or its copy has expired"}, submitted)
 	}
 	return e.recordStatus(open, e.Venue.Do(ctx, venue.OrderOf(open)), submitted)
 }

@@ -42,7 +42,7 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 // decide completes the observation and returns core's decision. It requests the balances only for
 // an order of an exit, which needs them as they are after the previous order.
 func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
-	if e.State.Exit == "" && o.First.IsZero() {
+	if e.State.Exit == "" && e.State.PolicyExit() == "" && o.First.IsZero() {
 		o.Reading = core.Reading{} // it decides nothing, so it is not recorded
 	}
 	for {

@@ -19,7 +19,7 @@ func Tick(t *core.Tick) string {
 // Step explains an execution step in one sentence. It uses only the step's record.
 func Step(s *core.Step) string {
 	text := fmt.Sprintf("after tick %d: ", s.Tick)
-	if s.Began {
+	if s.Began && !byPolicy(s.Exit) {
 		text += fmt.Sprintf("the stop check found the price at %s; ", amount(s.Price))
 	}
 	switch a := s.Act; {
@@ -156,6 +156,9 @@ func blocked(t *core.Tick) string {
 		return t.Obs.Closed
 	}
 	wanted := f.Want == core.Long || f.Want == "" && f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
+	if byPolicy(t.Blocked) {
+		return Reason(t.Blocked)
+	}
 	if !wanted && f.WantWhy != "" && t.Obs.Account.Err == "" {
 		return InTick(f.WantWhy, t)
 	}
@@ -163,4 +166,9 @@ func blocked(t *core.Tick) string {
 		return ""
 	}
 	return cmp.Or(InTick(cmp.Or(t.Blocked, t.Denied), t), "the kernel did not buy")
+}
+
+// byPolicy reports whether a code comes from the RiskPolicy, and not from a price.
+func byPolicy(c reason.Code) bool {
+	return c == reason.KillSwitch || c == reason.PolicyViolated || c == reason.PolicyRequired || c == reason.PolicyUnreadable
 }

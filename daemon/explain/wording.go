@@ -40,6 +40,19 @@ var reasons = map[reason.Code]wording{
 	reason.SpecsNotProven: {"the specs are not proven", "A Live agent buys with your own specs only after their proof. The log has its result."},
 	reason.PreflightNotPassed: {"the preflight has not passed",
 		"A Live agent buys only after its preflight has passed. The status shows what to correct."},
+	reason.KillSwitch: {
+		"the RiskPolicy's kill switch is engaged",
+		"It blocks buys until it is removed. With `Flatten`, it also closes an open position.",
+	},
+	reason.PolicyViolated: {
+		"the agent is outside the RiskPolicy",
+		"`status.policy` and the ledger's command record name the setting. This also closes an open position.",
+	},
+	reason.PolicyRequired: {"a RiskPolicy is required, and the namespace has none", "The operator is installed with `requirePolicy`."},
+	reason.PolicyUnreadable: {
+		"the RiskPolicy can't be read",
+		"A Live agent buys only with a recent copy from the API server. Sells are not affected.",
+	},
 	reason.MaxTradesPerDay: {"risk.maxTradesPerDay is reached", "The count restarts on the next UTC day."},
 	reason.PriceTooSmall: {
 		"the price is too small for 9 decimals: 0.000000001 is more than a quarter of the slippage limit",
@@ -78,6 +91,7 @@ var reasons = map[reason.Code]wording{
 	reason.MaxPositionSize: {"position too large", "The position exceeds `risk.maxPositionQuantity`."},
 	reason.CapitalExceeded: {"position exceeds the capital", "`economics.capital` was lowered, which left cash below zero."},
 	reason.MaxDailyLoss:    {"daily loss", "Equity fell by `risk.maxDailyLossBps` since the start of the UTC day."},
+	reason.MaxTotalLoss:    {"total loss", "The loss since the start of the ledger reached the RiskPolicy's `maxTotalLossBps`."},
 	reason.NoEquity: {
 		"equity is 0 or less; raise economics.capital",
 		"The loss limits are shares of equity, so they fail closed without it.",

@@ -16,6 +16,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/rest"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
 // API is the part of the Kubernetes API that the daemon uses, and all that its Role grants.
@@ -29,6 +31,9 @@ type API interface {
 	Watch(context.Context) (watch.Interface, error)
 	// NamespaceDeleted reports whether the Lease's namespace is being deleted.
 	NamespaceDeleted(context.Context) (bool, error)
+	// RiskPolicy reads the policy of the Lease's namespace. The error is NotFound if there is none,
+	// or if its CRD is not installed.
+	RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error)
 }
 
 // watchTimeout bounds a watch, because a dead connection is indistinguishable from an unchanged
@@ -139,4 +144,19 @@ func (c *Client) NamespaceDeleted(ctx context.Context) (bool, error) {
 	var namespace metav1.PartialObjectMetadata
 	err = json.Unmarshal(body, &namespace)
 	return namespace.DeletionTimestamp != nil, err
+}
+
+// RiskPolicy implements API. The request has no resourceVersion, so the read is consistent.
+func (c *Client) RiskPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
+	result := c.rest.Get().AbsPath("/apis", v1alpha1.GroupVersion.String()).Namespace(c.namespace).
+		Resource(v1alpha1.RiskPolicyResource).Name(v1alpha1.RiskPolicyName).MaxRetries(0).Do(ctx)
+	if err := result.Error(); err != nil {
+		return nil, err
+	}
+	body, _ := result.Raw() // it has no other error
+	policy := &v1alpha1.RiskPolicy{}
+	if err := json.Unmarshal(body, policy); err != nil {
+		return nil, fmt.Errorf("decode the RiskPolicy: %w", err)
+	}
+	return policy, nil
 }

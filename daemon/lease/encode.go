@@ -23,6 +23,10 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
+		if r.Policy != nil {
+			r.Policy = new(*r.Policy)
+			r.Policy.Message = ""
+		}
 		r.StrategyDown, _, _ = strings.Cut(r.StrategyDown, ":") // the count stays
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
@@ -81,13 +85,15 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 	if sent == nil {
 		return true
 	}
-	if next.Draining && next.Position.Quantity != sent.Position.Quantity {
-		// Once the position is sold, the operator scales down or lets the deletion proceed.
+	if (next.Draining || next.Policy.Restricts()) && next.Position.Quantity != sent.Position.Quantity {
+		// Once the position is sold, the operator scales down or lets the deletion proceed. After a
+		// kill switch, the user waits for the same.
 		return true
 	}
 	return sent.Phase != next.Phase ||
 		!reflect.DeepEqual(sent.ExchangeStop, next.ExchangeStop) || // after a crash, status must name the order that rests
 		sent.Reason != next.Reason ||
+		policyChanged(sent.Policy, next.Policy) ||
 		sent.Preflight != next.Preflight ||
 		sent.Healthy != next.Healthy ||
 		(sent.StrategyDown == "") != (next.StrategyDown == "") ||
@@ -99,6 +105,14 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.ReduceOnly != next.ReduceOnly ||
 		(sent.UnresolvedOrder == nil) != (next.UnresolvedOrder == nil) && !next.Healthy ||
 		next.Draining && sent.OpenIntent != next.OpenIntent
+}
+
+// policyChanged ignores the message, which may differ in every report.
+func policyChanged(a, b *v1alpha1.PolicyReport) bool {
+	if a == nil || b == nil {
+		return a != b
+	}
+	return a.UID != b.UID || a.Generation != b.Generation || a.KillSwitch != b.KillSwitch || a.Verdict != b.Verdict
 }
 
 // commandsOf returns the operator's commands, which are empty if there is no annotation.

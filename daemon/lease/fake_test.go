@@ -163,6 +163,10 @@ func (l *link) Get(ctx context.Context) (*coordinationv1.Lease, error) {
 	return found, nil
 }
 
+func (*link) RiskPolicy(context.Context) (*v1alpha1.RiskPolicy, error) {
+	panic("the Lease needs no policy")
+}
+
 func (l *link) NamespaceDeleted(context.Context) (bool, error) { return l.leaves.Load(), nil }
 
 func (l *link) Update(ctx context.Context, in *coordinationv1.Lease) (*coordinationv1.Lease, error) {

@@ -70,10 +70,11 @@ func (l *Loop) checkWanted() bool {
 }
 
 // retryWanted reports whether an order awaits its status, a pending exit its next try, or a
-// position its exchange stop.
+// position its exchange stop. An exit that the RiskPolicy requires is tried even without stop checks.
 func (l *Loop) retryWanted() bool {
 	s := &l.state
-	return !l.Executor.Resolved() || s.Exit != "" && l.checksStops() || s.Exit == "" && s.Open == nil && s.NeedsStep(&l.boot.Params)
+	return !l.Executor.Resolved() || s.PolicyExit() != "" || s.Exit != "" && l.checksStops() ||
+		s.Exit == "" && s.Open == nil && s.NeedsStep(&l.boot.Params)
 }
 
 // Due returns the time, by Clock.Boot, at which Between must be called unless a tick comes first.
@@ -82,7 +83,7 @@ func (l *Loop) Due() (at time.Duration, ok bool) {
 	switch check, retry := l.checkWanted(), l.retryWanted(); {
 	case l.ended != nil || l.due.pause == 0: // stopped, or before the first tick
 		return 0, false
-	case l.unlockWanted():
+	case l.policyWanted() || l.unlockWanted():
 		return l.lastBoot, true
 	case check && (!retry || l.due.checkAt < l.due.retryAt):
 		return l.due.checkAt, true
@@ -91,8 +92,9 @@ func (l *Loop) Due() (at time.Duration, ok bool) {
 	}
 }
 
-// Between does the work that is due between two ticks: it polls orders, retries a pending exit or
-// the exchange stop, checks the stops, and runs the unlock tick. Errors are sticky, as for Tick.
+// Between does the work that is due between two ticks: it records a changed policy, polls orders,
+// retries a pending exit or the exchange stop, checks the stops, and runs the unlock tick. Errors
+// are sticky, as for Tick.
 func (l *Loop) Between(ctx context.Context) error {
 	if l.ended == nil {
 		l.ended = l.exitIfLedgerFailed(asHalt(l.between(context.WithoutCancel(ctx)))) //nolint:contextcheck // an order has a deadline of its own
@@ -107,6 +109,8 @@ func (l *Loop) between(ctx context.Context) (err error) {
 		return nil //nolint:nilerr // the next tick returns it
 	}
 	switch {
+	case l.policyWanted():
+		err = l.takePolicy()
 	case l.unlockWanted():
 		err = l.unlock(ctx)
 	case l.retryWanted() && now >= d.retryAt:
@@ -130,7 +134,7 @@ func (l *Loop) retry(ctx context.Context) error {
 		defer l.heartbeat()
 	}
 	var o core.StepObservation
-	if l.state.Exit != "" && l.Check != nil {
+	if (l.state.Exit != "" || l.state.PolicyExit() != "") && l.Check != nil {
 		o.Reading, _ = l.read(ctx)
 	}
 	return l.execute(o) //nolint:contextcheck // an order has a deadline of its own

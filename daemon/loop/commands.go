@@ -35,13 +35,18 @@ type response struct {
 	releases bool
 }
 
-// takeCommands applies new commands from both sources. A manual request, a release and a change of
-// flatten each get a command record before the tick's record. Reduce-only mode and trading hours
-// appear only in the tick's record.
+// takeCommands applies new commands from both sources. A manual request, a release, and a change of
+// flatten or of the RiskPolicy each get a command record before the tick's record. Reduce-only mode
+// and trading hours appear only in the tick's record.
 func (l *Loop) takeCommands(obs *core.Observation) error {
 	if err := l.takeRequests(obs.MS); err != nil {
 		return err
 	}
+	policy := l.latestPolicy()
+	if err := l.recordPolicy(obs.MS, policy); err != nil {
+		return err
+	}
+	obs.PolicyUnreadable = l.unreadable(policy)
 	c := l.Leadership.Commands()
 	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
 	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident

@@ -77,7 +77,7 @@ func (l *Loop) commitStep(step *core.Step) (seq uint64, orderID string, err erro
 	}
 	l.due.step = step
 	if step.Began {
-		l.Log.Info("the stop check began an exit", "why", string(step.Exit), "price", step.Price.String())
+		l.Log.Info("an exit began between ticks", "why", string(step.Exit), "price", step.Price.String())
 	}
 	l.Leadership.Progress() // several steps may follow each other, each with its own deadline
 	return receipt.Seq, core.OrderID(receipt.Leaf), nil

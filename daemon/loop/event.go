@@ -30,6 +30,8 @@ type Status struct {
 	// passes. Both are zero without Parts.Preflight.
 	Preflight    preflight.Result
 	PreflightDue bool
+	// Policy is nil without Parts.Policy.
+	Policy *PolicyStatus
 }
 
 // TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
@@ -54,7 +56,7 @@ type Metrics interface {
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
-	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Fault: l.fault}
+	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Fault: l.fault, Policy: l.policyStatus()}
 	s.Preflight, s.PreflightDue = l.preflight.result, l.Preflight && !l.preflight.passed
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""

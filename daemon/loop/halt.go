@@ -38,6 +38,8 @@ const (
 	HaltLedgerNewOrigin HaltReason = "LedgerNewOrigin"
 	// HaltAnotherMarket: the ledger's market differs from the configured one.
 	HaltAnotherMarket HaltReason = "AnotherMarket"
+	// HaltAnotherSecret: the ledger's position or open order is on the account of another Secret.
+	HaltAnotherSecret HaltReason = "AnotherSecret"
 
 	// The folder of manual requests cannot be read.
 	HaltCommandsUnreadable HaltReason = "CommandsUnreadable"
@@ -93,6 +95,17 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 	}
 	l.Log.Error(err, "the ledger failed", "then", result)
 	return &HaltError{halt.Reason, fmt.Errorf("%w; %s", halt.Err, result)}
+}
+
+// checkSecret returns a *HaltError if the position or an open order may be on another account. last
+// is the previous boot record, or nil.
+func (l *Loop) checkSecret(last *core.Boot) error {
+	secret := l.Config.Venue.Secret
+	if last == nil || last.Secret == "" || last.Secret == secret || l.state.Position.Qty == 0 && l.state.Open == nil {
+		return nil
+	}
+	return &HaltError{HaltAnotherSecret, fmt.Errorf("spec.venue.%s.secretRef.name: expected %s, whose account has the ledger's position or "+
+		"open order, found %s; set it back until the agent is flat", l.Config.Venue.Kind, last.Secret, secret)}
 }
 
 // checkNoStop returns a *HaltError if a new ledger would begin under another agent's stop order,

@@ -39,7 +39,7 @@ type Ledger interface {
 }
 
 // Parts holds the loop's dependencies. All are required except Check, Strategy, Bars, Candles,
-// Inbox, Unproven, Preflight, GuardOnly, WatchDisk, OnTick, OnIdle, Metrics and Local.
+// Inbox, Unproven, Preflight, GuardOnly, Policy, WatchDisk, OnTick, OnIdle, Metrics and Local.
 type Parts struct {
 	Config *config.Config
 	// Specs are the nine specs in their engines.
@@ -50,6 +50,8 @@ type Parts struct {
 	Preflight bool
 	// GuardOnly returns the fault that makes the next tick reduce-only, or nil.
 	GuardOnly func() error
+	// Policy delivers the RiskPolicy of a Live agent in a cluster: see policy.go.
+	Policy Policy
 	// Gather returns a quote from every source, in the configured order. ms is the tick's Unix time
 	// in milliseconds.
 	Gather func(ctx context.Context, tick uint64, ms int64) []guard.Quote
@@ -86,7 +88,7 @@ type Parts struct {
 	Log     logr.Logger
 	// Local delivers manual requests from this machine.
 	Local *command.Inbox
-	// Boot is the boot record. The loop fills in rules, parameters, engine and baseline.
+	// Boot is the boot record. The loop fills in rules, parameters, Secret, engine and baseline.
 	Boot core.Boot
 }
 
@@ -155,6 +157,9 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 			"the ledger's position is held at %s, and the configuration names %s; use another ledger folder",
 			cmp.Or(recovered.Boot.Market, "the paper venue"), cmp.Or(p.Boot.Market, "the paper venue"))}
 	}
+	if err := l.checkSecret(recovered.Boot); err != nil {
+		return nil, err
+	}
 	if why := l.state.Halted; why != "" && !l.requestsWait() {
 		l.boot = *recovered.Boot
 		return l, manualHaltError(why)
@@ -165,7 +170,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 	}
 	l.Executor = execution.New(execution.Deps{
 		State: &l.state, Commit: l.commitOutcome, Margin: func() time.Duration { return l.Leadership.Margin() },
-		CommitStep: l.commitStep, CommitTook: func() time.Duration { return l.commitTook }, Lease: l.leaseState,
+		CommitStep: l.commitStep, CommitTook: func() time.Duration { return l.commitTook }, Lease: l.leaseState, BuyTime: l.buyTime,
 		Raise: l.raise, OnOutcome: l.countOrder, Venue: v, Params: &l.boot.Params, Tick: &p.Config.Tick, Clock: &l.Clock, Log: p.Log,
 	})
 	ctx, cancel := p.Clock.WithTimeout(ctx, p.Config.Tick.Deadline)
@@ -200,6 +205,7 @@ func New(ctx context.Context, p Parts, recovered *replay.Replayer) (*Loop, error
 // writeBoot commits the boot record of this process's start.
 func (l *Loop) writeBoot(ctx context.Context, first bool) error {
 	l.boot.Rules, l.boot.Params, l.boot.Config = core.Rules, l.Config.Params, "sha256:"+l.Config.Digest
+	l.boot.Secret = l.Config.Venue.Secret
 	l.boot.Baseline = l.Executor.Venue.Account(ctx)
 	if first {
 		if err := l.checkNoStop(ctx); err != nil {

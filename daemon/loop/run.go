@@ -49,6 +49,7 @@ func (l *Loop) Run(ctx context.Context) error {
 			case <-ctx.Done():
 				return l.stop(context.WithoutCancel(ctx))
 			case <-arrived:
+			case <-l.policyChanged(): // Between is due now
 			case <-beat:
 				waiting = l.waitsForEngine()
 			case <-alive.C:

@@ -53,7 +53,11 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 	if !facts.Fresh.OK {
 		obs.Account.Bid = l.Executor.Bid() //nolint:contextcheck // it has a deadline of its own, so that it takes no time from the specs
 	}
-	obs.Expires = l.Executor.Expires(l.Executor.OrderLife() + l.commitTook)
+	life := l.Executor.OrderLife() + l.commitTook
+	if verdicts.Out.Buy && l.state.Position.Qty == 0 {
+		life = min(life, l.buyTime())
+	}
+	obs.Expires = l.Executor.Expires(life)
 	var next core.State
 	next, *decision = core.Decide(&l.boot.Params, l.state, obs, *facts, &verdicts)
 

@@ -145,6 +145,8 @@ var (
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
 	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning threshold, or can't be read.")
 	preflightDesc   = desc("taud_preflight", "1 for the state of a Live daemon's preflight. Pending and Failed block buys.", "state")
+	killSwitchDesc  = desc("taud_policy_kill_switch", "1 while the RiskPolicy's kill switch is engaged, by mode: CloseOnly or Flatten.", "mode")
+	policyDesc      = desc("taud_policy", "1 for a Live daemon's verdict on the RiskPolicy. Violated, Required and Unreadable block buys.", "verdict")
 	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
 	priceDesc       = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
@@ -173,7 +175,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
-		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc, preflightDesc,
+		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc, preflightDesc, killSwitchDesc, policyDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
 		equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
 	} {
@@ -234,6 +236,12 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	set(diskDesc, bit(st.DiskLow))
 	if r.Preflight != "" {
 		set(preflightDesc, 1, string(r.Preflight))
+	}
+	if p := r.Policy; p != nil && !halted { // a halt's report is only the last known state
+		set(policyDesc, 1, string(p.Verdict))
+		if p.KillSwitch != "" {
+			set(killSwitchDesc, 1, string(p.KillSwitch))
+		}
 	}
 	set(freshDesc, bit(r.OracleFresh))
 	for _, src := range st.Sources {

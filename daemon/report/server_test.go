@@ -225,6 +225,7 @@ func TestMetricsGolden(t *testing.T) {
 	n.Report.Position = v1alpha1.PositionReport{Quantity: "10", RealizedPnL: "-1.25", Value: "1005", PnLToday: "-12.4"}
 	n.Report.Capital, n.Report.MaxLossPerDay, n.DailyLossLimit = "10000", "500", "200"
 	n.Report.Ledger, n.Report.Preflight = &v1alpha1.LedgerReport{Size: 12}, v1alpha1.PreflightFailed
+	n.Report.Policy = &v1alpha1.PolicyReport{KillSwitch: v1alpha1.KillSwitchFlatten, Verdict: v1alpha1.PolicyCompliant}
 	n.Equity, n.DiskLow, n.Anomalies = "10000.5", true, []string{"VenueUnreachable", "OracleStale", "VenueUnreachable"}
 	n.Sources = []Source{
 		{Name: "a", OK: true, Price: "100.5", Confidence: "0.25", AgeMillis: new(int64(1250)), ClockAheadMillis: new(int64(-2000))},

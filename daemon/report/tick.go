@@ -170,7 +170,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
 		Ledger:     LedgerHead(r.ledger),
 		OpenIntent: s.Open != nil && !s.Protected() || status.Reconciling, ExchangeStop: ExchangeStop(&status.Boot.Params, s),
-		Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly,
+		Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly, Policy: policyReport(status),
 	}
 	if u := status.Unresolved; u != nil {
 		out.UnresolvedOrder = &v1alpha1.UnresolvedOrder{

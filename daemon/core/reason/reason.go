@@ -23,6 +23,10 @@ const (
 	Reconciling         Code = "Reconciling"
 	Cooldown            Code = "Cooldown"
 	RiskLimit           Code = "RiskLimit"
+	KillSwitch          Code = "KillSwitch"
+	PolicyViolated      Code = "PolicyViolated"
+	PolicyRequired      Code = "PolicyRequired"
+	PolicyUnreadable    Code = "PolicyUnreadable"
 	ReduceOnly          Code = "ReduceOnly"
 	SpecsNotProven      Code = "SpecsNotProven"
 	PreflightNotPassed  Code = "PreflightNotPassed"
@@ -46,6 +50,7 @@ const (
 	MaxPositionSize Code = "MaxPositionSize"
 	CapitalExceeded Code = "CapitalExceeded"
 	MaxDailyLoss    Code = "MaxDailyLoss"
+	MaxTotalLoss    Code = "MaxTotalLoss"
 	NoEquity        Code = "NoEquity"
 	MaxDrawdown     Code = "MaxDrawdown"
 	StopLoss        Code = "StopLoss"
@@ -53,7 +58,8 @@ const (
 	TakeProfit      Code = "TakeProfit"
 )
 
-// Why an order is submitted, besides the risk limits, StalePrices, FailureEcho and Flatten.
+// Why an order is submitted, besides the risk limits, StalePrices, FailureEcho, Flatten,
+// KillSwitch and PolicyViolated.
 const (
 	Kernel         Code = "Kernel"
 	StrategyFlat   Code = "StrategyFlat"

@@ -166,6 +166,10 @@ func state(s *report.Status) (level, text string) {
 		return "warn", quarantined(&r.Quarantine)
 	case r.Draining:
 		return "warn", "Flattening: selling the position, buys are blocked"
+	case r.Policy != nil && r.Policy.KillSwitch != "":
+		return "warn", "The kill switch is set to " + plain(string(r.Policy.KillSwitch)) + ": buys are blocked"
+	case r.Policy.Restricts():
+		return "warn", strings.TrimSuffix("The RiskPolicy blocks buys ("+plain(string(r.Policy.Verdict))+"): "+plain(r.Policy.Message), ": ")
 	case r.Preflight == v1alpha1.PreflightFailed:
 		return "warn", "The preflight failed: buys are blocked until it passes"
 	case r.StrategyDown != "":

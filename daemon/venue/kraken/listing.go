@@ -20,6 +20,7 @@ const maxPages = 40
 type listing struct {
 	since int64 // Unix milliseconds
 	from  int64 // the same on the exchange's clock
+	until int64 // Unix seconds on the exchange's clock; 0 if that clock is unknown
 	seen  int64 // closed orders read so far, of any pair
 	ids   []string
 	buys  []credential.Buy
@@ -54,7 +55,8 @@ func (l *listing) add(p *pair, list map[string]order) error {
 //
 // On a shared account, the list may take more calls than the rate limit allows at once. So after an
 // error, the next call for the same time resumes at the page that failed. Pages are newest first:
-// an order that closes meanwhile makes others appear twice, but none is skipped.
+// an order that closes meanwhile makes others appear twice, but none is skipped. The list ends
+// soon after the first call, so that a busy neighbour can't keep it growing.
 func (v *Venue) OrdersSince(ctx context.Context, ms int64) ([]string, error) {
 	l, err := v.list(ctx, ms)
 	if err != nil {
@@ -75,6 +77,9 @@ func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
 		if skew := v.clock.project(now).Sub(now); skew.Abs() > optionalTimeout { // less may be the reading's own error
 			begun.from += skew.Milliseconds()
 		}
+		if !v.clock.at.IsZero() { // an order that is in flight now has a deadline at most maxLead ahead
+			begun.until = v.clock.project(now).Add(maxLead+listsLag).Unix() + 1
+		}
 		if err := begun.add(v.pair, open); err != nil {
 			return nil, err
 		}
@@ -88,6 +93,9 @@ func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
 	for range maxPages {
 		var closed closedOrders
 		form := url.Values{"start": {start}, "closetime": {"open"}, "ofs": {strconv.FormatInt(l.seen, 10)}}
+		if l.until != 0 {
+			form.Set("end", strconv.FormatInt(l.until, 10))
+		}
 		if f := v.paused(v.client.private(ctx, "ClosedOrders", form, &closed)); f != nil {
 			return nil, fmt.Errorf("closed orders: %w", f)
 		}

@@ -121,7 +121,7 @@ func (s *Server) match() {
 		return
 	}
 	for _, o := range s.orders {
-		if o.Status != "open" || o.Foreign {
+		if o.Status != "open" || o.Foreign || o.Pair != s.options.Pair {
 			continue
 		}
 		if o.Trigger > 0 && len(s.bids) > 0 && s.bids[0].Price <= o.Trigger {
@@ -227,7 +227,11 @@ const pageSize = 50
 func (s *Server) list(form url.Values, open bool) (all []listed) {
 	id := form.Get("cl_ord_id")
 	after, _ := strconv.ParseInt(form.Get("start"), 10, 64)
+	until, _ := strconv.ParseInt(form.Get("end"), 10, 64)
 	for _, o := range slices.Backward(s.shown()) {
+		if form.Has("end") && o.Opened.Unix() > until {
+			continue
+		}
 		if (o.Status == "open") != open || id != "" && o.ClientID != id || form.Has("start") && o.Opened.Unix() <= after {
 			continue
 		}

@@ -43,6 +43,9 @@ type Options struct {
 	Calls, CallsPerSecond float64
 	// LongIDs formats client order IDs as UUIDs with dashes.
 	LongIDs bool
+	// SameAccount, if set, makes this server another key and pair of that server's account. They
+	// share balances and orders, and Balances is ignored.
+	SameAccount *Server
 }
 
 // Server is an http.Handler. It is safe for concurrent use.
@@ -50,14 +53,12 @@ type Server struct {
 	options Options
 	secret  []byte
 
-	mu       sync.Mutex
+	*account
 	nonce    int64
 	calls    float64
 	callsAt  time.Time
-	balances map[string]fixed.Value
 	bids     []Level // best first
 	asks     []Level
-	orders   []*Order
 	hold     bool
 	hidden   int // how many of the newest orders the lists do not show yet
 	lag      time.Duration
@@ -67,6 +68,13 @@ type Server struct {
 	log      []string
 
 	permissions []string // of the key; nil for the usual ones
+}
+
+// account is what the servers of one account share. mu also guards their other fields.
+type account struct {
+	mu       sync.Mutex
+	balances map[string]fixed.Value
+	orders   []*Order
 }
 
 // Level is one price level of the order book.
@@ -116,9 +124,13 @@ func New(o Options) *Server {
 	if o.TickSize == 0 {
 		o.TickSize = step(o.PairDecimals)
 	}
-	s := &Server{options: o, secret: secret, balances: map[string]fixed.Value{}, callsAt: o.Now()}
+	s := &Server{options: o, secret: secret, account: &account{balances: map[string]fixed.Value{}}, callsAt: o.Now()}
 	s.rules = Rules{
 		Status: "online", TickSize: o.TickSize, OrderMinimum: fixed.One / 500, LotDecimals: o.LotDecimals, BaseDecimals: 10, FeeBps: o.FeeBps,
+	}
+	if o.SameAccount != nil {
+		s.account = o.SameAccount.account
+		return s
 	}
 	for asset, v := range o.Balances {
 		s.balances[asset] = v

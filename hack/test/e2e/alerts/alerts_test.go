@@ -34,12 +34,13 @@ import (
 type trouble struct {
 	agent, cause, spec string
 	alerts             []string
+	// onDesk puts the agent into the namespace that gets a RiskPolicy.
+	onDesk bool
 	// begin lets it go wrong. Without it, the agent is in trouble from the beginning.
 	begin func(*testing.T, *agent)
 }
 
-// troubles returns them all. FEED, EXCHANGE, DENYING, RESTRICTED and COSTLY in a spec are addresses
-// of the outside world.
+// troubles returns them all. The words in capitals in a spec are addresses of the outside world.
 func troubles(o *outside) []trouble {
 	return []trouble{
 		{
@@ -164,6 +165,20 @@ func troubles(o *outside) []trouble {
 			alerts: []string{"TauDaemonPreflightFailing"},
 		},
 		{
+			agent: "switched", cause: "a policy with a kill switch has no allocation for it", onDesk: true,
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: SWITCHED, secretRef: {name: switched}}},
+			  economics: {capital: "100000"}, risk: {maxDailyLossBps: 9000},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonKillSwitch", "TauDaemonPolicyViolated"}, begin: engageKillSwitch,
+		},
+		{
+			agent: "forbidden", cause: "it may not read the policy", onDesk: true,
+			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: FORBIDDEN, secretRef: {name: forbidden}}},
+			  economics: {capital: "100000"}, risk: {maxDailyLossBps: 9000},
+			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
+			alerts: []string{"TauDaemonPolicyUnreadable"},
+		},
+		{
 			agent: "refused", cause: "its spec asks for an image that the operator does not allow", spec: `{pod: {image: registry.test/mine}}`,
 			alerts: []string{"TauDaemonStalled"},
 		},
@@ -173,6 +188,7 @@ func troubles(o *outside) []trouble {
 // outside is the world that the agents ask.
 type outside struct {
 	feed, exchange, denying, restricted, costly *httptest.Server
+	switched, forbidden                         *httptest.Server
 	kraken                                      *krakentest.Server
 	silent, gapped                              atomic.Bool
 }
@@ -192,6 +208,9 @@ func newOutside(t *testing.T) *outside {
 	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
 	t.Cleanup(o.denying.Close)
 	restricted := krakentest.New(options)
+	o.switched, o.forbidden = httptest.NewTLSServer(krakentest.New(options)), httptest.NewTLSServer(krakentest.New(options))
+	t.Cleanup(o.switched.Close)
+	t.Cleanup(o.forbidden.Close)
 	options.FeeBps = 500
 	costly := krakentest.New(options)
 	o.costly = httptest.NewTLSServer(costly)
@@ -298,22 +317,26 @@ func TestEveryAlertArrivesForItsCause(t *testing.T) {
 
 	all := troubles(o)
 	addresses := strings.NewReplacer("FEED", o.feed.URL, "EXCHANGE", o.exchange.URL, "DENYING", o.denying.URL, "RESTRICTED", o.restricted.URL,
-		"COSTLY", o.costly.URL)
-	n.declare(t, "steady", steady)
+		"COSTLY", o.costly.URL, "SWITCHED", o.switched.URL, "FORBIDDEN", o.forbidden.URL)
+	desk, forbidding := n.newDesk(t)
+	namespaces := map[bool]string{false: n.namespace, true: desk}
+	n.declare(t, n.namespace, "steady", steady)
 	for _, trouble := range all {
-		n.declare(t, trouble.agent, addresses.Replace(trouble.spec))
+		n.declare(t, namespaces[trouble.onDesk], trouble.agent, addresses.Replace(trouble.spec))
 	}
-	n.boot(t, "steady", n.server.Host)
+	n.boot(t, n.namespace, "steady", n.server.Host)
 	agents := map[string]*agent{}
 	for _, trouble := range all {
 		switch trouble.agent {
 		case "refused": // has no pod
 		case "cut-off":
 			address, shut := n.door(t)
-			agents[trouble.agent] = n.boot(t, trouble.agent, address)
+			agents[trouble.agent] = n.boot(t, n.namespace, trouble.agent, address)
 			agents[trouble.agent].cutOff = shut
+		case "forbidden":
+			agents[trouble.agent] = n.boot(t, desk, trouble.agent, forbidding)
 		default:
-			agents[trouble.agent] = n.boot(t, trouble.agent, n.server.Host)
+			agents[trouble.agent] = n.boot(t, namespaces[trouble.onDesk], trouble.agent, n.server.Host)
 		}
 	}
 	scrapes, service := n.scrapes(t, "config/monitoring", "PodMonitor"), &corev1.Service{}

@@ -164,9 +164,9 @@ type agent struct {
 }
 
 // declare creates a TauDaemon. Its specs are YAML, and a later one counts more.
-func (n *node) declare(t *testing.T, name string, specs ...string) {
+func (n *node) declare(t *testing.T, namespace, name string, specs ...string) {
 	t.Helper()
-	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: n.namespace, Name: name}}
+	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	const usual = `{economics: {tradeQuantity: "1"}, tick: {interval: 1s, deadline: 5s}, ledger: {volume: {size: 32Mi}}}`
 	for _, spec := range append([]string{usual}, specs...) {
 		must(t, yaml.UnmarshalStrict([]byte(spec), &td.Spec))
@@ -176,17 +176,17 @@ func (n *node) declare(t *testing.T, name string, specs ...string) {
 
 // boot starts the pod that the operator wants for a TauDaemon. The daemon reaches the API server at
 // an address, which a test can cut off.
-func (n *node) boot(t *testing.T, name, api string) *agent {
+func (n *node) boot(t *testing.T, namespace, name, api string) *agent {
 	t.Helper()
 	set := &appsv1.StatefulSet{}
 	until(t, "the StatefulSet of "+name, func() bool {
-		return n.api.Get(t.Context(), client.ObjectKey{Namespace: n.namespace, Name: desired.ChildName(name)}, set) == nil
+		return n.api.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: desired.ChildName(name)}, set) == nil
 	})
 	seen := fmt.Appendf(nil, `{"status":{"observedGeneration":%d}}`, set.Generation)
 	must(t, n.api.Status().Patch(t.Context(), set.DeepCopy(), client.RawPatch(types.MergePatchType, seen)))
 	a := &agent{t: t, node: n, name: name, root: filepath.Join(n.dir, name)}
 	a.pod = n.place(t, metav1.ObjectMeta{
-		Namespace: n.namespace, Name: desired.PodName(name),
+		Namespace: namespace, Name: desired.PodName(name),
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
 	}, &set.Spec.Template)
 

@@ -35,8 +35,8 @@ func TestRecordAHealthyHour(t *testing.T) {
 	}
 	n := newNode(t)
 	n.operator(t)
-	n.declare(t, "eth", steady, `{tick: {interval: 10s}, risk: {maxPositionTicks: 60}}`)
-	n.boot(t, "eth", n.server.Host)
+	n.declare(t, n.namespace, "eth", steady, `{tick: {interval: 10s}, risk: {maxPositionTicks: 60}}`)
+	n.boot(t, n.namespace, "eth", n.server.Host)
 	pods := &corev1.PodList{}
 	must(t, n.api.List(t.Context(), pods))
 	until(t, "a healthy agent and an operator that leads", func() bool {

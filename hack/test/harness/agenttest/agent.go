@@ -84,6 +84,8 @@ type Agent struct {
 	Inbox    *strategy.Inbox
 	// NewCandles, if set, creates a process's source of candles.
 	NewCandles func(c *config.Config, s *core.State) loop.Candles
+	// Policy, if set, delivers the RiskPolicy.
+	Policy loop.Policy
 	// Local delivers manual requests.
 	Local *command.Inbox
 
@@ -204,7 +206,7 @@ func (a *Agent) TryStart() error {
 	a.Must(err)
 	a.reporter = report.NewReporter(a.Server, leadership, led, &recovered.State, a.Log)
 	parts := loop.Parts{
-		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local,
+		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local, Policy: a.Policy,
 		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot,
 		NewVenue: func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
 		OnTick:   func(e *loop.TickEvent) { a.event = e; a.reporter.Tick(e) },

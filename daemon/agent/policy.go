@@ -1,0 +1,27 @@
+package agent
+
+import (
+	"context"
+	"os"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/policy"
+)
+
+// pollPolicy returns loop.Parts.Policy, which is nil unless the agent is Live and in a cluster. It
+// polls in the background until d.stopPolicy is called.
+func (d *daemon) pollPolicy(ctx context.Context) loop.Policy {
+	if d.api == nil || d.Config.Mode != config.ModeLive {
+		return nil
+	}
+	p := policy.NewPoller(policy.Options{
+		Get: d.api.RiskPolicy, Agent: d.Config.Resource, OwnSpecs: !d.proofRequest().Bundled(),
+		Required: os.Getenv(agentspec.EnvRequirePolicy) != "", Now: lease.Boottime, Log: d.log.WithName("policy"),
+	})
+	ctx, d.stopPolicy = context.WithCancel(ctx)
+	go p.Run(ctx)
+	return p
+}

@@ -1,0 +1,29 @@
+package agent
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+func TestOnlyALiveDaemonInAClusterPollsThePolicy(t *testing.T) {
+	s, err := load(folder(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if (&daemon{Setup: s, api: newLease(nil)}).pollPolicy(t.Context()) != nil {
+		t.Error("on paper: expected no policy, found one")
+	}
+	if s.Config.Mode = config.ModeLive; (&daemon{Setup: s}).pollPolicy(t.Context()) != nil {
+		t.Error("outside a cluster: expected no policy, found one")
+	}
+	for required, want := range map[string]core.PolicyVerdict{"": core.PolicyAbsent, "true": core.PolicyRequired} {
+		t.Setenv(agentspec.EnvRequirePolicy, required)
+		p := (&daemon{Setup: s, api: newLease(nil)}).pollPolicy(t.Context())
+		if <-p.Changed(); p.Latest().Policy.Verdict != want {
+			t.Errorf("required %q: expected %s, found %+v", required, want, p.Latest().Policy)
+		}
+	}
+}

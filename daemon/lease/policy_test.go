@@ -1,0 +1,46 @@
+package lease
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/client-go/rest"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+func TestOnlyA404MeansThatThereIsNoRiskPolicy(t *testing.T) {
+	const json, status = "application/json", `{"kind":"Status","apiVersion":"v1","status":"Failure",`
+	for name, c := range map[string]struct {
+		code            int
+		kind, body      string
+		found, notFound bool
+	}{
+		"a policy":  {200, json, `{"metadata":{"annotations":{"taudaemon.io/kill-switch":"Flatten"}}}`, true, false},
+		"no policy": {404, json, status + `"reason":"NotFound","code":404}`, false, true},
+		"no CRD":    {404, "text/plain", "404 page not found", false, true},
+		"forbidden": {403, json, status + `"reason":"Forbidden","code":403}`, false, false},
+		"cut off":   {200, json, `{"metadata":`, false, false},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if want := "/apis/taudaemon.io/v1alpha1/namespaces/trading/riskpolicies/default"; r.RequestURI != want {
+				t.Errorf("expected a request for %s, found %s", want, r.RequestURI)
+			}
+			w.Header().Set("Content-Type", c.kind)
+			w.WriteHeader(c.code)
+			_, _ = io.WriteString(w, c.body)
+		}))
+		t.Cleanup(server.Close)
+		api, err := NewClient(&rest.Config{Host: server.URL}, "trading", "eth-usd-taud")
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := api.RiskPolicy(t.Context())
+		if (err == nil) != c.found || apierrors.IsNotFound(err) != c.notFound || c.found && p.KillSwitch() != v1alpha1.KillSwitchFlatten {
+			t.Errorf("%s: expected found %t and NotFound %t, got %+v, %v", name, c.found, c.notFound, p, err)
+		}
+	}
+}

@@ -1,0 +1,284 @@
+package loop_test
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/policy"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+var errForbidden = apierrors.NewForbidden(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource}, "default", errors.New("no Role"))
+
+// desk is an agent under a RiskPolicy. It polls before each tick.
+type desk struct {
+	*agenttest.Agent
+	poller *policy.Poller
+	// stored is the API server's policy, or nil. Its response is err if that is set, and takes latency.
+	stored  *v1alpha1.RiskPolicy
+	err     error
+	latency time.Duration
+}
+
+// newDesk returns a compliant agent that has not started. It trades on paper, and is judged as Live.
+func newDesk(t *testing.T, required bool, spec ...string) *desk {
+	d := &desk{Agent: agenttest.New(t, spec...), stored: &v1alpha1.RiskPolicy{Spec: v1alpha1.RiskPolicySpec{
+		Allocations: []v1alpha1.Allocation{{Name: "test", Market: "ETH/USD", SecretRef: v1alpha1.SecretReference{Name: "kraken"}, Capital: "2000"}},
+		Limits:      v1alpha1.PolicyLimits{MaxDailyLossBps: new(int32(10000))},
+	}}}
+	d.stored.UID, d.stored.Generation = "uid", 1
+	d.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+	live := configtest.New(t, config.Machine{}, configtest.Live, `market: ETH/USD
+economics: {tradeQuantity: "1"}
+oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
+venue: {kraken: {secretRef: {name: kraken}}}`)
+	d.poller = policy.NewPoller(policy.Options{Get: d.get, Agent: live.Resource, Required: required, Now: d.Clock.Elapsed, Log: logr.Discard()})
+	d.Policy = d.poller
+	d.Wait = func() { d.Clock.Advance(time.Second); d.poll() }
+	return d
+}
+
+func (d *desk) get(context.Context) (*v1alpha1.RiskPolicy, error) {
+	if d.Clock.Advance(d.latency); d.stored == nil && d.err == nil {
+		return nil, apierrors.NewNotFound(schema.GroupResource{Resource: v1alpha1.RiskPolicyResource}, "default")
+	}
+	return d.stored, d.err
+}
+
+func (d *desk) poll() { d.poller.Poll(context.Background()) }
+
+func (d *desk) setSwitch(value string) {
+	d.stored.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: value}
+}
+
+func (d *desk) expectVerdict(want v1alpha1.PolicyVerdict, message string) {
+	d.T.Helper()
+	if got := d.Report(v1alpha1.PhaseRunning).Policy; got.Verdict != want || !strings.Contains(got.Message, message) {
+		d.T.Fatalf("expected the verdict %s with %q, found %+v", want, message, got)
+	}
+}
+
+// expectNoBuy runs ticks that would otherwise buy, and checks their explanation.
+func (d *desk) expectNoBuy(code reason.Code, why string) {
+	d.T.Helper()
+	sent := len(d.Market.Sent)
+	d.Tick(8)
+	if last := d.LastTick(); len(d.Market.Sent) != sent || last.Blocked != code || !strings.Contains(explain.Tick(last), why) {
+		d.T.Fatalf("expected no order because of %s (%s), found %+v and %s: %s", code, why, d.Market.Sent[sent:], last.Blocked, explain.Tick(last))
+	}
+}
+
+func (d *desk) finish() {
+	d.T.Helper()
+	if found := d.Anomalies(0); len(found) > 0 {
+		d.T.Errorf("expected no anomaly, found %v", found)
+	}
+	d.Stop()
+	d.CheckReplay()
+}
+
+func TestAKillSwitchOrAViolationSellsWithoutATickAndBlocksBuys(t *testing.T) {
+	for code, change := range map[reason.Code]func(*desk){
+		reason.KillSwitch:     func(d *desk) { d.setSwitch("Flatten") },
+		reason.PolicyViolated: func(d *desk) { d.stored.Generation, d.stored.Spec.Limits.MaxDailyLossBps = 2, new(int32(200)) },
+	} {
+		for _, risk := range []string{"{stopCheckInterval: 0s}", "{stopLossBps: 300, exchangeStop: {}}"} {
+			t.Run(string(code)+" "+risk, func(t *testing.T) {
+				d := newDesk(t, false, "risk: "+risk)
+				d.Start()
+				d.Until("a position", 10, d.Holding)
+				before := *d.stored
+				change(d)
+				d.poll()
+				d.Idle(0)
+				if last := d.Market.Sent[len(d.Market.Sent)-1]; !d.Flat() || last.Reason != code {
+					t.Fatalf("expected an immediate sell for %s, found %+v", code, last)
+				}
+				if got := d.Report(v1alpha1.PhaseRunning).Policy; !got.Saw(d.stored) || !got.Restricts() {
+					t.Errorf("expected a report of the change, found %+v", got)
+				}
+				d.expectNoBuy(code, explain.Reason(code))
+				*d.stored = before
+				d.Until("a new position", 10, d.Holding)
+				d.finish()
+			})
+		}
+	}
+}
+
+func TestRunActsOnAKillSwitchDuringALongInterval(t *testing.T) {
+	d := newDesk(t, false, "risk: {stopCheckInterval: 0s}")
+	d.Edit = func(c *config.Config) { c.Tick.Interval = time.Hour }
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	<-d.poller.Changed()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	d.Loop.OnTick = func(*loop.TickEvent) { d.setSwitch("Flatten"); go d.poll() }
+	d.OnNextOrder(core.Sell, func(core.Action) { cancel() })
+	if d.Must(d.Loop.Run(ctx)); !d.Flat() || d.Steps()[0].Exit != reason.KillSwitch {
+		t.Errorf("expected a step to sell, found %+v", d.Steps())
+	}
+}
+
+func TestCloseOnlyKeepsThePositionAndItsStop(t *testing.T) {
+	d := newDesk(t, false, "risk: {stopLossBps: 300}")
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.setSwitch("a typing error")
+	if d.Tick(2); !d.Holding() {
+		t.Fatalf("expected the position to be kept, found %+v", d.Market.Sent)
+	}
+	d.Price = agenttest.At("96")
+	d.Until("the stop-loss", 1, d.Flat)
+	d.expectNoBuy(reason.KillSwitch, "kill switch")
+	d.finish()
+}
+
+func TestNoPolicyLiftsTheLimitsUnlessOneIsRequired(t *testing.T) {
+	for _, required := range []bool{false, true} {
+		d := newDesk(t, required)
+		d.setSwitch("CloseOnly")
+		d.Start()
+		d.expectNoBuy(reason.KillSwitch, "kill switch")
+		if d.stored = nil; required {
+			d.expectNoBuy(reason.PolicyRequired, "is required")
+			d.expectVerdict(v1alpha1.PolicyRequired, "")
+		} else {
+			d.Until("a position", 1, d.Holding)
+			d.expectVerdict(v1alpha1.PolicyAbsent, "")
+		}
+		d.finish()
+	}
+}
+
+func TestAnUnreadablePolicyBlocksBuysAndNeitherCausesNorDelaysASell(t *testing.T) {
+	d := newDesk(t, false, "risk: {stopLossBps: 300}")
+	d.err = errForbidden
+	d.Start()
+	d.expectNoBuy(reason.PolicyUnreadable, "can't be read")
+	d.err = nil
+	d.Until("a position", 1, d.Holding)
+	d.err = errForbidden
+	d.Clock.Advance(policy.Validity)
+	if d.Tick(2); !d.Holding() {
+		t.Fatalf("expected the position to be kept, found %+v", d.Market.Sent)
+	}
+	d.expectVerdict(v1alpha1.PolicyUnreadable, "forbidden")
+	d.Price = agenttest.At("96")
+	d.Until("the stop-loss", 1, d.Flat)
+	d.expectNoBuy(reason.PolicyUnreadable, "can't be read")
+	d.finish()
+}
+
+func TestNoBuyOutlivesTheCopyOfThePolicy(t *testing.T) {
+	d := newDesk(t, false)
+	d.Edit = func(c *config.Config) { c.Tick.Deadline = time.Minute }
+	d.Start()
+	sent := d.Clock.Now()
+	d.latency = 4 * time.Second // it counts against the copy
+	d.poll()
+	d.latency, d.err = 0, errForbidden
+	d.Until("a position", 10, d.Holding)
+	if got, want := d.Market.Sent[0].Expires, sent.Add(policy.Validity).UnixMilli(); got != want {
+		t.Errorf("expected the buy to expire at %d, found %d", want, got)
+	}
+	d.finish()
+}
+
+func TestARecordedBuyIsDroppedIfThePolicyExpiresOrChanges(t *testing.T) {
+	for name, meanwhile := range map[string]func(*desk){
+		"expires": func(d *desk) { d.err = errForbidden; d.Clock.Advance(policy.Validity) },
+		"changes": func(d *desk) { d.setSwitch("CloseOnly"); d.poll() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t, false)
+			d.Edit = func(c *config.Config) { c.Tick.Deadline = time.Minute }
+			d.Start()
+			d.OnNextOrder(core.Buy, func(core.Action) { meanwhile(d) })
+			d.Tick(10)
+			if out := d.Outcomes(); len(d.Market.Sent) > 0 || len(out) != 1 || !strings.Contains(out[0].Reason, "RiskPolicy") {
+				t.Errorf("expected one buy that was not submitted, found %+v", out)
+			}
+			d.finish()
+		})
+	}
+}
+
+func TestTheTotalLossLimitSellsBetweenTicksAndOutlastsTheDay(t *testing.T) {
+	d := newDesk(t, false, "risk: {stopCheckInterval: 5s}")
+	d.Edit = func(c *config.Config) { c.Tick.Interval = time.Hour }
+	d.stored.Spec.Limits.MaxTotalLossBps = new(int32(20)) // 4 of the allocation's 2000
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.Price = agenttest.At("96.2") // with the fee, a loss of 3.9
+	if d.Idle(10 * time.Second); !d.Holding() {
+		t.Fatalf("expected the position to be kept, found %+v", d.Market.Sent)
+	}
+	d.Price = agenttest.At("96.1")
+	if d.Idle(10 * time.Second); !d.Flat() || d.Market.Sent[1].Reason != reason.MaxTotalLoss {
+		t.Fatalf("expected a sell for %s, found %+v", reason.MaxTotalLoss, d.Market.Sent)
+	}
+	d.Clock.Advance(24 * time.Hour)
+	d.Stop()
+	d.Start()
+	d.expectNoBuy(reason.RiskLimit, "total loss")
+	d.expectVerdict(v1alpha1.PolicyViolated, "expected a loss below 20 bps of 2,000")
+	d.finish()
+}
+
+func TestEachChangeOfThePolicyIsRecordedOnceAndSnapshotsRepeatIt(t *testing.T) {
+	d := newDesk(t, false)
+	d.setSwitch("CloseOnly")
+	d.Start()
+	d.Tick(11)
+	d.Restart() // from a snapshot
+	d.Tick(1)
+	want := &core.Policy{
+		UID: "uid", Generation: 1, KillSwitch: "CloseOnly", Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxDailyLossBps: new(int64(10000))},
+		Allocation: core.PolicyAllocation{Market: "ETH/USD", Secret: "kraken", Capital: 2 * d.State().Capital},
+	}
+	if c := d.Commands(); len(c) != 1 || d.Records()[1].Kind != ledger.KindCommand || !reflect.DeepEqual(c[0].Policy, want) {
+		t.Errorf("expected one record of %+v before the first tick, found %+v", want, c)
+	}
+	if got := d.State().Policy; !reflect.DeepEqual(got, want) {
+		t.Errorf("expected %+v after the restart, found %+v", want, got)
+	}
+	d.finish()
+}
+
+func TestAVerdictDoesNotOutliveItsConfiguration(t *testing.T) {
+	d := newDesk(t, false)
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.stored.Spec.Allocations = nil
+	d.poll()
+	d.Must(d.Loop.Between(t.Context())) // records the violation, and the process ends before it sells
+	d.expectVerdict(v1alpha1.PolicyViolated, "expected a name with an allocation")
+	d.Stop()
+	d.Spec += "risk: {stopLossBps: 300}\n"
+	d.Policy = policy.NewPoller(policy.Options{})
+	d.Start()
+	if d.Tick(1); !d.Holding() {
+		t.Errorf("expected the position to be kept, found %+v", d.Market.Sent)
+	}
+	d.expectVerdict(v1alpha1.PolicyUnreadable, "no recent response")
+	d.finish()
+}

@@ -1,0 +1,97 @@
+package kraken
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// TestTwoAgentsShareAnAccountThroughACrash: one crashes in a buy and tears its ledger's tail. The
+// other keeps trading, and has a stop order resting at the first one's boots.
+func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
+	eth := newTrader(t, func(o *krakentest.Options) {
+		o.Balances["XETH"], o.Balances["XXBT"], o.Balances["ZUSD"] = 0, 0, val("2000")
+	})
+	btc := newTrader(t, func(o *krakentest.Options) {
+		o.SameAccount, o.Now, o.Pair, o.Base = eth.server, eth.Clock.Now, "XXBTZUSD", "XXBT"
+	})
+	btc.Clock, btc.Spec = eth.Clock, btc.Spec+"market: BTC/USD\n"
+	for _, d := range []*trader{eth, btc} {
+		d.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}"
+		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
+	}
+	btc.Start()
+	btc.Until("a working stop", 10, btc.Protected)
+	eth.Start()
+	eth.CrashAtOrder(core.Buy, agenttest.AfterSend)
+	eth.TearTail()
+	btc.Until("a sale", 20, btc.Flat)
+	btc.Until("another working stop", 10, btc.Protected)
+
+	eth.Start()
+	eth.Wait = func() { btc.Tick(1) }
+	eth.Until("the lost buy, with a working stop", 20, eth.Protected)
+	eth.Lease.Command.Flatten, btc.Lease.Command.Flatten = true, true
+	eth.Until("two flat positions", 5, func() bool { return eth.Flat() && btc.Flat() })
+	for _, d := range []*trader{eth, btc} {
+		if found := d.Anomalies(0); len(found) > 0 {
+			t.Errorf("expected no anomaly, found %v", found)
+		}
+		d.Stop()
+		d.CheckReplay()
+	}
+	s, cash := eth.server, eth.State().Cash+btc.State().Cash
+	if s.Balance("XETH") != 0 || s.Balance("XXBT") != 0 || len(s.Stops()) > 0 || s.Balance("ZUSD") != cash {
+		t.Errorf("expected only both ledgers' cash of %s, found %s USD, %s ETH, %s BTC and %+v",
+			cash, s.Balance("ZUSD"), s.Balance("XETH"), s.Balance("XXBT"), s.Stops())
+	}
+}
+
+func TestAnotherSecretHaltsUnlessTheAgentIsFlat(t *testing.T) {
+	const another = "venue: {kraken: {secretRef: {name: another}}}"
+	for name, expose := range map[string]func(*trader){
+		"a position":    func(d *trader) { d.Until("a position", 10, d.Holding); d.Crash() },
+		"an open order": func(d *trader) { d.CrashAtOrder(core.Buy, agenttest.AfterSend) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := startTrader(t)
+			expose(d)
+			records := len(d.Records())
+			d.Spec = liveSpec + another
+			err := d.TryStart()
+			if halt, ok := errors.AsType[*loop.HaltError](err); !ok || halt.Reason != loop.HaltAnotherSecret || len(d.Records()) != records {
+				t.Fatalf("expected a halt and no record, found %v and %d records", err, len(d.Records())-records)
+			}
+			d.Spec, d.Lease.Command.Flatten = liveSpec, true
+			d.Restart()
+			d.Until("a flat position", 12, d.Flat)
+			d.Spec = liveSpec + another
+			d.Restart()
+			d.Stop()
+		})
+	}
+}
+
+func TestOrdersSinceEndsAlthoughANeighbourKeepsTrading(t *testing.T) {
+	m := newMarket(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
+	since := m.clock.Now().UnixMilli()
+	m.do(m.order(core.Buy, "0.01", "2005"))
+	for range 10 {
+		for i := range 500 { // more than the rate limit lets one call read
+			m.server.Place(krakentest.Order{ClientID: fmt.Sprintf("%032x", i), Pair: "XBTUSD", Side: "buy", Status: "closed"})
+		}
+		if got, err := m.venue.OrdersSince(m.ctx(), since); err == nil && len(got) == 1 {
+			return
+		}
+		m.clock.Advance(2 * time.Minute)
+	}
+	t.Error("expected our order within ten calls, found no complete list")
+}
