@@ -84,7 +84,8 @@ func (e *Executor) Submit(observed time.Duration) error {
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why, Transient: true}, submitted)
 	}
 	if open.Side == core.Buy && e.BuyTime() <= 0 { // as for any buy that is cancelled unfilled, no quarantine follows
-		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled, Reason: "not sent: the RiskPolicy has changed, or its copy has expired"}, submitted)
+		const why = "not sent: the RiskPolicy has changed, or its copy has expired"
+		return e.recordStatus(open, venue.OrderStatus{Result: core.Cancelled, Reason: why}, submitted)
 	}
 	return e.recordStatus(open, e.Venue.Do(ctx, venue.OrderOf(open)), submitted)
 }

@@ -28,7 +28,8 @@ func policyReport(status loop.Status) *v1alpha1.PolicyReport {
 			out.Message = clip(err.Error())
 		}
 	case out.Verdict == v1alpha1.PolicyCompliant && err == nil && s.TotalLossReached(equity):
-		out.Verdict, out.Message = v1alpha1.PolicyViolated, fmt.Sprintf("limits.maxTotalLossBps: expected a loss below %d bps of %s by RiskPolicy %s, found %s",
+		out.Verdict = v1alpha1.PolicyViolated
+		out.Message = fmt.Sprintf("limits.maxTotalLossBps: expected a loss below %d bps of %s by RiskPolicy %s, found %s",
 			*s.Policy.Limits.MaxTotalLossBps, explain.Amount(s.Policy.Allocation.Capital.String()), v1alpha1.RiskPolicyName,
 			explain.Amount((s.Capital-s.Burned-equity).String()))
 	}

@@ -9,6 +9,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
+// EnvRequirePolicy names the variable by which the operator tells a Live daemon to buy nothing while
+// its namespace has no RiskPolicy.
+const EnvRequirePolicy = "TAUD_REQUIRE_POLICY"
+
 // Violations returns every way in which an agent is outside a RiskPolicy, in a fixed order. An
 // agent in mode Paper has none. The result is the same for td and for ForDaemon(td), so the
 // operator and the daemon agree.
