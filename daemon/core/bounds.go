@@ -127,7 +127,9 @@ func (p *Proposal) Clip() { p.Why, p.Missing = Clip(p.Why), Clip(p.Missing) }
 func (v *Verdicts) Clip() { v.Err = clip(v.Err, maxEngineText) }
 
 // Clip bounds the command's texts. Its Policy must be clipped already.
-func (c *Command) Clip() { c.Incident, c.Halt = Clip(c.Incident), Clip(c.Halt) }
+func (c *Command) Clip() {
+	c.Incident, c.Halt, c.Violation = Clip(c.Incident), Clip(c.Halt), Clip(c.Violation)
+}
 
 // Clip bounds the shutdown's texts.
 func (s *Shutdown) Clip() { s.Reason, s.Reconciling = Clip(s.Reason), Clip(s.Reconciling) }

@@ -40,6 +40,7 @@ var ownLengths = map[string]int{
 	"Quarantine.Incident": 21, "Quarantine.ManualReasons": 200,
 	"State.Config": 71, "State.Specs[]": 71, "State.Words[]": contract.MaxStateValues/int(contract.Count) + 1,
 	"State.Prices": maxWindow + 1, "State.Volumes": maxWindow, "State.Resolved": 8,
+	"Policy.KillSwitch": len("CloseOnly"), "Policy.Verdict": len(core.PolicyCompliant),
 }
 
 // inflate returns a T whose every field has its widest encoding. Unbounded strings become text, and
@@ -51,6 +52,8 @@ func inflate[T any](text string) *T {
 		switch v.Kind() {
 		case reflect.Bool:
 			v.SetBool(true)
+		case reflect.Int32:
+			v.SetInt(math.MinInt32)
 		case reflect.Int, reflect.Int64:
 			if v.SetInt(-math.MaxInt64); field == "State.Prices[]" || field == "State.Volumes[]" { // never negative
 				v.SetInt(math.MaxInt64)
@@ -59,10 +62,10 @@ func inflate[T any](text string) *T {
 			v.SetUint(math.MaxUint64)
 		case reflect.String:
 			switch {
-			case v.Type() != reflect.TypeFor[string](): // a code
-				v.SetString(strings.Repeat("x", 24))
 			case own:
 				v.SetString(strings.Repeat("x", n))
+			case v.Type() != reflect.TypeFor[string](): // a code
+				v.SetString(strings.Repeat("x", 24))
 			default:
 				v.SetString(text)
 			}

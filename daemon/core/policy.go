@@ -46,20 +46,18 @@ type Policy struct {
 	Allocation PolicyAllocation `json:"allocation,omitzero"`
 	// Verdict is empty from a boot with other settings or specs until the policy is read again.
 	Verdict PolicyVerdict `json:"verdict,omitempty"`
-	// Violation describes, for PolicyViolated, which settings are outside the policy.
-	Violation string `json:"violation,omitempty"`
 }
 
 // PolicyLimits are the policy's ceilings, each nil or zero if it is not set. Only MaxTotalLossBps
 // enters a decision. The others are recorded for auditors.
 type PolicyLimits struct {
-	MaxDailyLossBps      *int64 `json:"max_daily_loss_bps,omitempty"`
-	StopLossBps          *int64 `json:"stop_loss_bps,omitempty"`
-	SlippageBps          *int64 `json:"slippage_bps,omitempty"`
-	EmergencySlippageBps *int64 `json:"emergency_slippage_bps,omitempty"`
-	MaxTotalLossBps      *int64 `json:"max_total_loss_bps,omitempty"`
-	MaxPriceAgeMS        int64  `json:"max_price_age_ms,omitzero"`
-	RequireExchangeStop  bool   `json:"require_exchange_stop,omitempty"`
+	MaxDailyLossBps      *int32 `json:"daily_loss_bps,omitempty"`
+	StopLossBps          *int32 `json:"stop_loss_bps,omitempty"`
+	SlippageBps          *int32 `json:"slippage_bps,omitempty"`
+	EmergencySlippageBps *int32 `json:"emergency_bps,omitempty"`
+	MaxTotalLossBps      *int32 `json:"total_loss_bps,omitempty"`
+	MaxPriceAgeMS        int32  `json:"price_age_ms,omitzero"`
+	RequireExchangeStop  bool   `json:"exchange_stop,omitempty"`
 	// Exchanges is a comma-separated list.
 	Exchanges string `json:"exchanges,omitempty"`
 }
@@ -71,11 +69,14 @@ type PolicyAllocation struct {
 	Capital fixed.Value `json:"capital"`
 }
 
-// Clip bounds the policy's texts.
+// Clip bounds the policy's texts, for which a snapshot has little room. Of a valid policy, it only
+// shortens a Secret's name of more than 64 bytes.
 func (p *Policy) Clip() {
-	const uid, market = 36, 64
-	p.UID, p.Limits.Exchanges, p.Allocation.Market = clip(p.UID, uid+len("…")), clip(p.Limits.Exchanges, market), clip(p.Allocation.Market, market)
-	p.Allocation.Secret, p.Violation = clip(p.Allocation.Secret, maxShortText), clip(p.Violation, maxShortText)
+	const short, secret = 36, 64
+	for _, text := range []*string{&p.UID, &p.Limits.Exchanges, &p.Allocation.Market} {
+		*text = clip(*text, short)
+	}
+	p.Allocation.Secret = clip(p.Allocation.Secret, secret)
 }
 
 // noEntry returns why the policy blocks buys, or "". p may be nil.
@@ -98,7 +99,7 @@ func (p *Policy) unjudged() *Policy {
 		return nil
 	}
 	next := *p
-	next.Verdict, next.Violation = "", ""
+	next.Verdict = ""
 	return &next
 }
 
@@ -123,7 +124,7 @@ func (s *State) TotalLossReached(equity fixed.Value) bool {
 	}
 	var m math
 	loss := m.sub(s.Capital, m.add(equity, s.Burned))
-	limit := m.keep(p.Allocation.Capital.MulBps(*p.Limits.MaxTotalLossBps, fixed.Floor))
+	limit := m.keep(p.Allocation.Capital.MulBps(int64(*p.Limits.MaxTotalLossBps), fixed.Floor))
 	return m.err != nil || loss >= limit
 }
 

@@ -178,6 +178,8 @@ type Command struct {
 	WriteOff Fill `json:"write_off,omitzero"`
 	// Policy replaces the policy in force: see policy.go. It is nil if that is unchanged.
 	Policy *Policy `json:"policy,omitempty"`
+	// Violation describes, for PolicyViolated, which settings are outside the policy.
+	Violation string `json:"violation,omitempty"`
 }
 
 // ApplyCommand returns the state after a command. Incident and Flatten take effect with the next

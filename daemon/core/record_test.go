@@ -280,7 +280,7 @@ var (
 	anyBoot = rapid.Custom(func(t *rapid.T) core.Boot {
 		return core.Boot{
 			Version: text.Draw(t, "version"), Name: text.Draw(t, "name"), PodUID: text.Draw(t, "pod"), BootID: text.Draw(t, "boot"),
-			Mode: text.Draw(t, "mode"), Market: text.Draw(t, "market"), Rules: rapid.Int().Draw(t, "rules"),
+			Mode: text.Draw(t, "mode"), Market: text.Draw(t, "market"), Secret: text.Draw(t, "secret"), Rules: rapid.Int().Draw(t, "rules"),
 			Config: text.Draw(t, "config"), Params: anyParams.Draw(t, "params"), Engine: text.Draw(t, "engine"), Binary: text.Draw(t, "binary"),
 			Specs: anySpecs.Draw(t, "specs"), Baseline: anyAccount.Draw(t, "baseline"),
 			Torn: whole.Draw(t, "torn"), Kept: text.Draw(t, "kept"), LeaseMS: whole.Draw(t, "lease"),
@@ -309,6 +309,7 @@ var (
 			Signal: signal.State{Prices: rapid.SliceOfN(amount, 0, 3).Draw(t, "prices"),
 				Volumes: rapid.SliceOfN(amount, 0, 3).Draw(t, "volumes")},
 			OutcomeAnomalies: rapid.SliceOfN(anyAnomaly, 0, 2).Draw(t, "pending"), Released: text.Draw(t, "ack"), Halted: text.Draw(t, "halted"),
+			Policy:  rapid.Ptr(anyPolicy, true).Draw(t, "policy"),
 			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
 			StoppedOut: rapid.Make[guard.RiskResult]().Draw(t, "stopped out"), SellsWithoutQuorum: whole.Draw(t, "sells"),
 			Rearm: flag.Draw(t, "rearm"), BuyUnfilled: flag.Draw(t, "unfilled"), BalancesUnknownSince: whole.Draw(t, "unknown since"),
@@ -340,6 +341,18 @@ var (
 				Lease: core.LeaseState(text.Draw(t, "lease")), Expires: whole.Draw(t, "expires"), Reconciling: text.Draw(t, "reconciling"),
 				Flatten: flag.Draw(t, "flatten"), NoSell: flag.Draw(t, "no sell"), NoStop: flag.Draw(t, "no stop"),
 				Unforced: flag.Draw(t, "unforced"),
+			},
+		}
+	})
+	anyPolicy = rapid.Custom(func(t *rapid.T) core.Policy {
+		bps := rapid.Ptr(rapid.Int32(), true).Draw(t, "bps")
+		return core.Policy{
+			UID: text.Draw(t, "uid"), Generation: whole.Draw(t, "generation"),
+			KillSwitch: core.KillSwitch(text.Draw(t, "switch")), Verdict: core.PolicyVerdict(text.Draw(t, "verdict")),
+			Allocation: core.PolicyAllocation{Market: text.Draw(t, "market"), Secret: text.Draw(t, "secret"), Capital: amount.Draw(t, "capital")},
+			Limits: core.PolicyLimits{
+				MaxDailyLossBps: bps, StopLossBps: bps, SlippageBps: bps, EmergencySlippageBps: bps, MaxTotalLossBps: bps,
+				MaxPriceAgeMS: rapid.Int32().Draw(t, "age"), RequireExchangeStop: flag.Draw(t, "stop"), Exchanges: text.Draw(t, "exchanges"),
 			},
 		}
 	})

@@ -25,6 +25,8 @@ const minPolicyLife = 5 * time.Second
 type PolicyCopy struct {
 	// Policy is clipped, and nil until a read has succeeded.
 	Policy *core.Policy
+	// Violation is as in core.Command.
+	Violation string
 	// Expires is the time, by Clock.Boot, from which the copy permits no buy.
 	Expires time.Duration
 	// Err is why the latest read failed, or nil.
@@ -79,8 +81,8 @@ func (l *Loop) recordPolicy(ms int64, c PolicyCopy) error {
 	}
 	p := c.Policy
 	l.Log.Info("the RiskPolicy has changed", "generation", p.Generation, "killSwitch", string(p.KillSwitch), "verdict", string(p.Verdict),
-		"violation", p.Violation)
-	return l.command(ms, &core.Command{Flatten: l.flatten, Policy: p})
+		"violation", c.Violation)
+	return l.command(ms, &core.Command{Flatten: l.flatten, Policy: p, Violation: c.Violation})
 }
 
 // policyWanted reports whether a changed policy is due to be recorded between ticks.
@@ -117,6 +119,8 @@ type PolicyStatus struct {
 	// Unreadable is set while there is no valid copy. Err is why the latest read failed, or nil.
 	Unreadable bool
 	Err        error
+	// Violation is that of the latest copy.
+	Violation string
 }
 
 func (l *Loop) policyStatus() *PolicyStatus {
@@ -124,5 +128,5 @@ func (l *Loop) policyStatus() *PolicyStatus {
 		return nil
 	}
 	c := l.Policy.Latest()
-	return &PolicyStatus{Unreadable: l.unreadable(c), Err: c.Err}
+	return &PolicyStatus{Unreadable: l.unreadable(c), Err: c.Err, Violation: c.Violation}
 }

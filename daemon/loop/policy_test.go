@@ -252,7 +252,7 @@ func TestEachChangeOfThePolicyIsRecordedOnceAndSnapshotsRepeatIt(t *testing.T) {
 	d.Restart() // from a snapshot
 	d.Tick(1)
 	want := &core.Policy{
-		UID: "uid", Generation: 1, KillSwitch: "CloseOnly", Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxDailyLossBps: new(int64(10000))},
+		UID: "uid", Generation: 1, KillSwitch: "CloseOnly", Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxDailyLossBps: new(int32(10000))},
 		Allocation: core.PolicyAllocation{Market: "ETH/USD", Secret: "kraken", Capital: 2 * d.State().Capital},
 	}
 	if c := d.Commands(); len(c) != 1 || d.Records()[1].Kind != ledger.KindCommand || !reflect.DeepEqual(c[0].Policy, want) {

@@ -82,7 +82,7 @@ func (p *Poller) Poll(ctx context.Context) {
 	next := loop.PolicyCopy{Expires: sent + Validity}
 	switch found, err := p.o.Get(request); {
 	case err == nil:
-		next.Policy = p.judge(found)
+		next.Policy, next.Violation = p.judge(found)
 	case apierrors.IsNotFound(err) && p.o.Required:
 		next.Policy = &core.Policy{Verdict: core.PolicyRequired}
 	case apierrors.IsNotFound(err):
@@ -107,9 +107,9 @@ func (p *Poller) Poll(ctx context.Context) {
 	}
 }
 
-// judge returns the policy as it applies to the agent.
-func (p *Poller) judge(found *v1alpha1.RiskPolicy) *core.Policy {
-	judged := &core.Policy{
+// judge returns the policy as it applies to the agent, and its violations in one line.
+func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violation string) {
+	judged = &core.Policy{
 		UID: string(found.UID), Generation: found.Generation, KillSwitch: core.KillSwitch(found.KillSwitch()),
 		Limits: limits(&found.Spec.Limits), Verdict: core.PolicyCompliant,
 	}
@@ -118,26 +118,20 @@ func (p *Poller) judge(found *v1alpha1.RiskPolicy) *core.Policy {
 		judged.Allocation = core.PolicyAllocation{Market: string(a.Market), Secret: a.SecretRef.Name, Capital: capital}
 	}
 	if err := agentspec.Violations(p.o.Agent, p.o.OwnSpecs, &found.Spec).Err(agentspec.Origin{}); err != nil {
-		judged.Verdict, judged.Violation = core.PolicyViolated, strings.ReplaceAll(err.Error(), "\n", "; ")
+		judged.Verdict, violation = core.PolicyViolated, strings.ReplaceAll(err.Error(), "\n", "; ")
 	}
 	judged.Clip()
-	return judged
+	return judged, violation
 }
 
 func limits(l *v1alpha1.PolicyLimits) core.PolicyLimits {
-	bps := func(n *int32) *int64 {
-		if n == nil {
-			return nil
-		}
-		return new(int64(*n))
-	}
 	exchanges := make([]string, len(l.Exchanges))
 	for i, e := range l.Exchanges {
 		exchanges[i] = string(e)
 	}
 	return core.PolicyLimits{
-		MaxDailyLossBps: bps(l.MaxDailyLossBps), StopLossBps: bps(l.StopLossBps), SlippageBps: bps(l.SlippageBpsLimit),
-		EmergencySlippageBps: bps(l.EmergencySlippageBps), MaxTotalLossBps: bps(l.MaxTotalLossBps),
-		MaxPriceAgeMS: l.MaxPriceAge.Value().Milliseconds(), RequireExchangeStop: l.RequireExchangeStop, Exchanges: strings.Join(exchanges, ","),
+		MaxDailyLossBps: l.MaxDailyLossBps, StopLossBps: l.StopLossBps, SlippageBps: l.SlippageBpsLimit,
+		EmergencySlippageBps: l.EmergencySlippageBps, MaxTotalLossBps: l.MaxTotalLossBps,
+		MaxPriceAgeMS: int32(l.MaxPriceAge.Value().Milliseconds()), RequireExchangeStop: l.RequireExchangeStop, Exchanges: strings.Join(exchanges, ","),
 	}
 }

@@ -19,7 +19,7 @@ func policyReport(status loop.Status) *v1alpha1.PolicyReport {
 	s, out := status.State, &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyAbsent}
 	if p := s.Policy; p != nil {
 		out.UID, out.Generation, out.KillSwitch = types.UID(p.UID), p.Generation, v1alpha1.KillSwitch(p.KillSwitch)
-		out.Verdict, out.Message = v1alpha1.PolicyVerdict(p.Verdict), p.Violation
+		out.Verdict, out.Message = v1alpha1.PolicyVerdict(p.Verdict), clip(status.Policy.Violation)
 	}
 	switch equity, err := s.Equity(s.LastPrice); {
 	case status.Policy.Unreadable || out.Verdict == "":
@@ -31,7 +31,7 @@ func policyReport(status loop.Status) *v1alpha1.PolicyReport {
 		out.Verdict = v1alpha1.PolicyViolated
 		out.Message = fmt.Sprintf("limits.maxTotalLossBps: expected a loss below %d bps of %s by RiskPolicy %s, found %s",
 			*s.Policy.Limits.MaxTotalLossBps, explain.Amount(s.Policy.Allocation.Capital.String()), v1alpha1.RiskPolicyName,
-			explain.Amount((s.Capital-s.Burned-equity).String()))
+			explain.Amount((s.Capital - s.Burned - equity).String()))
 	}
 	return out
 }
