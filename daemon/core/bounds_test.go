@@ -40,7 +40,7 @@ var ownLengths = map[string]int{
 	"Quarantine.Incident": 21, "Quarantine.ManualReasons": 200,
 	"State.Config": 71, "State.Specs[]": 71, "State.Words[]": contract.MaxStateValues/int(contract.Count) + 1,
 	"State.Prices": maxWindow + 1, "State.Volumes": maxWindow, "State.Resolved": 8,
-	"Policy.KillSwitch": len("CloseOnly"), "Policy.Verdict": len(core.PolicyCompliant),
+	"Action.Side": len(core.Sell), "Policy.KillSwitch": len("CloseOnly"), "Policy.Verdict": len(core.PolicyCompliant),
 }
 
 // inflate returns a T whose every field has its widest encoding. Unbounded strings become text, and
