@@ -10,6 +10,7 @@ import (
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Settings hold the operator's flags and what it detected about the cluster. They apply to every
@@ -76,7 +77,7 @@ func mountSettings(c *applycore.ContainerApplyConfiguration, td *v1alpha1.TauDae
 		c.WithVolumeMounts(applycore.VolumeMount().WithName(certificatesVolume).WithMountPath(certificatesDir).WithReadOnly(true))
 	}
 	if settings.RequirePolicy && td.Spec.Mode == v1alpha1.ModeLive {
-		variables["TAUD_REQUIRE_POLICY"] = "true"
+		variables[agentspec.EnvRequirePolicy] = "true"
 	}
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		c.WithEnv(applycore.EnvVar().WithName(name).WithValue(variables[name]))
