@@ -44,6 +44,7 @@ func (r *Reconciler) apply(ctx context.Context, o *plan.Observed, p *plan.Plan) 
 		a.childrenIfChanged(ctx)
 		a.startProof(ctx)
 	}
+	a.do(a.budget(ctx))
 	if p.GaveUp != "" && done.Err == nil {
 		done.Events = append(done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: "FlattenGaveUp", Action: "Stop",
 			Message: "any position is kept: " + p.GaveUp})
@@ -377,6 +378,9 @@ func applyChild[T applyConfiguration[T]](ctx context.Context, a *applier, live c
 	}
 	want.WithAnnotations(map[string]string{desired.AnnotationApplied: digest})
 	if !isNil(live) {
+		if err := a.reclaimFields(ctx, live); err != nil {
+			return err
+		}
 		if err := a.disown(ctx, live); err != nil {
 			return err
 		}

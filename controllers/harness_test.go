@@ -339,7 +339,7 @@ func bootPod(t *testing.T, ctx context.Context, c client.Client, set *appsv1.Sta
 		Spec: set.Spec.Template.Spec,
 	}
 	// The API server deletes a pod without a node at once, without a grace period.
-	pod.Spec.NodeName = "node-1"
+	pod.Spec.NodeName = set.Namespace // so that a test can cordon its node
 	if err := c.Create(ctx, pod); err != nil {
 		t.Fatal(err)
 	}

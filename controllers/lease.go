@@ -14,7 +14,7 @@ import (
 )
 
 // newLedger resets the Lease for the daemon of another mode or market, while no daemon runs. It
-// removes the report, which describes the previous ledger.
+// removes the report and the key's digest, which describe the previous daemon.
 //
 // A live daemon must wait before it starts, because another agent's daemon may be partitioned and
 // still acting on the venue account. So its Lease gets no release mark, and the longest lease
@@ -24,7 +24,8 @@ func (a *applier) newLedger(ctx context.Context) error {
 	if lease == nil {
 		return nil // a new Lease carries no report
 	}
-	patch := map[string]any{"metadata": map[string]any{"uid": lease.UID, "annotations": map[string]any{v1alpha1.AnnotationReport: nil}}}
+	patch := map[string]any{"metadata": map[string]any{"uid": lease.UID,
+		"annotations": map[string]any{v1alpha1.AnnotationReport: nil, v1alpha1.AnnotationKeyDigest: nil}}}
 	if desired.ModeOf(a.p.Template.Ledger) == v1alpha1.ModeLive {
 		longest := a.accounts.note(desired.AccountDigest(a.o.TauDaemon), desired.LeaseDuration(a.o.TauDaemon))
 		patch["metadata"].(map[string]any)["annotations"].(map[string]any)[v1alpha1.AnnotationReleased] = nil

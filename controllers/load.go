@@ -55,6 +55,9 @@ func (r *Reconciler) observe(ctx context.Context, td *v1alpha1.TauDaemon) (*plan
 	if err := r.findConfigMaps(ctx, o); err != nil {
 		return nil, fmt.Errorf("observe children of TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
 	}
+	if err := errors.Join(r.observeAPIKey(ctx, o), r.observeNode(ctx, o)); err != nil {
+		return nil, fmt.Errorf("observe TauDaemon %s/%s: %w", td.Namespace, td.Name, err)
+	}
 	o.ObserveHead(newReport)
 	r.observeProof(ctx, o)
 	if err := o.RequireProof(); err != nil {
@@ -260,7 +263,13 @@ func ownership(td *v1alpha1.TauDaemon, obj client.Object) owned {
 	return abandoned
 }
 
+// createdByUs also recognizes a child by its annotation, because a backup tool may drop the managed
+// fields.
 func createdByUs(obj client.Object) bool {
+	return managedByUs(obj) || obj.GetAnnotations()[desired.AnnotationApplied] != ""
+}
+
+func managedByUs(obj client.Object) bool {
 	return slices.ContainsFunc(obj.GetManagedFields(), func(f metav1.ManagedFieldsEntry) bool { return f.Manager == FieldOwner })
 }
 

@@ -86,7 +86,7 @@ func startManager(t *testing.T, f *fleet, options ...func(*rest.Config)) *writes
 	}
 	r := &Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder(FieldOwner),
-		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(),
+		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(), ReadsNodes: true,
 	}
 	if err := r.SetupWithManager(mgr); err != nil {
 		t.Fatal(err)
@@ -393,8 +393,9 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 	role := &rbacv1.ClusterRole{}
 	f.must(yaml.UnmarshalStrict(manifest, role))
 	for _, rule := range role.Rules {
-		if slices.Contains(rule.Resources, "secrets") || slices.Contains(rule.Resources, "nodes") || slices.Contains(rule.Resources, "*") {
-			t.Errorf("expected no verb on secrets, nodes or all, found %v", rule)
+		if slices.Contains(rule.Resources, "secrets") || slices.Contains(rule.Resources, "*") ||
+			slices.Contains(rule.Resources, "nodes") && !slices.Equal(rule.Verbs, []string{"get", "list", "watch"}) {
+			t.Errorf("expected no verb on secrets or all, and no write to nodes, found %v", rule)
 		}
 	}
 	f.must(f.c.Create(f.ctx, role))

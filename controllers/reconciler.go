@@ -49,11 +49,14 @@ type Reconciler struct {
 	Specs map[string]string
 	// Class is the operator's class, as in Scope.
 	Class string
+	// ReadsNodes is true if the operator may read nodes. Otherwise it blocks no eviction.
+	ReadsNodes bool
 
-	policies policyAccess
-	memories memories
-	accounts accounts
-	slots    rolloutSlots
+	policies  policyAccess
+	memories  memories
+	keyClaims keyClaims
+	accounts  accounts
+	slots     rolloutSlots
 	// inFlight holds the start time of each running reconcile, by resource name.
 	inFlight sync.Map
 }

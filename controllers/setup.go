@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -35,7 +36,7 @@ import (
 )
 
 // The operator's RBAC permissions. They include those on Leases and namespaces that it grants to a
-// daemon, because Kubernetes prevents privilege escalation. It has no access to Secrets or Nodes.
+// daemon, because Kubernetes prevents privilege escalation. It has no access to Secrets.
 // It creates pods only as dry runs.
 //
 // +kubebuilder:rbac:groups=taudaemon.io,resources=taudaemons,verbs=get;list;watch;patch
@@ -77,6 +78,8 @@ func CacheOptions() cache.Options {
 			&rbacv1.RoleBinding{}:           ours,
 			&appsv1.StatefulSet{}:           ours,
 			&networkingv1.NetworkPolicy{}:   ours,
+			&policyv1.PodDisruptionBudget{}: ours,
+			&corev1.Node{}:                  {Label: labels.Everything(), Transform: slimNode},
 			&coordinationv1.Lease{}:         ours,
 		},
 	}
@@ -187,7 +190,11 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := mgr.AddHealthzCheck("passes", r.hung); err != nil {
 		return err
 	}
-	agents, err := ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr)
+	if r.ReadsNodes {
+		b.Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(r.agentsOn), builder.WithPredicates(drainChanged))
+	}
+	agents, err := b.
 		Named("taudaemon").
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers, ReconciliationTimeout: reconcileTimeout}).
 		For(&v1alpha1.TauDaemon{}, builder.WithPredicates(userChanged)).
@@ -198,6 +205,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&rbacv1.RoleBinding{}).
 		Owns(&appsv1.StatefulSet{}).
 		Owns(&networkingv1.NetworkPolicy{}).
+		Owns(&policyv1.PodDisruptionBudget{}).
 		Owns(&coordinationv1.Lease{}, builder.WithPredicates(leaseChanged)).
 		// A claim may have no owner, and the owner of a pod is the StatefulSet.
 		Watches(&corev1.PersistentVolumeClaim{}, byLabel).

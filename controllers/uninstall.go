@@ -10,11 +10,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/status"
 )
 
-// Uninstall removes the operator's finalizer from every TauDaemon in the scope. Without an
-// operator, the finalizer would block their deletion. No operator may be active while Uninstall
-// runs, because it would add the finalizer again.
+// Uninstall removes the operator's finalizer and PodDisruptionBudget from every TauDaemon in the
+// scope. Without an operator, they would block deletions and drains. No operator may be active while
+// Uninstall runs, because it would add them again.
 func Uninstall(ctx context.Context, c client.Client, s Scope) error {
 	all := &v1alpha1.TauDaemonList{}
 	err := s.Reader(c).List(ctx, all, client.MatchingLabelsSelector{Selector: s.Selector()})
@@ -24,10 +26,12 @@ func Uninstall(ctx context.Context, c client.Client, s Scope) error {
 	if err != nil {
 		return fmt.Errorf("list TauDaemons: %w", err)
 	}
-	r := &Reconciler{Client: c}
+	r := &Reconciler{Client: c, Live: c}
 	var errs []error
 	for i := range all.Items {
-		errs = append(errs, client.IgnoreNotFound(r.releaseFinalizer(ctx, &all.Items[i])))
+		td := &all.Items[i]
+		withoutBudget := applier{Reconciler: r, o: &plan.Observed{TauDaemon: td}, p: &plan.Plan{}, done: &status.Result{}}
+		errs = append(errs, withoutBudget.budget(ctx), client.IgnoreNotFound(r.releaseFinalizer(ctx, td)))
 	}
 	return errors.Join(errs...)
 }

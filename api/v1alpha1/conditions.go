@@ -104,6 +104,9 @@ const (
 	AnnotationStop = "taudaemon.io/stop"
 )
 
+// LabelAccount holds, on the Lease of a Live resource, the digest of its venue account.
+const LabelAccount = "taudaemon.io/account"
+
 // Annotations on the Lease NAME-taud, the only object that the operator and the daemon share.
 const (
 	// AnnotationReport holds the daemon's Report, as JSON. The daemon writes it, the operator reads
@@ -114,6 +117,9 @@ const (
 	AnnotationCommands = "taudaemon.io/commands"
 	// AnnotationWitnessed holds a Witnessed, as JSON. The operator writes it, the daemon reads it.
 	AnnotationWitnessed = "taudaemon.io/witnessed"
+	// AnnotationKeyDigest holds a digest of a Live daemon's API key and its exchange's URL. The daemon
+	// writes it, the operator reads it.
+	AnnotationKeyDigest = "taudaemon.io/key-digest"
 	// AnnotationEpoch holds the latest epoch (the fencing token) as a 64-bit decimal number. The
 	// Lease's leaseTransitions mirrors it, but saturates at its maximum.
 	AnnotationEpoch = "taudaemon.io/epoch"

@@ -354,6 +354,9 @@ type Commands struct {
 	// after the one for this command, and makes no venue call. It restarts when the command is
 	// withdrawn.
 	Halt string `json:"halt,omitempty"`
+	// clearedLease is the UID of this Lease, once the operator has found no other agent with the API
+	// key. Until then a starting daemon makes no call to its exchange.
+	ClearedLease string `json:"clearedLease,omitempty"`
 	// logLevel of the daemon, if it is not info.
 	LogLevel string `json:"logLevel,omitempty"`
 	// retention permits deleting old ledger segments. If absent, none may be deleted.

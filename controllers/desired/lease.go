@@ -26,9 +26,10 @@ import (
 //   - Before the first daemon of another mode or market, and while none runs, the operator removes
 //     the old report. If the next daemon is live, it also removes the release mark and sets the
 //     duration. See applier.newLedger.
-//   - The agent's own daemon writes holder, times, duration, epoch, release mark and report. Its
-//     permission covers the whole Lease, because RBAC cannot restrict access to fields. It cannot
-//     create or delete a Lease. With onStop: Flatten it may also read its Namespace.
+//   - The agent's own daemon writes holder, times, duration, epoch, release mark, report and the
+//     digest of its API key. Its permission covers the whole Lease, because RBAC cannot restrict
+//     access to fields. It cannot create or delete a Lease. With onStop: Flatten it may also read
+//     its Namespace.
 //
 // The release mark is the annotation taudaemon.io/released. A daemon sets it when it releases the
 // Lease. With the mark, the next daemon acquires the Lease immediately. Without it, the next daemon
@@ -130,6 +131,12 @@ func encodeUnlessZero[T comparable](v T) (string, error) {
 func Asks(lease *coordinationv1.Lease, w v1alpha1.Witnessed) bool {
 	encoded, err := encodeUnlessZero(w)
 	return err == nil && lease != nil && lease.Annotations[v1alpha1.AnnotationWitnessed] == encoded
+}
+
+// Cleared reports whether the Lease carries its own clearance: see v1alpha1.Commands.
+func Cleared(lease *coordinationv1.Lease) bool {
+	var c v1alpha1.Commands
+	return lease != nil && json.Unmarshal([]byte(lease.Annotations[v1alpha1.AnnotationCommands]), &c) == nil && c.ClearedLease == string(lease.UID)
 }
 
 // BuildServiceAccount returns the pod's own identity. Its token reaches the pod only through the

@@ -19,7 +19,7 @@ const (
 	// earlier resource of the same name made the claim.
 	LabelName = "taudaemon.io/name"
 	// LabelAccount holds, on the Lease of a Live resource, the digest of its venue account.
-	LabelAccount = "taudaemon.io/account"
+	LabelAccount = v1alpha1.LabelAccount
 	// AnnotationHeldLive marks a volume claim that has held the ledger of a Live resource. The
 	// operator never causes the deletion of such a claim.
 	AnnotationHeldLive = "taudaemon.io/held-live-ledger"

@@ -48,13 +48,15 @@ type Plan struct {
 	GaveUp string
 	// ReleaseFinalizer lets the deletion proceed.
 	ReleaseFinalizer bool
+	// Eviction is what to do about a planned eviction.
+	Eviction Eviction
 }
 
 // Problem is the reason code and message of a condition that is not as declared.
 type Problem struct{ Reason, Message string }
 
 // Decide returns the plan for what was observed. It is pure, and does not modify o. Its rules are
-// in this file, stop.go, update.go and guard.go.
+// in this file, stop.go, update.go, guard.go, apikey.go and eviction.go.
 func Decide(o *Observed) *Plan {
 	td := o.TauDaemon
 	p := &Plan{
@@ -73,12 +75,15 @@ func Decide(o *Observed) *Plan {
 		// The garbage collector deletes the children. Applying one now would recreate it.
 		p.HandsOff = true
 		p.ReleaseFinalizer = !p.Flattening
+		decideAPIKey(o, p)
 		return p
 	}
 	decideStalled(o, p)
 	if !p.HandsOff {
 		decideTemplate(o, p)
 	}
+	decideAPIKey(o, p)
+	decideEviction(o, p)
 	return p
 }
 

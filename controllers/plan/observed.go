@@ -65,6 +65,10 @@ type Observed struct {
 
 	// AccountUser names the other user of a Live resource's venue account, or is "".
 	AccountUser string
+	// APIKey is the agent's API key, and its other user.
+	APIKey APIKey
+	// Node is the node of Pod.
+	Node Node
 
 	// ReportState is the daemon's report, and whether it is current.
 	ReportState ReportState

@@ -19,6 +19,7 @@ func RequeueAfter(o *Observed, p *Plan) time.Duration {
 	if o.ReportState.Verdict == ReportCurrent {
 		sooner(o.ReportState.Expires)
 	}
+	sooner(p.Eviction.Left)
 	if p.Flattening {
 		since := o.Memory.FlattenSince
 		if since.IsZero() {
@@ -26,7 +27,7 @@ func RequeueAfter(o *Observed, p *Plan) time.Duration {
 		}
 		sooner(max(FlattenLimit(o.TauDaemon)-o.Now.Sub(since), time.Second))
 	}
-	if len(o.Taken) > 0 || o.AccountUser != "" || o.NoSlot != nil {
+	if len(o.Taken) > 0 || o.AccountUser != "" || o.APIKey.User != "" || o.NoSlot != nil {
 		sooner(TakenRetry)
 	}
 	if p.Held != nil && p.Held.Reason == ReasonHoldsPosition {

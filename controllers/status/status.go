@@ -60,7 +60,10 @@ func Compute(o *plan.Observed, p *plan.Plan, done Result) *v1alpha1.TauDaemonSta
 	if s.Mode == v1alpha1.ModeLive {
 		all = append(all, preflightPassed(v))
 	}
-	s.State = state
+	if e := p.Eviction; e.Status != "" {
+		all = append(all, metav1.Condition{Type: v1alpha1.ConditionEvictionPending, Status: e.Status, Reason: e.Reason, Message: e.Message})
+	}
+	s.State, s.APIKeyID = state, o.APIKey.Claimed()
 	setConditions(s, all, o)
 	return s
 }

@@ -26,6 +26,8 @@ type leaseHistory struct {
 	witnessed v1alpha1.Witnessed
 	// halt is the reason of a halt that the operator orders.
 	halt string
+	// uncleared is the result of needsClearance.
+	uncleared bool
 }
 
 // loadHistory reads the Lease. It waits until the API responds and the Lease exists. Without a
@@ -76,6 +78,7 @@ func readLease(l *coordinationv1.Lease) (k leaseHistory, err error) {
 			return leaseHistory{}, unreadable(loop.HaltUndecodableCommands, v1alpha1.AnnotationCommands, err)
 		}
 	}
+	k.uncleared = needsClearance(l)
 	if k.halt = c.Halt; k.halt != "" {
 		// The operator may have rejected the very head that was reported last. So no ledger is
 		// compared with that head, and it is not reported again.

@@ -232,6 +232,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if _, err := newLiveVenue(c); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: err}
 	}
+	if err := d.awaitClearance(ctx); err != nil {
+		return nil, err
+	}
 	if err := d.acquire(ctx); err != nil {
 		return nil, err
 	}

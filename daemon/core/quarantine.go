@@ -19,6 +19,9 @@ import (
 // the quarantine a new ID, so releasing the old ID has no effect. A release therefore never covers
 // such a code that the user has not seen.
 //
+// A second quarantine with BalanceLow is manual too, unless the user has released one in between.
+// Coins that go missing twice suggest that something else trades on the account.
+//
 // A quarantine survives a restart. However, for a daemon that starts flat, stale prices are not an
 // anomaly until it has seen fresh ones, so those ticks count as clean.
 //
@@ -95,6 +98,21 @@ func (q Quarantine) after(tick uint64, anomalies []Anomaly, p *Params) Quarantin
 	}
 	q.Incident, q.Reason = "q"+strconv.FormatUint(tick, 10), code
 	return q
+}
+
+// noteShortfall makes the second quarantine with BalanceLow manual. released is true if the user
+// released a quarantine at this tick.
+func (s *State) noteShortfall(released bool, anomalies []Anomaly) {
+	if released {
+		s.FirstShortfall = 0
+	}
+	switch q := &s.Quarantine; {
+	case !slices.ContainsFunc(anomalies, func(a Anomaly) bool { return a.Code == BalanceLow }):
+	case s.FirstShortfall == 0:
+		s.FirstShortfall = q.Since
+	case s.FirstShortfall != q.Since && !q.Manual:
+		q.Manual, q.Incident, q.Reason = true, "q"+strconv.FormatUint(s.Tick, 10), BalanceLow
+	}
 }
 
 // release ends the quarantine if incident is its ID. It reports whether RiskHalted was among the

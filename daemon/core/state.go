@@ -48,6 +48,9 @@ type State struct {
 	// BalancesUnknownSince is the Unix time in milliseconds of the first of the consecutive ticks that
 	// could not read the balances; 0 if the last tick read them.
 	BalancesUnknownSince int64 `json:"balances_unknown_since,omitzero"`
+	// FirstShortfall is Quarantine.Since of the first quarantine with BalanceLow since the last manual
+	// release, or 0.
+	FirstShortfall uint64 `json:"first_shortfall,omitzero"`
 	// Precision is what rounding is judged by: see account.go.
 	Precision Precision `json:"precision,omitzero"`
 	// SellsWithoutQuorum counts the exit's consecutive sells that had no fresh price.

@@ -75,6 +75,7 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 		next.Cooldown = s.Cooldown.Next(v.Out.Sell, p.CooldownTicks)
 	}
 	next.Quarantine = f.quarantine.after(next.Tick, d.Anomalies, p)
+	next.noteShortfall(s.Quarantine.Active && !f.quarantine.Active, d.Anomalies)
 	t.recordBlocked()
 	if d.Action != nil {
 		d.Action.Expires, d.Action.ResendToken = o.Expires, o.Account.ResendToken

@@ -1,6 +1,7 @@
 package credential
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -60,6 +61,16 @@ func (f File) Token(address string, usual ...string) (Hidden[string], error) {
 		return Hidden[string]{}, denied
 	}
 	return Hide(text), err
+}
+
+// Digest identifies the credential at the server with that address, without revealing it. It returns
+// "" if the credential can't be read.
+func (f File) Digest(address string) string {
+	text, err := read(string(f))
+	if err != nil {
+		return ""
+	}
+	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte("taudaemon credential\n"+address+"\n"+text)))
 }
 
 // line returns the credential if it is one line of printable characters.

@@ -91,6 +91,8 @@ func TestTheReferencePageIsUpToDate(t *testing.T) {
 		release := "as configured"
 		if c.AlwaysManual() {
 			release = "manual"
+		} else if c == core.BalanceLow {
+			release += "; manual the second time"
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | `%s` | %s |\n", c, anomalies[c].meaning, anomalies[c].message, release)
 	}

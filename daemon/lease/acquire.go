@@ -41,6 +41,9 @@ type Options struct {
 	// size from; 0 means no proof. It may run concurrently with the loop, and times out after half
 	// a second. If it is nil, reports are sent unsigned.
 	Attest func(r *v1alpha1.Report, from int64) error
+	// KeyDigest, if set, returns the value of v1alpha1.AnnotationKeyDigest for each renewal, so that it
+	// follows a rotated key. "" leaves the annotation as it is.
+	KeyDigest func() string
 	// Clock must keep running during a suspend. Nil means Boottime.
 	Clock func() time.Duration
 	// Log receives Lease events. The zero Logger discards them.

@@ -90,6 +90,10 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		// kill switch, the user waits for the same.
 		return true
 	}
+	if live := next.Preflight != ""; live && sent.Position.Quantity == "0" && next.Position.Quantity != "0" {
+		// Until the operator knows of the position, no PodDisruptionBudget protects it.
+		return true
+	}
 	return sent.Phase != next.Phase ||
 		!reflect.DeepEqual(sent.ExchangeStop, next.ExchangeStop) || // after a crash, status must name the order that rests
 		sent.Reason != next.Reason ||

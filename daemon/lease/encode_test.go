@@ -106,6 +106,15 @@ func TestUrgent(t *testing.T) {
 			t.Error("got false")
 		}
 	})
+	t.Run("a new position is, in mode Live only", func(t *testing.T) {
+		flat := base
+		flat.Position.Quantity = "0"
+		onPaper, holding := urgent(&flat, base), base
+		flat.Preflight, holding.Preflight = v1alpha1.PreflightPassed, v1alpha1.PreflightPassed
+		if live := urgent(&flat, holding); onPaper || !live {
+			t.Errorf("got %v on paper and %v in mode Live", onPaper, live)
+		}
+	})
 	t.Run("the first report is", func(t *testing.T) {
 		if !urgent(nil, base) {
 			t.Error("got false")

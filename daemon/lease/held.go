@@ -271,6 +271,11 @@ func (h *Held) write(ctx context.Context, report *v1alpha1.Report) (stored *coor
 func (h *Held) renewal(report *v1alpha1.Report, from int64) *coordinationv1.Lease {
 	l := h.latest.DeepCopy()
 	h.me.claim(l, time.Now())
+	if h.o.KeyDigest != nil {
+		if digest := h.o.KeyDigest(); digest != "" {
+			l.Annotations[v1alpha1.AnnotationKeyDigest] = digest
+		}
+	}
 	if report == nil {
 		return l
 	}

@@ -88,3 +88,28 @@ func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 		t.Errorf("with the name: expected no position, found %s", tick.Position)
 	}
 }
+
+func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
+	l := newLab(t)
+	for i, manual := range []bool{false, true, false} { // the release starts the count again
+		for n := 0; l.State().Position.Qty == 0; n++ {
+			if l.step(); n > 30 {
+				t.Fatalf("before shortfall %d: want a buy, got %+v", i+1, l.State().Quarantine)
+			}
+		}
+		l.account = func(a *core.Account) { a.Base /= 2 }
+		l.Tick(2)
+		l.account = nil
+		if q := l.State().Quarantine; q.Reason != core.BalanceLow || q.Manual != manual {
+			t.Fatalf("shortfall %d: want BalanceLow with manual %t, got %+v", i+1, manual, q)
+		}
+		for n := 0; n < 20 && l.State().Quarantine.Active; n++ {
+			l.step()
+		}
+		if q := l.State().Quarantine; q.Active != manual {
+			t.Fatalf("20 ticks after shortfall %d: want a quarantine %t, got %+v", i+1, manual, q)
+		}
+		l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+	}
+	l.CheckReplay()
+}

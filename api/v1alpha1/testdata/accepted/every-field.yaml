@@ -29,6 +29,9 @@ ledger:
 logLevel: info
 market: ETH/USD
 mode: Paper
+onEviction:
+  action: WaitUntilFlat
+  timeout: 1h
 onStop: Keep
 oracle:
   exchanges:

@@ -6,6 +6,7 @@ spec:
   market: ETH/USD
   suspend: false
   onStop: Keep
+  onEviction: {action: WaitUntilFlat, timeout: 1h}
   updatePolicy: Automatic
   economics:
     tradeQuantity: "0.02"

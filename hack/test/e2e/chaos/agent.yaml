@@ -23,6 +23,7 @@ spec:
   mode: Live
   market: ETH/USD
   onStop: STOP
+  onEviction: {action: Keep} # placeOn cordons the node on which the agent trades
   tick: {interval: 1s}
   quarantine: {clearTicks: 6}
   oracle:

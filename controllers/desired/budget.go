@@ -1,0 +1,26 @@
+package desired
+
+import (
+	"fmt"
+
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
+	applypolicy "k8s.io/client-go/applyconfigurations/policy/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// BuildDisruptionBudget returns the PodDisruptionBudget that blocks the eviction of the daemon's
+// pod. A pod that is not ready may still be evicted, which needs no operator.
+func BuildDisruptionBudget(td *v1alpha1.TauDaemon) *applypolicy.PodDisruptionBudgetApplyConfiguration {
+	return applypolicy.PodDisruptionBudget(ChildName(td.Name), td.Namespace).
+		WithLabels(Labels(td.Name)).
+		WithAnnotations(map[string]string{"kubernetes.io/description": fmt.Sprintf("TauDaemon %s holds a position. Its operator deletes this "+
+			"budget: see the agent's EvictionPending condition. If no operator runs, delete it yourself, and the position is kept.", td.Name)}).
+		WithOwnerReferences(owner(td)).
+		WithSpec(applypolicy.PodDisruptionBudgetSpec().
+			WithMinAvailable(intstr.FromInt32(1)).
+			WithUnhealthyPodEvictionPolicy(policyv1.AlwaysAllow).
+			WithSelector(applymeta.LabelSelector().WithMatchLabels(map[string]string{LabelName: td.Name})))
+}

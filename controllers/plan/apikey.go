@@ -1,0 +1,67 @@
+package plan
+
+import (
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// This file holds the rules for one API key in two Secrets, as after a namespace was restored next
+// to its original. A wallet needs none of them, because its address is in the spec.
+//
+//  1. A Live daemon publishes a digest of its API key on its Lease. Before its first call to the
+//     exchange, it waits until the operator has cleared that Lease.
+//  2. The operator records the key in status.apiKeyID and clears the Lease, unless the status of
+//     another resource has that key. If both have it, as after a restore with status, the older
+//     resource keeps it.
+//  3. Any other user of the key is Stalled. If its daemon already runs, it is ordered to halt.
+//
+// The clearance names the Lease's UID. So it outlasts the pod and the operator, and a restored copy
+// of the Lease is not cleared. Only the operator writes status, so a digest that is forged on a Lease
+// can't take a key from the agent that has it.
+
+// APIKey is what the operator knows about the agent's API key.
+type APIKey struct {
+	// ID identifies the key, or is "" if the agent has none or has not published it.
+	ID string
+	// User names the other resource that has the key, or is "".
+	User string
+}
+
+// Claimed returns the value of status.apiKeyID.
+func (k APIKey) Claimed() string {
+	if k.User != "" {
+		return ""
+	}
+	return k.ID
+}
+
+// APIKeyID returns the ID of the key that the agent's daemon uses, or "". It is a hash of the
+// published digest, so a reader of the status does not learn what to forge.
+func (o *Observed) APIKeyID() string {
+	td := o.TauDaemon
+	if o.mode() != v1alpha1.ModeLive || desired.Account(td) == "" {
+		return ""
+	}
+	// A copy that is deleted together with its original must not inherit the key, and then sell.
+	deleted := !td.DeletionTimestamp.IsZero() && td.Status.APIKeyID == ""
+	if o.Lease == nil || o.Lease.Annotations[v1alpha1.AnnotationKeyDigest] == "" || deleted {
+		return td.Status.APIKeyID
+	}
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(o.Lease.Annotations[v1alpha1.AnnotationKeyDigest])))
+}
+
+// decideAPIKey clears the Lease, or stalls the agent. A stalled agent keeps its pod, whose daemon
+// publishes the next key that the user puts into the Secret.
+func decideAPIKey(o *Observed, p *Plan) {
+	switch {
+	case o.APIKey.User != "":
+		p.Commands.Halt = Clip("the API key is in use by "+o.APIKey.User, longestHalt)
+		p.Stalled = &Problem{v1alpha1.ReasonAccountInUse, p.Commands.Halt + ", so this agent neither buys nor sells. If it is a restored " +
+			"copy, delete it or its original. Otherwise put an API key of its own into its Secret"}
+	case o.APIKey.ID != "" && o.Lease != nil:
+		p.Commands.ClearedLease = string(o.Lease.UID)
+	}
+}

@@ -1,0 +1,84 @@
+package agent
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+)
+
+// This file holds the daemon's side of the rule that no two agents use one API key: see
+// controllers/plan/apikey.go.
+
+// keyDigest returns the digest of the API key that is in the Secret now. It returns "" if the agent
+// has no such key, or can't read it.
+func (d *daemon) keyDigest() string {
+	if d.Setup == nil || d.Config.Mode != config.ModeLive {
+		return ""
+	}
+	if e, is := d.Config.Venue.Live.(*config.ExchangeVenue); is {
+		return e.KeyFile.Digest(e.URL)
+	}
+	return ""
+}
+
+// needsClearance reports whether the operator has assigned a venue account to the Lease, and has not
+// cleared it yet.
+func needsClearance(l *coordinationv1.Lease) bool {
+	var c v1alpha1.Commands
+	_ = json.Unmarshal([]byte(l.Annotations[v1alpha1.AnnotationCommands]), &c) // no commands, no clearance
+	return l.Labels[v1alpha1.LabelAccount] != "" && c.ClearedLease != string(l.UID)
+}
+
+// awaitClearance publishes the key's digest, and waits until the operator has cleared the Lease. A
+// restored copy would otherwise sell its original's position. A Lease stays cleared, so a restart
+// needs no operator.
+func (d *daemon) awaitClearance(ctx context.Context) error {
+	if _, exchange := d.Config.Venue.Live.(*config.ExchangeVenue); !exchange || d.Config.Mode != config.ModeLive || !d.known.uncleared {
+		return nil
+	}
+	for {
+		cleared, err := d.requestClearance(ctx)
+		if cleared {
+			return nil
+		}
+		d.waitingFor("the operator has not confirmed yet that no other agent uses the API key")
+		if !pause(ctx) {
+			return ctx.Err()
+		}
+		if err != nil { // start over, because another daemon may be waiting for the ledger's lock
+			return fmt.Errorf("%w: %w", lease.ErrUnreachable, err)
+		}
+	}
+}
+
+// requestClearance reports whether the Lease is cleared. If it is not, it puts the key's digest there.
+func (d *daemon) requestClearance(ctx context.Context) (cleared bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	l, err := d.api.Get(ctx)
+	switch {
+	case err != nil:
+		return false, err
+	case len(l.OwnerReferences) == 0:
+		return false, errors.New("it has no owner")
+	case !needsClearance(l):
+		return true, nil
+	}
+	if digest := d.keyDigest(); digest != "" && digest != l.Annotations[v1alpha1.AnnotationKeyDigest] {
+		metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.AnnotationKeyDigest, digest)
+		if _, err := d.api.Update(ctx, l); !apierrors.IsConflict(err) {
+			return false, err
+		}
+	}
+	return false, nil
+}
