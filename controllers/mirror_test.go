@@ -27,7 +27,7 @@ func TestReportIsMirroredByOneStatusWriteAndNothingElse(t *testing.T) {
 		s.Decision != "tick 7: nobody wanted to buy" || s.Quarantine != nil || s.Effective.Lease.Duration != "30s" {
 		t.Errorf("expected the report in status, found %+v", s)
 	}
-	if d := s.Daemon; d.Pod != pod.Name || d.Node != "node-1" || d.Epoch != 1 || d.SpecDigest != "sha256:ab" || d.Engine != "tau+embedded" ||
+	if d := s.Daemon; d.Pod != pod.Name || d.Node != w.ns || d.Epoch != 1 || d.SpecDigest != "sha256:ab" || d.Engine != "tau+embedded" ||
 		d.ReportTime == nil || d.Image != testImage || !strings.HasPrefix(d.ConfigMap, agentName) {
 		t.Errorf("expected who reported, found %+v", d)
 	}

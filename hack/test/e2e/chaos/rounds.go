@@ -2,13 +2,16 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"syscall"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
@@ -137,6 +140,21 @@ var groups = []group{
 			{name: "the Lease is deleted, and the pod replaced", patient: true, do: all((*agent).deleteLease, (*agent).replacePod)},
 			{name: "the price falls through the exchange stop", few: true, patient: true, falls: true, do: fallThroughTheStop},
 		},
+	}, {
+		name: "two faults at once",
+		rounds: []round{
+			{name: "the process stops, and the exchange is away",
+				do: all((*agent).holds, exchangeAway(5*time.Second, whileStopped(claimsNothing)))},
+			{name: "the process stops, and the Lease names another holder",
+				do: all((*agent).holds, whileStopped(all(edit(`{"holderIdentity":"other/boot"}`), claimsNothing)))},
+			{name: "the process stops, and the price falls through the exchange stop", patient: true, falls: true,
+				do: whileStopped(all(fallThroughTheStop, claimsNothing))},
+			{name: "the pod is cut off, and the exchange is away", do: all((*agent).holds, exchangeAway(0, cutOffDuring(claimsNothing)))},
+			{name: "the pod is cut off, and the process is killed",
+				do: all((*agent).holds, cutOffDuring(all(send(syscall.SIGKILL), claimsNothing)))},
+			{name: "the pod is cut off, and the price falls through the exchange stop", patient: true, falls: true,
+				do: cutOffDuring(all(claimsNothing, fallThroughTheStop))},
+		},
 	},
 }
 
@@ -177,17 +195,40 @@ func editForever(a *agent, ctx context.Context) error {
 }
 
 // whileCutOff cuts the agent's pod off from the API server, and does something else meanwhile.
-func whileCutOff(do action) action {
+func whileCutOff(do action) action { return cutOffDuring(all(do, sleep(longerThanTheLease))) }
+
+// cutOffDuring cuts the agent's pod off from the API server for as long as do takes.
+func cutOffDuring(do action) action {
 	return func(a *agent, ctx context.Context) error {
 		table := "cut_" + a.name
 		if err := cutPod(ctx, table, a.podIP); err != nil {
 			return err
 		}
-		if err := all(do, sleep(longerThanTheLease))(a, ctx); err != nil {
-			return err
-		}
-		return unfilter(ctx, table)
+		err := do(a, ctx)
+		return errors.Join(err, unfilter(ctx, table))
 	}
+}
+
+// whileStopped stops the agent's process for as long as do takes.
+func whileStopped(do action) action { return all(send(syscall.SIGSTOP), do, send(syscall.SIGCONT)) }
+
+// claimsNothing waits until the last report of a silent daemon has expired. The status must then not
+// show the agent as ready, healthy, protected or flat, because nobody knows that.
+func claimsNothing(a *agent, ctx context.Context) error {
+	pause(ctx, longerThanTheLease)
+	td := a.resource()
+	if err := a.Get(ctx, client.ObjectKeyFromObject(td), td); err != nil {
+		return err
+	}
+	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionProtected} {
+		if meta.IsStatusConditionTrue(td.Status.Conditions, kind) {
+			return fmt.Errorf("expected %s not to be True after %v without a report, found it True", kind, longerThanTheLease)
+		}
+	}
+	if p := td.Status.Position; p != nil && p.Quantity == "0" {
+		return fmt.Errorf("expected an unknown or open position after %v without a report, found 0", longerThanTheLease)
+	}
+	return nil
 }
 
 // exchangeAway does something else while the exchange does not answer the agent.
