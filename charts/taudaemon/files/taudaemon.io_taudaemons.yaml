@@ -463,6 +463,37 @@ spec:
                 - Paper
                 - Live
                 type: string
+              onEviction:
+                description: |-
+                  onEviction selects what a node drain or an autoscaler does to a position. A namespace-scoped
+                  operator can't see a drain, and blocks no eviction. Changing it does not restart the pod.
+                properties:
+                  action:
+                    description: |-
+                      action: Keep lets the eviction proceed, and the position has no daemon until the next pod runs.
+                      Flatten sells it first. WaitUntilFlat waits until the strategy or a limit has sold it. Both keep
+                      a PodDisruptionBudget while a position is held, and buy nothing on a cordoned node. If absent, a
+                      paper agent keeps its position. A Live agent keeps it while its exchange stop is working, and
+                      otherwise sells it first.
+                    enum:
+                    - Keep
+                    - Flatten
+                    - WaitUntilFlat
+                    type: string
+                  timeout:
+                    description: |-
+                      timeout is how long an eviction is blocked, from the time that the node is cordoned. After that
+                      it proceeds, and any position is kept. If absent, it is 10m.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be from 10s to 168h (a week)
+                      rule: duration(self) >= duration('10s') && duration(self) <=
+                        duration('168h')
+                    - message: must be a duration in ms, s, m or h without spaces,
+                        such as 250ms, 1.5s or 5m; a day is 24h
+                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
+                type: object
               onStop:
                 default: Keep
                 description: |-
@@ -2988,7 +3019,7 @@ spec:
                           secretRef names a Secret with the keys api-key and private-key, which is the secret key of an
                           HMAC API key. In a cluster it also needs allowed-hosts, with the host of url. Mode Live requires
                           it; mode Paper does not mount it. Only one Live agent may use an account, and a second one
-                          becomes Stalled. Two Secrets for the same account are not detected.
+                          becomes Stalled. So does a second one with the same API key.
                         properties:
                           name:
                             description: name of the Secret.
@@ -3038,8 +3069,7 @@ spec:
                           secretRef names a Secret with the keys api-key and private-key. In a cluster it also needs
                           allowed-hosts, with the host of url. Mode Live requires it; mode
                           Paper does not mount it. Only one Live agent may use an account, and a second one becomes
-                          Stalled. Two Secrets for the same account are not detected, and their agents would interfere
-                          with each other.
+                          Stalled. So does a second one with the same API key.
                         properties:
                           name:
                             description: name of the Secret.
@@ -3417,11 +3447,17 @@ spec:
             default: {}
             description: status is what the operator observed.
             properties:
+              apiKeyID:
+                description: |-
+                  apiKeyID identifies the API key of a Live agent on an exchange, by a hash. While it is here, any
+                  other agent with that key is Stalled.
+                type: string
               conditions:
                 description: |-
                   conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
                   and Stalled are present only while True, Protected only with exchangeStop, SpecsProven only
-                  with spec.engine.specs, and PreflightPassed only in mode Live.
+                  with spec.engine.specs, PreflightPassed only in mode Live, and EvictionPending only while an
+                  eviction matters.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -144,7 +144,7 @@ var groups = []group{
 		name: "two faults at once",
 		rounds: []round{
 			{name: "the process stops, and the exchange is away",
-				do: all((*agent).holds, exchangeAway(5*time.Second, whileStopped(claimsNothing)))},
+				do: all((*agent).holds, exchangeAway(0, all(sleep(10*time.Second), whileStopped(claimsNothing))))},
 			{name: "the process stops, and the Lease names another holder",
 				do: all((*agent).holds, whileStopped(all(edit(`{"holderIdentity":"other/boot"}`), claimsNothing)))},
 			{name: "the process stops, and the price falls through the exchange stop", patient: true, falls: true,
