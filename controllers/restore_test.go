@@ -69,7 +69,12 @@ func TestARestoreWithoutManagedFieldsIsAdopted(t *testing.T) {
 	})
 	restored.settle()
 	restored.expectNo(v1alpha1.ConditionStalled)
+	template, err := desired.ApprovedTemplate(restored.set())
+	restored.must(err)
 	for _, child := range restored.children() {
+		if _, is := child.(*corev1.ConfigMap); is && child.GetName() != template.ConfigMap {
+			continue // a configuration that no pod needs
+		}
 		if !metav1.IsControlledBy(child, restored.resource()) {
 			t.Errorf("%s: want the restored resource as owner, got %v", kindOf(child), child.GetOwnerReferences())
 		}

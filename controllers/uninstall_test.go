@@ -41,6 +41,9 @@ func TestUninstallPassesOverATauDaemonThatIsGoneMeanwhile(t *testing.T) {
 			list.(*v1alpha1.TauDaemonList).Items = []v1alpha1.TauDaemon{{ObjectMeta: metav1.ObjectMeta{Finalizers: []string{Finalizer}}}}
 			return nil
 		},
+		Get: func(context.Context, client.WithWatch, client.ObjectKey, client.Object, ...client.GetOption) error {
+			return apierrors.NewNotFound(schema.GroupResource{}, "")
+		},
 		Patch: func(context.Context, client.WithWatch, client.Object, client.Patch, ...client.PatchOption) error {
 			return apierrors.NewNotFound(schema.GroupResource{}, "")
 		},

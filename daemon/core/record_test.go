@@ -313,8 +313,9 @@ var (
 			Selling: flag.Draw(t, "selling"), Fallback: rapid.Ptr(anyFallback, true).Draw(t, "fallback"), Config: text.Draw(t, "config"),
 			StoppedOut: rapid.Make[guard.RiskResult]().Draw(t, "stopped out"), SellsWithoutQuorum: whole.Draw(t, "sells"),
 			Rearm: flag.Draw(t, "rearm"), BuyUnfilled: flag.Draw(t, "unfilled"), BalancesUnknownSince: whole.Draw(t, "unknown since"),
-			Precision: rapid.Make[core.Precision]().Draw(t, "precision"),
-			Specs:     [9]string{3: text.Draw(t, "spec")},
+			FirstShortfall: rapid.Uint64().Draw(t, "first shortfall"),
+			Precision:      rapid.Make[core.Precision]().Draw(t, "precision"),
+			Specs:          [9]string{3: text.Draw(t, "spec")},
 		}
 		if flag.Draw(t, "resolved") {
 			s.Resolved = []core.ResolvedOrder{

@@ -1,4 +1,4 @@
-{{- /* After the operator is gone, this Job removes its finalizers. Otherwise nobody could delete a TauDaemon with onStop: Flatten. */}}
+{{- /* After the operator is gone, this Job removes its finalizers and PodDisruptionBudgets, which would block deletions and drains. */}}
 {{- $name := printf "%s-uninstall" (include "taudaemon.name" .) }}
 {{- $lease := printf "%s-operator" (include "taudaemon.name" .) }}
 {{- define "taudaemon.uninstalled" }}
@@ -52,6 +52,7 @@ metadata:
   {{- include "taudaemon.uninstalled" 0 }}
 rules:
 - {apiGroups: [taudaemon.io], resources: [taudaemons], verbs: [list, patch]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, delete]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $kind }}Binding
