@@ -51,7 +51,7 @@ func TestManagerRights(t *testing.T) {
 	if err := c.List(context.Background(), &v1alpha1.TauDaemonList{}); err != nil {
 		t.Error(err)
 	}
-	for name, list := range map[string]client.ObjectList{"secrets": &corev1.SecretList{}, "nodes": &corev1.NodeList{}} {
-		refused(t, c.List(context.Background(), list), `cannot list resource "`+name+`"`)
-	}
+	refused(t, c.List(context.Background(), &corev1.SecretList{}), `cannot list resource "secrets"`)
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-1"}}
+	refused(t, c.Update(context.Background(), node), `cannot update resource "nodes"`)
 }
