@@ -49,7 +49,7 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 	lines := layOut(agents, columns, size.width, now)
 	if room := size.height - 1; size.height > 0 && len(lines) > room { // the cursor takes the last line
 		agents = slices.Clone(agents)
-		slices.SortStableFunc(agents, func(a, b v1alpha1.TauDaemon) int { return urgency(&b) - urgency(&a) })
+		slices.SortStableFunc(agents, func(a, b v1alpha1.TauDaemon) int { return urgency(&b, now) - urgency(&a, now) })
 		each := (len(lines) - 1) / len(agents)
 		shown := max(room-2, 0) / each
 		lines = append(layOut(agents, columns, size.width, now)[:1+shown*each],
@@ -60,10 +60,10 @@ func list(out io.Writer, agents []v1alpha1.TauDaemon, everywhere bool, size scre
 }
 
 // urgency returns a higher number for an agent that needs attention sooner.
-func urgency(td *v1alpha1.TauDaemon) (n int) {
+func urgency(td *v1alpha1.TauDaemon, now time.Time) (n int) {
 	ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady)
 	calm := td.Status.State == v1alpha1.StateRunning || td.Status.State == v1alpha1.StateSuspended
-	if !calm || ready != nil && wrong(*ready) {
+	if !calm || stale(td, now) || ready != nil && wrong(*ready) {
 		n += 2
 	}
 	if held := position(td).Quantity; held != "" && held != "0" {
@@ -88,7 +88,7 @@ func layOut(agents []v1alpha1.TauDaemon, columns []string, width int, now time.T
 	}
 	lines := []string{clip(rows[0], width)}
 	for i := range agents {
-		why := reason(&agents[i])
+		why := reason(&agents[i], now)
 		if everywhere && !slices.Contains(columns, "NAMESPACE") {
 			why = "in " + agents[i].Namespace + ": " + why
 		}
@@ -105,8 +105,8 @@ func table(agents []v1alpha1.TauDaemon, columns []string, now time.Time) []strin
 	for i := range agents {
 		td, position := &agents[i], position(&agents[i])
 		cells := map[string]string{
-			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": cmp.Or(td.Status.Environment, string(td.Status.Mode)), "STATE": string(td.Status.State),
-			"POSITION": position.Quantity, "PNL": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td),
+			"NAMESPACE": td.Namespace, "NAME": td.Name, "MODE": cmp.Or(td.Status.Environment, string(td.Status.Mode)), "STATE": state(td, now),
+			"POSITION": position.Quantity, "PNL": position.RealizedPnL, "REPORTED": reported(td, now), "LAST DECISION": reason(td, now),
 		}
 		row := make([]string, len(columns))
 		for j, column := range columns {

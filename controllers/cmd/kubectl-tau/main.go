@@ -1,9 +1,10 @@
 // Command kubectl-tau is the plugin `kubectl tau`. It shows what agents do and why, and sends them
 // commands.
 //
-//	kubectl tau status            # every agent of the namespace, a line each
-//	kubectl tau why eth-usd       # the signal at the last tick, and its outcome
-//	kubectl tau flatten eth-usd   # sell now, and stay stopped until `kubectl tau resume eth-usd`
+//	kubectl tau status                # every agent of the namespace, a line each
+//	kubectl tau why eth-usd           # the signal at the last tick, and its outcome
+//	kubectl tau flatten eth-usd       # sell now, and stay stopped until `kubectl tau resume eth-usd`
+//	kubectl tau kill-switch Flatten   # every Live agent sells, and buys nothing until it is lifted
 //
 // Commands to an agent are annotations on its resource. The plugin writes them as the field manager
 // taudaemon-cli, so that GitOps tools do not revert them.
@@ -17,10 +18,12 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
@@ -51,6 +54,10 @@ type plugin struct {
 	rest      *rest.Config
 	namespace string
 	output    format
+	// selector is the label selector of the agents, or "" for all.
+	selector string
+	// silence replaces responseTime in tests.
+	silence time.Duration
 }
 
 func newRoot(p *plugin) *cobra.Command {
@@ -78,6 +85,7 @@ func newRoot(p *plugin) *cobra.Command {
 	}
 
 	root.AddCommand(statusCommand(p), topCommand(p), whyCommand(p), openCommand(p), logsCommand(p), reportCommand(p), ledgerCommand(p))
+	root.AddCommand(killSwitchCommand(p), haltCommand(p), restartCommand(p), resolveCommand(p))
 	root.AddCommand(requestCommands(p)...)
 	return root
 }
@@ -93,6 +101,7 @@ func (p *plugin) connect(config clientcmd.ClientConfig) (err error) {
 	if p.rest, err = config.ClientConfig(); err != nil {
 		return err
 	}
+	p.rest.QPS = -1 // the client's default rate limit would delay a command to many agents
 	s := runtime.NewScheme()
 	if err := errors.Join(scheme.AddToScheme(s), v1alpha1.AddToScheme(s)); err != nil {
 		return err
@@ -115,14 +124,18 @@ func (p *plugin) agent(ctx context.Context, name string) (*v1alpha1.TauDaemon, e
 // kind is set in JSON output, because scripts expect it and the client omits it.
 var kind = v1alpha1.GroupVersion.WithKind("TauDaemon")
 
-// agents returns the resources of the namespace, or of all namespaces.
+// agents returns the selected resources of the namespace, or of all namespaces.
 func (p *plugin) agents(ctx context.Context, everywhere bool) ([]v1alpha1.TauDaemon, error) {
 	namespace := p.namespace
 	if everywhere {
 		namespace = ""
 	}
+	selector, err := labels.Parse(p.selector)
+	if err != nil {
+		return nil, fmt.Errorf("--selector: %w", err)
+	}
 	list := &v1alpha1.TauDaemonList{}
-	err := p.client.List(ctx, list, client.InNamespace(namespace))
+	err = p.client.List(ctx, list, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector})
 	for i := range list.Items {
 		list.Items[i].SetGroupVersionKind(kind)
 	}

@@ -51,9 +51,9 @@ func whyCommand(p *plugin) *cobra.Command {
 				return err
 			}
 			if p.output == formatJSON {
-				return writeJSON(c.OutOrStdout(), explanation{Name: td.Name, Tick: uint64(td.Status.Tick), State: td.Status.State, Why: reason(td)})
+				return writeJSON(c.OutOrStdout(), explanation{Name: td.Name, Tick: uint64(td.Status.Tick), State: td.Status.State, Why: reason(td, time.Now())})
 			}
-			if td.Status.Decision == "" || td.Status.State != v1alpha1.StateRunning || td.Status.UnresolvedOrder != nil {
+			if td.Status.Decision == "" || td.Status.State != v1alpha1.StateRunning || td.Status.UnresolvedOrder != nil || stale(td, time.Now()) {
 				return describe(c.OutOrStdout(), td, time.Now())
 			}
 			_, err = fmt.Fprintln(c.OutOrStdout(), td.Status.Decision)
@@ -80,22 +80,27 @@ func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
 }
 
 func haltCommand(p *plugin) *cobra.Command {
-	return &cobra.Command{
-		Use: "halt NAME", Short: "Halt the agent immediately, keeping its pod, until released",
-		Args: cobra.ExactArgs(1), ValidArgsFunction: p.names,
-		RunE: func(c *cobra.Command, args []string) error { return p.taud(c, args[0], "halt") },
-	}
+	return p.batchCommand("halt", "Halt the agent immediately, keeping its pod, until released",
+		func(ctx context.Context, name string, _ func(string)) (string, error) {
+			return p.localRequest(ctx, name, "halt")
+		})
 }
 
 // halted reports whether the agent's daemon refuses to tick.
-func (p *plugin) halted(ctx context.Context, name string) (bool, error) {
-	td, err := p.agent(ctx, name)
-	if err != nil {
-		return false, err
-	}
+func halted(td *v1alpha1.TauDaemon) bool {
 	// The state of a halted agent may show something else, such as a pending change of mode.
 	healthy := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy)
-	return td.Status.State == v1alpha1.StateHalted || healthy != nil && healthy.Reason == v1alpha1.ReasonHalted, nil
+	return td.Status.State == v1alpha1.StateHalted || healthy != nil && healthy.Reason == v1alpha1.ReasonHalted
+}
+
+// localRequest submits a request with taud in the agent's pod, and returns the daemon's response.
+func (p *plugin) localRequest(ctx context.Context, name string, args ...string) (string, error) {
+	var response, problem strings.Builder
+	err := p.run(ctx, name, &response, &problem, args...)
+	if err != nil && problem.Len() > 0 {
+		err = fmt.Errorf("%w: %s", err, strings.TrimSpace(problem.String()))
+	}
+	return strings.TrimSpace(response.String()), err
 }
 
 func logsCommand(p *plugin) *cobra.Command {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -33,6 +34,9 @@ func statusCommand(p *plugin) *cobra.Command {
 				scrolling := screen{width: screenOf(c.OutOrStdout()).width}
 				return p.printAgents(c.Context(), c.OutOrStdout(), everywhere, scrolling)
 			}
+			if p.selector != "" {
+				return errors.New("expected NAME or -l SELECTOR, found both")
+			}
 			td, err := p.agent(c.Context(), args[0])
 			if err != nil {
 				return err
@@ -44,6 +48,7 @@ func statusCommand(p *plugin) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "list agents in all namespaces")
+	p.selectorFlag(c)
 	p.outputFlag(c)
 	return c
 }
@@ -79,6 +84,7 @@ func topCommand(p *plugin) *cobra.Command {
 		},
 	}
 	c.Flags().BoolVarP(&everywhere, "all-namespaces", "A", false, "show agents in all namespaces")
+	p.selectorFlag(c)
 	p.outputFlag(c)
 	return c
 }
@@ -96,14 +102,30 @@ func (p *plugin) printAgents(ctx context.Context, out io.Writer, everywhere bool
 }
 
 // reason explains an agent's state: its last decision, or what prevents it from ticking.
-func reason(td *v1alpha1.TauDaemon) string {
-	if td.Status.State != v1alpha1.StateRunning && td.Status.State != v1alpha1.StateQuarantined {
+func reason(td *v1alpha1.TauDaemon, now time.Time) string {
+	if stale(td, now) {
+		return staleness(td, now)
+	}
+	if !ticking(td) {
 		if ready := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
 			return strings.ReplaceAll(ready.Message, "\n", "; ")
 		}
 		return "not reconciled yet"
 	}
 	return orNone(td.Status.Decision)
+}
+
+// ticking reports whether the agent's state is one in which its daemon ticks.
+func ticking(td *v1alpha1.TauDaemon) bool {
+	return slices.Contains([]v1alpha1.State{v1alpha1.StateRunning, v1alpha1.StateRestricted, v1alpha1.StateQuarantined}, td.Status.State)
+}
+
+// state returns the agent's state, with a mark if the status is stale.
+func state(td *v1alpha1.TauDaemon, now time.Time) string {
+	if stale(td, now) {
+		return string(td.Status.State) + " (stale)"
+	}
+	return string(td.Status.State)
 }
 
 // describe prints a human-readable description of one agent.
@@ -113,7 +135,7 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf("%s: not reconciled yet. Is an operator running, and does it watch the namespace %s?\n", td.Name, td.Namespace)
 		return p.err
 	}
-	p.printf("%s: %s", td.Name, s.State)
+	p.printf("%s: %s", td.Name, state(td, now))
 	if s.Mode != "" {
 		p.printf(", mode %s", s.Mode)
 	}
@@ -124,6 +146,11 @@ func describe(out io.Writer, td *v1alpha1.TauDaemon, now time.Time) error {
 		p.printf(", market %s", td.Spec.Market)
 	}
 	p.printf("\n")
+	if stale(td, now) {
+		p.printf("  stale          %s, so all of it may have changed. Is the operator running?\n", staleness(td, now))
+		p.printf("                 ask the daemon: %s\n", inPod(td, "status"))
+		p.printf("                 sell now:       %s\n", inPod(td, "flatten"))
+	}
 	if s.Decision != "" {
 		p.printf("  last decision  %s\n", terminal.Line(s.Decision))
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
 
-// TestThePluginForKubectl gives every command of docs/kubectl-tau.md to a running agent.
+// TestThePluginForKubectl gives the commands of docs/kubectl-tau.md to a running agent.
 func TestThePluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"
@@ -66,6 +66,7 @@ func TestThePluginForKubectl(t *testing.T) {
 	}
 	page(t, command("open", name))
 
+	says("restarted", "restart", name)
 	says("flat and stopped", "flatten", name)
 	says("undo with kubectl tau resume "+name, "status", name)
 	says("resumed", "resume", name)

@@ -1,0 +1,268 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+)
+
+func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name, Namespace: "agents"} }
+
+// live returns a running Live agent whose status has a report of that age.
+func live(name string, age time.Duration) *v1alpha1.TauDaemon {
+	td := &v1alpha1.TauDaemon{ObjectMeta: named(name)}
+	td.Spec.Mode, td.Spec.Lease.Duration = v1alpha1.ModeLive, "10m" // a slow machine must not expire a report
+	td.Status = v1alpha1.TauDaemonStatus{
+		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive, Decision: "tick 7: holding", Position: &v1alpha1.PositionReport{Quantity: "2"},
+		Daemon:     &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Now().Add(-age)}},
+		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue}},
+	}
+	return td
+}
+
+// leaseOf returns an agent's Lease with the report of a running, flat daemon, edited by change.
+func leaseOf(t *testing.T, name string, change func(*v1alpha1.Report)) *coordinationv1.Lease {
+	t.Helper()
+	r := &v1alpha1.Report{PodUID: "pod", BootID: "boot", UnixMilli: time.Now().UnixMilli(), Phase: v1alpha1.PhaseRunning,
+		Position: v1alpha1.PositionReport{Quantity: "0"}}
+	change(r)
+	encoded, err := json.Marshal(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lease := &coordinationv1.Lease{ObjectMeta: named(desired.ChildName(name))}
+	lease.Annotations, lease.Spec.HolderIdentity = map[string]string{v1alpha1.AnnotationReport: string(encoded)}, new(r.PodUID+"/boot")
+	return lease
+}
+
+func clusterOf(t *testing.T, funcs interceptor.Funcs, objects ...client.Object) plugin {
+	t.Helper()
+	return plugin{namespace: "agents",
+		client: fake.NewClientBuilder().WithScheme(envtest.Scheme(t)).WithObjects(objects...).WithInterceptorFuncs(funcs).Build()}
+}
+
+// expect runs a command. Its output, warnings and error must contain each text.
+func expect(t *testing.T, p plugin, command string, succeeds bool, texts ...string) string {
+	t.Helper()
+	var out strings.Builder
+	root := newRoot(&p)
+	root.SetOut(&out)
+	root.SetErr(&out)
+	root.SetArgs(strings.Fields(command))
+	err := root.ExecuteContext(t.Context())
+	all := fmt.Sprint(out.String(), err)
+	if (err == nil) != succeeds {
+		t.Errorf("%s: expected success %t, found:\n%s", command, succeeds, all)
+	}
+	for _, text := range texts {
+		if !strings.Contains(all, text) {
+			t.Errorf("%s: expected %q, found:\n%s", command, text, all)
+		}
+	}
+	return all
+}
+
+func riskPolicy() *v1alpha1.RiskPolicy {
+	policy := &v1alpha1.RiskPolicy{ObjectMeta: named(v1alpha1.RiskPolicyName)}
+	policy.UID = "policy"
+	return policy
+}
+
+func saw(s v1alpha1.KillSwitch) *v1alpha1.PolicyReport {
+	return &v1alpha1.PolicyReport{UID: "policy", KillSwitch: s, Verdict: v1alpha1.PolicyCompliant}
+}
+
+func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
+	type report = v1alpha1.Report
+	const no = "NOT CONFIRMED: "
+	for name, c := range map[string]struct {
+		change             func(*report)
+		closeOnly, flatten string
+	}{
+		"flat":          {func(*report) {}, "confirmed, flat", "confirmed, flat"},
+		"holding":       {func(r *report) { r.Position.Quantity = "2" }, "confirmed, position 2", no + "it buys nothing and is selling"},
+		"an open order": {func(r *report) { r.OpenIntent = true }, "confirmed, position unknown", no + "it buys nothing and is selling"},
+		"stopped":       {func(r *report) { r.Phase, r.Policy, r.UnixMilli = v1alpha1.PhaseStopped, nil, 0 }, "is stopped, flat", "is stopped, flat"},
+		"halted": {func(r *report) { r.Phase, r.Position.Quantity = v1alpha1.PhaseHalted, "2" },
+			"is halted, position 2", no + "it is halted, so it can't sell"},
+		"not seen":       {func(r *report) { r.Policy.KillSwitch = "" }, no + "its daemon has not reported the change", no},
+		"another policy": {func(r *report) { r.Policy.UID = "deleted" }, no + "its daemon has not reported the change", no},
+		"unreadable":     {func(r *report) { r.Policy.Verdict = v1alpha1.PolicyUnreadable }, no + "its daemon can't read", no},
+		"an old image":   {func(r *report) { r.Policy = nil }, no + "its daemon reports no policy", no},
+		"silent":         {func(r *report) { r.UnixMilli -= 3_600_000 }, no + "its daemon has not reported for 1h", no},
+		"a predecessor":  {func(r *report) { r.BootID = "earlier" }, no + "the holder of Lease eth-taud", no},
+	} {
+		for s, want := range map[v1alpha1.KillSwitch]string{v1alpha1.KillSwitchCloseOnly: c.closeOnly, v1alpha1.KillSwitchFlatten: c.flatten} {
+			t.Run(name+"/"+string(s), func(t *testing.T) {
+				// The statuses are an hour old, as without an operator.
+				p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", time.Hour), live("btc", time.Hour),
+					&v1alpha1.TauDaemon{ObjectMeta: named("paper")},
+					leaseOf(t, "eth", func(r *report) { r.Policy = saw(s); c.change(r) }), leaseOf(t, "btc", func(r *report) { r.Policy = saw(s) }))
+				texts, confirmed := []string{"is " + string(s), "eth: " + want, "btc: confirmed"}, !strings.HasPrefix(want, no)
+				if !confirmed {
+					texts = append(texts, "stored, but: not confirmed within 1ms by eth")
+				}
+				if all := expect(t, p, "kill-switch --wait=1ms "+string(s), confirmed, texts...); strings.Contains(all, "paper") {
+					t.Errorf("expected no line about a paper agent, found:\n%s", all)
+				}
+			})
+		}
+	}
+}
+
+func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
+	expect(t, clusterOf(t, interceptor.Funcs{}), "kill-switch Flatten", false, "no RiskPolicy", "flatten --all")
+	expect(t, clusterOf(t, interceptor.Funcs{}, riskPolicy()), "kill-switch", true, "is off", "no Live agent")
+	p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("") }))
+	expect(t, p, "kill-switch flatten --wait=0", true)
+	expect(t, p, "kill-switch of", false, "expected CloseOnly, Flatten or lift")
+	expect(t, p, "kill-switch", true, "is Flatten", "eth: NOT CONFIRMED")
+	expect(t, p, "kill-switch lift", true, "is off", "eth: confirmed")
+
+	unstarted := live("new", 0)
+	unstarted.Status = v1alpha1.TauDaemonStatus{}
+	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), unstarted)
+	expect(t, p, "kill-switch CloseOnly --wait=1ms", false, "new: has not started", "eth: NOT CONFIRMED: its Lease has no report")
+}
+
+func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
+	reads := 0
+	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+		if _, lease := o.(*coordinationv1.Lease); lease {
+			if reads++; reads == 1 {
+				return errors.New("timeout")
+			}
+		}
+		return c.Get(ctx, key, o)
+	}}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw(v1alpha1.KillSwitchFlatten) }))
+	expect(t, p, "kill-switch Flatten --wait=1m", true, "eth: confirmed")
+}
+
+func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
+	current, old := live("eth", 0), live("btc", time.Hour)
+	current.Status.Policy, old.Status.Policy = saw(v1alpha1.KillSwitchCloseOnly), saw(v1alpha1.KillSwitchCloseOnly)
+	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+		if _, lease := o.(*coordinationv1.Lease); lease {
+			return apierrors.NewForbidden(coordinationv1.Resource("leases"), key.Name, errors.New("no role"))
+		}
+		return c.Get(ctx, key, o)
+	}}, riskPolicy(), current, old)
+	expect(t, p, "kill-switch CloseOnly --wait=1ms", false, "eth: confirmed, position 2", "btc: NOT CONFIRMED: its status has no current report")
+}
+
+func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
+	var agents []client.Object
+	for name, desk := range map[string]string{"ada": "a", "btc": "a", "eth": "a", "sol": "b"} {
+		td := live(name, 0)
+		td.Labels = map[string]string{"desk": desk}
+		agents = append(agents, td)
+	}
+	p := clusterOf(t, interceptor.Funcs{Patch: func(ctx context.Context, c client.WithWatch, o client.Object, patch client.Patch, _ ...client.PatchOption) error {
+		if o.GetName() == "ada" {
+			return errors.New("denied by a webhook")
+		}
+		if err := c.Patch(ctx, o, patch); err != nil {
+			return err
+		}
+		td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
+		if td.Status.State = v1alpha1.StateRestricted; td.Annotations[v1alpha1.AnnotationStop] != "" {
+			td.Status.State, td.Status.Position.Quantity = v1alpha1.StateSuspended, "0"
+		}
+		return c.Update(ctx, td)
+	}}, agents...)
+	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: flat and", "eth: flat and", "failed for 1 of 3 agents: ada")
+	if all := expect(t, p, "status -l desk=b", true, "sol ", "Running"); strings.Contains(all, "eth") {
+		t.Errorf("expected only sol, found:\n%s", all)
+	}
+	expect(t, p, "resume --all", true, "ada: skipped", "btc: resumed", "eth: resumed", "sol: skipped")
+	for _, command := range []string{"flatten", "flatten eth --all", "halt --all -l desk=a", "suspend eth btc", "suspend --selector="} {
+		expect(t, p, command, false, "expected exactly one of NAME")
+	}
+	expect(t, p, "flatten -l desk=c", false, "no TauDaemon is selected")
+	expect(t, p, "flatten -l desk=(", false, "--selector")
+	expect(t, p, "release --all --incident=q1", false, "were all set")
+}
+
+func TestAStaleStatusIsMarked(t *testing.T) {
+	unknown := live("ada", time.Hour) // the operator runs, and the daemon does not
+	unknown.Status.State, unknown.Status.Conditions[0].Status = v1alpha1.StateUnknown, metav1.ConditionUnknown
+	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour), live("btc", 0), unknown)
+	for _, command := range []string{"status eth", "why eth"} {
+		expect(t, p, command, true, "eth: Running (stale)", "no operator has updated", "kubectl exec -n agents eth-taud-0 -- /taud flatten")
+	}
+	if all := expect(t, p, "status", true, "Running (stale)", "no operator has updated"); strings.Count(all, "stale") != 1 {
+		t.Errorf("expected only eth to be stale, found:\n%s", all)
+	}
+}
+
+func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
+	for name, c := range map[string]struct{ age, silence time.Duration }{"a stale status": {time.Hour, time.Hour}, "no response": {0, 1}} {
+		t.Run(name, func(t *testing.T) {
+			commands := make(chan string, 9)
+			p := withPod(t, live("eth", c.age), func(command string) string { commands <- command; return "done" })
+			p.silence = c.silence
+			expect(t, *p, "flatten eth --wait=20s", true, "no operator is responding", "eth: flat, by taud flatten", "kubectl tau release eth")
+			if err := p.client.Create(t.Context(), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Draining = true })); err != nil {
+				t.Fatal(err)
+			}
+			expect(t, *p, "release eth", true, "eth: done")
+			if len(commands) != 2 || <-commands != "/taud flatten" || <-commands != "/taud release --incident=" {
+				t.Error("expected a flatten and a release in the pod, found other commands")
+			}
+		})
+	}
+	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour))
+	expect(t, p, "flatten eth --wait=1ms", false, "the plugin tried that: eth has no pod", "kubectl exec -n agents eth-taud-0 -- /taud flatten")
+	expect(t, p, "suspend eth --wait=0", true, "no operator is responding", "/taud halt")
+	expect(t, p, "resume eth --wait=1ms", false, "no operator is responding") // the stale Running is no confirmation
+}
+
+func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
+	pod := func(name, uid string) *corev1.Pod {
+		pod := &corev1.Pod{ObjectMeta: named(desired.PodName(name))}
+		pod.UID = types.UID(uid)
+		return pod
+	}
+	suspended := live("ada", 0)
+	suspended.Spec.Suspend = true
+	for _, c := range []struct {
+		next    v1alpha1.Phase // of the next daemon, or "" if there is none
+		deleted int
+		texts   []string
+	}{
+		{v1alpha1.PhaseRunning, 2, []string{"btc: restarted", "eth: restarted", "ada: skipped"}},
+		{v1alpha1.PhaseHalted, 1, []string{"the new daemon is Halted", "not restarted, because"}},
+		{"", 1, []string{"no new daemon has reported", "not restarted, because"}},
+	} {
+		deleted := 0
+		p := clusterOf(t, interceptor.Funcs{Delete: func(ctx context.Context, k client.WithWatch, o client.Object, _ ...client.DeleteOption) error {
+			name := strings.TrimSuffix(o.GetName(), "-taud-0")
+			if deleted++; c.next == "" {
+				return k.Delete(ctx, o)
+			}
+			lease := leaseOf(t, name, func(r *v1alpha1.Report) { r.PodUID, r.Phase = "next", c.next })
+			return errors.Join(k.Delete(ctx, o), k.Delete(ctx, lease), k.Create(ctx, pod(name, "next")), k.Create(ctx, lease))
+		}}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"),
+			leaseOf(t, "btc", func(*v1alpha1.Report) {}), leaseOf(t, "eth", func(*v1alpha1.Report) {}))
+		if expect(t, p, "restart --all --wait=1ms", c.next == v1alpha1.PhaseRunning, c.texts...); deleted != c.deleted {
+			t.Errorf("next daemon %q: expected %d deleted pods, found %d", c.next, c.deleted, deleted)
+		}
+	}
+}

@@ -1,0 +1,197 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/terminal"
+)
+
+// lift is the argument that removes the kill switch.
+const lift = "lift"
+
+func killSwitchCommand(p *plugin) *cobra.Command {
+	var patience time.Duration
+	c := &cobra.Command{
+		Use: "kill-switch [CloseOnly | Flatten | lift]", Short: "Set, lift or show the kill switch of all Live agents in the namespace",
+		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. CloseOnly blocks the buys of all Live agents, and\n" +
+			"Flatten also sells their positions. The pods keep running, so stops still work.\n\n" +
+			"The command waits until each agent confirms, and fails with the names of those that have not. It needs no operator.",
+		ValidArgs: []string{string(v1alpha1.KillSwitchCloseOnly), string(v1alpha1.KillSwitchFlatten), lift},
+		Args:      cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			policy, err := p.policy(c.Context())
+			if err != nil {
+				return err
+			}
+			if len(args) == 1 {
+				// Case is ignored, because this is typed in an emergency.
+				i := slices.IndexFunc(c.ValidArgs, func(valid string) bool { return strings.EqualFold(valid, args[0]) })
+				if i < 0 {
+					return fmt.Errorf("expected CloseOnly, Flatten or lift, found %q; the kill switch is unchanged", args[0])
+				}
+				var value *string
+				if c.ValidArgs[i] != lift {
+					value = &c.ValidArgs[i]
+				}
+				if err := p.annotate(c.Context(), policy, v1alpha1.AnnotationKillSwitch, value); err != nil {
+					return err
+				}
+			}
+			out := &printer{out: c.OutOrStdout()}
+			out.printf("The kill switch of namespace %s is %s.\n", p.namespace, switchName(policy))
+			if len(args) == 0 {
+				_, err = p.awaitConfirmations(c.Context(), out, policy, 0)
+				return errors.Join(err, out.err)
+			}
+			if patience == 0 {
+				return out.err
+			}
+			missing, err := p.awaitConfirmations(c.Context(), out, policy, patience)
+			if err == nil && len(missing) > 0 {
+				err = fmt.Errorf("not confirmed within %v by %s", patience, strings.Join(missing, ", "))
+			}
+			if err != nil {
+				return fmt.Errorf("the change is stored, but: %w", err)
+			}
+			return out.err
+		},
+	}
+	c.Flags().DurationVar(&patience, "wait", time.Minute, "how long to wait for the agents to confirm; 0 does not wait")
+	return c
+}
+
+func switchName(policy *v1alpha1.RiskPolicy) string {
+	return cmp.Or(string(policy.KillSwitch()), "off")
+}
+
+// policy returns the namespace's RiskPolicy.
+func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
+	policy := &v1alpha1.RiskPolicy{}
+	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: v1alpha1.RiskPolicyName}, policy)
+	if apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; kubectl tau flatten --all sells and stops its agents", p.namespace)
+	}
+	return policy, err
+}
+
+// awaitConfirmations prints a line for each Live agent as it confirms the policy's kill switch. When
+// patience runs out, it prints why the others have not, and returns their names.
+func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v1alpha1.RiskPolicy, patience time.Duration) ([]string, error) {
+	confirmed, deadline := map[string]bool{}, time.Now().Add(patience)
+	for {
+		agents, err := p.agents(ctx, false)
+		if err != nil {
+			return nil, err
+		}
+		var missing []string
+		last := !time.Now().Before(deadline)
+		for i := range agents {
+			td := &agents[i]
+			if confirmed[td.Name] || td.Spec.Mode != v1alpha1.ModeLive && td.Status.Mode != v1alpha1.ModeLive {
+				continue
+			}
+			text, err := p.confirmation(ctx, td, policy)
+			if err == nil {
+				confirmed[td.Name] = true
+				out.printf("%s: %s.\n", td.Name, terminal.Line(text))
+			} else if missing = append(missing, td.Name); last {
+				out.printf("%s: NOT CONFIRMED: %s.\n", td.Name, terminal.Line(err.Error()))
+			}
+		}
+		if len(confirmed)+len(missing) == 0 {
+			out.printf("It has no Live agent. The kill switch does not cover mode Paper.\n")
+		}
+		if len(missing) == 0 || last {
+			return missing, nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, errors.New("interrupted while waiting for " + strings.Join(missing, ", "))
+		case <-time.After(min(time.Second/2, time.Until(deadline))):
+		}
+		// The daemons report the current policy, which may have been edited in the meantime.
+		current, err := p.policy(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if current.KillSwitch() != policy.KillSwitch() {
+			return nil, fmt.Errorf("another client has since changed the kill switch to %s", switchName(current))
+		}
+		policy = current
+	}
+}
+
+// confirmation describes how an agent complies with the kill switch, or returns why that is not
+// known. A daemon that does not tick buys nothing, and the next one reads the policy first. That is
+// enough, except for Flatten, which also needs the position to be 0.
+func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, policy *v1alpha1.RiskPolicy) (string, error) {
+	r, err := p.leaseReport(ctx, td.Name)
+	if apierrors.IsForbidden(err) {
+		if r = statusReport(td); r == nil || stale(td, time.Now()) {
+			return "", fmt.Errorf("its status has no current report, and its Lease can't be read: %w", err)
+		}
+	} else if err != nil {
+		return "", err
+	}
+	text, quantity := "confirmed", v1alpha1.QuantityUnknown
+	switch {
+	case r == nil && td.Status.Position != nil:
+		return "", errors.New("its Lease has no report")
+	case r == nil:
+		text = "has not started"
+	case r.Phase != v1alpha1.PhaseRunning:
+		text = "is " + strings.ToLower(string(r.Phase))
+	case expired(td, r.Time().Time, time.Now()):
+		return "", fmt.Errorf("its daemon has not reported for %v", time.Since(r.Time().Time).Round(time.Second))
+	case r.Policy == nil:
+		return "", errors.New("its daemon reports no policy: it is still in mode Paper, or its image predates policies")
+	case r.Policy.Verdict == v1alpha1.PolicyUnreadable:
+		return "", errors.New("its daemon can't read the policy, so it buys nothing: " + r.Policy.Message)
+	case !r.Policy.Saw(policy):
+		return "", errors.New("its daemon has not reported the change")
+	}
+	if r != nil {
+		quantity = r.KnownQuantity()
+	}
+	switch {
+	case quantity == "0":
+		return text + ", flat", nil
+	case policy.KillSwitch() != v1alpha1.KillSwitchFlatten:
+		return text + ", position " + quantity, nil
+	case r != nil && r.Phase == v1alpha1.PhaseRunning:
+		return "", fmt.Errorf("it buys nothing and is selling, but its position is still %s", quantity)
+	}
+	return "", fmt.Errorf("it %s, so it can't sell, and its position is %s", text, quantity)
+}
+
+// statusReport returns what the operator copied from the daemon's last report, for a user who may
+// not read Leases. It returns nil if the status has no current report, unless the agent is stopped.
+func statusReport(td *v1alpha1.TauDaemon) *v1alpha1.Report {
+	s := &td.Status
+	healthy := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionHealthy)
+	r := &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Policy: s.Policy, Position: position(td)}
+	switch {
+	case stopped(td):
+		r.Phase = v1alpha1.PhaseStopped
+	case halted(td):
+		r.Phase = v1alpha1.PhaseHalted
+	case healthy == nil || healthy.Status == metav1.ConditionUnknown || s.Daemon == nil || s.Daemon.ReportTime == nil:
+		return nil
+	default:
+		r.UnixMilli = s.Daemon.ReportTime.UnixMilli()
+	}
+	return r
+}

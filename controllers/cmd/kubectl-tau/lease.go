@@ -1,0 +1,70 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
+)
+
+// responseTime is how long a running operator may take to update a status. It includes a change of
+// its leader.
+const responseTime = 15 * time.Second
+
+// expired reports whether a report of that time is too old to describe the agent. It compares the
+// daemon's clock with this machine's.
+func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
+	duration := desired.LeaseDuration(td)
+	if e := td.Status.Effective; e != nil { // an edit of the spec may still be held
+		duration = max(duration, e.Lease.Duration.Value())
+	}
+	return now.Sub(reported) > duration+responseTime
+}
+
+// stale reports whether the status presents an expired report as current. A running operator would
+// have replaced the report, or set Healthy to Unknown. So this detects an absent operator without
+// access to the operator's namespace.
+func stale(td *v1alpha1.TauDaemon, now time.Time) bool {
+	healthy, d := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionHealthy), td.Status.Daemon
+	return healthy != nil && healthy.Status != metav1.ConditionUnknown && d != nil && d.ReportTime != nil && expired(td, d.ReportTime.Time, now)
+}
+
+// staleness explains a stale status.
+func staleness(td *v1alpha1.TauDaemon, now time.Time) string {
+	return fmt.Sprintf("no operator has updated this status for %s", reported(td, now))
+}
+
+// inPod returns the command line that runs taud in the agent's pod. The pod's environment has the
+// flags.
+func inPod(td *v1alpha1.TauDaemon, command string) string {
+	return fmt.Sprintf("kubectl exec -n %s %s -- /taud %s", td.Namespace, desired.PodName(td.Name), command)
+}
+
+// leaseReport reads the daemon's report from the agent's Lease, which needs no operator. It returns
+// nil if there is no Lease, or no daemon has held it. It returns an error if the Lease has a holder
+// that has not reported, because the last report then describes its predecessor.
+func (p *plugin) leaseReport(ctx context.Context, name string) (*v1alpha1.Report, error) {
+	lease := &coordinationv1.Lease{}
+	if err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: desired.ChildName(name)}, lease); client.IgnoreNotFound(err) != nil {
+		return nil, err
+	}
+	var r *v1alpha1.Report
+	if encoded := lease.Annotations[v1alpha1.AnnotationReport]; encoded != "" {
+		if err := json.Unmarshal([]byte(encoded), &r); err != nil {
+			return nil, fmt.Errorf("the report on Lease %s: %w", lease.Name, err)
+		}
+	}
+	if holder := ptr.Deref(lease.Spec.HolderIdentity, ""); holder != "" && (r == nil || holder != r.PodUID+"/"+r.BootID) {
+		return nil, fmt.Errorf("the holder of Lease %s has not reported yet", lease.Name)
+	}
+	return r, nil
+}
