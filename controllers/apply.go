@@ -92,7 +92,9 @@ func (a *applier) childrenIfChanged(ctx context.Context) {
 	}
 	before := a.done.Wrote
 	a.done.Wrote = false
+	manual := a.manualChanges(ctx)
 	a.children(ctx)
+	a.do(manual) // only now, because an earlier error would hold up a rollout
 	a.o.Memory.Retry = a.done.PodRejected != "" || a.done.SpareRejected != ""
 	if a.o.Memory.InPlace = 0; !a.done.Wrote && a.done.Err == nil && !a.o.Memory.Retry {
 		a.o.Memory.InPlace = seen

@@ -131,6 +131,9 @@ func outline(bare, set *appsv1.StatefulSet) {
 	bare.Generation, bare.Spec.Replicas = set.Generation, set.Spec.Replicas
 	bare.Status.ObservedGeneration, bare.Status.Replicas = set.Status.ObservedGeneration, set.Status.Replicas
 	bare.Annotations[desired.AnnotationInputs] = set.Annotations[desired.AnnotationInputs]
+	if at, restarted := set.Spec.Template.Annotations[annotationRestartedAt]; restarted {
+		bare.Spec.Template.Annotations = map[string]string{annotationRestartedAt: at}
+	}
 	for _, annotation := range []string{desired.AnnotationTemplate, desired.AnnotationLastTicked} {
 		if t, err := desired.RecordedTemplate(set, annotation); err == nil {
 			bare.Annotations[annotation] = t.Outline()

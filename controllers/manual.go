@@ -1,0 +1,71 @@
+package controllers
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/controllers/status"
+)
+
+// annotationRestartedAt is what kubectl rollout restart sets on a pod template.
+const annotationRestartedAt = "kubectl.kubernetes.io/restartedAt"
+
+// manualChanges records an Event for a kubectl scale or a kubectl rollout restart of the agent's
+// StatefulSet. Both report success, and neither does what the user wants. It must run before the
+// StatefulSet is applied, which reverts the scale.
+func (a *applier) manualChanges(ctx context.Context) error {
+	cached, name := a.o.StatefulSet, a.o.TauDaemon.Name
+	if cached == nil || a.o.LiveReplicas() == a.p.Replicas && cached.Spec.Template.Annotations[annotationRestartedAt] == "" {
+		return nil
+	}
+	set := &appsv1.StatefulSet{}
+	if err := a.Live.Get(ctx, client.ObjectKeyFromObject(cached), set); err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	warn := func(reason, action, format string) {
+		a.done.Events = append(a.done.Events, status.Event{Type: corev1.EventTypeWarning, Reason: reason, Action: action,
+			Message: fmt.Sprintf(format, set.Name, name)})
+	}
+	if scaledManually(set) && a.o.LiveReplicas() != a.p.Replicas {
+		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop the agent, run "+
+			"kubectl tau suspend %s, or kubectl tau flatten %[2]s to sell first; to start it, run kubectl tau resume %[2]s")
+	}
+	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
+		return nil
+	}
+	if t, err := desired.ApprovedTemplate(set); err == nil && t.Apply.Annotations[annotationRestartedAt] != "" {
+		return nil // it is one of spec.pod.annotations
+	}
+	// Removing the annotation limits the Event to one for each restart.
+	a.done.Wrote = true
+	patch := fmt.Appendf(nil, `{"spec":{"template":{"metadata":{"annotations":{%q:null}}}}}`, annotationRestartedAt)
+	err := a.Client.Patch(ctx, set.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.FieldOwner(FieldOwner),
+		client.DisableReadYourWritesConsistency)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("remove annotation %s from StatefulSet %s: %w", annotationRestartedAt, set.Name, err)
+	}
+	warn("RestartIgnored", "Restart", "kubectl rollout restart of StatefulSet %s restarts nothing: run kubectl tau restart %s")
+	return nil
+}
+
+// scaledManually reports whether the operator manages the StatefulSet, but has lost the ownership of
+// spec.replicas. It can't look for the new owner, because a scale to 0 records none.
+func scaledManually(set *appsv1.StatefulSet) (managed bool) {
+	for _, m := range set.ManagedFields {
+		if m.Manager != FieldOwner || m.FieldsV1 == nil {
+			continue
+		}
+		if fields, err := m.FieldsV1.MarshalJSON(); err != nil || bytes.Contains(fields, []byte(`"f:replicas"`)) {
+			return false
+		}
+		managed = true
+	}
+	return managed
+}
