@@ -32,21 +32,34 @@ type market struct {
 	*krakentest.Server
 	url, service string
 	sell         atomic.Bool // the strategy of those that hold wants to sell
+	flips        atomic.Bool // it wants to sell for three ticks of every six
+	price        atomic.Int64
+}
+
+// setPrice moves the exchange's book, and then the price sources.
+func (m *market) setPrice(to int64) {
+	level := []krakentest.Level{{Price: fixed.Value(to) * fixed.One, Qty: 1_000_000 * fixed.One}}
+	m.SetBook(level, level)
+	m.price.Store(to)
 }
 
 // openMarket opens a market. The account holds that much of the base asset.
 func openMarket(t *testing.T, coins fixed.Value) *market {
 	t.Helper()
-	m := &market{Server: krakentest.New(krakentest.Options{
+	return serveMarket(t, krakentest.Options{
 		Key: "key", Secret: "c2VjcmV0", Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 5,
 		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One, "XETH": coins},
-	})}
-	level := []krakentest.Level{{Price: price * fixed.One, Qty: 1_000_000 * fixed.One}}
-	m.SetBook(level, level)
+	})
+}
+
+func serveMarket(t *testing.T, options krakentest.Options) *market {
+	t.Helper()
+	m := &market{Server: krakentest.New(options)}
+	m.setPrice(price)
 	m.url = "https://" + serve(t, "0", m, withTLS)
 	service := http.NewServeMux()
 	service.HandleFunc("GET /price/{source}", func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = fmt.Fprintf(w, `{"price":%d,"time":%d}`, price, time.Now().UnixMilli())
+		_, _ = fmt.Fprintf(w, `{"price":%d,"time":%d}`, m.price.Load(), time.Now().UnixMilli())
 	})
 	service.HandleFunc("POST /{who}", func(w http.ResponseWriter, r *http.Request) {
 		var question struct{ Tick uint64 }
@@ -55,7 +68,7 @@ func openMarket(t *testing.T, coins fixed.Value) *market {
 			return
 		}
 		want := "flat"
-		if r.PathValue("who") == "holds" && !m.sell.Load() {
+		if r.PathValue("who") == "holds" && !m.sell.Load() && (!m.flips.Load() || question.Tick%6 < 3) {
 			want = "long"
 		}
 		_, _ = fmt.Fprintf(w, `{"tick":%d,"want":%q}`, question.Tick, want)
