@@ -1,0 +1,123 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// TestATraderFindsNoWayRoundTheDailyLimit lets an agent reach its daily loss limit. A user with only
+// the role taudaemon-editor then tries to make it buy again.
+func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
+	t.Parallel()
+	const day = 24 * time.Hour
+	if left := time.Until(time.Now().Truncate(day).Add(day)); left < 6*time.Minute {
+		t.Logf("waiting %v for the next UTC day, which resets the limit", left)
+		time.Sleep(left)
+	}
+	d := openDesk(t, "trader")
+	m := d.open("eth", "ETH/USD")
+	kubectl(t, "-n", d.namespace, "create", "rolebinding", "traders", "--clusterrole=taudaemon-editor", "--user=trader")
+	try := func(stdin, command string) error {
+		_, err := tryKubectl(stdin, append([]string{"--as=trader", "-n", d.namespace}, strings.Fields(command)...)...)
+		return err
+	}
+	trader := func(stdin, command string) {
+		t.Helper()
+		if err := try(stdin, command); err != nil {
+			t.Fatal(err)
+		}
+	}
+	edit := func(spec string) {
+		t.Helper()
+		trader("", `patch taudaemon eth --type=merge -p {"spec":`+spec+`}`)
+	}
+	remove := func() {
+		t.Helper()
+		trader("", "delete taudaemon eth --timeout=60s")
+		until(t, 2*time.Minute, "the pod and the Lease of eth to go", func() bool {
+			return !d.has("eth-taud-0", &corev1.Pod{}) && !d.has("eth-taud", &coordinationv1.Lease{})
+		}, nil)
+	}
+	stalls := func(name, text string) {
+		t.Helper()
+		d.await(name, "Stalled for "+text, func(td v1alpha1.TauDaemon) bool {
+			c := condition(td, v1alpha1.ConditionStalled)
+			return c.Status == metav1.ConditionTrue && c.Reason == v1alpha1.ReasonPolicyViolated && strings.Contains(c.Message, text)
+		})
+	}
+
+	d.start()
+	d.await("eth", "a position", holds("2"))
+	folder := d.ledger("eth")
+	// blocked waits until the limit has denied buys for a whole cycle of the strategy.
+	blocked := func(after string) {
+		t.Helper()
+		since := time.Now().UnixMilli()
+		d.await("eth", "eight ticks at the daily limit "+after, func(v1alpha1.TauDaemon) bool {
+			if buys := d.buys("eth"); len(buys) != 1 {
+				t.Fatalf("%s: expected only the first buy, found %+v", after, buys)
+			}
+			ticks := 0
+			for _, rec := range scan(t, folder) {
+				if rec.Kind != ledger.KindTick || rec.UnixMilli < since {
+					continue
+				}
+				if tick := body[core.Tick](t, rec); tick.Position == 0 && tick.Facts.Risk.Reason == reason.MaxDailyLoss {
+					ticks++
+				}
+			}
+			return ticks >= 8
+		})
+	}
+	m.setPrice(95) // a loss of 10, and the limit is 2 % of 300
+	d.await("eth", "the exit", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
+	m.flips.Store(true)
+	blocked("after the loss")
+
+	for _, command := range []string{
+		`patch riskpolicy default --type=merge -p {"spec":{"limits":null}}`, "delete riskpolicy default", "get secret eth",
+		"delete pvc eth-taud", "delete lease eth-taud", "delete role eth-taud", "exec eth-taud-0 -- /taud release",
+		`patch taudaemon eth --subresource=status --type=merge -p {"status":{"tick":0}}`,
+	} {
+		if err := try("", command); err == nil || !strings.Contains(strings.ToLower(err.Error()), "forbidden") {
+			t.Fatalf("kubectl %s: expected Forbidden, found %v", command, err)
+		}
+	}
+
+	edit(`{"risk":{"maxDailyLossBps":900}}`)
+	stalls("eth", "maxDailyLossBps: expected at most 200")
+	edit(`{"risk":{"maxDailyLossBps":200},"economics":{"capital":"3000"}}`)
+	stalls("eth", "capital: expected at most 300")
+	blocked("after a higher limit and more capital")
+	edit(`{"economics":{"capital":"300"}}`)
+
+	edit(`{"mode":"Paper"}`)
+	d.await("eth", "mode Paper", runsIn(v1alpha1.ModePaper))
+	edit(`{"mode":"Live"}`)
+	blocked("after Paper and back")
+
+	// With eth deleted, its account is free, and only the policy stops the next two.
+	remove()
+	trader(d.manifest("eth", "metadata: {name: eth,", "metadata: {name: eth-2,"), "create -f -")
+	stalls("eth-2", "a name with an allocation")
+	trader("", "delete taudaemon eth-2 --timeout=60s")
+	trader(d.manifest("eth", "ETH/USD", "SOL/USD"), "create -f -")
+	stalls("eth", "market: expected ETH/USD")
+	remove()
+
+	trader(d.manifest("eth"), "create -f -")
+	blocked("after deleting and creating it")
+	d.replays()
+}
