@@ -1,0 +1,79 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+// TestTwoAgentsShareAnAccountThroughADrainAndACrash interrupts each agent while it holds a position,
+// and lets the other sell meanwhile. The drain is an eviction without the cordon, because other
+// tests need the node.
+func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
+	t.Parallel()
+	const coins = 5 * fixed.One // the owner's, of each asset
+	d := openDesk(t, "one-account")
+	eth := d.open("eth", "ETH/USD")
+	btc := d.open("btc", "BTC/USD", func(o *krakentest.Options) { o.SameAccount = eth.Server })
+	eth.Add("XETH", coins)
+	eth.Add("XXBT", coins)
+	d.start("cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300, exchangeStop: {}")
+	protected := func(name string, after int64) int64 {
+		t.Helper()
+		return epoch(d.await(name, fmt.Sprint("a position with an exchange stop after epoch ", after), func(td v1alpha1.TauDaemon) bool {
+			return holds("2")(td) && td.Status.ExchangeStop.Working() && epoch(td) > after
+		}))
+	}
+	account := func(when string, ether, bitcoin fixed.Value, stops int) {
+		t.Helper()
+		if e, b := eth.Balance("XETH")-coins, eth.Balance("XXBT")-coins; e != ether*fixed.One || b != bitcoin*fixed.One || len(eth.Stops()) != stops {
+			t.Fatalf("%s: expected %d ETH, %d BTC and %d stops, found %s, %s and %+v", when, ether, bitcoin, stops, e, b, eth.Stops())
+		}
+	}
+	ethEpoch, btcEpoch := protected("eth", 0), protected("btc", 0)
+	account("at the start", 2, 2, 2)
+
+	var refused error
+	until(t, time.Minute, "the eviction of eth", func() bool {
+		_, refused = tryKubectl(`{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"eth-taud-0"}}`,
+			"create", "-f", "-", "--raw", "/api/v1/namespaces/"+d.namespace+"/pods/eth-taud-0/eviction")
+		return refused == nil
+	}, func() string { return refused.Error() })
+	btc.sell.Store(true)
+	d.await("btc", "the sale", holds("0"))
+	protected("eth", ethEpoch)
+	account("after the drain", 2, 0, 1)
+
+	btc.sell.Store(false)
+	protected("btc", 0)
+	var pod corev1.Pod
+	if !d.has("btc-taud-0", &pod) || killTaud(t, string(pod.UID)) != 1 {
+		t.Fatalf("expected one taud to kill in pod %q", pod.UID)
+	}
+	eth.sell.Store(true)
+	d.await("eth", "the sale", holds("0"))
+	protected("btc", btcEpoch)
+	account("after the crash", 0, 2, 1)
+
+	btc.sell.Store(true)
+	d.await("btc", "the last sale", holds("0"))
+	account("at the end", 0, 0, 0)
+	if e, b := d.buys("eth"), d.buys("btc"); len(e) != 1 || len(b) != 2 {
+		t.Errorf("expected one buy of ETH and two of BTC, found %+v and %+v", e, b)
+	}
+	for _, call := range append(eth.Log(), btc.Log()...) {
+		if strings.Contains(call, "Invalid nonce") {
+			t.Errorf("expected no collision of nonces, found %s", call)
+		}
+	}
+	d.replays()
+}
