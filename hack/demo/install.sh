@@ -6,7 +6,6 @@
 
 # build_images [FILE=/path/in/image...] makes bin/taudaemon.tar, the operator's image, and
 # bin/taud.tar, the daemon's, with the given files added.
-# shellcheck disable=SC2120 # only the end-to-end tests add files
 build_images() {
   make --no-print-directory build
   hack/image/build bin/taudaemon.tar localhost/taudaemon:dev bin/manager=/manager
