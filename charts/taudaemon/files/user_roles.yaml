@@ -46,3 +46,7 @@ rules:
 - apiGroups: [taudaemon.io]
   resources: [taudaemons/status, riskpolicies/status]
   verbs: [get]
+# kubectl tau kill-switch reads the daemons' confirmations from their Leases, without the operator.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get]
