@@ -11,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -155,15 +154,8 @@ func (r *Reconciler) watchPolicies(mgr ctrl.Manager, agents controller.Controlle
 		return source.Kind(mgr.GetCache(), obj, h, p...)
 	}
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
-		readable := func(ctx context.Context) (bool, error) {
-			err := r.policies.check(ctx, r.Live, true)
-			if err != nil && ctx.Err() == nil {
-				mgr.GetLogger().Error(err, "RiskPolicies are unavailable", "retryIn", policyRefresh.String())
-			}
-			return err == nil, nil
-		}
-		if _ = wait.PollUntilContextCancel(ctx, policyRefresh, true, readable); ctx.Err() != nil {
-			return nil //nolint:nilerr // the manager is stopping
+		if !r.awaitPolicies(ctx) {
+			return nil
 		}
 		return errors.Join(
 			agents.Watch(kind(&v1alpha1.RiskPolicy{}, handler.EnqueueRequestsFromMapFunc(r.liveAgents), predicate.GenerationChangedPredicate{})),
@@ -172,6 +164,22 @@ func (r *Reconciler) watchPolicies(mgr ctrl.Manager, agents controller.Controlle
 			policies.Watch(kind(&v1alpha1.TauDaemon{}, policyOfAgent)),
 		)
 	}))
+}
+
+// awaitPolicies waits until the operator can read policies. It returns false if ctx ends first.
+func (r *Reconciler) awaitPolicies(ctx context.Context) bool {
+	for {
+		err := r.policies.check(ctx, r.Live, true)
+		if err == nil {
+			return true
+		}
+		ctrl.LoggerFrom(ctx).Error(err, "RiskPolicies are unavailable", "retryIn", policyRefresh.String())
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(policyRefresh):
+		}
+	}
 }
 
 // liveAgents returns a request for each agent that a policy judges.
