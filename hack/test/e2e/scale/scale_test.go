@@ -150,7 +150,7 @@ func start(t *testing.T, program string, args []string) (*exec.Cmd, string) {
 	log, err := os.Create(filepath.Join(t.TempDir(), filepath.Base(program)+".log"))
 	must(t, err)
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1")
+	cmd.Env = append(os.Environ(), "GODEBUG=gctrace=1", "GOGC=100")
 	must(t, cmd.Start())
 	t.Cleanup(func() { _ = cmd.Process.Kill() })
 	return cmd, log.Name()
