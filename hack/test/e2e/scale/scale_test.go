@@ -26,6 +26,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers"
+	riskpolicy "github.com/taudaemon/taudaemon/daemon/policy"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
@@ -37,8 +38,6 @@ const (
 	idle = 30 * time.Second
 	// perNamespace is the most allocations that a RiskPolicy can have.
 	perNamespace = 100
-	// policyInterval is how often a Live daemon reads its policy.
-	policyInterval = 5 * time.Second
 )
 
 func TestMain(m *testing.M) {
@@ -93,7 +92,7 @@ func TestTheOperatorBesideTheStatefulSetController(t *testing.T) {
 	fmt.Printf("operator's heap: %d KiB for each Live agent, with a RiskPolicy for every %d; %d MiB without resources\n",
 		(all[0].heap-emptyHeap)<<10 / *resources, perNamespace, emptyHeap)
 	fmt.Printf("daemons' reads of their policy: %.0f requests a second (calculated, because no daemon runs here: one each in %s)\n",
-		float64(*resources)/policyInterval.Seconds(), policyInterval)
+		float64(*resources)/riskpolicy.Interval.Seconds(), riskpolicy.Interval)
 	if all[0].writtenByARestart != 0 {
 		t.Errorf("restart of the operator: expected no write, found %d objects written", all[0].writtenByARestart)
 	}
