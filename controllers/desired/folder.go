@@ -42,6 +42,15 @@ func EnvironmentOf(folder string) string {
 	return string(ModeOf(folder))
 }
 
+// MarketOf names the market of an agent's figures. A testnet has a ledger of its own and play money,
+// so it counts as another market in another currency.
+func MarketOf(td *v1alpha1.TauDaemon) string {
+	if td.Status.Environment == Testnet {
+		return string(td.Spec.Market) + " on a testnet"
+	}
+	return string(td.Spec.Market)
+}
+
 // ModeOf returns the mode of the ledger in a folder.
 func ModeOf(folder string) v1alpha1.Mode {
 	if strings.HasPrefix(folder, livePrefix) {

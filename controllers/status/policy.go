@@ -81,7 +81,7 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 		m := members[name]
 		a := m.entry(policy, name, now)
 		s.Agents = append(s.Agents, a)
-		if a.Exposure != "" && a.Exposure != "0" && (!m.current || string(m.td.Spec.Market) != a.Market) {
+		if a.Exposure != "" && a.Exposure != "0" && (!m.current || desired.MarketOf(m.td) != a.Market) {
 			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %q is %s", name, a.State, a.Market, a.Exposure))
 		} else if m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)) {
 			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
@@ -128,8 +128,8 @@ func (m member) entry(policy *v1alpha1.RiskPolicy, name string, now time.Time) v
 	}
 	allocation := policy.Spec.Allocation(name)
 	if td := m.td; td != nil && td.Status.Mode == v1alpha1.ModeLive && td.Status.Position != nil && td.Status.Daemon != nil &&
-		(a.ReportTime == nil || string(td.Spec.Market) == a.Market || allocation != nil && td.Spec.Market == allocation.Market) {
-		a.Market, a.PolicyFigures, a.ReportTime = string(td.Spec.Market), figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
+		(a.ReportTime == nil || desired.MarketOf(td) == a.Market || allocation != nil && desired.MarketOf(td) == string(allocation.Market)) {
+		a.Market, a.PolicyFigures, a.ReportTime = desired.MarketOf(td), figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
 	} else if a.Exposure == "0" && a.State == v1alpha1.StateRunning {
 		a.Exposure, a.PnLToday = unknownAmount, unknownAmount // it was free to buy after its last report
 	}

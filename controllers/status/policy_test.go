@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // desk is a policy whose two agents run, and have been seen once. eth holds a position.
@@ -77,6 +78,12 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.own[eth].Spec.Mode, d.own[eth].Status.Mode = v1alpha1.ModePaper, v1alpha1.ModePaper
 		}, "Unguarded 750 40 -12 116"},
 		"recreated in another market": {func(d *desk) { d.own[eth] = d.agent("eth", "SOL/USD", "0", "") }, "Unguarded 750 40 -12 116"},
+		"recreated on a testnet": {func(d *desk) {
+			d.own[eth] = d.agent("eth", "ETH/USD", "0", "")
+			d.own[eth].Status.Environment = desired.Testnet
+		}, "Unguarded 750 40 -12 116"},
+		"only ever on a testnet": {func(d *desk) { d.policy.Status.Agents, d.own[eth].Status.Environment = nil, desired.Testnet },
+			"Enforced unknown unknown unknown unknown"},
 		"sold after its allocation moved": {func(d *desk) {
 			d.policy.Spec.Allocations[eth].Market, d.own[eth] = "SOL/USD", d.agent("eth", "ETH/USD", "0", "")
 		}, "Enforced 0 40 -12 116"},

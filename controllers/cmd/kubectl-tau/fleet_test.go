@@ -142,6 +142,19 @@ func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	expect(t, p, "kill-switch CloseOnly --wait=1ms", false, "new: has not started", "eth: NOT CONFIRMED: its Lease has no report")
 }
 
+func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
+	policy, eth, sol := riskPolicy(), live("eth", 0), live("sol", 0)
+	eth.Spec.Market, sol.Spec.Market = "ETH/USD", "DOGE/USD"
+	policy.Status.Agents = []v1alpha1.PolicyAgent{{Name: "unused"}}
+	for name, market := range map[string]string{"eth": "ETH/USD", "btc": "BTC/USD", "sol": "SOL/USD"} {
+		policy.Status.Agents = append(policy.Status.Agents,
+			v1alpha1.PolicyAgent{Name: name, Market: market, PolicyFigures: v1alpha1.PolicyFigures{Exposure: "750"}})
+	}
+	flat := func(r *v1alpha1.Report) { r.Policy = saw(v1alpha1.KillSwitchFlatten) }
+	expect(t, clusterOf(t, interceptor.Funcs{}, policy, eth, sol, leaseOf(t, "eth", flat), leaseOf(t, "sol", flat)), "kill-switch Flatten --wait=1ms", false,
+		"eth: confirmed, flat", "btc: NOT CONFIRMED: no daemon can sell its position in BTC/USD", "within 1ms by btc, sol")
+}
+
 func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
 	reads := 0
 	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {

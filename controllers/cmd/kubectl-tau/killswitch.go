@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/terminal"
 )
 
@@ -61,7 +62,7 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 			}
 			missing, err := p.awaitConfirmations(c.Context(), out, policy, patience)
 			if err == nil && len(missing) > 0 {
-				err = fmt.Errorf("not confirmed within %v by %s", patience, strings.Join(missing, ", "))
+				err = fmt.Errorf("not confirmed within %v by %s", patience, strings.Join(slices.Compact(slices.Sorted(slices.Values(missing))), ", "))
 			}
 			if err != nil {
 				return fmt.Errorf("the change is stored, but: %w", err)
@@ -111,6 +112,12 @@ func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v
 				out.printf("%s: NOT CONFIRMED: %s.\n", td.Name, terminal.Line(err.Error()))
 			}
 		}
+		for _, a := range abandoned(policy, agents) {
+			if missing = append(missing, a.Name); last {
+				out.printf("%s: NOT CONFIRMED: no daemon can sell its position in %s, whose last exposure is %s.\n",
+					a.Name, terminal.Line(a.Market), terminal.Line(a.Exposure))
+			}
+		}
 		if len(confirmed)+len(missing) == 0 {
 			out.printf("It has no Live agent. The kill switch does not cover mode Paper.\n")
 		}
@@ -132,6 +139,23 @@ func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v
 		}
 		policy = current
 	}
+}
+
+// abandoned returns the positions that Flatten can't sell, because their agent was deleted, or was
+// recreated with another ledger. Only the policy's status remembers them.
+func abandoned(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon) (all []v1alpha1.PolicyAgent) {
+	if policy.KillSwitch() != v1alpha1.KillSwitchFlatten {
+		return nil
+	}
+	for _, a := range policy.Status.Agents {
+		hasLedger := func(td v1alpha1.TauDaemon) bool {
+			return td.Name == a.Name && td.Status.Mode == v1alpha1.ModeLive && desired.MarketOf(&td) == a.Market
+		}
+		if a.Exposure != "" && a.Exposure != "0" && !slices.ContainsFunc(agents, hasLedger) {
+			all = append(all, a)
+		}
+	}
+	return all
 }
 
 // confirmation describes how an agent complies with the kill switch, or returns why that is not
