@@ -106,8 +106,8 @@ func TestAPodIsKeptIfAdmissionRejectsItsSuccessor(t *testing.T) {
 			spec, generation := w.resource().Spec, w.set().Generation
 			reject(w)
 			w.expectReplaced("the next pod is rejected", false)
-			w.expectStalled(plan.ReasonPodRejected, words)
-			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonPodRejected)
+			w.expectStalled(v1alpha1.ReasonPodRejected, words)
+			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonPodRejected)
 			if commands, _ := w.commands(); commands.ReduceOnly || w.set().Generation != generation {
 				t.Errorf("expected the daemon and its template as they were, found %+v and generation %d", commands, w.set().Generation)
 			}
@@ -147,7 +147,7 @@ func TestTheStatusShowsWhyNoPodIsCreated(t *testing.T) {
 	w.expectNo(v1alpha1.ConditionStalled)
 	w.clock.SetTime(w.clock.Now().Add(plan.PodOverdue))
 	w.settle()
-	w.expectStalled(plan.ReasonPodRejected, "exceeded quota: team")
+	w.expectStalled(v1alpha1.ReasonPodRejected, "exceeded quota: team")
 
 	w.must(w.c.Delete(w.ctx, quota))
 	w.awaitAdmission(probePod(), false)
@@ -175,6 +175,28 @@ func TestNoFirstPodStartsWithoutItsNetworkPolicy(t *testing.T) {
 	w.r.Network.Disabled = true
 	if w.settle(); *w.set().Spec.Replicas != 1 {
 		t.Error("policies are switched off: expected a pod, found none requested")
+	}
+}
+
+func TestAnAgentWithoutItsNetworkPolicyOnlyGuards(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(nil)
+	quota := w.quota("count/networkpolicies.networking.k8s.io", "0", "0")
+	w.awaitAdmission(&networkingv1.NetworkPolicy{}, true)
+	w.must(w.c.Delete(w.ctx, &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: w.ns, Name: desired.ChildName(agentName)}}))
+	_, _ = w.tryPass() // it never settles, because each pass tries the policy again
+	w.expectStalled(plan.ReasonApplyRejected, "apply NetworkPolicy")
+	if c, _ := w.commands(); !c.ReduceOnly || c.Flatten || *w.set().Spec.Replicas != 1 {
+		t.Errorf("expected a pod that is reduce-only, found %+v and %d replicas", c, *w.set().Spec.Replicas)
+	}
+
+	w.must(w.c.Delete(w.ctx, quota))
+	w.awaitAdmission(&networkingv1.NetworkPolicy{}, false)
+	w.settle()
+	if c, _ := w.commands(); c.ReduceOnly {
+		t.Errorf("the policy is back: expected buys to be allowed, found %+v", c)
 	}
 }
 

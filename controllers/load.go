@@ -130,6 +130,7 @@ func (r *Reconciler) observeChildren(ctx context.Context, o *plan.Observed) erro
 	if err != nil {
 		return err
 	}
+	o.NoNetworkPolicy = !r.Network.Disabled && o.NetworkPolicy == nil && !slices.Contains(o.Taken, "NetworkPolicy "+name)
 	o.ReadTemplate()
 	if o.Pod, err = r.findPod(ctx, o.StatefulSet); err != nil {
 		return err

@@ -83,7 +83,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	w.r.Allowed.PodLabels = []string{"team"}
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
 	w.settle()
-	w.expectStalled(plan.ReasonPodRejected, "not a label")
+	w.expectStalled(v1alpha1.ReasonPodRejected, "not a label")
 	w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopKeep))
 	if _, err := w.tryPass(); !rejected(err) {
 		t.Errorf("expected the refusal to show, found %v", err)

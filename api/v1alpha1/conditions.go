@@ -65,6 +65,8 @@ const (
 	ReasonNameTaken = "NameTaken"
 	// ReasonAccountInUse: another Live resource trades on the same venue account.
 	ReasonAccountInUse = "AccountInUse"
+	// ReasonPodRejected: the API server rejects the next pod in a dry run.
+	ReasonPodRejected = "PodRejected"
 	// ReasonInvalidConfig: the configuration rendered from the spec failed validation in
 	// daemon/config.
 	ReasonInvalidConfig = "InvalidConfig"

@@ -82,6 +82,9 @@ func Decide(o *Observed) *Plan {
 	if !p.HandsOff {
 		decideTemplate(o, p)
 	}
+	if o.NoNetworkPolicy && o.LiveReplicas() > 0 {
+		p.Commands.ReduceOnly = true // any pod can reach this one, so it only guards its position
+	}
 	decideAPIKey(o, p)
 	decideEviction(o, p)
 	return p

@@ -58,6 +58,8 @@ type Observed struct {
 	// Strategy has the children that run spec.strategy.container.
 	Strategy Strategy
 
+	// NoNetworkPolicy is true if the agent should have a NetworkPolicy, and none has its name.
+	NoNetworkPolicy bool
 	// Taken names the foreign objects that have the name of a child, as "KIND NAME".
 	Taken []string
 	// Leaving names the children of an earlier resource of our name that are being deleted.

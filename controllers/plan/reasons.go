@@ -16,8 +16,6 @@ const (
 	ReasonGuardOnly = "GuardOnly"
 	// ReasonApplyRejected: the API server rejects a child.
 	ReasonApplyRejected = "ApplyRejected"
-	// ReasonPodRejected: the API server rejects the next pod in a dry run.
-	ReasonPodRejected = "PodRejected"
 	// ReasonWaitingForDeletion: children of an earlier resource of the name are being deleted.
 	ReasonWaitingForDeletion = "WaitingForDeletion"
 	// ReasonFlattening: a stop waits until the position is sold.

@@ -176,7 +176,7 @@ func (o *Observed) UpdateFailed() bool {
 // this reconcile only retries: it neither sets the daemon to reduce-only nor deletes the pod.
 func (o *Observed) rejectedBefore() bool {
 	c := o.UpToDateBefore()
-	return c != nil && (c.Reason == ReasonApplyRejected || c.Reason == ReasonPodRejected)
+	return c != nil && (c.Reason == ReasonApplyRejected || c.Reason == v1alpha1.ReasonPodRejected)
 }
 
 // Progressing reports whether the UpToDate condition c shows a new version that has not been

@@ -30,7 +30,7 @@ func podRejected(v view) (string, string, bool) {
 	if v.o.Pod == nil {
 		message = "no pod runs, and the API server rejects the next one: "
 	}
-	return plan.ReasonPodRejected, message + v.done.PodRejected, v.done.PodRejected != ""
+	return v1alpha1.ReasonPodRejected, message + v.done.PodRejected, v.done.PodRejected != ""
 }
 
 // guardTrouble returns a sentence on why a guard-only pod is not guarding, or "".
