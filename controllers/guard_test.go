@@ -70,8 +70,8 @@ func TestATightenedAllowListTrapsNoPosition(t *testing.T) {
 			w.report(r)
 			w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopFlatten))
 			w.settle()
-			w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonGuardOnly)
-			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonGuardOnly)
+			w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonGuardOnly)
+			w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonGuardOnly)
 			if commands, _ := w.commands(); !commands.Flatten || *w.set().Spec.Replicas != 1 {
 				t.Errorf("expected the pod to flatten, found %+v", commands)
 			}
@@ -106,7 +106,7 @@ func TestASecretThatCannotBeMountedTrapsNoPosition(t *testing.T) {
 	w.settle()
 	pod := w.startPod()
 	w.settle()
-	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, plan.ReasonGuardOnly)
+	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonGuardOnly)
 	if spec := pod.Spec.String(); !w.guardOnly() || strings.Contains(spec, "webhook") || !strings.Contains(spec, "kraken/api-key") {
 		t.Errorf("expected a guard-only pod with the venue's Secret alone, found %s", spec)
 	}
@@ -176,13 +176,13 @@ func TestAPodThatNeverTicksIsRolledBackToGuardThePosition(t *testing.T) {
 	old, _ := w.editUntilOOMKilled()
 	w.restartOperator()
 	w.expectReplaced("at the deadline", true)
-	w.expectStalled(plan.ReasonGuardOnly, "No daemon is known to guard the position yet")
+	w.expectStalled(v1alpha1.ReasonGuardOnly, "No daemon is known to guard the position yet")
 	w.endPod()
 	w.settle()
 	guard := ticks(3)
 	w.restartOperator()
 	w.expectReplaced("the guard-only pod runs", false)
-	w.expectStalled(plan.ReasonGuardOnly, "OOMKilled")
+	w.expectStalled(v1alpha1.ReasonGuardOnly, "OOMKilled")
 	config := guard.Spec.Volumes[0].ConfigMap.Name
 	w.must(w.c.Get(w.ctx, w.key(config), &corev1.ConfigMap{}))
 	if commands, _ := w.commands(); !commands.ReduceOnly || !w.guardOnly() || config != old.Spec.Volumes[0].ConfigMap.Name ||

@@ -67,6 +67,8 @@ const (
 	ReasonAccountInUse = "AccountInUse"
 	// ReasonPodRejected: the API server rejects the next pod in a dry run.
 	ReasonPodRejected = "PodRejected"
+	// ReasonGuardOnly: the pod lacks a part of the spec, and only guards the position.
+	ReasonGuardOnly = "GuardOnly"
 	// ReasonInvalidConfig: the configuration rendered from the spec failed validation in
 	// daemon/config.
 	ReasonInvalidConfig = "InvalidConfig"

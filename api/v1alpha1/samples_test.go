@@ -155,6 +155,16 @@ func seenByTheOperator(t *testing.T, ns string) {
 			t.Fatal(err)
 		}
 	}
+	var policies v1alpha1.RiskPolicyList
+	if err := c.List(context.Background(), &policies, client.InNamespace(ns)); err != nil {
+		t.Fatal(err)
+	}
+	for i := range policies.Items {
+		policies.Items[i].Status.ObservedGeneration = policies.Items[i].Generation
+		if err := c.Status().Update(context.Background(), &policies.Items[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
 }
 
 // resources returns name and resource version of each TauDaemon and RiskPolicy.

@@ -110,7 +110,7 @@ func decideStalled(o *Observed, p *Plan) {
 	case volume != nil:
 		p.Stalled = volume
 	case o.Guard != "":
-		p.Stalled = &Problem{ReasonGuardOnly, "the agent guards its position and buys nothing: " + string(o.Guard)}
+		p.Stalled = &Problem{v1alpha1.ReasonGuardOnly, "the agent guards its position and buys nothing: " + string(o.Guard)}
 		switch {
 		case o.Guard == desired.GuardRolledBack:
 			p.Stalled.Message += fmt.Sprintf(", so its earlier limits apply. The new one did not tick: %s. Correct the spec, "+

@@ -12,8 +12,6 @@ const (
 	ReasonVolumeTooSmall = "VolumeTooSmall"
 	// ReasonNotAllowed: the spec needs an entry in one of the operator's allow lists.
 	ReasonNotAllowed = "NotAllowed"
-	// ReasonGuardOnly: the pod lacks a part of the spec, and only guards the position.
-	ReasonGuardOnly = "GuardOnly"
 	// ReasonApplyRejected: the API server rejects a child.
 	ReasonApplyRejected = "ApplyRejected"
 	// ReasonWaitingForDeletion: children of an earlier resource of the name are being deleted.

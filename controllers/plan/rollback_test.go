@@ -50,7 +50,7 @@ func TestWhenANewTemplateIsRolledBack(t *testing.T) {
 		o.LastTicked, o.Memory.NoPodSince = &desired.Template{Digest: "earlier", Ledger: o.Applied.Ledger}, s.Now.Add(-c.age)
 		o.ObserveGuard(func(desired.Guard) (*desired.Agent, error) { return &desired.Agent{Template: o.LastTicked}, nil })
 		p := plan.Decide(o)
-		if got := p.Template == o.LastTicked && p.Commands.ReduceOnly && p.Stalled.Reason == plan.ReasonGuardOnly; got != c.want {
+		if got := p.Template == o.LastTicked && p.Commands.ReduceOnly && p.Stalled.Reason == v1alpha1.ReasonGuardOnly; got != c.want {
 			t.Errorf("%s: want a rollback: %t, got the plan %+v", name, c.want, p)
 		}
 	}

@@ -51,7 +51,7 @@ func frozen(v view) (string, string, bool) {
 		return plan.ReasonUpdateFailed, string(v.o.Guard), true // keeps that version from the other agents
 	}
 	if v.o.Guard != "" {
-		return plan.ReasonGuardOnly, string(v.o.Guard), true
+		return v1alpha1.ReasonGuardOnly, string(v.o.Guard), true
 	}
 	if v.p.Stalled == nil || v.o.Wanted != nil && v.o.PodDigest() == v.o.Wanted.Template.Digest {
 		return "", "", false

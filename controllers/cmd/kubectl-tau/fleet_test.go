@@ -281,11 +281,13 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 }
 
 func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
-	td, pod := live("eth", 0), &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
-	td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: v1alpha1.ReasonPodRejected, Message: "exceeded quota"}}
-	p := clusterOf(t, interceptor.Funcs{}, td, pod)
-	expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")
-	if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
-		t.Errorf("expected the pod to stay, found %v", err)
+	for _, reason := range []string{v1alpha1.ReasonPodRejected, v1alpha1.ReasonGuardOnly} {
+		td, pod := live("eth", 0), &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
+		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"}}
+		p := clusterOf(t, interceptor.Funcs{}, td, pod)
+		expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")
+		if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
+			t.Errorf("%s: expected the pod to stay, found %v", reason, err)
+		}
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -62,8 +61,11 @@ func (p *plugin) deletePod(ctx context.Context, name string) (types.UID, error) 
 	if err != nil {
 		return "", err
 	}
-	if c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionUpToDate); c != nil && c.Reason == v1alpha1.ReasonPodRejected {
-		return "", fmt.Errorf("not restarted, because no pod may follow: %s. To restart it anyway, delete pod %s", c.Message, pod.Name)
+	// A guard-only pod stands in for one that could not run, and its deletion may bring that one back.
+	for _, c := range td.Status.Conditions {
+		if c.Reason == v1alpha1.ReasonPodRejected || c.Reason == v1alpha1.ReasonGuardOnly {
+			return "", fmt.Errorf("not restarted, because no pod may follow: %s. To restart it anyway, delete pod %s", c.Message, pod.Name)
+		}
 	}
 	return pod.UID, p.client.Delete(ctx, pod, client.Preconditions{UID: &pod.UID})
 }
