@@ -135,7 +135,7 @@ sys.stdin.readline()
 func TestALocalStrategyReachesNeitherCommandsNorKeys(t *testing.T) {
 	python := tier.Program(t, "python3")
 	if err := sandbox.Check(); err != nil {
-		t.Skip(err)
+		tier.Missing(t, "the complete sandbox: %v", err)
 	}
 	for unconfined, want := range map[bool]string{true: "release ledger key linked own", false: "own"} {
 		dir := t.TempDir()
