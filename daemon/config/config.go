@@ -87,6 +87,9 @@ type Engine struct {
 	FileProtocol bool
 	// KernelOnly: the binary runs the kernel alone, the embedded engine the rest.
 	KernelOnly bool
+	// RequireSandbox: the binary never runs unconfined, even without credentials. It is set in a pod,
+	// whose volume also holds the agent's live ledgers.
+	RequireSandbox bool
 	// StartDeadline of the binary, 1 s to 2 min.
 	StartDeadline time.Duration
 	// BinaryField and RootField are the user's names for Paths.TauBin and Paths.TauRoot, for errors.

@@ -130,6 +130,7 @@ func (c *Config) setEngine(s *v1alpha1.EngineSpec, m *Machine) {
 		return
 	}
 	c.Engine.FileProtocol, c.Engine.KernelOnly = t.Protocol == v1alpha1.ProtocolFile, t.Runs == v1alpha1.RunsKernel
+	c.Engine.RequireSandbox = m.Admitted
 	c.Paths.TauBin, c.Paths.TauRoot = cmp.Or(m.TauBin, t.Path), m.TauRoot
 	if m.TauBin == "" {
 		c.Engine.BinaryField = "spec.engine.tau.path"

@@ -76,7 +76,7 @@ func Check(c *config.Config) error {
 func options(c *config.Config) process.Options {
 	o := process.Options{
 		Binary: c.Paths.TauBin, Protocol: process.ProtocolSession, StepDeadline: c.Tick.Deadline,
-		StartDeadline: c.Engine.StartDeadline, Guard: len(c.Credentials()) > 0,
+		StartDeadline: c.Engine.StartDeadline, Guard: c.Engine.RequireSandbox || len(c.Credentials()) > 0,
 		Root: c.Paths.TauRoot, BinaryField: c.Engine.BinaryField, RootField: c.Engine.RootField,
 	}
 	if c.Engine.FileProtocol {

@@ -62,6 +62,10 @@ func (j *judgement) checkAllocation(name string, s *v1alpha1.TauDaemonSpec, a *v
 	if field, secret := venueSecret(&s.Venue); secret != a.SecretRef.Name {
 		j.expect(field, a.SecretRef.Name, cmp.Or(secret, none))
 	}
+	// A testnet has a ledger of its own, and a proxy may lead to the real exchange.
+	if e := s.Venue.Exchange(); e != nil && e.Testnet && e.URL != "https://"+e.Host {
+		j.expect("spec.venue."+e.Field+".url", "the testnet's own URL", e.URL)
+	}
 	capital, err := fixed.Parse(string(s.Economics.Capital))
 	most, _ := fixed.Parse(string(a.Capital)) // 0 if it is malformed, which allows nothing
 	if err != nil {

@@ -26,6 +26,11 @@ limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergency
 func TestNoEditGetsAroundAPolicy(t *testing.T) {
 	type agent = v1alpha1.TauDaemon
 	own := v1alpha1.OracleSource{Name: "kraken", MaxAge: "1h", HTTP: &v1alpha1.HTTPSource{URL: "https://trader.example", Price: "$.p"}}
+	binance := func(testnet bool, url string) func(*agent) {
+		return func(a *agent) {
+			a.Spec.Venue = v1alpha1.VenueSpec{Binance: &v1alpha1.BinanceVenue{Testnet: testnet, URL: url, SecretRef: a.Spec.Venue.Kraken.SecretRef}}
+		}
+	}
 	for name, c := range map[string]struct {
 		edit     func(*agent)
 		ownSpecs bool
@@ -48,6 +53,11 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		"a wallet": {edit: func(a *agent) {
 			a.Spec.Venue = v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}}}
 		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet"}},
+		"a proxy":              {edit: binance(false, "https://proxy.test")},
+		"a testnet":            {edit: binance(true, "")},
+		"a testnet by its URL": {edit: binance(true, "https://testnet.binance.vision")},
+		"a proxy as a testnet": {edit: binance(true, "https://proxy.test"),
+			want: []string{"spec.venue.binance.url: expected the testnet's own URL, found https://proxy.test"}},
 		"more capital": {edit: func(a *agent) { a.Spec.Economics.Capital = "3000.000000001" },
 			want: []string{"spec.economics.capital: expected at most 3000, found 3000.000000001"}},
 		"a higher daily limit": {edit: func(a *agent) { a.Spec.Risk.MaxDailyLossBps = new(int32(201)) },

@@ -18,8 +18,8 @@ import (
 // confine confines the calling thread and all processes that it starts. Call it only under
 // sandbox.Go.
 //
-// Without Landlock it returns an error if there are credentials to protect. Otherwise it only logs
-// that the binary runs unconfined.
+// Without Landlock it returns an error if Guard is set. Otherwise it only logs that the binary runs
+// unconfined.
 func (o *Options) confine() error {
 	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
 	own := []string{o.Root}

@@ -34,7 +34,7 @@ type Options struct {
 	RunDir        string        // an existing folder for the folders of the processes; the system's temporary folder by default
 	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
 	StartDeadline time.Duration // from the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s
-	Guard         bool          // refuse to run the binary where the kernel cannot keep it from reading credentials
+	Guard         bool          // refuse to run the binary where the kernel cannot confine it
 	Tries         int           // how often New tries to start the binary; 3 by default
 	Log           *slog.Logger  // gets starts, deaths and failures; nil for none
 	State         []uint64      // the snapshot to start from; the spec's initial state by default
