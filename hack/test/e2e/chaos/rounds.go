@@ -105,8 +105,8 @@ var groups = []group{
 		end:   func(context.Context, *cluster) error { return signalControlPlane("etcd", syscall.SIGCONT) },
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
-			{name: "the process is killed", do: send(syscall.SIGKILL)},
-			{name: "the process stops for a while", do: all(send(syscall.SIGSTOP), sleep(leaseDuration), send(syscall.SIGCONT))},
+			{name: "the process is killed", patient: true, do: send(syscall.SIGKILL)},
+			{name: "the process stops for a while", patient: true, do: all(send(syscall.SIGSTOP), sleep(leaseDuration), send(syscall.SIGCONT))},
 		},
 	}, {
 		name: "the API server is stopped", lasts: longerThanTheLease,
@@ -114,7 +114,7 @@ var groups = []group{
 		end:   func(context.Context, *cluster) error { return signalControlPlane("kube-apiserver", syscall.SIGCONT) },
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
-			{name: "the process is killed", do: send(syscall.SIGKILL)},
+			{name: "the process is killed", patient: true, do: send(syscall.SIGKILL)},
 		},
 	}, {
 		name: "the operator is away", lasts: longerThanTheLease,
