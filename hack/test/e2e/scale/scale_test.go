@@ -117,12 +117,18 @@ func measure(t *testing.T, name string, objects func(ns string, n int) []client.
 	own := scope.Reader(c)
 	cmd, log := start(t, program, args)
 	begun := time.Now()
-	err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
-		err := own.List(ctx, children)
-		return len(versions(t, children)) == *resources, err
-	})
-	must(t, err)
+	// One namespace at a time, because listing them all would take processor time from the program.
+	for i, ns := range scope.Namespaces {
+		want := min(*resources-i*perNamespace, perNamespace)
+		if err := wait.PollUntilContextTimeout(t.Context(), time.Second, 20*time.Minute, true, func(ctx context.Context) (bool, error) {
+			err := c.List(ctx, children, client.InNamespace(ns))
+			return meta.LenList(children) == want, err
+		}); err != nil {
+			t.Fatalf("%s: expected %d children in namespace %s, found %d: %v", name, want, ns, meta.LenList(children), err)
+		}
+	}
 	f.took = time.Since(begun)
+	fmt.Printf("%s: all children exist after %s; watching it idle and restart takes at least 90 s\n", name, f.took.Round(time.Second))
 	settled(t, own)
 	f.work, f.memory = used(t, cmd.Process.Pid)
 	time.Sleep(idle)
