@@ -43,10 +43,17 @@ type book struct {
 	reasons                         map[core.Code]*Quarantines
 	peak, drawdown                  fixed.Value
 	drawdownBps                     int64
-	last                            core.State
-	lastPrice                       fixed.Value
+	last                            holdings
 
 	err error // the first overflow
+}
+
+// holdings is what the summary needs of the state after the last tick.
+type holdings struct {
+	position              core.Position
+	open                  *core.Intent
+	burned, price, equity fixed.Value
+	err                   error // of equity
 }
 
 // done is an order and the venue's response. more is true if earlier responses had fills of the
@@ -101,7 +108,8 @@ func (l *listening) bookStatus(o venue.Order, a venue.OrderStatus) venue.OrderSt
 
 // tick adds a tick that has ended, with the venue's responses in it.
 func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
-	if b.last, b.lastPrice = *s, d.Facts.Price; o.Unlock { // it is no part of the market's time
+	b.last = holdings{position: s.Position, open: s.Open, burned: s.Burned, price: d.Facts.Price}
+	if b.last.equity, b.last.err = s.Equity(d.Facts.Price); o.Unlock { // it is no part of the market's time
 		return
 	}
 	b.ticks++
@@ -251,12 +259,12 @@ func (b *book) summary(d *Data) (*Summary, error) {
 			LastMS: d.Rows[len(d.Rows)-1].MS, Notes: d.Notes},
 		Ticks: b.ticks, FreshTicks: b.fresh, QuarantinedTicks: b.quarantined,
 		Buys: b.buys, Sells: b.sells, RejectedOrders: b.rejected, Trades: b.trades,
-		Burned: b.last.Burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
-		OpenQty: b.last.Position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
+		Burned: b.last.burned, MaxDrawdown: b.drawdown, MaxDrawdownBps: b.drawdownBps,
+		OpenQty: b.last.position.Qty, EquityStart: b.start, Exits: exits(b.trades), Quarantines: []Quarantines{},
 	}
 	if b.strategy.Requests > 0 {
 		s.Strategy = &b.strategy
-		if open := b.last.Open; open != nil && open.Side == core.Buy && b.last.Position.Qty == 0 {
+		if open := b.last.open; open != nil && open.Side == core.Buy && b.last.position.Qty == 0 {
 			b.missed[dataEnded]++
 		}
 	}
@@ -269,12 +277,12 @@ func (b *book) summary(d *Data) (*Summary, error) {
 		}
 	}
 	if b.open != nil {
-		s.OpenEntry, s.OpenMS = b.last.Position.Entry, b.open.EntryMS
+		s.OpenEntry, s.OpenMS = b.last.position.Entry, b.open.EntryMS
 		s.PnL.Costs.plus(&b.open.Costs, &m)
-		s.PnL.Gross = m.add(m.add(s.PnL.Gross, b.open.Gross), m.keep(s.OpenQty.Mul(b.lastPrice, fixed.Floor)))
+		s.PnL.Gross = m.add(m.add(s.PnL.Gross, b.open.Gross), m.keep(s.OpenQty.Mul(b.last.price, fixed.Floor)))
 	}
 	s.PnL.Net = m.sub(s.PnL.Gross, s.PnL.Costs.total(&m))
-	s.EquityEnd = m.keep(b.last.Equity(b.lastPrice))
+	s.EquityEnd = m.keep(b.last.equity, b.last.err)
 	if b.ticks > 0 {
 		s.ExposureBps = int64(b.held * 10_000 / b.ticks)
 	}

@@ -43,7 +43,7 @@ func (f *candleFeed) beat(ctx context.Context, l *loop.Loop) bool {
 	if f.closed == len(candles) {
 		return false
 	}
-	c, s := &candles[f.closed], l.Status().State
+	c, s := &candles[f.closed], l.State()
 	f.book.begin(c, s)
 	if f.closed > 0 {
 		f.play(ctx, l, c, s)

@@ -18,7 +18,12 @@ type Specs interface {
 	LongHold() bool
 	// Words returns the engines' snapshots after the steps so far.
 	Words() Words
+	// Buffer returns memory in which Consult builds each spec's inputs, so that it allocates none.
+	Buffer() *InputBuffer
 }
+
+// InputBuffer has room for the inputs of any spec.
+type InputBuffer [16]uint64
 
 // Words holds the engines' snapshots in contract order. A stateless spec has none.
 type Words [contract.Count][]uint64
@@ -48,7 +53,7 @@ var ErrDisagreement = errors.New("engines disagree")
 // adapters 07 and 08, the kernel, and the monitors 04 and 05. It stops at the first missing
 // verdict, after which the caller must roll the engines back.
 func Consult(p *Params, s *State, o *Observation, f *Facts, specs Specs) Verdicts {
-	c := consultation{specs: specs, in: make([]uint64, 0, mostInputs)}
+	c := consultation{specs: specs, in: specs.Buffer()}
 	age, maxAge := guard.NearestToLimit(p.FreshnessAt(s), o.Quotes, f.Fresh, o.MS)
 	c.ask(contract.ProfitCrossCheck, contract.ProfitInputs{Profit: int64(f.Profit.Profit), Minimum: int64(p.MinProfit)}.Append(c.in[:0]))
 	c.ask(contract.FreshnessCrossCheck, contract.FreshnessInputs{
@@ -107,13 +112,10 @@ func (p *Params) CheckStallLimit(longHold bool) error {
 		maxStallLimit-StallLimit, maxStallLimit, p.Risk.MaxPositionTicks)
 }
 
-// mostInputs is the maximum number of inputs of any spec.
-const mostInputs = 16
-
 type consultation struct {
 	specs Specs
 	v     Verdicts
-	in    []uint64 // reusable input buffer; Specs does not retain it
+	in    *InputBuffer
 }
 
 func (c *consultation) ask(id contract.ID, in []uint64) contract.Bits {

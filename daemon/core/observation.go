@@ -116,3 +116,15 @@ type Observation struct {
 	// Events are anomalies that the loop found since the last tick.
 	Events []Anomaly `json:"events,omitempty"`
 }
+
+// Clone returns a copy that shares neither the proposal nor the candles with o.
+func (o *Observation) Clone() *Observation {
+	c := *o
+	if c.Proposal != nil {
+		c.Proposal = new(*c.Proposal)
+	}
+	if c.Candles != nil {
+		c.Candles = new(*c.Candles)
+	}
+	return &c
+}

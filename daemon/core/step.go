@@ -34,7 +34,14 @@ type Decision struct {
 // Decide evaluates the specs' verdicts, and returns the next state and the tick's decision. f must
 // be Assess(p, &s, o), and v the specs' verdicts on f.
 func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next State, d Decision) {
-	next = s
+	DecideInto(&next, &d, p, &s, o, &f, v)
+	return next, d
+}
+
+// DecideInto is Decide without the copies of its arguments and results, which would take a tenth of
+// a backtest's time. It overwrites next and d, and changes nothing else. next must not be s.
+func DecideInto(next *State, d *Decision, p *Params, s *State, o *Observation, f *Facts, v *Verdicts) {
+	*next = *s
 	next.Tick++
 	next.OutcomeAnomalies = nil
 	next.Signal, next.Peak, next.DayStart, next.Strategy = f.signal, f.peak, f.dayStart, f.strategy
@@ -59,8 +66,9 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 		next.Kernel, next.Words, next.StoppedOut, next.BuyUnfilled = v.Out, v.Words, guard.RiskResult{}, false
 	}
 
-	d.Facts, d.Anomalies = f, f.anomalies
-	t := step{p: p, before: &s, next: &next, o: o, v: v, Decision: &d}
+	*d = Decision{Anomalies: f.anomalies}
+	d.Facts = *f
+	t := step{p: p, before: s, next: next, o: o, v: v, Decision: d}
 	t.judge()
 	if f.Fresh.OK && next.moveFallbackLimit(p) != nil {
 		t.raise(overflow("fallback_limit"))
@@ -82,11 +90,9 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 		d.Action.Best = p.bestPrice(d.Action.Side, f.Price)
 		next.Open = &Intent{Action: *d.Action, Tick: next.Tick}
 	}
-	return next, d
 }
 
-// step is the working state of one call to Decide. It points into Decide's stack frame to avoid
-// allocations.
+// step is the working state of one call to Decide.
 type step struct {
 	p            *Params
 	before, next *State

@@ -31,6 +31,7 @@ type Set struct {
 	tables   [contract.Count]*table // nil for a spec that is not memoized
 	stepped  [contract.Count]bool
 	ctx      context.Context
+	buffer   core.InputBuffer
 
 	// launch is set until the Tau binary has started. Meanwhile engines only hold the state.
 	launch   *launch
@@ -225,6 +226,9 @@ func (s *Set) step(i int) error {
 
 // LongHold implements core.Specs.
 func (s *Set) LongHold() bool { return s.kernel.LongHold() }
+
+// Buffer implements core.Specs.
+func (s *Set) Buffer() *core.InputBuffer { return &s.buffer }
 
 // Words implements core.Specs.
 func (s *Set) Words() (w core.Words) {

@@ -38,6 +38,9 @@ type table struct {
 type place struct {
 	words   []uint64 // never changed, because states and records share them
 	results map[uint64]result
+	// The last entry that was used. Most steps repeat it, and then need no lookup.
+	lastRow uint64
+	last    result
 }
 
 // result is what a step returns: a spec's outputs and its next state.
@@ -60,9 +63,12 @@ func (t *table) move(words []uint64) {
 // recall returns the result of spec i for a row of inputs, calling step on a cache miss.
 func (s *Set) recall(i int, row uint64, step func() (result, error)) (result, error) {
 	t := s.tables[i]
-	a, known := t.at.results[row]
+	from := t.at
+	a, known := from.last, from.last.next != nil && from.lastRow == row
 	if !known {
-		from := t.at
+		a, known = from.results[row]
+	}
+	if !known {
 		err := s.engines[i].Restore(from.words)
 		if err == nil {
 			a, err = step()
@@ -74,6 +80,7 @@ func (s *Set) recall(i int, row uint64, step func() (result, error)) (result, er
 		a.next = t.at
 		from.results[row] = a
 	}
+	from.lastRow, from.last = row, a
 	t.at, s.stepped[i] = a.next, true
 	return a, nil
 }
@@ -81,7 +88,7 @@ func (s *Set) recall(i int, row uint64, step func() (result, error)) (result, er
 // rowOf returns a row of bits as a number. The first bit is the lowest.
 func rowOf(in []uint64) (row uint64) {
 	for i, v := range in {
-		row |= v << i
+		row |= v << (i & 63) // the mask spares a branch
 	}
 	return row
 }

@@ -78,8 +78,10 @@ func (e *Executor) Submit(observed time.Duration) error {
 	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
 	defer cancel()
 	open := e.State.Open
-	e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
-		"trigger", open.Trigger.String(), "forced", open.Forced, "why", string(open.Reason), "id", open.ID)
+	if e.Log.Enabled() { // a backtest would format the amounts for nothing
+		e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
+			"trigger", open.Trigger.String(), "forced", open.Forced, "why", string(open.Reason), "id", open.ID)
+	}
 	if why := e.tooLate(open.Side, observed); why != "" {
 		return e.recordStatus(open, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + why, Transient: true}, submitted)
 	}

@@ -342,8 +342,10 @@ func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderSt
 		return err
 	}
 	*e.State = next.Authorized(seq)
-	e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
-		"position", next.Position.Qty.String())
+	if e.Log.Enabled() {
+		e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
+			"position", next.Position.Qty.String())
+	}
 	e.OnOutcome(out.Side, out.Result)
 	return nil
 }

@@ -129,13 +129,13 @@ func MulDiv(a, b, c Value, r Rounding) (Value, error) {
 	if c == 0 {
 		return 0, ErrDivideByZero
 	}
-	negative := (a < 0) != (b < 0) != (c < 0)
+	negative := a^b^c < 0
 	high, low := bits.Mul64(magnitude(a), magnitude(b))
 	divisor := magnitude(c)
 	if high >= divisor {
 		return 0, ErrOverflow
 	}
-	quotient, rest := bits.Div64(high, low, divisor)
+	quotient, rest := divide(high, low, divisor)
 	if rest != 0 && growsMagnitude(r, negative) {
 		quotient++
 		if quotient == 0 {
@@ -143,6 +143,18 @@ func MulDiv(a, b, c Value, r Rounding) (Value, error) {
 		}
 	}
 	return withSign(quotient, negative)
+}
+
+// divide is bits.Div64. That instruction takes about 90 cycles on older processors, so the usual
+// divisors are constants here, which the compiler turns into multiplications.
+func divide(high, low, divisor uint64) (quotient, rest uint64) {
+	switch {
+	case high == 0 && divisor == BpsScale:
+		return low / BpsScale, low % BpsScale
+	case high == 0 && divisor == Scale:
+		return low / Scale, low % Scale
+	}
+	return bits.Div64(high, low, divisor)
 }
 
 // growsMagnitude reports whether an inexact quotient of that sign is rounded to the neighbour of

@@ -103,7 +103,8 @@ func (l *Loop) takeCandles(obs *core.Observation) {
 		return
 	}
 	missed := max(unseen, newest-core.MaxMissedCandles)
-	obs.Candles = &core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(closed[:missed]), Stale: stale}
+	l.candles = core.Candles{Candle: recorded(closed[newest]), WarmUp: digest(closed[:missed]), Stale: stale}
+	obs.Candles = &l.candles
 	for _, c := range closed[missed:newest] {
 		obs.Candles.Missed = append(obs.Candles.Missed, recorded(c))
 	}

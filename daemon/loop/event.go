@@ -35,7 +35,8 @@ type Status struct {
 }
 
 // TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
-// the event and the structs that it points to, so a subscriber copies those that it keeps.
+// the event and the structs that it points to, so a subscriber copies those that it keeps: Obs with
+// Clone.
 type TickEvent struct {
 	// Status is the state after the tick's order.
 	Status
@@ -64,17 +65,21 @@ func (l *Loop) Status() Status {
 	return s
 }
 
+// State returns Status().State, at a fraction of the cost.
+func (l *Loop) State() *core.State { return &l.state }
+
 // emit completes a tick: it queues TickOverrun if the tick missed its deadline, allows the Lease to
 // be renewed, and calls the subscribers.
-func (l *Loop) emit(obs *core.Observation, d *core.Decision, v *core.Verdicts, took time.Duration) {
+func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration) {
 	if took > l.Config.Tick.Deadline {
 		l.raise(core.TickOverrun,
 			fmt.Sprintf("tick %d took %v, at most %v expected", l.state.Tick, took.Round(time.Millisecond), l.Config.Tick.Deadline))
 	}
 	l.Leadership.Progress()
-	l.last = TickEvent{Status: l.Status(), Obs: obs, Verdicts: *v, Decision: d, Took: took}
+	e := &l.last
+	e.Status, e.Obs, e.Decision, e.Took = l.Status(), obs, d, took
 	if l.OnTick != nil {
-		l.OnTick(&l.last)
+		l.OnTick(e)
 	}
 }
 

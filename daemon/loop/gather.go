@@ -20,13 +20,21 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.inputTime()*6/7)
 	defer cancel()
-	venueReply := l.async(func() execution.Reply { return l.Executor.Observe(queryCtx) })
+	var pending <-chan execution.Reply
+	if l.Clock.Within == nil { // on a simulated clock, concurrency gains nothing
+		pending = l.observeVenue(queryCtx)
+	}
 	if sale.IsZero() {
 		obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
 	} else {
 		obs.MS, obs.Quotes, obs.Unlock = sale.MS, sale.Quotes, true
 	}
-	reply := venueReply()
+	var reply execution.Reply
+	if pending != nil {
+		reply = <-pending
+	} else {
+		reply = l.Executor.Observe(queryCtx)
+	}
 	if err := l.Executor.Apply(&reply); err != nil {
 		return asHalt(err)
 	}
@@ -54,15 +62,11 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	return nil
 }
 
-// async runs f in a goroutine and returns a function that waits for its result. On a simulated
-// clock concurrency gains nothing, so f runs when the result is requested.
-func (l *Loop) async(f func() execution.Reply) (result func() execution.Reply) {
-	if l.Clock.Within != nil {
-		return f
-	}
-	c := make(chan execution.Reply, 1)
-	go func() { c <- f() }()
-	return func() execution.Reply { return <-c }
+// observeVenue queries the venue in a goroutine.
+func (l *Loop) observeVenue(ctx context.Context) <-chan execution.Reply {
+	reply := make(chan execution.Reply, 1)
+	go func() { reply <- l.Executor.Observe(ctx) }()
+	return reply
 }
 
 // maxClockStep is how far the wall clock may drift from the boot clock between two ticks. A clock

@@ -106,15 +106,18 @@ type Loop struct {
 	obs      core.Observation
 	facts    core.Facts
 	decision core.Decision
+	next     core.State // until the tick is committed
+	proposal core.Proposal
+	candles  core.Candles
+	request  strategy.Request
 
 	due       schedule
 	requests  requests
 	preflight preflightState
 	// deferred is the strategy's request that waits for an exit to end, or nil.
 	deferred *strategy.Request
-	request  strategy.Request // reused by each tick
-	ended    error            // why the loop stopped
-	window   int              // that the strategy last declared
+	ended    error // why the loop stopped
+	window   int   // that the strategy last declared
 
 	events      []core.Anomaly // found by the loop since the last tick
 	damage      chan error     // found by the scrubber

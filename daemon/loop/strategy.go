@@ -2,6 +2,7 @@ package loop
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -76,12 +77,13 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 	}
 	if exiting {
 		l.deferred = new(*q)
+		l.deferred.History = slices.Clone(q.History)
 		return
 	}
-	p := l.Strategy.Ask(ctx, q)
-	p.Clip()
+	l.proposal = l.Strategy.Ask(ctx, q)
+	l.proposal.Clip()
 	l.checkWindow()
-	obs.Proposal = &p
+	obs.Proposal = &l.proposal
 	facts.Propose(&l.boot.Params, &l.state, obs)
 }
 

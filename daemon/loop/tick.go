@@ -17,7 +17,7 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 	// A tick always runs to completion, even during shutdown. The deadline bounds its calls.
 	ctx, cancel := l.Clock.WithTimeout(context.WithoutCancel(ctx), l.Config.Tick.Deadline)
 	defer cancel()
-	obs, facts, decision := &l.obs, &l.facts, &l.decision
+	obs, facts, verdicts, decision := &l.obs, &l.facts, &l.last.Verdicts, &l.decision
 
 	// 1. Gather order statuses, prices, balances, commands and the Lease's state.
 	if err := l.gather(ctx, obs, begun, sale); err != nil {
@@ -44,7 +44,7 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 	// 4. Derive the kernel's inputs with the adapter specs.
 	// 5. Run the kernel, which decides to buy, hold or sell.
 	// 6. Check the kernel with the monitor specs. The prover shares these four: see core.Consult.
-	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
+	*verdicts = l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
 	verdicts.Clip()
 
 	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
@@ -58,19 +58,19 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 		life = min(life, l.buyTime())
 	}
 	obs.Expires = l.Executor.Expires(life)
-	var next core.State
-	next, *decision = core.Decide(&l.boot.Params, l.state, obs, *facts, &verdicts)
+	next := &l.next
+	core.DecideInto(next, decision, &l.boot.Params, &l.state, obs, facts, verdicts)
 
 	// 8. Commit the tick's record, which contains the intent, before the order is submitted.
 	var body *core.Tick
 	if !l.Unrecorded {
-		body = new(core.NewTick(obs, &verdicts, &next, decision))
+		body = new(core.NewTick(obs, verdicts, next, decision))
 	}
 	record, err := l.commit(ledger.KindTick, obs.MS, body)
 	if err != nil {
 		return err
 	}
-	if l.state = next; decision.Action != nil {
+	if l.state = *next; decision.Action != nil {
 		l.state = next.Named(record.Seq, core.OrderID(record.Leaf))
 	}
 	l.respondToRequests()
@@ -95,6 +95,6 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 		return err
 	}
 	l.expectPushed(obs)
-	l.emit(obs, decision, &verdicts, took)
+	l.emit(obs, decision, took)
 	return nil
 }

@@ -27,6 +27,7 @@ type automata struct {
 	monitors [contract.Supporting]*contract.Binding
 	kernel   *contract.KernelBinding
 	at, next specStates
+	buffer   core.InputBuffer
 	// The error of the last step, for a tick without a verdict.
 	fail error
 	// The input rows that the supporting specs received in this tick.
@@ -171,6 +172,9 @@ func (b *automata) askKernel(in contract.KernelInputs, words []uint64) (specStep
 
 // LongHold implements core.Specs.
 func (b *automata) LongHold() bool { return b.kernel.LongHold() }
+
+// Buffer implements core.Specs.
+func (b *automata) Buffer() *core.InputBuffer { return &b.buffer }
 
 // Words implements core.Specs.
 func (b *automata) Words() core.Words { return b.words(b.next) }

@@ -81,6 +81,9 @@ func (n *engines) Kernel(in contract.KernelInputs) (contract.KernelOutputs, erro
 // LongHold implements core.Specs.
 func (n *engines) LongHold() bool { return n.kernel.LongHold() }
 
+// Buffer implements core.Specs.
+func (*engines) Buffer() *core.InputBuffer { return new(core.InputBuffer) }
+
 // Words implements core.Specs.
 func (n *engines) Words() (w core.Words) {
 	for i, e := range n.engine {

@@ -56,7 +56,7 @@ func NewReporter(s *Server, leadership lease.Leadership, l Ledger, recovered *co
 
 // Tick logs, counts and publishes a tick. It serves as loop.Parts.OnTick.
 func (r *Reporter) Tick(e *loop.TickEvent) {
-	obs, d, metrics := new(*e.Obs), new(*e.Decision), r.server.metrics // /statusz reads the copies later
+	obs, d, metrics := e.Obs.Clone(), new(*e.Decision), r.server.metrics // /statusz reads the copies later
 	r.last = lastTick{
 		healthy: d.Healthy, fresh: d.Facts.Fresh.OK, equity: d.Facts.Equity.String(), sources: r.sources(e),
 		breakEven: newBreakEvenView(e), record: new(core.NewTick(obs, &e.Verdicts, e.State, d)),

@@ -1,6 +1,8 @@
 package strategy
 
 import (
+	"slices"
+
 	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -41,6 +43,7 @@ type Bars struct {
 	since       sample // since the last request
 	open        sample // not complete yet
 	last        []Bar  // complete, oldest first
+	room        []Bar  // empty; its capacity is the memory of last
 	// unsent is the number of candles at the end of last that were in no request yet.
 	unsent int
 }
@@ -73,6 +76,10 @@ func (b *Bars) AddCandle(c Bar, warmUp bool) {
 }
 
 func (b *Bars) push(bar Bar) {
+	if len(b.last) == cap(b.last) { // move the bars to the start of room, and leave as much space again
+		b.room = slices.Grow(b.room[:0], 2*len(b.last)+1)
+		b.last = append(b.room, b.last...) //nolint:gocritic // last lies in room
+	}
 	b.last = append(b.last, bar)
 	b.last = b.last[max(0, len(b.last)-max(int(b.keep), b.unsent)):]
 }
@@ -86,9 +93,11 @@ func (b *Bars) Skip() { b.since, b.unsent = sample{}, max(b.unsent, 1) }
 
 // Next returns the bar for a request, and its history. That has the missed candles, and the recent
 // bars if the strategy wants them. missed is the number of the former, which come last.
+// history is valid until the next bar is added.
 func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
 	n, unsent := len(b.last), b.unsent
-	bar, b.unsent, missed = b.since.take(), 0, max(unsent-1, 0)
+	since := b.since
+	b.since, b.unsent, missed = sample{}, 0, max(unsent-1, 0)
 	switch {
 	case wantsHistory && n > 0:
 		return b.last[n-1], b.last[:n-1], missed
@@ -97,5 +106,5 @@ func (b *Bars) Next(wantsHistory bool) (bar Bar, history []Bar, missed int) {
 	case unsent > 0:
 		return b.last[n-1], nil, 0
 	}
-	return bar, nil, 0
+	return since.take(), nil, 0
 }

@@ -228,6 +228,7 @@ func openTime(bar *Bar) string { return time.UnixMilli(bar.MS).UTC().Format(time
 // any number of runs over any part of the recording can share it.
 type Signals struct {
 	candles  []Bar
+	spacing  int64 // the mean time between candles in milliseconds, at least 1
 	window   int
 	distinct []core.Proposal
 	rows     []signalRow
@@ -240,6 +241,8 @@ type signalRow struct {
 
 func newSignals(candles []Bar, wants []json.RawMessage, window int) (*Signals, error) {
 	s := &Signals{candles: candles, window: window, rows: make([]signalRow, len(wants))}
+	last := len(candles) - 1
+	s.spacing = max((candles[last].MS-candles[0].MS)/int64(max(last, 1)), 1)
 	parsed, flat := map[string]int32{}, false
 	for i, text := range wants {
 		n, known := parsed[string(text)]
@@ -270,9 +273,8 @@ func (*Signals) WantsHistory() bool { return false }
 // Ask returns the signal for the request's bar. Like taud.py, it repeats a flat that was missed.
 func (s *Signals) Ask(_ context.Context, q *Request) core.Proposal {
 	// Without gaps the row follows from the time. A search at each tick would cost 5 % of a backtest.
-	first, last := s.candles[0].MS, len(s.candles)-1
-	row := int((q.Bar.MS - first) / max((s.candles[last].MS-first)/int64(max(last, 1)), 1))
-	found := row >= 0 && row <= last && s.candles[row].MS == q.Bar.MS
+	row := int((q.Bar.MS - s.candles[0].MS) / s.spacing)
+	found := row >= 0 && row < len(s.candles) && s.candles[row].MS == q.Bar.MS
 	if !found {
 		row, found = slices.BinarySearchFunc(s.candles, q.Bar.MS, func(c Bar, ms int64) int { return cmp.Compare(c.MS, ms) })
 	}

@@ -368,7 +368,7 @@ func (a *Agent) LastTick() *core.Tick {
 	if e == nil {
 		return &core.Tick{}
 	}
-	return new(core.NewTick(new(*e.Obs), &e.Verdicts, e.State, new(*e.Decision)))
+	return new(core.NewTick(e.Obs.Clone(), &e.Verdicts, e.State, new(*e.Decision)))
 }
 
 // Report returns the unsigned report that the daemon would publish in this phase.
