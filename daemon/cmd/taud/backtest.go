@@ -67,6 +67,9 @@ func backtestCommand() *cobra.Command {
 }
 
 func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) error {
+	// A backtest leaves much garbage and little live data. Collecting even less often costs as much
+	// in fresh memory as it saves.
+	debug.SetGCPercent(200)
 	grid, err := manifest.ParseGrid(f.sets)
 	if err != nil {
 		return err
@@ -90,9 +93,6 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if c.Engine.Type == config.EngineTau || c.Engine.Type == config.EngineBoth {
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, regardless of spec.engine.type")
 	}
-	// A tick leaves much garbage and little live data. Collecting half as often saves about 7 % of
-	// the time. Collecting even less often costs as much in fresh memory as it saves.
-	debug.SetGCPercent(200)
 	if grid.Len() > 1 {
 		return search(ctx, out, warn, f, file, grid, data)
 	}
