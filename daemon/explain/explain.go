@@ -30,8 +30,12 @@ func InTick(c reason.Code, t *core.Tick) string {
 // EntryBlocked returns why the tick after s cannot buy, or "" if no entry check fails. f must be
 // core.Assess of s and o.
 func EntryBlocked(f *core.Facts, s *core.State, o *core.Observation) string {
+	code := f.EntryBlocked(s, o)
+	if code == "" {
+		return ""
+	}
 	v := tickValues(f, o, &s.Quarantine)
-	return v.blocked(f.EntryBlocked(s, o))
+	return v.blocked(code)
 }
 
 // Anomaly returns what was expected and what was found.
