@@ -10,7 +10,6 @@
 taud provides this module to the programs that it starts. A service needs a copy next to its script.
 It uses only the standard library. docs/strategies.md describes the protocol that it speaks.
 """
-import gc
 import inspect
 import json
 import math
@@ -143,8 +142,6 @@ def _pipe(strategy):
             sys.exit(1)
         responses.write(response + "\n")
         responses.flush()
-    if hasattr(gc, "freeze"):  # CPython would spend 80 ms at its exit on the objects of pandas
-        gc.freeze()
 
 
 def _serve(strategy, host, port):
