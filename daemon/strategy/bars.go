@@ -78,7 +78,7 @@ func (b *Bars) AddCandle(c Bar, warmUp bool) {
 func (b *Bars) push(bar Bar) {
 	if len(b.last) == cap(b.last) { // move the bars to the start of room, and leave as much space again
 		b.room = slices.Grow(b.room[:0], 2*len(b.last)+1)
-		b.last = append(b.room, b.last...) //nolint:gocritic // last lies in room
+		b.last = append(b.room, b.last...)
 	}
 	b.last = append(b.last, bar)
 	b.last = b.last[max(0, len(b.last)-max(int(b.keep), b.unsent)):]
