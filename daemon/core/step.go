@@ -38,8 +38,8 @@ func Decide(p *Params, s State, o *Observation, f Facts, v *Verdicts) (next Stat
 	return next, d
 }
 
-// DecideInto is Decide without the copies of its arguments and results, which would take a tenth of
-// a backtest's time. It overwrites next and d, and changes nothing else. next must not be s.
+// DecideInto is Decide without the copies of its arguments and results, which slow down a
+// backtest. It overwrites next and d, and changes nothing else. next must not be s.
 func DecideInto(next *State, d *Decision, p *Params, s *State, o *Observation, f *Facts, v *Verdicts) {
 	*next = *s
 	next.Tick++

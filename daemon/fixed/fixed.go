@@ -129,7 +129,7 @@ func MulDiv(a, b, c Value, r Rounding) (Value, error) {
 	if c == 0 {
 		return 0, ErrDivideByZero
 	}
-	negative := a^b^c < 0
+	negative := (a ^ b ^ c) < 0 // an odd number of them is negative
 	high, low := bits.Mul64(magnitude(a), magnitude(b))
 	divisor := magnitude(c)
 	if high >= divisor {
@@ -145,8 +145,8 @@ func MulDiv(a, b, c Value, r Rounding) (Value, error) {
 	return withSign(quotient, negative)
 }
 
-// divide is bits.Div64. That instruction takes about 90 cycles on older processors, so the usual
-// divisors are constants here, which the compiler turns into multiplications.
+// divide returns the same as bits.Div64. It is faster for the two usual divisors, because the
+// compiler turns a division by a constant into a multiplication.
 func divide(high, low, divisor uint64) (quotient, rest uint64) {
 	switch {
 	case high == 0 && divisor == BpsScale:
