@@ -124,7 +124,8 @@ type PolicyLimits struct {
 	// +optional
 	MaxDailyLossBps *int32 `json:"maxDailyLossBps,omitempty"`
 
-	// stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value.
+	// stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. It also
+	// bounds risk.exchangeStop.offsetBps.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9999
 	// +optional
@@ -159,8 +160,9 @@ type PolicyLimits struct {
 	// +optional
 	MaxTotalLossBps *int32 `json:"maxTotalLossBps,omitempty"`
 
-	// exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
-	// oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
+	// exchanges are the price sources of every agent: oracle.exchanges must list exactly these,
+	// oracle.sources must be empty, and risk.exitFloorBps must be at least 500. Without it, a trader
+	// chooses the prices that the limits see.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=4
 	// +listType=set

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"cmp"
+
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -201,6 +203,6 @@ func (s *State) sellBetweenTicks(p *Params, o *StepObservation, priced, began bo
 		venueBid = o.Account.Bid
 	}
 	a := s.sellOrder(p, qty, !unforced, priced, o.Reading, venueBid)
-	a.Best = p.bestPrice(Sell, s.LastPrice)
+	a.Best = cmp.Or(a.Best, p.bestPrice(Sell, s.LastPrice))
 	return a
 }

@@ -35,7 +35,7 @@ type Account struct {
 	// delisted market is not an Err: the balances are still reported.
 	MarketStatus string `json:"market_status,omitempty"`
 	// Bid is the venue's own best bid for the position; 0 if it is unknown. Venues leave it zero:
-	// package execution sets it, and only for an exit without a quorum. See venue.Bidder.
+	// package execution sets it, and only if State.NeedsBid. See venue.Bidder.
 	Bid fixed.Value `json:"bid,omitzero"`
 	// Lot holds the venue's rules for the quantity of a buy.
 	Lot Lot `json:"lot,omitzero"`

@@ -46,6 +46,9 @@ type Policy struct {
 	Allocation PolicyAllocation `json:"allocation,omitzero"`
 	// Verdict is empty from a boot with other settings or specs until the policy is read again.
 	Verdict PolicyVerdict `json:"verdict,omitempty"`
+	// Untrusted is set if the agent's price sources, or its floor for exits, violate the policy.
+	// Its editor may have chosen them to keep the position, so a sell ignores both: see sellOrder.
+	Untrusted bool `json:"untrusted,omitempty"`
 }
 
 // PolicyLimits are the policy's ceilings, each nil or zero if it is not set. Only MaxTotalLossBps
@@ -99,7 +102,7 @@ func (p *Policy) unjudged() *Policy {
 		return nil
 	}
 	next := *p
-	next.Verdict = ""
+	next.Verdict, next.Untrusted = "", false
 	return &next
 }
 
@@ -114,6 +117,9 @@ func (s *State) PolicyExit() reason.Code {
 	}
 	return ""
 }
+
+// untrusted is Policy.Untrusted. p may be nil.
+func (p *Policy) untrusted() bool { return p != nil && p.Untrusted }
 
 // TotalLossReached reports whether the loss since the start of the ledger has reached the policy's
 // limit at this equity. An overflow counts as reaching it.

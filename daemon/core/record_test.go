@@ -350,6 +350,7 @@ var (
 		return core.Policy{
 			UID: text.Draw(t, "uid"), Generation: whole.Draw(t, "generation"),
 			KillSwitch: core.KillSwitch(text.Draw(t, "switch")), Verdict: core.PolicyVerdict(text.Draw(t, "verdict")),
+			Untrusted:  flag.Draw(t, "untrusted"),
 			Allocation: core.PolicyAllocation{Market: text.Draw(t, "market"), Secret: text.Draw(t, "secret"), Capital: amount.Draw(t, "capital")},
 			Limits: core.PolicyLimits{
 				MaxDailyLossBps: bps, StopLossBps: bps, SlippageBps: bps, EmergencySlippageBps: bps, MaxTotalLossBps: bps,

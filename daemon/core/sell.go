@@ -95,6 +95,9 @@ func (t *step) sell() {
 // minExitStepBps is the least by which an exit's limit falls with each try without a quorum.
 const minExitStepBps = 100
 
+// NeedsBid reports whether a sell follows the venue's own bid. fresh is whether there is a quorum.
+func (s *State) NeedsBid(fresh bool) bool { return !fresh || s.Policy.untrusted() }
+
 // sellOrder returns a sell for the pending exit, and notes the try in s. If priced is true,
 // LastPrice is the current price, and the limit is the slippage below it.
 //
@@ -104,6 +107,8 @@ const minExitStepBps = 100
 //     MaxMoveBps is set, that price counts as at most that far below LastPrice.
 //   - A limit that falls by the slippage with each try, down to ExitFloorBps below LastPrice.
 //   - The slippage below the venue's own bid, if that is known, down to the same floor.
+//
+// If the RiskPolicy does not trust the agent's prices, a known bid alone sets the limit.
 func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Reading, venueBid fixed.Value) *Action {
 	slippage := p.Costs.SlippageBps
 	if forced {
@@ -111,6 +116,10 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 	}
 	a := &Action{Side: Sell, Qty: qty, Reference: s.LastPrice, Limit: below(s.LastPrice, slippage), Forced: forced, Reason: s.Exit}
 	s.Rearm = p.trigger(&s.Position) > 0
+	if venueBid > 0 && s.Policy.untrusted() {
+		a.Reference, a.Limit, a.Best = venueBid, below(venueBid, slippage), p.bestPrice(Sell, venueBid)
+		return a
+	}
 	if priced {
 		s.SellsWithoutQuorum = 0
 		return a

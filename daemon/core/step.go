@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -87,7 +88,7 @@ func DecideInto(next *State, d *Decision, p *Params, s *State, o *Observation, f
 	t.recordBlocked()
 	if d.Action != nil {
 		d.Action.Expires, d.Action.ResendToken = o.Expires, o.Account.ResendToken
-		d.Action.Best = p.bestPrice(d.Action.Side, f.Price)
+		d.Action.Best = cmp.Or(d.Action.Best, p.bestPrice(d.Action.Side, f.Price))
 		next.Open = &Intent{Action: *d.Action, Tick: next.Tick}
 	}
 }

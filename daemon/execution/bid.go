@@ -11,8 +11,8 @@ import (
 // bidTime is the longest that an exit waits for the venue's bid.
 const bidTime = time.Second
 
-// Bid returns the venue's own bid for an exit without a quorum, or 0 if it is unknown. The venue is
-// asked only if the position could be sold now.
+// Bid returns the venue's own bid, or 0 if it is unknown. The venue is asked only if the position
+// could be sold now.
 func (e *Executor) Bid() fixed.Value {
 	v, ok := e.Venue.(venue.Bidder)
 	if !ok || e.State.Position.Qty == 0 || e.State.Open != nil {

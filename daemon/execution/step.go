@@ -55,7 +55,7 @@ func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 		ctx, cancel := e.Clock.WithTimeout(context.Background(), min(e.orderTime(), e.Margin()/2))
 		o.Account = new(e.Venue.Account(ctx))
 		cancel()
-		if fresh, _ := core.Check(e.Params, e.State, o.Reading); !fresh.OK && step.Act.Trigger == 0 {
+		if fresh, _ := core.Check(e.Params, e.State, o.Reading); e.State.NeedsBid(fresh.OK) && step.Act.Trigger == 0 {
 			o.Account.Bid = e.Bid()
 		}
 	}

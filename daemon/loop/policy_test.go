@@ -3,6 +3,7 @@ package loop_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -17,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/policy"
@@ -119,6 +121,48 @@ func TestAKillSwitchOrAViolationSellsWithoutATickAndBlocksBuys(t *testing.T) {
 				d.Until("a new position", 10, d.Holding)
 				d.finish()
 			})
+		}
+	}
+}
+
+// realMarket is a venue whose bid does not follow the agent's sources.
+type realMarket struct {
+	*agenttest.Market
+	bid fixed.Value
+}
+
+func (m realMarket) Bid(context.Context, fixed.Value) (fixed.Value, error) { return m.bid, nil }
+
+// The sources quote 100 throughout. A sell at that price would never fill in a market at 50, and
+// would be booked far too low in one at 200.
+func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
+	for _, c := range []struct {
+		allowed               []v1alpha1.Exchange
+		bid, reference, limit string
+	}{
+		{[]v1alpha1.Exchange{"Binance"}, "50", "50", "49"},
+		{[]v1alpha1.Exchange{"Binance"}, "200", "200", "196"},
+		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "98"}, // the bid is unknown
+		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "100", "98"},
+	} {
+		for when, run := range map[string]func(*desk){"at a tick": func(d *desk) { d.Tick(1) }, "between ticks": func(d *desk) { d.poll(); d.Idle(0) }} {
+			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: {}}"} {
+				t.Run(fmt.Sprint(c, when, risk), func(t *testing.T) {
+					d := newDesk(t, false, "risk: "+risk)
+					d.UseVenue(realMarket{d.Market, fixed.MustParse(c.bid)})
+					d.Start()
+					d.Until("a position", 10, d.Holding)
+					d.stored.Generation, d.stored.Spec.Limits.Exchanges = 2, c.allowed
+					d.setSwitch("Flatten")
+					run(d)
+					sell := d.Market.Sent[len(d.Market.Sent)-1]
+					if !d.Flat() || sell.Reference.String() != c.reference || sell.Limit.String() != c.limit {
+						t.Errorf("expected a sale at %s with the limit %s, found %+v and the position %s", c.reference, c.limit, sell, d.State().Position.Qty)
+					}
+					d.Market.CheckBooks()
+					d.finish()
+				})
+			}
 		}
 	}
 }

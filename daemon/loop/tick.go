@@ -50,7 +50,7 @@ func (l *Loop) tick(ctx context.Context, sale core.Reading) error {
 	// 7. Decide on health, quarantine and the action. The order's time to live starts only now, so
 	// that no earlier step consumes it. It is extended by the duration of the last commit, to allow
 	// for the commit in step 8.
-	if !facts.Fresh.OK {
+	if l.state.NeedsBid(facts.Fresh.OK) {
 		obs.Account.Bid = l.Executor.Bid() //nolint:contextcheck // it has a deadline of its own, so that it takes no time from the specs
 	}
 	life := l.Executor.OrderLife() + l.commitTook

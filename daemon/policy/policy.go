@@ -112,6 +112,7 @@ func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violati
 	judged = &core.Policy{
 		UID: string(found.UID), Generation: found.Generation, KillSwitch: core.KillSwitch(found.KillSwitch()),
 		Limits: limits(&found.Spec.Limits), Verdict: core.PolicyCompliant,
+		Untrusted: !agentspec.TrustsPrices(&p.o.Agent.Spec, &found.Spec.Limits),
 	}
 	if a := found.Spec.Allocation(p.o.Agent.Name); a != nil {
 		capital, _ := fixed.Parse(string(a.Capital)) // a malformed one is a violation

@@ -84,7 +84,7 @@ type StopOrders interface {
 }
 
 // Bidder is a venue that reports its own best bid. It is asked only while a position is held and
-// the price sources have no quorum, once before each sell, so it needs no cache.
+// core.State.NeedsBid is true, once before each sell, so it needs no cache.
 type Bidder interface {
 	// Bid returns the price at which a sell of qty would begin to fill now, rounded down. For a
 	// pool, it is the average price of the whole swap. An error never blocks the exit.

@@ -172,8 +172,9 @@ spec:
                     type: integer
                   exchanges:
                     description: |-
-                      exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
-                      oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
+                      exchanges are the price sources of every agent: oracle.exchanges must list exactly these,
+                      oracle.sources must be empty, and risk.exitFloorBps must be at least 500. Without it, a trader
+                      chooses the prices that the limits see.
                     items:
                       description: Exchange is an exchange whose public ticker the
                         daemon can poll.
@@ -225,8 +226,9 @@ spec:
                     minimum: 0
                     type: integer
                   stopLossBps:
-                    description: stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps
-                      of at most this value.
+                    description: |-
+                      stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. It also
+                      bounds risk.exchangeStop.offsetBps.
                     format: int32
                     maximum: 9999
                     minimum: 1

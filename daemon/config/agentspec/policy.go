@@ -27,7 +27,8 @@ func Violations(td *v1alpha1.TauDaemon, ownSpecs bool, policy *v1alpha1.RiskPoli
 	var j judgement
 	j.checkAllocation(td.Name, s, policy.Allocation(td.Name))
 	j.checkCeilings(s, &policy.Limits)
-	j.checkPrices(s, &policy.Limits)
+	j.checkSources(s, &policy.Limits)
+	j.checkAges(s, &policy.Limits)
 	// The trader's own code must not decide about exits.
 	if ownSpecs {
 		j.expect("spec.engine.specs", "the bundled specs", "others")
@@ -99,6 +100,10 @@ func (j *judgement) checkCeilings(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyL
 	if l.RequireExchangeStop && s.Risk.ExchangeStop == nil {
 		j.expect("spec.risk.exchangeStop", "an exchange stop", none)
 	}
+	// A working exchange stop replaces the exits before a drain and at the end of the Lease.
+	if stop := s.Risk.ExchangeStop; stop != nil {
+		j.atMost("spec.risk.exchangeStop.offsetBps", stop.OffsetBps, l.StopLossBps)
+	}
 }
 
 func (j *judgement) atMost(path string, value, ceiling *int32) {
@@ -111,18 +116,37 @@ func (j *judgement) atMost(path string, value, ceiling *int32) {
 	}
 }
 
-// checkPrices checks where prices come from and how old they may be. A limit that sees a frozen or
-// an invented price is never breached.
-func (j *judgement) checkPrices(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
-	if len(l.Exchanges) > 0 {
-		want, got := slices.Sorted(slices.Values(l.Exchanges)), slices.Sorted(slices.Values(s.Oracle.Exchanges))
-		if !slices.Equal(want, got) {
-			j.expect("spec.oracle.exchanges", want, got)
-		}
-		if len(s.Oracle.Sources) > 0 {
-			j.expect("spec.oracle.sources", none, s.Oracle.Sources[0].Name)
-		}
+// minExitFloorBps is the least risk.exitFloorBps under limits.exchanges. An editor can end the quorum
+// at will, and with a floor of 0 no exit could then follow a falling market.
+const minExitFloorBps = 500
+
+// TrustsPrices reports whether the settings that price an agent's sells are within the limits.
+func TrustsPrices(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) bool {
+	var j judgement
+	j.checkSources(s, l)
+	return len(j.Problems) == 0
+}
+
+// checkSources checks where prices come from, and how far an exit may go without them. A limit that
+// sees an invented price is never breached, and a sell at that price never fills.
+func (j *judgement) checkSources(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
+	if len(l.Exchanges) == 0 {
+		return
 	}
+	want, got := slices.Sorted(slices.Values(l.Exchanges)), slices.Sorted(slices.Values(s.Oracle.Exchanges))
+	if !slices.Equal(want, got) {
+		j.expect("spec.oracle.exchanges", want, got)
+	}
+	if len(s.Oracle.Sources) > 0 {
+		j.expect("spec.oracle.sources", none, s.Oracle.Sources[0].Name)
+	}
+	if floor := *cmp.Or(s.Risk.ExitFloorBps, new(int32)); floor < minExitFloorBps {
+		j.expect("spec.risk.exitFloorBps", fmt.Sprint("at least ", minExitFloorBps), floor)
+	}
+}
+
+// checkAges checks how old prices may be. A limit that sees a frozen price is never breached.
+func (j *judgement) checkAges(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
 	if l.MaxPriceAge == "" {
 		return
 	}

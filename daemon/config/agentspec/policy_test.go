@@ -20,7 +20,7 @@ limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergency
 	// atEveryLimit is as risky as deskPolicy allows.
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
   oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
-  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m, exchangeStop: {}}}`
+  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m, exchangeStop: {offsetBps: 500}, exitFloorBps: 500}}`
 )
 
 func TestNoEditGetsAroundAPolicy(t *testing.T) {
@@ -71,6 +71,10 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
 		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = nil },
 			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
+		"a distant exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop.OffsetBps = new(int32(501)) },
+			want: []string{"spec.risk.exchangeStop.offsetBps: expected at most 500, found 501"}},
+		"exits that can't follow the market": {edit: func(a *agent) { a.Spec.Risk.ExitFloorBps = new(int32(499)) },
+			want: []string{"spec.risk.exitFloorBps: expected at least 500, found 499"}},
 		"more slippage": {edit: func(a *agent) {
 			a.Spec.Economics.SlippageBpsLimit, a.Spec.Risk.EmergencySlippageBps = new(int32(21)), new(int32(201))
 		},
