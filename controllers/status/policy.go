@@ -50,6 +50,8 @@ type member struct {
 	td *v1alpha1.TauDaemon
 	// current: td's status shows a current report of a tick.
 	current bool
+	// abandoned: nothing shows that an operator still updates td's status, while its daemon may run.
+	abandoned bool
 }
 
 // OfPolicy returns the status of a RiskPolicy. It is a pure function of the policy, with its previous
@@ -63,12 +65,13 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 	}
 	for i := range own {
 		if td := &own[i]; isLive(td) {
-			members[td.Name] = member{td, ticking(td)}
+			members[td.Name] = member{td: td, current: ticking(td)}
 		}
 	}
 	for i := range others {
 		if td := &others[i]; isLive(td) {
-			members[td.Name] = member{td, ticking(td) && reportedLately(td, now)}
+			recent := reportedLately(td, now)
+			members[td.Name] = member{td: td, current: ticking(td) && recent, abandoned: !recent && td.Status.State != v1alpha1.StateSuspended}
 		}
 	}
 
@@ -126,12 +129,15 @@ func (m member) entry(policy *v1alpha1.RiskPolicy, name string, now time.Time) v
 	if i := slices.IndexFunc(policy.Status.Agents, func(was v1alpha1.PolicyAgent) bool { return was.Name == name }); i >= 0 {
 		a = policy.Status.Agents[i]
 	}
-	allocation := policy.Spec.Allocation(name)
+	allocation, mayHaveBought := policy.Spec.Allocation(name), m.abandoned
 	if td := m.td; td != nil && td.Status.Mode == v1alpha1.ModeLive && td.Status.Position != nil && td.Status.Daemon != nil &&
 		(a.ReportTime == nil || desired.MarketOf(td) == a.Market || allocation != nil && desired.MarketOf(td) == string(allocation.Market)) {
 		a.Market, a.PolicyFigures, a.ReportTime = desired.MarketOf(td), figures(&td.Status), td.Status.Daemon.ReportTime.DeepCopy()
-	} else if a.Exposure == "0" && a.State == v1alpha1.StateRunning {
-		a.Exposure, a.PnLToday = unknownAmount, unknownAmount // it was free to buy after its last report
+	} else if a.State == v1alpha1.StateRunning || td == nil && !buysNothing(a.State) {
+		mayHaveBought = true // after its last report
+	}
+	if mayHaveBought && a.Exposure == "0" {
+		a.Exposure, a.PnLToday = unknownAmount, unknownAmount
 	}
 	if a.State = v1alpha1.StateAbsent; m.td != nil {
 		a.State = cmp.Or(m.td.Status.State, v1alpha1.StateUnknown)
@@ -143,6 +149,12 @@ func (m member) entry(policy *v1alpha1.RiskPolicy, name string, now time.Time) v
 		}
 	}
 	return a
+}
+
+// buysNothing reports whether an agent in this state stays flat until the operator or a risk officer
+// acts. A Stalled one, for example, may still trade with its earlier configuration.
+func buysNothing(s v1alpha1.State) bool {
+	return s == v1alpha1.StateSuspended || s == v1alpha1.StateDeleting || s == v1alpha1.StateAbsent || s == v1alpha1.StateRestricted
 }
 
 // figures returns the amounts of an agent that has reported a position.

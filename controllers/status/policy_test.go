@@ -69,6 +69,22 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.refresh()
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
+		"deleted while its old pod trades": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StateStalled
+			d.refresh()
+			d.own = d.own[:btc]
+		}, "Unguarded unknown 40 unknown 116"},
+		"deleted under the kill switch": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StateRestricted
+			d.refresh()
+			d.own = d.own[:btc]
+		}, "Enforced 750 40 -12 116"},
+		"flat when its status froze": {func(d *desk) { d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute) },
+			"Unguarded unknown 40 unknown 116"},
+		"stopped by another operator": {func(d *desk) {
+			silence(&d.own[btc], v1alpha1.StateSuspended)
+			d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute)
+		}, "Enforced 750 40 -12 116"},
 		"an unknown position": {func(d *desk) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
