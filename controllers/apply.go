@@ -130,15 +130,13 @@ func (a *applier) fingerprint() uint64 {
 // children applies the children in dependency order.
 func (a *applier) children(ctx context.Context) {
 	td, o, p := a.o.TauDaemon, a.o, a.p
-	a.do(applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td)))
-	a.do(applyChild(ctx, a, o.Role, desired.BuildRole(td)))
-	a.do(applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td)))
-	a.spare(ctx, a.service)
-	if o.NetworkPolicy == nil && o.LiveReplicas() > 0 { // the running pod has no policy either
-		a.spare(ctx, a.networkPolicy)
-	} else {
-		a.do(a.networkPolicy(ctx))
-	}
+	// A running pod shows that the existing children are enough.
+	running := o.LiveReplicas() > 0
+	a.spareIf(running && o.ServiceAccount != nil, func() error { return applyChild(ctx, a, o.ServiceAccount, desired.BuildServiceAccount(td)) })
+	a.spareIf(running && o.Role != nil, func() error { return applyChild(ctx, a, o.Role, desired.BuildRole(td)) })
+	a.spareIf(running && o.RoleBinding != nil, func() error { return applyChild(ctx, a, o.RoleBinding, desired.BuildRoleBinding(td)) })
+	a.spareIf(true, func() error { return a.service(ctx) })
+	a.networkPolicy(ctx, running)
 	if !o.HasLease() && o.AccountUser == "" {
 		a.do(a.lease(ctx))
 	}

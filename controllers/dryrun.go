@@ -8,10 +8,9 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	applycore "k8s.io/client-go/applyconfigurations/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/taudaemon/taudaemon/controllers/admission"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
@@ -56,29 +55,15 @@ func (a *applier) dryRunPods(ctx context.Context) error {
 	return a.dryRunPod(ctx, o.Strategy.StatefulSet, desired.BuildStrategyStatefulSet(o.TauDaemon, o.Wanted, 1).Spec.Template)
 }
 
-// dryRunPod submits the pod that set would create from the template. The pod has its real name,
-// which policies may match. The API server finds that name taken only after admission has passed.
+// dryRunPod checks the pod that set would create from the template.
 func (a *applier) dryRunPod(ctx context.Context, set *appsv1.StatefulSet, template *applycore.PodTemplateSpecApplyConfiguration) error {
-	next := &corev1.Pod{}
+	var next corev1.PodTemplateSpec
 	encoded, err := json.Marshal(template)
 	if err == nil {
-		err = json.Unmarshal(encoded, next)
+		err = json.Unmarshal(encoded, &next)
 	}
 	if err != nil {
 		return err
 	}
-	next.Namespace, next.Name = set.Namespace, set.Name+"-0"
-	next.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: set.Name, UID: set.UID, Controller: new(true)}}
-	rejection := client.IgnoreAlreadyExists(a.Client.Create(ctx, next, client.DryRunAll, client.DisableReadYourWritesConsistency))
-	if !apierrors.IsForbidden(rejection) {
-		return rejection
-	}
-	old := &corev1.Pod{} // the cached one has no resources
-	switch err := a.Live.Get(ctx, client.ObjectKeyFromObject(next), old); {
-	case err == nil && plan.FitsWithout(rejection.Error(), old, next):
-		return nil
-	case client.IgnoreNotFound(err) != nil:
-		return fmt.Errorf("get Pod %s: %w", next.Name, err)
-	}
-	return rejection
+	return admission.DryRunPod(ctx, a.Client, a.Live, set, &next)
 }

@@ -9,11 +9,14 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
@@ -216,6 +219,53 @@ func TestARejectedServiceHoldsUpNoEdit(t *testing.T) {
 	}
 	if w.pod().DeletionTimestamp == nil {
 		t.Errorf("expected the pod to be replaced, found %+v", w.condition(v1alpha1.ConditionUpToDate))
+	}
+}
+
+func TestARejectedUpdateHoldsUpOnlyAnEditThatNeedsIt(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	newPort := func(s *v1alpha1.TauDaemonSpec) {
+		s.Oracle.Sources = append(s.Oracle.Sources,
+			v1alpha1.OracleSource{Name: "other", HTTP: &v1alpha1.HTTPSource{URL: "https://feed.test:8443", Price: "$.price"}})
+	}
+	for _, c := range []struct {
+		kind     string
+		child    client.Object
+		edit     func(*v1alpha1.TauDaemonSpec)
+		replaced bool
+	}{
+		{"ServiceAccount", &corev1.ServiceAccount{}, tighterStop, true},
+		{"Role", &rbacv1.Role{}, tighterStop, true},
+		{"RoleBinding", &rbacv1.RoleBinding{}, tighterStop, true},
+		{"NetworkPolicy", &networkingv1.NetworkPolicy{}, tighterStop, true},
+		{"NetworkPolicy", &networkingv1.NetworkPolicy{}, newPort, false},
+	} {
+		t.Run(c.kind, func(t *testing.T) {
+			t.Parallel()
+			w := newWorld(t)
+			w.holding(nil)
+			w.must(w.c.Get(w.ctx, w.key(desired.ChildName(agentName)), c.child))
+			c.child.GetAnnotations()[desired.AnnotationApplied] = "by an earlier operator"
+			w.must(w.c.Update(w.ctx, c.child))
+			w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
+				Apply: func(ctx context.Context, k client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+					if *obj.(interface{ GetKind() *string }).GetKind() == c.kind {
+						return apierrors.NewBadRequest("denied by a webhook")
+					}
+					return k.Apply(ctx, obj, opts...)
+				},
+			})
+			_, _ = w.tryPass()
+			w.expectStalled(plan.ReasonApplyRejected, "apply "+c.kind)
+			w.edit(c.edit)
+			for range 3 {
+				_, _ = w.tryPass()
+			}
+			if replaced := w.pod().DeletionTimestamp != nil; replaced != c.replaced {
+				t.Errorf("expected a replaced pod: %t, found %t, %+v", c.replaced, replaced, w.condition(v1alpha1.ConditionStalled))
+			}
+		})
 	}
 }
 

@@ -11,12 +11,12 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
-// spare applies a child that the next pod can do without. Its rejection shows in the status, but
-// holds up nothing, such as an edit of the risk limits.
-func (a *applier) spare(ctx context.Context, apply func(context.Context) error) {
+// spareIf applies a child. spare means that the next pod can do without the change. Its rejection then
+// shows in the status, but holds up nothing, such as an edit of the risk limits.
+func (a *applier) spareIf(spare bool, apply func() error) {
 	wrote := a.done.Wrote
-	err := apply(ctx)
-	if !rejected(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+	err := apply()
+	if !spare || !rejected(err) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		a.do(err)
 		return
 	}
@@ -31,18 +31,26 @@ func (a *applier) service(ctx context.Context) error {
 	return applyChild(ctx, a, a.o.Service, desired.BuildService(a.o.TauDaemon, before))
 }
 
-func (a *applier) networkPolicy(ctx context.Context) error {
+// networkPolicy applies the daemon's NetworkPolicy. The successor of a running pod needs the change
+// only if the existing policy would block it: without its connections, it might be unable to sell.
+func (a *applier) networkPolicy(ctx context.Context, running bool) {
+	o := a.o
 	if a.Network.Disabled {
-		return a.remove(ctx, a.o.NetworkPolicy)
+		a.spareIf(running, func() error { return a.remove(ctx, o.NetworkPolicy) })
+		return
 	}
-	if a.o.Wanted == nil {
-		return nil
+	if o.Wanted == nil {
+		return
 	}
-	before, err := ofOldPod(ctx, a, a.o.NetworkPolicy)
+	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
 	if err != nil {
-		return err
+		a.do(err)
+		return
 	}
-	return applyChild(ctx, a, a.o.NetworkPolicy, desired.BuildNetworkPolicy(a.o.TauDaemon, a.o.Wanted.Addresses(), a.Network, before))
+	addresses := o.Wanted.Addresses()
+	a.spareIf(running && (before == nil || desired.Admits(before, o.TauDaemon, addresses)), func() error {
+		return applyChild(ctx, a, o.NetworkPolicy, desired.BuildNetworkPolicy(o.TauDaemon, addresses, a.Network, before))
+	})
 }
 
 // ofOldPod returns a child with all its fields while the pod still runs another configuration, else

@@ -2,6 +2,7 @@ package desired
 
 import (
 	"maps"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -101,6 +102,13 @@ func BuildNetworkPolicy(td *v1alpha1.TauDaemon, addresses string, n Network,
 		WithLabels(Labels(td.Name)).
 		WithOwnerReferences(owner(td)).
 		WithSpec(spec))
+}
+
+// Admits reports whether an existing policy already allows the connections of td's configuration.
+// addresses is as for BuildNetworkPolicy.
+func Admits(policy *networkingv1.NetworkPolicy, td *v1alpha1.TauDaemon, addresses string) bool {
+	bare := &v1alpha1.TauDaemon{ObjectMeta: td.ObjectMeta}
+	return reflect.DeepEqual(BuildNetworkPolicy(td, addresses, Network{}, policy), BuildNetworkPolicy(bare, "", Network{}, policy))
 }
 
 // urlForm matches a URL and captures the s of https or wss, the host, and the port.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -272,7 +273,7 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 			}
 			lease := leaseOf(t, name, func(r *v1alpha1.Report) { r.PodUID, r.Phase = "next", c.next })
 			return errors.Join(k.Delete(ctx, o), k.Delete(ctx, lease), k.Create(ctx, pod(name, "next")), k.Create(ctx, lease))
-		}}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"),
+		}}, suspended, live("btc", 0), live("eth", 0), pod("btc", "pod"), pod("eth", "pod"), setOf("btc"), setOf("eth"),
 			leaseOf(t, "btc", func(*v1alpha1.Report) {}), leaseOf(t, "eth", func(*v1alpha1.Report) {}))
 		if expect(t, p, "restart --all --wait=1ms", c.next == v1alpha1.PhaseRunning, c.texts...); deleted != c.deleted {
 			t.Errorf("next daemon %q: expected %d deleted pods, found %d", c.next, c.deleted, deleted)
@@ -280,11 +281,18 @@ func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {
 	}
 }
 
+func setOf(name string) *appsv1.StatefulSet {
+	return &appsv1.StatefulSet{ObjectMeta: named(desired.ChildName(name))}
+}
+
 func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
-	for _, reason := range []string{v1alpha1.ReasonPodRejected, v1alpha1.ReasonGuardOnly} {
+	quota := interceptor.Funcs{Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
+		return apierrors.NewBadRequest("exceeded quota")
+	}}
+	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, v1alpha1.ReasonGuardOnly: {}, "NotNoticed": quota} {
 		td, pod := live("eth", 0), &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
 		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"}}
-		p := clusterOf(t, interceptor.Funcs{}, td, pod)
+		p := clusterOf(t, funcs, td, pod, setOf("eth"))
 		expect(t, p, "restart eth --wait=0", false, "no pod may follow: exceeded quota")
 		if err := p.client.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
 			t.Errorf("%s: expected the pod to stay, found %v", reason, err)
