@@ -2,6 +2,7 @@ package loop_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -68,6 +69,31 @@ func TestTheFirstQuestionHasTheBarsFromBeforeTheRestart(t *testing.T) {
 	if b := after.asked[0].Bar; b.Open != number("100.1") || b.Close != number("100.3") {
 		t.Errorf("expected a bar of the ticks 43 to 45, found %+v", b)
 	}
+}
+
+// The loop reuses a tick's memory, while a request for /statusz may still be encoding it.
+func TestAPublishedTickIsNotOverwrittenByTheNext(t *testing.T) {
+	r := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
+	r.Strategy, r.Price = numbered{}, agenttest.Wave
+	r.Start()
+	defer r.Stop()
+	r.Tick(3)
+	published := r.Server.Status()
+	before, err := json.Marshal(published)
+	r.Must(err)
+	r.Tick(2)
+	if after, _ := json.Marshal(published); string(after) != string(before) || !strings.Contains(string(before), "response 3") {
+		t.Errorf("expected tick 3 twice, found\n%s\n%s", before, after)
+	}
+}
+
+// numbered is a strategy whose responses all differ.
+type numbered struct{}
+
+func (numbered) WantsHistory() bool { return false }
+
+func (numbered) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	return core.Proposal{Want: core.Keep, Why: fmt.Sprint("response ", q.Tick)}
 }
 
 // withInbox replaces the built-in signal with pushed proposals.
