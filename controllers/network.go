@@ -35,21 +35,20 @@ func (a *applier) service(ctx context.Context) error {
 // only if the existing policy would block it: without its connections, it might be unable to sell.
 func (a *applier) networkPolicy(ctx context.Context, running bool) {
 	o := a.o
-	if a.Network.Disabled {
-		a.spareIf(running, func() error { return a.remove(ctx, o.NetworkPolicy) })
-		return
-	}
-	if o.Wanted == nil {
-		return
-	}
 	before, err := ofOldPod(ctx, a, o.NetworkPolicy)
 	if err != nil {
 		a.do(err)
 		return
 	}
-	addresses := o.Wanted.Addresses()
-	a.spareIf(running && (before == nil || desired.Admits(before, o.TauDaemon, addresses)), func() error {
-		return applyChild(ctx, a, o.NetworkPolicy, desired.BuildNetworkPolicy(o.TauDaemon, addresses, a.Network, before))
+	spare := running && (before == nil || o.Wanted == nil || desired.Admits(before, o.TauDaemon, o.Wanted.Addresses()))
+	a.spareIf(spare, func() error {
+		switch {
+		case a.Network.Disabled:
+			return a.remove(ctx, o.NetworkPolicy)
+		case o.Wanted == nil:
+			return nil
+		}
+		return applyChild(ctx, a, o.NetworkPolicy, desired.BuildNetworkPolicy(o.TauDaemon, o.Wanted.Addresses(), a.Network, before))
 	})
 }
 

@@ -46,6 +46,8 @@ const (
 	ReasonEnforced = "Enforced"
 	// ReasonUnguarded: an agent may hold a position, and has no current report.
 	ReasonUnguarded = "Unguarded"
+	// ReasonUnsold: an agent still holds a position that the kill switch or a violation must sell.
+	ReasonUnsold = "Unsold"
 	// ReasonNotSeen: a Live agent has not reported this generation and kill switch.
 	ReasonNotSeen = "NotSeen"
 )
@@ -197,7 +199,7 @@ type RiskPolicyStatus struct {
 	Agents []PolicyAgent `json:"agents,omitempty"`
 
 	// conditions: Enforced is False while a Live agent, or a known position, has no current report of
-	// this policy.
+	// this policy, and while a position that the policy sells is still held.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -79,7 +79,7 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 		ObservedGeneration: policy.Generation, KillSwitch: policy.KillSwitch(), Allocated: sum(capitals),
 		Conditions: slices.Clone(policy.Status.Conditions),
 	}
-	var unguarded, notSeen, exposure, pnl, today, maxLoss []string
+	var unguarded, unsold, notSeen, exposure, pnl, today, maxLoss []string
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		m := members[name]
 		a := m.entry(policy, name, now)
@@ -88,6 +88,8 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %q is %s", name, a.State, a.Market, a.Exposure))
 		} else if m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)) {
 			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
+		} else if a.Exposure != "" && a.Exposure != "0" && m.mustSell() {
+			unsold = append(unsold, fmt.Sprintf("%s must sell, and its exposure in %q is %s", name, a.Market, a.Exposure))
 		}
 		f := a.PolicyFigures
 		if a.ReportTime == nil && m.mayTrade() || a.ReportTime != nil && !inBudgetCurrency(policy, a.Market) {
@@ -97,7 +99,7 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 	}
 	s.PolicyFigures = v1alpha1.PolicyFigures{Exposure: sum(exposure), PnL: sum(pnl), PnLToday: sum(today), MaxLossPerDay: sum(maxLoss)}
 
-	c := enforced(unguarded, notSeen)
+	c := enforced(unguarded, unsold, notSeen)
 	c.ObservedGeneration, c.LastTransitionTime = policy.Generation, metav1.NewTime(now.Truncate(time.Second))
 	meta.SetStatusCondition(&s.Conditions, c)
 	return s
@@ -105,9 +107,9 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 
 // enforced returns the Enforced condition. Its message describes the first few agents that make it
 // False.
-func enforced(unguarded, notSeen []string) metav1.Condition {
+func enforced(unguarded, unsold, notSeen []string) metav1.Condition {
 	const shown = 5
-	all := slices.Concat(unguarded, notSeen)
+	all := slices.Concat(unguarded, unsold, notSeen)
 	if len(all) == 0 {
 		return metav1.Condition{Type: v1alpha1.ConditionEnforced, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonEnforced,
 			Message: "every Live daemon reports this policy"}
@@ -118,6 +120,8 @@ func enforced(unguarded, notSeen []string) metav1.Condition {
 	c := metav1.Condition{Type: v1alpha1.ConditionEnforced, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonNotSeen, Message: strings.Join(all, "; ")}
 	if len(unguarded) > 0 {
 		c.Reason = v1alpha1.ReasonUnguarded
+	} else if len(unsold) > 0 {
+		c.Reason = v1alpha1.ReasonUnsold
 	}
 	return c
 }
@@ -184,6 +188,13 @@ func (m member) mayTrade() bool {
 	}
 	s := &m.td.Status
 	return s.State != v1alpha1.StateSuspended && (s.Mode == v1alpha1.ModeLive || s.State != v1alpha1.StateStalled)
+}
+
+// mustSell reports whether the daemon knows that the policy requires a sale. That it tries proves
+// little: its editor may have chosen settings under which no sell fills.
+func (m member) mustSell() bool {
+	r := m.td.Status.Policy
+	return r != nil && (r.KillSwitch == v1alpha1.KillSwitchFlatten || r.Verdict == v1alpha1.PolicyViolated)
 }
 
 func isLive(td *v1alpha1.TauDaemon) bool {

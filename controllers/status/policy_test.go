@@ -42,6 +42,14 @@ func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string
 	return td
 }
 
+// confirm sets the kill switch, and lets every daemon report it.
+func (d *desk) confirm(value v1alpha1.KillSwitch) {
+	d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: string(value)}
+	for i := range d.own {
+		d.own[i].Status.Policy.KillSwitch = value
+	}
+}
+
 // silence gives an agent a state without a current report.
 func silence(td *v1alpha1.TauDaemon, state v1alpha1.State) {
 	td.Status.State, td.Status.Conditions[0].Status = state, metav1.ConditionUnknown
@@ -85,6 +93,10 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			silence(&d.own[btc], v1alpha1.StateSuspended)
 			d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute)
 		}, "Enforced 750 40 -12 116"},
+		"told to sell":           {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
+		"told not to buy":        {func(d *desk) { d.confirm(v1alpha1.KillSwitchCloseOnly) }, "Enforced 750 40 -12 116"},
+		"outside it and holding": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Unsold 750 40 -12 116"},
+		"outside it and flat":    {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
 		"an unknown position": {func(d *desk) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown

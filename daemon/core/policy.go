@@ -46,8 +46,8 @@ type Policy struct {
 	Allocation PolicyAllocation `json:"allocation,omitzero"`
 	// Verdict is empty from a boot with other settings or specs until the policy is read again.
 	Verdict PolicyVerdict `json:"verdict,omitempty"`
-	// Untrusted is set if the agent's price sources, or its floor for exits, violate the policy.
-	// Its editor may have chosen them to keep the position, so a sell ignores both: see sellOrder.
+	// Untrusted is set if the agent's price sources violate the policy. Its editor may have chosen
+	// them to keep the position, so a sell ignores them: see priceUntrusted.
 	Untrusted bool `json:"untrusted,omitempty"`
 }
 

@@ -108,7 +108,7 @@ func (s *State) NeedsBid(fresh bool) bool { return !fresh || s.Policy.untrusted(
 //   - A limit that falls by the slippage with each try, down to ExitFloorBps below LastPrice.
 //   - The slippage below the venue's own bid, if that is known, down to the same floor.
 //
-// If the RiskPolicy does not trust the agent's prices, a known bid alone sets the limit.
+// If the RiskPolicy does not trust the agent's prices, none of that applies: see priceUntrusted.
 func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Reading, venueBid fixed.Value) *Action {
 	slippage := p.Costs.SlippageBps
 	if forced {
@@ -116,8 +116,8 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 	}
 	a := &Action{Side: Sell, Qty: qty, Reference: s.LastPrice, Limit: below(s.LastPrice, slippage), Forced: forced, Reason: s.Exit}
 	s.Rearm = p.trigger(&s.Position) > 0
-	if venueBid > 0 && s.Policy.untrusted() {
-		a.Reference, a.Limit, a.Best = venueBid, below(venueBid, slippage), p.bestPrice(Sell, venueBid)
+	if s.Policy.untrusted() {
+		s.priceUntrusted(p, a, slippage, venueBid)
 		return a
 	}
 	if priced {
@@ -130,8 +130,7 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 		}
 		a.Reference = min(fallen, s.LastPrice)
 	}
-	falling := min(slippage+s.SellsWithoutQuorum*max(slippage, minExitStepBps), p.ExitFloorBps)
-	a.Limit = min(below(a.Reference, slippage), below(s.LastPrice, falling))
+	a.Limit = min(below(a.Reference, slippage), below(s.LastPrice, min(s.fallingBps(slippage), p.ExitFloorBps)))
 	if venueBid > 0 {
 		// The floor bounds the reference too: at an absurd bid, the venue would value the position
 		// below its minimum order, and leave it as dust.
@@ -141,6 +140,28 @@ func (s *State) sellOrder(p *Params, qty fixed.Value, forced, priced bool, r Rea
 	}
 	s.SellsWithoutQuorum++
 	return a
+}
+
+// fallingBps returns how far the limit of this try without a quorum has fallen, before any floor.
+func (s *State) fallingBps(slippage int64) int64 {
+	return slippage + s.SellsWithoutQuorum*max(slippage, minExitStepBps)
+}
+
+// untrustedFloorBps replaces a higher floor for an agent whose prices the RiskPolicy does not trust.
+const untrustedFloorBps = 1500
+
+// priceUntrusted prices a sell by what the agent's editor cannot invent: the venue's bid or, while
+// that is unknown, the entry price. A price that is too high would never fill. At one that is too
+// low, the venue would leave the position as dust.
+func (s *State) priceUntrusted(p *Params, a *Action, slippage int64, venueBid fixed.Value) {
+	if venueBid > 0 {
+		a.Reference, a.Limit, a.Best = venueBid, below(venueBid, slippage), p.bestPrice(Sell, venueBid)
+		return
+	}
+	entry := s.Position.Entry
+	a.Reference, a.Best = entry, p.bestPrice(Sell, max(entry, s.LastPrice))
+	a.Limit = below(entry, min(s.fallingBps(slippage), max(p.ExitFloorBps, untrustedFloorBps)))
+	s.SellsWithoutQuorum++
 }
 
 // requireExit marks an exit as pending until the position is flat, because the kernel's sell output

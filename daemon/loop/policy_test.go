@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/policy"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
@@ -133,8 +135,8 @@ type realMarket struct {
 
 func (m realMarket) Bid(context.Context, fixed.Value) (fixed.Value, error) { return m.bid, nil }
 
-// The sources quote 100 throughout. A sell at that price would never fill in a market at 50, and
-// would be booked far too low in one at 200.
+// The agent buys at 100, and its sources then quote 99. A sell at that price would never fill in a
+// market at 50, and would be booked far too low in one at 200.
 func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 	for _, c := range []struct {
 		allowed               []v1alpha1.Exchange
@@ -142,8 +144,8 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 	}{
 		{[]v1alpha1.Exchange{"Binance"}, "50", "50", "49"},
 		{[]v1alpha1.Exchange{"Binance"}, "200", "200", "196"},
-		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "98"}, // the bid is unknown
-		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "100", "98"},
+		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "98"}, // the bid is unknown, so the entry counts
+		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "99", "97.02"},
 	} {
 		for when, run := range map[string]func(*desk){"at a tick": func(d *desk) { d.Tick(1) }, "between ticks": func(d *desk) { d.poll(); d.Idle(0) }} {
 			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: {}}"} {
@@ -152,6 +154,8 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 					d.UseVenue(realMarket{d.Market, fixed.MustParse(c.bid)})
 					d.Start()
 					d.Until("a position", 10, d.Holding)
+					d.Price = agenttest.At("99")
+					d.Tick(1)
 					d.stored.Generation, d.stored.Spec.Limits.Exchanges = 2, c.allowed
 					d.setSwitch("Flatten")
 					run(d)
@@ -165,6 +169,35 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestWithoutTrustedPricesOrABidTheLimitFallsFromTheEntry(t *testing.T) {
+	d := newDesk(t, false, "risk: {exitFloorBps: 0}")
+	d.UseVenue(unfilled{realMarket{Market: d.Market}})
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.stored.Generation, d.stored.Spec.Limits.Exchanges = 2, []v1alpha1.Exchange{"Binance"}
+	d.setSwitch("Flatten")
+	d.Tick(12)
+	var limits []string
+	for _, o := range d.Market.Sent[1:] {
+		limits = append(limits, o.Limit.String())
+	}
+	if got, want := fmt.Sprint(slices.Compact(limits)), "[98 96 94 92 90 88 86 85]"; got != want {
+		t.Errorf("expected the limits %s, found %s", want, got)
+	}
+	d.Stop()
+	d.CheckReplay()
+}
+
+// unfilled is a venue whose market is below the limit of every sell.
+type unfilled struct{ realMarket }
+
+func (m unfilled) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if o.Side == core.Sell {
+		o.Reference = fixed.One
+	}
+	return m.Market.Do(ctx, o)
 }
 
 func TestRunActsOnAKillSwitchDuringALongInterval(t *testing.T) {

@@ -303,7 +303,7 @@ spec:
               conditions:
                 description: |-
                   conditions: Enforced is False while a Live agent, or a known position, has no current report of
-                  this policy.
+                  this policy, and while a position that the policy sells is still held.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -87,6 +87,10 @@ func venueSecret(v *v1alpha1.VenueSpec) (path, name string) {
 	return "spec.venue", ""
 }
 
+// minExitFloorBps is the least risk.exitFloorBps under limits.exchanges. An editor can end the quorum
+// at will, and with a floor of 0 no exit could then follow a falling market.
+const minExitFloorBps = 500
+
 func (j *judgement) checkCeilings(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
 	j.atMost("spec.risk.maxDailyLossBps", s.Risk.MaxDailyLossBps, l.MaxDailyLossBps)
 	// A trailing stop is never below a fixed stop of the same distance, so the tighter one counts.
@@ -104,6 +108,9 @@ func (j *judgement) checkCeilings(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyL
 	if stop := s.Risk.ExchangeStop; stop != nil {
 		j.atMost("spec.risk.exchangeStop.offsetBps", stop.OffsetBps, l.StopLossBps)
 	}
+	if floor := *cmp.Or(s.Risk.ExitFloorBps, new(int32)); len(l.Exchanges) > 0 && floor < minExitFloorBps {
+		j.expect("spec.risk.exitFloorBps", fmt.Sprint("at least ", minExitFloorBps), floor)
+	}
 }
 
 func (j *judgement) atMost(path string, value, ceiling *int32) {
@@ -116,19 +123,15 @@ func (j *judgement) atMost(path string, value, ceiling *int32) {
 	}
 }
 
-// minExitFloorBps is the least risk.exitFloorBps under limits.exchanges. An editor can end the quorum
-// at will, and with a floor of 0 no exit could then follow a falling market.
-const minExitFloorBps = 500
-
-// TrustsPrices reports whether the settings that price an agent's sells are within the limits.
+// TrustsPrices reports whether the limits allow the agent's price sources.
 func TrustsPrices(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) bool {
 	var j judgement
 	j.checkSources(s, l)
 	return len(j.Problems) == 0
 }
 
-// checkSources checks where prices come from, and how far an exit may go without them. A limit that
-// sees an invented price is never breached, and a sell at that price never fills.
+// checkSources checks where prices come from. A limit that sees an invented price is never breached,
+// and a sell at that price never fills.
 func (j *judgement) checkSources(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLimits) {
 	if len(l.Exchanges) == 0 {
 		return
@@ -139,9 +142,6 @@ func (j *judgement) checkSources(s *v1alpha1.TauDaemonSpec, l *v1alpha1.PolicyLi
 	}
 	if len(s.Oracle.Sources) > 0 {
 		j.expect("spec.oracle.sources", none, s.Oracle.Sources[0].Name)
-	}
-	if floor := *cmp.Or(s.Risk.ExitFloorBps, new(int32)); floor < minExitFloorBps {
-		j.expect("spec.risk.exitFloorBps", fmt.Sprint("at least ", minExitFloorBps), floor)
 	}
 }
 
