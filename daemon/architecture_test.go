@@ -123,7 +123,9 @@ var mayImport = map[string][]string{
 	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/fixed", "daemon/proof"},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
-	"controllers/cmd/kubectl-tau": {"api/v1alpha1", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger", "daemon/terminal"},
+	"controllers/cmd/kubectl-tau": {
+		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger", "daemon/terminal",
+	},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
 }

@@ -9,8 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
 // DryRunPod submits the pod that set would create from the template, and returns the API server's
@@ -29,7 +27,7 @@ func DryRunPod(ctx context.Context, c client.Writer, live client.Reader, set *ap
 	}
 	old := &corev1.Pod{}
 	switch err := live.Get(ctx, client.ObjectKeyFromObject(next), old); {
-	case err == nil && plan.FitsWithout(rejection.Error(), old, next):
+	case err == nil && fitsWithout(rejection.Error(), old, next):
 		return nil
 	case client.IgnoreNotFound(err) != nil:
 		return fmt.Errorf("get Pod %s: %w", next.Name, err)

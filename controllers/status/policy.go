@@ -84,11 +84,12 @@ func OfPolicy(policy *v1alpha1.RiskPolicy, own, others []v1alpha1.TauDaemon, now
 		m := members[name]
 		a := m.entry(policy, name, now)
 		s.Agents = append(s.Agents, a)
-		if a.Exposure != "" && a.Exposure != "0" && (!m.current || desired.MarketOf(m.td) != a.Market) {
+		switch exposed := a.Exposure != "" && a.Exposure != "0"; {
+		case exposed && (!m.current || desired.MarketOf(m.td) != a.Market):
 			unguarded = append(unguarded, fmt.Sprintf("%s is %s, and its last exposure in %q is %s", name, a.State, a.Market, a.Exposure))
-		} else if m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)) {
+		case m.mayTrade() && (!m.current || !m.td.Status.Policy.Saw(policy)):
 			notSeen = append(notSeen, fmt.Sprintf("%s is %s, and has no current report of this policy", name, a.State))
-		} else if a.Exposure != "" && a.Exposure != "0" && m.mustSell() {
+		case exposed && m.mustSell():
 			unsold = append(unsold, fmt.Sprintf("%s must sell, and its exposure in %q is %s", name, a.Market, a.Exposure))
 		}
 		f := a.PolicyFigures
