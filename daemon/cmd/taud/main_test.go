@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,30 +15,9 @@ import (
 // output and error.
 func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
-	var texts [2]string
-	done := make(chan struct{})
-	var writers [2]*os.File
-	for i := range writers {
-		r, w, err := os.Pipe()
-		if err != nil {
-			t.Fatal(err)
-		}
-		writers[i] = w
-		go func() {
-			b, _ := io.ReadAll(r)
-			texts[i] = string(b)
-			done <- struct{}{}
-		}()
-	}
-	out, err := os.Stdout, os.Stderr
-	os.Stdout, os.Stderr = writers[0], writers[1]
-	code = execute(args)
-	os.Stdout, os.Stderr = out, err
-	for _, w := range writers {
-		w.Close()
-		<-done
-	}
-	return code, texts[0], texts[1]
+	var out, errs strings.Builder
+	code = execute(args, &out, &errs)
+	return code, out.String(), errs.String()
 }
 
 // fastSpec is the spec of the tests' agents.

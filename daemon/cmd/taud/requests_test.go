@@ -22,13 +22,13 @@ const taudArgs = "TAUD_TEST_ARGS"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(proof.EnvRequest) != "" { // a daemon has started its prover
-		os.Exit(execute(os.Args[1:]))
+		os.Exit(execute(os.Args[1:], os.Stdout, os.Stderr))
 	}
 	if args, is := os.LookupEnv(taudArgs); is {
 		if file := os.Getenv(testAPI); file != "" {
 			useTestAPI(file)
 		}
-		os.Exit(execute(strings.Split(args, "\n")))
+		os.Exit(execute(strings.Split(args, "\n"), os.Stdout, os.Stderr))
 	}
 	os.Setenv("TAUD_LISTEN", "127.0.0.1:0") // the daemons of all tests inherit it
 	os.Exit(envtest.Run(m))
