@@ -80,6 +80,7 @@ type run struct {
 	responded bool      // at least one response was valid
 	overdue   bool      // the last request timed out, and its response may still come
 	silent    time.Time // when the oldest request without any output was sent; zero if there is none
+	unwritten []byte    // the rest of a request whose write timed out
 	unsent    []Bar     // of the requests that were skipped while the program was busy
 	exited    chan error
 }
@@ -110,11 +111,9 @@ func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 	if end, ok := ctx.Deadline(); ok && end.Before(until) {
 		until = end
 	}
-	for r.overdue && hasUnread(r.stdin) {
-		if _, err := s.read(ctx, until, MaxResponseBytes); err != nil { // any line is too late
-			r.unsent = append(append(r.unsent, q.History...), q.Bar)
-			return missing("it is still busy with an earlier request: %v", err)
-		}
+	if err := s.catchUp(ctx, until); err != nil {
+		r.unsent = append(append(r.unsent, q.History...), q.Bar)
+		return missing("it is still busy with an earlier request: %v", err)
 	}
 	request := *q
 	if len(r.unsent) > 0 {
@@ -129,6 +128,18 @@ func (s *Exec) Ask(ctx context.Context, q *Request) core.Proposal {
 		return missing("%v", err)
 	}
 	return p
+}
+
+// catchUp waits until the program has read an earlier request that timed out.
+func (s *Exec) catchUp(ctx context.Context, until time.Time) (err error) {
+	r := s.run
+	if len(r.unwritten) > 0 {
+		err = s.write(nil, until)
+	}
+	for err == nil && r.overdue && hasUnread(r.stdin) {
+		_, err = s.read(ctx, until, MaxResponseBytes) // any line is too late
+	}
+	return err
 }
 
 // receive reads until the response to a tick. It skips late responses and stray output. Its errors
@@ -165,23 +176,42 @@ func (s *Exec) receive(ctx context.Context, tick uint64, deadline time.Time, fir
 	}
 }
 
-// write sends a request.
+// write sends the rest of an earlier request, and then this one. A timeout does not stop the program:
+// it may still be loading, or the tick may have had no time left.
 func (s *Exec) write(request []byte, until time.Time) error {
-	if err := s.run.stdin.SetWriteDeadline(until); err != nil {
+	r := s.run
+	if err := r.stdin.SetWriteDeadline(until); err != nil {
 		return fmt.Errorf("the request could not be written: %w", err)
 	}
-	if s.run.asked = true; s.run.silent.IsZero() {
+	if r.asked = true; r.silent.IsZero() {
+		r.silent = time.Now()
+	}
+	if len(r.unwritten) > 0 {
+		request, r.unwritten = append(r.unwritten, request...), nil
+	}
+	n, err := r.stdin.Write(request)
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		r.unwritten, r.overdue = request[n:], true
+		return s.late()
+	case errors.Is(err, syscall.EPIPE):
+		s.stop("") // it has exited, and its last line on stderr shows why
+	default:
+		s.stop(err.Error())
+	}
+	return errors.New(s.why)
+}
+
+// late returns the error for a timeout, and stops a program that has been silent for too long.
+func (s *Exec) late() error {
+	if s.run.silent.IsZero() {
 		s.run.silent = time.Now()
+	} else if time.Since(s.run.silent) >= silenceLimit {
+		s.stop(fmt.Sprintf("no output for %v", silenceLimit))
 	}
-	if _, err := s.run.stdin.Write(request); err != nil {
-		if errors.Is(err, syscall.EPIPE) {
-			s.stop("") // it has exited, and its last line on stderr shows why
-		} else {
-			s.stop("it is not reading its requests")
-		}
-		return errors.New(s.why)
-	}
-	return nil
+	return fmt.Errorf("no response within %v", s.Timeout)
 }
 
 // read waits for the program's next line that is not empty, of at most limit bytes.
@@ -195,12 +225,7 @@ func (s *Exec) read(ctx context.Context, until time.Time, limit int) ([]byte, er
 		s.run.silent = time.Time{}
 		return line, nil
 	case errors.Is(err, errLate):
-		if s.run.silent.IsZero() {
-			s.run.silent = time.Now()
-		} else if time.Since(s.run.silent) >= silenceLimit {
-			s.stop(fmt.Sprintf("no output for %v", silenceLimit))
-		}
-		return nil, fmt.Errorf("no response within %v", s.Timeout)
+		return nil, s.late()
 	case errors.Is(err, io.EOF):
 		s.stop("")
 	default:

@@ -1,12 +1,14 @@
 package strategy_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -270,6 +272,51 @@ for line in sys.stdin:
 	}
 	if p, tick := askAgain(t, s, 4); p.Why != fmt.Sprintf("tick %d, %[1]d bars", tick) {
 		t.Errorf("expected the response to tick %d, after as many bars, found %+v", tick, p)
+	}
+}
+
+// A slow price source can use up the tick's time before the strategy is asked.
+func TestAProgramSurvivesATickWithoutTimeForIt(t *testing.T) {
+	s := program(t, `
+import json, sys
+for n, line in enumerate(sys.stdin, 1):
+    print(json.dumps({"tick": json.loads(line)["tick"], "want": "long", "why": "request %d" % n}))
+`, long)
+	s.Ask(t.Context(), question(1))
+	over, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	if p := s.Ask(over, question(2)); p.Missing == "" {
+		t.Errorf("expected no response in time, found %+v", p)
+	}
+	if p := s.Ask(t.Context(), question(3)); p.Why != "request 3" {
+		t.Errorf("expected the same program's third response, found %+v", p)
+	}
+}
+
+// The first request does not fit into a pipe, and the program reads nothing while it loads.
+func TestAProgramThatStartsSlowlyGetsALongHistory(t *testing.T) {
+	s := program(t, `
+import json, os, sys, time
+while not os.path.exists("go"): time.sleep(0.01)
+bars = 0
+for line in sys.stdin:
+    q = json.loads(line)
+    bars += len(q.get("history", [])) + 1
+    print(json.dumps({"tick": q["tick"], "want": "long", "why": "%d bars" % bars}))
+`, 50*time.Millisecond)
+	s.Unconfined = true
+	first := question(1)
+	first.History = slices.Repeat([]strategy.Bar{first.Bar}, 10_000)
+	for _, q := range []*strategy.Request{first, question(2)} {
+		if p := s.Ask(t.Context(), q); !strings.HasSuffix(p.Missing, "no response within 50ms") {
+			t.Fatalf("expected no response in time, found %+v", p)
+		}
+	}
+	if err := os.WriteFile(filepath.Join(s.Dir, "go"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if p, tick := askAgain(t, s, 3); p.Why != fmt.Sprint(10_000+tick, " bars") {
+		t.Errorf("expected the history and %d more bars, found %+v", tick, p)
 	}
 }
 
