@@ -250,9 +250,11 @@ func askAgain(t *testing.T, s *strategy.Exec, tick uint64) (core.Proposal, uint6
 	return core.Proposal{}, 0
 }
 
-// TestALateResponseIsSkippedAndNoBarIsLost: the program reads nothing until the test lets it.
+// TestALateResponseIsSkippedAndNoBarIsLost: the program reads nothing until the test lets it, as if it
+// were loading. The long history does not fit into a pipe.
 func TestALateResponseIsSkippedAndNoBarIsLost(t *testing.T) {
-	s := program(t, `
+	for _, history := range []int{0, 10_000} {
+		s := program(t, `
 import json, os, sys, time
 while not os.path.exists("go"): time.sleep(0.01)
 bars = 0
@@ -261,17 +263,22 @@ for line in sys.stdin:
     bars += len(q.get("history", [])) + 1
     print(json.dumps({"tick": q["tick"], "want": "long", "why": "tick %d, %d bars" % (q["tick"], bars)}))
 `, 50*time.Millisecond)
-	s.Unconfined = true
-	for tick := uint64(1); tick < 4; tick++ {
-		if p := s.Ask(t.Context(), question(tick)); !strings.HasSuffix(p.Missing, "no response within 50ms") {
-			t.Fatalf("expected no response in time, found %+v", p)
+		s.Unconfined = true
+		for tick := uint64(1); tick < 4; tick++ {
+			q := question(tick)
+			if tick == 1 {
+				q.History = slices.Repeat([]strategy.Bar{q.Bar}, history)
+			}
+			if p := s.Ask(t.Context(), q); !strings.HasSuffix(p.Missing, "no response within 50ms") {
+				t.Fatalf("expected no response in time, found %+v", p)
+			}
 		}
-	}
-	if err := os.WriteFile(filepath.Join(s.Dir, "go"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if p, tick := askAgain(t, s, 4); p.Why != fmt.Sprintf("tick %d, %[1]d bars", tick) {
-		t.Errorf("expected the response to tick %d, after as many bars, found %+v", tick, p)
+		if err := os.WriteFile(filepath.Join(s.Dir, "go"), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if p, tick := askAgain(t, s, 4); p.Why != fmt.Sprintf("tick %d, %d bars", tick, int(tick)+history) {
+			t.Errorf("expected the response to tick %d, after as many bars and %d of history, found %+v", tick, history, p)
+		}
 	}
 }
 
@@ -290,33 +297,6 @@ for n, line in enumerate(sys.stdin, 1):
 	}
 	if p := s.Ask(t.Context(), question(3)); p.Why != "request 3" {
 		t.Errorf("expected the same program's third response, found %+v", p)
-	}
-}
-
-// The first request does not fit into a pipe, and the program reads nothing while it loads.
-func TestAProgramThatStartsSlowlyGetsALongHistory(t *testing.T) {
-	s := program(t, `
-import json, os, sys, time
-while not os.path.exists("go"): time.sleep(0.01)
-bars = 0
-for line in sys.stdin:
-    q = json.loads(line)
-    bars += len(q.get("history", [])) + 1
-    print(json.dumps({"tick": q["tick"], "want": "long", "why": "%d bars" % bars}))
-`, 50*time.Millisecond)
-	s.Unconfined = true
-	first := question(1)
-	first.History = slices.Repeat([]strategy.Bar{first.Bar}, 10_000)
-	for _, q := range []*strategy.Request{first, question(2)} {
-		if p := s.Ask(t.Context(), q); !strings.HasSuffix(p.Missing, "no response within 50ms") {
-			t.Fatalf("expected no response in time, found %+v", p)
-		}
-	}
-	if err := os.WriteFile(filepath.Join(s.Dir, "go"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if p, tick := askAgain(t, s, 3); p.Why != fmt.Sprint(10_000+tick, " bars") {
-		t.Errorf("expected the history and %d more bars, found %+v", tick, p)
 	}
 }
 
