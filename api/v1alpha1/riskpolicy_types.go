@@ -40,7 +40,7 @@ func (p *RiskPolicy) KillSwitch() KillSwitch {
 // The condition of a RiskPolicy, and its reasons.
 const (
 	// ConditionEnforced: every Live agent, and every known position, has a current report of this
-	// policy.
+	// policy. No position that the policy sells is still held.
 	ConditionEnforced = "Enforced"
 	// ReasonEnforced: the policy is in force everywhere.
 	ReasonEnforced = "Enforced"

@@ -37,7 +37,8 @@ import (
 //     Uniswap also needs an allowance, funds for gas, and a gas price within the configured cap. It
 //     needs the account's nonce too, so this tick must have read the account.
 //   - The market is below the limit price, and the order ends unfilled. The next try follows the
-//     median. Without a quorum, it follows the venue's bid, down to a floor: see sellOrder.
+//     median. Without a quorum, it follows the venue's bid, down to a floor: see sellOrder. If
+//     the RiskPolicy does not trust the agent's prices, it ignores them: see priceUntrusted.
 //   - The daemon has stopped or is halted. The user or the operator can halt it. It also halts if
 //     its configuration, ledger or venue is unusable. After a failed ledger write, one last sell
 //     may still be submitted: the fallback exit.
@@ -147,7 +148,7 @@ func (s *State) fallingBps(slippage int64) int64 {
 	return slippage + s.SellsWithoutQuorum*max(slippage, minExitStepBps)
 }
 
-// untrustedFloorBps replaces a higher floor for an agent whose prices the RiskPolicy does not trust.
+// untrustedFloorBps is the least ExitFloorBps while the RiskPolicy does not trust the agent's prices.
 const untrustedFloorBps = 1500
 
 // priceUntrusted prices a sell by what the agent's editor cannot invent: the venue's bid or, while

@@ -12,7 +12,7 @@ import (
 )
 
 // command runs taud in this process. It returns the exit code, and what taud wrote to standard
-// output and error.
+// output and error. A running daemon's log is not captured.
 func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	t.Helper()
 	var out, errs strings.Builder
