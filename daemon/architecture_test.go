@@ -78,7 +78,7 @@ var mayImport = map[string][]string{
 	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
 	// Of api, report uses only the report's wire type.
 	"daemon/report": {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/httpx", "daemon/lease", "daemon/ledger", "daemon/logging",
-		"daemon/explain", "daemon/loop", "daemon/preflight"},
+		"daemon/explain", "daemon/loop", "daemon/preflight", "daemon/venue"},
 	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/chart": {"daemon/core", "daemon/fixed"},
@@ -101,8 +101,9 @@ var mayImport = map[string][]string{
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
 		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain", "daemon/fixed",
-		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/preflight", "daemon/replay", "daemon/strategy", "daemon/venue",
+		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/replay", "daemon/strategy", "daemon/venue",
 	},
+	"daemon/gate":   {"daemon/config", "daemon/core/...", "daemon/logging", "daemon/loop", "daemon/preflight", "daemon/venue"},
 	"daemon/policy": {"api/v1alpha1", "daemon/config/agentspec", "daemon/core", "daemon/fixed", "daemon/logging", "daemon/loop"},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.

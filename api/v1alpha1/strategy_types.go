@@ -77,7 +77,7 @@ type SignalStrategy struct {
 	// Default: 20.
 	// +kubebuilder:default=20
 	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=1024
+	// +kubebuilder:validation:Maximum=256
 	// +optional
 	BandWindow int32 `json:"bandWindow,omitempty"`
 
@@ -100,14 +100,14 @@ type SignalStrategy struct {
 	// up. Default: 1.
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=0
-	// +kubebuilder:validation:Maximum=1024
+	// +kubebuilder:validation:Maximum=256
 	// +optional
 	TrendWindow *int32 `json:"trendWindow,omitempty"`
 
 	// volumeWindow: ticks over which volume is summed. Default: 1.
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=1
-	// +kubebuilder:validation:Maximum=1024
+	// +kubebuilder:validation:Maximum=256
 	// +optional
 	VolumeWindow int32 `json:"volumeWindow,omitempty"`
 

@@ -32,7 +32,7 @@ func (s *Setup) proofRequest() *proof.Request {
 	return r
 }
 
-// gateSpecs returns loop.Parts.Unproven, without waiting for a proof. In a pod, the operator has
+// gateSpecs returns gate.Inputs.Unproven, without waiting for a proof. In a pod, the operator has
 // run the proof. Elsewhere run does, in the background, until d.stopProof is called.
 func (d *daemon) gateSpecs(ctx context.Context, run func(context.Context, *proof.Request) proof.Result) (unproven func() bool) {
 	request, log := d.proofRequest(), d.log.WithName("proof")

@@ -28,9 +28,9 @@ func withOwnSpecs(t *testing.T, dir string) *daemon {
 	return &daemon{Setup: &Setup{Config: c, Texts: texts}, log: logr.Discard()}
 }
 
-// gate runs the gate with a prover that ends with outcome. It reports whether buys are allowed
+// gated runs the gate with a prover that ends with outcome. It reports whether buys are allowed
 // afterwards, and whether the prover ran.
-func gate(t *testing.T, d *daemon, outcome proof.Outcome) (allowed, ran bool) {
+func gated(t *testing.T, d *daemon, outcome proof.Outcome) (allowed, ran bool) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		finish := make(chan struct{})
@@ -52,10 +52,10 @@ func gate(t *testing.T, d *daemon, outcome proof.Outcome) (allowed, ran bool) {
 func TestOwnSpecsBuyLiveOnlyWhenProven(t *testing.T) {
 	for _, outcome := range []proof.Outcome{proof.Proven, proof.Refuted, proof.Vacuous, proof.Unfinished} {
 		dir := t.TempDir()
-		if allowed, ran := gate(t, withOwnSpecs(t, dir), outcome); !ran || allowed != (outcome == proof.Proven) {
+		if allowed, ran := gated(t, withOwnSpecs(t, dir), outcome); !ran || allowed != (outcome == proof.Proven) {
 			t.Errorf("%s: found buys allowed %t, prover ran %t", outcome, allowed, ran)
 		}
-		if allowed, ran := gate(t, withOwnSpecs(t, dir), outcome); ran == outcome.Final() || allowed != (outcome == proof.Proven) {
+		if allowed, ran := gated(t, withOwnSpecs(t, dir), outcome); ran == outcome.Final() || allowed != (outcome == proof.Proven) {
 			t.Errorf("%s, after a restart: found buys allowed %t, prover ran %t", outcome, allowed, ran)
 		}
 	}
@@ -63,7 +63,7 @@ func TestOwnSpecsBuyLiveOnlyWhenProven(t *testing.T) {
 
 func TestAProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
 	dir := t.TempDir()
-	gate(t, withOwnSpecs(t, dir), proof.Proven)
+	gated(t, withOwnSpecs(t, dir), proof.Proven)
 	for name, change := range map[string]func(*daemon){
 		"kernel":  func(d *daemon) { d.Texts[8].Text += "\n" },
 		"limit":   func(d *daemon) { d.Config.Params.ClearTicks++ },
@@ -71,7 +71,7 @@ func TestAProofDoesNotCarryOverToOtherSpecsLimitsOrVersions(t *testing.T) {
 	} {
 		d := withOwnSpecs(t, dir)
 		change(d)
-		if allowed, ran := gate(t, d, proof.Unfinished); allowed || !ran {
+		if allowed, ran := gated(t, d, proof.Unfinished); allowed || !ran {
 			t.Errorf("another %s: expected a new proof, found buys allowed %t, prover ran %t", name, allowed, ran)
 		}
 	}
@@ -82,7 +82,7 @@ func TestPaperAndBundledSpecsNeedNoProof(t *testing.T) {
 	paper.Config.Mode = config.ModePaper
 	bundled.Texts, _ = ReadSpecs(bundled.Config)
 	for name, d := range map[string]*daemon{"paper": paper, "bundled": bundled} {
-		if allowed, ran := gate(t, d, proof.Refuted); !allowed || ran {
+		if allowed, ran := gated(t, d, proof.Refuted); !allowed || ran {
 			t.Errorf("%s: found buys allowed %t, prover ran %t", name, allowed, ran)
 		}
 	}
@@ -94,11 +94,11 @@ func TestAPodBuysOnlyWithTheSpecsThatTheOperatorProved(t *testing.T) {
 	d := withOwnSpecs(t, t.TempDir())
 	d.api = struct{ lease.API }{}
 	t.Setenv(proof.EnvProven, d.proofRequest().Digest())
-	if allowed, ran := gate(t, d, proof.Refuted); !allowed || ran {
+	if allowed, ran := gated(t, d, proof.Refuted); !allowed || ran {
 		t.Errorf("proven specs: found buys allowed %t, prover ran %t", allowed, ran)
 	}
 	d.Texts[8].Text += "# swapped\n"
-	if allowed, ran := gate(t, d, proof.Proven); allowed || ran {
+	if allowed, ran := gated(t, d, proof.Proven); allowed || ran {
 		t.Errorf("swapped specs: found buys allowed %t, prover ran %t", allowed, ran)
 	}
 }

@@ -110,7 +110,7 @@ func (h *holder) expectOnlyAnExit(why string) {
 	if held, decision, err := h.run(12, func() {}); held || err != nil || !strings.Contains(decision, "buys are denied: ") {
 		h.t.Fatalf("expected a sell, no buy and a reason, found a position %t, %q and %v", held, decision, err)
 	}
-	if buys := countRecords(h.dir, bought) - before; buys != 0 || countRecords(h.dir, `"reduce_only":true`) == 0 {
+	if buys := countRecords(h.dir, bought) - before; buys != 0 || countRecords(h.dir, `"code":"ReduceOnly"`) == 0 {
 		h.t.Errorf("expected reduce-only ticks and no buy, found %d buys", buys)
 	}
 	_, _, err := h.run(1, func() {})
@@ -163,7 +163,7 @@ func TestACorrectedSecretAllowsBuysWithoutARestart(t *testing.T) {
 	h := newHolder(t)
 	put(t, h.other(), credential.AllowedHosts, "")
 	_, decision, err := h.run(2, func() { put(t, h.other(), credential.AllowedHosts, "127.0.0.1") })
-	if err != nil || countRecords(h.dir, `"reduce_only":true`) > 0 {
+	if err != nil || countRecords(h.dir, `"code":"ReduceOnly"`) > 0 {
 		t.Errorf("expected no reduce-only tick, found %q and %v", decision, err)
 	}
 }

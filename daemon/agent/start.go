@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/engine"
+	"github.com/taudaemon/taudaemon/daemon/gate"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/logging"
@@ -262,26 +263,20 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
-	l, err := loop.New(ctx, loop.Parts{
+	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
 		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
-		Metrics: d.server.Metrics(), Unproven: d.gateSpecs(ctx, runProver), GuardOnly: d.guardOnly, Preflight: c.Mode == config.ModeLive,
-		OnIdle: func(s loop.Status) {
-			d.notifier.Changed(s.State)
-			d.reporter.Publish(s)
-		},
-		OnTick: func(e *loop.TickEvent) {
-			d.notifier.Tick(e)
-			d.reporter.Tick(e)
-		},
+		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer()},
 		NewVenue: func(s *core.State) (venue.Venue, error) {
 			if live, err := newLiveVenue(c); live != nil || err != nil {
 				return live, err
 			}
 			return paperVenue(c, s), nil
 		},
-	}, recovered)
+	}
+	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.guardOnly, Unproven: d.gateSpecs(ctx, runProver)}).Result
+	l, err := loop.New(ctx, parts, recovered)
 	if err != nil {
 		return l, err
 	}

@@ -48,13 +48,13 @@ type Options struct {
 
 // NotEmptyError reports that the ledger's folder is not empty.
 type NotEmptyError struct {
-	Dir          string
-	SearchResult int
+	Dir   string
+	Found int
 }
 
 // Error states what was expected.
 func (e *NotEmptyError) Error() string {
-	return fmt.Sprintf("%s: the ledger's folder must be new or empty, found %d entries", e.Dir, e.SearchResult)
+	return fmt.Sprintf("%s: the ledger's folder must be new or empty, found %d entries", e.Dir, e.Found)
 }
 
 // Run runs the recording through the daemon's loop and returns a summary. If ctx is done first, Run
@@ -149,11 +149,11 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Candles: candles, Ledger: led,
 		Unrecorded: o.Dir == "", Leadership: user, Clock: f.clock(), Log: logr.Discard(),
-		OnTick: func(e *loop.TickEvent) {
-			book.tick(e.Obs, e.Decision, e.State)
-			user.look(e.State, e.Obs.MS)
+		Observers: []loop.Observer{
+			{Outcome: book.outcome, Tick: func(e *loop.TickEvent) { book.tick(e.Obs, e.Decision, e.State) }},
+			{Tick: func(e *loop.TickEvent) { user.look(e.State, e.Obs.MS) }},
 		},
-		NewVenue: func(*core.State) (venue.Venue, error) { return book.over(paperVenue(c, f)), nil },
+		NewVenue: func(*core.State) (venue.Venue, error) { return paperVenue(c, f), nil },
 		Boot:     core.Boot{Version: o.Version, Name: c.Name, BootID: "backtest", Mode: string(c.Mode), Specs: o.Specs},
 	}, recovered)
 	if err != nil {
@@ -202,7 +202,7 @@ func makeEmpty(dir string) error {
 		return err
 	}
 	if len(found) > 0 {
-		return &NotEmptyError{Dir: dir, SearchResult: len(found)}
+		return &NotEmptyError{Dir: dir, Found: len(found)}
 	}
 	return nil
 }

@@ -235,7 +235,7 @@ func TestAFolderThatIsNotEmptyIsRefused(t *testing.T) {
 	_, err := backtest.Run(context.Background(), backtest.Options{
 		Config: byHand(t), Data: readFile(t, "testdata/trades.csv"), Dir: dir, Version: "test", Specs: bundled(t),
 	})
-	if want := (&backtest.NotEmptyError{Dir: dir, SearchResult: 1}); err == nil || err.Error() != want.Error() {
+	if want := (&backtest.NotEmptyError{Dir: dir, Found: 1}); err == nil || err.Error() != want.Error() {
 		t.Fatalf("expected %v, found %v", want, err)
 	}
 }

@@ -2,7 +2,6 @@ package backtest
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,7 +14,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
 	"github.com/taudaemon/taudaemon/daemon/venue"
-	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
 
 // book does a run's accounting alongside the loop. It only observes each tick and each venue
@@ -74,36 +72,12 @@ func newBook(c *config.Config, o *Options) *book {
 	return b
 }
 
-// over wraps v so that the book sees its responses.
-func (b *book) over(v *paper.Venue) venue.Venue { return &listening{v, b} }
-
-type listening struct {
-	*paper.Venue
-	book *book
-}
-
-// Do forwards an order and books the response.
-func (l *listening) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookStatus(o, l.Venue.Do(ctx, o))
-}
-
-// Query forwards a status query and books the response.
-func (l *listening) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookStatus(o, l.Venue.Query(ctx, o))
-}
-
-// Cancel forwards a cancellation and books the response.
-func (l *listening) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
-	return l.bookStatus(o, l.Venue.Cancel(ctx, o))
-}
-
-// bookStatus books a response that has fills or a terminal status. "Not found" ends an order only
+// outcome books an outcome that has fills or a terminal status. "Not found" ends an order only
 // after its expiry, and then it never arrived.
-func (l *listening) bookStatus(o venue.Order, a venue.OrderStatus) venue.OrderStatus {
-	if len(a.Fills) > 0 || a.Result.Final() && a.Result != core.NotFound {
-		l.book.done = append(l.book.done, done{o.Action, a, o.Booked.Qty > 0})
+func (b *book) outcome(o venue.Order, out *core.Outcome) {
+	if len(out.Fills) > 0 || out.Result.Final() && out.Result != core.NotFound {
+		b.done = append(b.done, done{o.Action, venue.OrderStatus{Result: out.Result, Fills: out.Fills, Gas: out.Gas}, o.Booked.Qty > 0})
 	}
-	return a
 }
 
 // tick adds a tick that has ended, with the venue's responses in it.

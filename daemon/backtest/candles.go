@@ -60,15 +60,15 @@ func (f *candleFeed) beat(ctx context.Context, l *loop.Loop) bool {
 // breach, because the others leave no trace.
 func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s *core.State) {
 	end, breached := f.begin(f.closed+1), false
-	for due, ok := l.Due(); ok; due, ok = l.Due() {
-		if !breached && s.Position.Qty > 0 && s.Exit == "" && l.Executor.Resolved() {
+	for task := l.Next(); task.At != loop.Never; task = l.Next() {
+		if !breached && task.Work == loop.CheckStops {
 			price := firstBreach(c, l)
 			if breached = price > 0; !breached {
 				break
 			}
 			f.price = price
 		}
-		at := max(f.begun+due.Milliseconds(), f.now)
+		at := max(f.begun+task.At.Milliseconds(), f.now)
 		if at >= end {
 			break
 		}

@@ -102,8 +102,8 @@ func (f *tradeFeed) beat(ctx context.Context, l *loop.Loop) bool {
 // between plays the rows before a tick. Work that is due waits for the next row, because it would
 // find nothing new. Only a second reading or a first retry, which are due within a second, does not.
 func (f *tradeFeed) between(ctx context.Context, l *loop.Loop, tick int64) {
-	for due, ok := l.Due(); ok; due, ok = l.Due() {
-		at := max(f.begun+due.Milliseconds(), f.now)
+	for task := l.Next(); task.At != loop.Never; task = l.Next() {
+		at := max(f.begun+task.At.Milliseconds(), f.now)
 		if at-f.now > core.ConfirmMS {
 			at = max(at, f.rows[f.unknown()].MS)
 		}

@@ -21,7 +21,7 @@ const recordRoom = 65_535 - 200
 
 // maxSources is the most exchanges and sources that the CRD allows, and maxWindow its longest
 // window.
-const maxSources, maxWindow = 4 + 16, 1024
+const maxSources, maxWindow = 4 + 16, 256
 
 // ownLengths has the strings and lists that the daemon makes itself or that validation bounds, with
 // their greatest length: of a string in bytes of JSON. Anything else is taken to be unbounded

@@ -502,14 +502,16 @@ func TestReduceOnlyBuysNothingAndLeavesThePositionToTheStrategy(t *testing.T) {
 	w.enter()
 	held, resting := w.state, newWorld(t, testParams())
 	o := w.observe("100")
-	o.ReduceOnly = true
+	o.Blocks = []core.Block{{Code: reason.ReduceOnly}}
 	if d := w.tick(o); d.Action != nil || !d.Healthy || w.state.Position != held.Position {
 		t.Fatalf("with a position: expected nothing sold and a healthy tick, found %+v", d)
 	}
 	bought := func(reduceOnly bool) bool {
 		for range 20 {
 			o := resting.observe("100")
-			o.ReduceOnly = reduceOnly
+			if reduceOnly {
+				o.Blocks = []core.Block{{Code: reason.ReduceOnly}}
+			}
 			if d := resting.tick(o); d.Action != nil {
 				return true
 			}

@@ -58,5 +58,5 @@
 // # Limitations
 //
 // The position is the net of the fills in the ledger, not the account's balance. Core does not
-// reconcile orders that were in flight when a process died; package loop does.
+// reconcile orders that were in flight when a process died; package execution does.
 package core

@@ -94,7 +94,7 @@ func (e *Executor) submitFallback(exit *core.FallbackExit, qty fixed.Value) stri
 	if err == nil { // a non-final status is an error, and leaves the position unchanged
 		*e.State = next
 	}
-	e.OnOutcome(core.Sell, status.Result)
+	e.OnOutcome(order, &core.Outcome{ID: exit.ID, Side: core.Sell, Result: status.Result})
 	return fmt.Sprintf("the fallback exit %s of %s was submitted: %s %s; the venue's report leaves a position of %s, which is "+
 		"recorded when the ledger is reopened", exit.ID, qty, status.Result, status.Reason, e.State.Position.Qty)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -96,7 +97,7 @@ func record(t *testing.T) {
 	r := newRecorder(t, dir)
 	for _, edit := range []func(*core.Observation){
 		func(o *core.Observation) { o.Closed = "closed" },
-		func(o *core.Observation) { o.ReduceOnly = true },
+		func(o *core.Observation) { o.Blocks = []core.Block{{Code: reason.ReduceOnly}} },
 		func(o *core.Observation) { o.Flatten = true },
 		func(o *core.Observation) { o.Reconciling = "5e1f" },
 		func(o *core.Observation) { o.Account.Quote = fixed.One },

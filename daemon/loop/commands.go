@@ -36,8 +36,8 @@ type response struct {
 }
 
 // takeCommands applies new commands from both sources. A manual request, a release, and a change of
-// flatten or of the RiskPolicy each get a command record before the tick's record. Reduce-only mode
-// and trading hours appear only in the tick's record.
+// flatten or of the RiskPolicy each get a command record before the tick's record. Blocks and
+// trading hours appear only in the tick's record.
 func (l *Loop) takeCommands(obs *core.Observation) error {
 	if err := l.takeRequests(obs.MS); err != nil {
 		return err
@@ -46,16 +46,10 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	if err := l.recordPolicy(obs.MS, policy); err != nil {
 		return err
 	}
-	obs.PolicyUnreadable = l.unreadable(policy)
 	c := l.Leadership.Commands()
 	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
-	obs.Flatten, obs.ReduceOnly, obs.Release = c.Flatten || l.state.Selling, c.ReduceOnly, l.requests.incident
-	obs.Unproven = l.Unproven != nil && l.Unproven()
-	obs.PreflightBlocks = l.Preflight && !l.preflight.passed
-	if l.GuardOnly != nil {
-		l.fault = l.GuardOnly()
-		obs.ReduceOnly = obs.ReduceOnly || l.fault != nil
-	}
+	obs.Flatten, obs.Release = c.Flatten || l.state.Selling, l.requests.incident
+	obs.Blocks = l.blocks(policy, c.ReduceOnly)
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)

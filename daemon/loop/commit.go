@@ -49,23 +49,13 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 		return r, &HaltError{reason, fmt.Errorf("%s record: %w", kind, err)}
 	}
 	l.commitTook = l.Clock.Boot() - begun
-	if l.Metrics != nil {
-		l.Metrics.LedgerCommit(l.commitTook)
-	}
+	l.emitCommit(l.commitTook)
 	return r, nil
 }
 
 // commitOutcome commits an outcome record for the Executor.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
 	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out)
-	for _, f := range out.Fills {
-		l.checkFee(out.Side, f)
-	}
-	if err == nil && l.Metrics != nil {
-		for _, f := range out.Fills {
-			l.Metrics.Fill(f)
-		}
-	}
 	return receipt.Seq, err
 }
 

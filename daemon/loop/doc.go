@@ -7,7 +7,7 @@
 //	l, err := loop.New(ctx, parts, recovered)     // boot record and startup reconciliation
 //	err = l.Run(ctx)                              // or Drive, for a backtest
 //
-// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see between.go.
+// Between ticks, the loop polls orders, checks the stops and retries a pending exit: see schedule.go.
 //
 // # Guarantees
 //
@@ -36,6 +36,6 @@
 //
 // # Limitations
 //
-// A subscriber that blocks holds up the loop. See package execution for what is and is not
+// An observer that blocks holds up the loop. See package execution for what is and is not
 // guaranteed about orders.
 package loop

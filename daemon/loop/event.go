@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // Status is the loop's current state. It is valid until the loop continues, and must not be
@@ -24,18 +24,14 @@ type Status struct {
 	Reconciling bool
 	// DiskLow is set if free space was unknown or below the warning threshold at the last tick.
 	DiskLow bool
-	// Fault is the result of Parts.GuardOnly at the last tick.
-	Fault error
-	// Preflight holds the last preflight's checks. PreflightDue is set while buys wait for one that
-	// passes. Both are zero without Parts.Preflight.
-	Preflight    preflight.Result
-	PreflightDue bool
+	// Blocks are those of the last tick.
+	Blocks []core.Block
 	// Policy is nil without Parts.Policy.
 	Policy *PolicyStatus
 }
 
-// TickEvent describes a completed tick. A subscriber must not modify it. The next tick overwrites
-// the event and the structs that it points to, so a subscriber copies those that it keeps: Obs with
+// TickEvent describes a completed tick. An observer must not modify it. The next tick overwrites
+// the event and the structs that it points to, so an observer copies those that it keeps: Obs with
 // Clone.
 type TickEvent struct {
 	// Status is the state after the tick's order.
@@ -47,18 +43,23 @@ type TickEvent struct {
 	Took time.Duration
 }
 
-// Metrics counts commits, orders and fills. They are not part of a TickEvent, because they also occur
-// between ticks and after the last one.
-type Metrics interface {
-	LedgerCommit(took time.Duration)
-	Order(side, result string)
-	Fill(core.Fill)
+// Observer is told what the loop has done, and changes none of it. Any of its functions may be nil.
+// They run on the loop's goroutine, so they must not wait.
+type Observer struct {
+	// Commit is called with the duration of each commit. To see the records, wrap Parts.Ledger.
+	Commit func(took time.Duration)
+	// Outcome is called for each recorded outcome. It is also called, without fills, for the fallback
+	// exit, which has no record until the ledger is reopened.
+	Outcome func(venue.Order, *core.Outcome)
+	// Tick is called at the end of every tick.
+	Tick func(*TickEvent)
+	// Idle is called between ticks: at each heartbeat, after an order, and when a command changes.
+	Idle func(Status)
 }
 
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
-	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Fault: l.fault, Policy: l.policyStatus()}
-	s.Preflight, s.PreflightDue = l.preflight.result, l.Preflight && !l.preflight.passed
+	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}
@@ -69,7 +70,7 @@ func (l *Loop) Status() Status {
 func (l *Loop) State() *core.State { return &l.state }
 
 // emit completes a tick: it queues TickOverrun if the tick missed its deadline, allows the Lease to
-// be renewed, and calls the subscribers.
+// be renewed, and calls the observers.
 func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration) {
 	if took > l.Config.Tick.Deadline {
 		l.raise(core.TickOverrun,
@@ -78,21 +79,35 @@ func (l *Loop) emit(obs *core.Observation, d *core.Decision, took time.Duration)
 	l.Leadership.Progress()
 	e := &l.last
 	e.Status, e.Obs, e.Decision, e.Took = l.Status(), obs, d, took
-	if l.OnTick != nil {
-		l.OnTick(e)
+	for i := range l.Observers {
+		if tell := l.Observers[i].Tick; tell != nil {
+			tell(e)
+		}
 	}
 }
 
 // heartbeat allows the Lease to be renewed between ticks, and passes on the current status.
 func (l *Loop) heartbeat() {
 	l.Leadership.Progress()
-	if l.OnIdle != nil {
-		l.OnIdle(l.Status())
+	for i := range l.Observers {
+		if tell := l.Observers[i].Idle; tell != nil {
+			tell(l.Status())
+		}
 	}
 }
 
-func (l *Loop) countOrder(side core.Side, result core.Result) {
-	if l.Metrics != nil {
-		l.Metrics.Order(string(side), string(result))
+func (l *Loop) emitCommit(took time.Duration) {
+	for i := range l.Observers {
+		if tell := l.Observers[i].Commit; tell != nil {
+			tell(took)
+		}
+	}
+}
+
+func (l *Loop) emitOutcome(o venue.Order, out *core.Outcome) {
+	for i := range l.Observers {
+		if tell := l.Observers[i].Outcome; tell != nil {
+			tell(o, out)
+		}
 	}
 }

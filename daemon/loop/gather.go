@@ -9,8 +9,8 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/execution"
 )
 
-// inputTime returns how long after a tick's start the specs must have their inputs.
-func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Config.SpecsTime() }
+// InputTime returns how long after a tick's start the specs must have their inputs.
+func (p *Parts) InputTime() time.Duration { return p.Config.Tick.Deadline - p.Config.SpecsTime() }
 
 // gather fills in the tick's observation. It queries the sources and the venue concurrently, and
 // reserves a seventh of the input time for the strategy. A failed query is recorded in the
@@ -18,7 +18,7 @@ func (l *Loop) inputTime() time.Duration { return l.Config.Tick.Deadline - l.Con
 func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Duration, sale core.Reading) error {
 	wall := l.Clock.Wall()
 	*obs = core.Observation{MS: wall.UnixMilli()}
-	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.inputTime()*6/7)
+	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.InputTime()*6/7)
 	defer cancel()
 	var pending <-chan execution.Reply
 	if l.Clock.Within == nil { // on a simulated clock, concurrency gains nothing

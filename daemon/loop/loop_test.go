@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/execution"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -210,8 +211,8 @@ func TestADaemonThatRestsSaysSoAndBuysNothing(t *testing.T) {
 
 func TestUnprovenSpecsDenyBuysAndNeverAnExit(t *testing.T) {
 	r, unproven := agenttest.New(t), true
+	r.GateInputs.Unproven = func() bool { return unproven }
 	r.Start()
-	r.Loop.Unproven = func() bool { return unproven }
 	r.Tick(10)
 	if rep := r.Report(v1alpha1.PhaseRunning); !r.Flat() || !strings.Contains(rep.Decision, "the specs are not proven") || rep.Anomaly != nil {
 		t.Fatalf("expected no position, and a decision with the reason, found %+v", rep)
@@ -400,4 +401,22 @@ func TestDamageThatTheScrubberFindsIsManual(t *testing.T) {
 	if q := r.State().Quarantine; q.Reason != core.LedgerDamaged || !q.Manual {
 		t.Fatalf("%+v", q)
 	}
+}
+
+func TestAGateBlocksBuysWithItsOwnCodeAndDetail(t *testing.T) {
+	t.Parallel()
+	const maintenance reason.Code = "Maintenance"
+	r, block := agenttest.New(t), core.Block{Code: maintenance, Detail: "until noon"}
+	r.Gates = []loop.Gate{loop.GateFunc(func() core.Block { return block })}
+	r.Start()
+	r.Tick(10)
+	if got := r.LastTick().Blocked; !r.Flat() || got != maintenance {
+		t.Fatalf("want no buy because of %s, got position %s and %q", maintenance, r.State().Position.Qty, got)
+	}
+	if got := r.Report(v1alpha1.PhaseRunning).Decision; got != "buys are denied: until noon" {
+		t.Errorf("want the gate's detail in the report, got %q", got)
+	}
+	block = core.Block{}
+	r.Until("a position", 5, r.Holding)
+	r.CheckReplay()
 }

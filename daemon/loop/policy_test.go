@@ -208,7 +208,7 @@ func TestRunActsOnAKillSwitchDuringALongInterval(t *testing.T) {
 	<-d.poller.Changed()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	d.Loop.OnTick = func(*loop.TickEvent) { d.setSwitch("Flatten"); go d.poll() }
+	d.Loop.Observers = []loop.Observer{{Tick: func(*loop.TickEvent) { d.setSwitch("Flatten"); go d.poll() }}}
 	d.OnNextOrder(core.Sell, func(core.Action) { cancel() })
 	if d.Must(d.Loop.Run(ctx)); !d.Flat() || d.Steps()[0].Exit != reason.KillSwitch {
 		t.Errorf("expected a step to sell, found %+v", d.Steps())

@@ -220,7 +220,7 @@ func TestOnlyACompletedTickIsProgress(t *testing.T) {
 	r.Leadership = leadership
 	r.Start()
 	defer r.Crash()
-	r.Loop.OnTick = nil // renewal must not depend on a subscriber
+	r.Loop.Observers = nil // renewal must not depend on a subscriber
 	r.Tick(3)
 	r.Disk = agenttest.Disk{FailAt: 1}
 	if err := r.TryTick(1); !ledgerFailed(err) || leadership.calls != 3 {

@@ -46,7 +46,7 @@ func (l *Loop) askStrategy(ctx context.Context, obs *core.Observation, facts *co
 		l.Bars.Skip()
 		return
 	}
-	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.inputTime()-(l.Clock.Boot()-begun), 0))
+	ctx, cancel := l.Clock.WithTimeout(ctx, max(l.InputTime()-(l.Clock.Boot()-begun), 0))
 	defer cancel()
 	exiting := l.state.Position.Qty > 0 && facts.RequiredExit(obs) != ""
 	if exiting && l.Candles != nil { // the next request has this candle as a missed one

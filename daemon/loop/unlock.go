@@ -13,11 +13,6 @@ import (
 // The tick reuses the sale's quotes, takes no candle, asks no strategy and never buys. If the quotes
 // have gone stale it is left out, and the next request's may.why names the lock.
 
-// unlockWanted reports whether the unlock tick is due.
-func (l *Loop) unlockWanted() bool {
-	return l.due.sale != nil && l.state.Locked(&l.boot.Params) && l.Executor.Resolved() && len(l.events) == 0
-}
-
 // unlock runs the unlock tick, or gives it up.
 func (l *Loop) unlock(ctx context.Context) error {
 	sale := core.Reading{MS: l.Clock.Wall().UnixMilli(), Quotes: l.due.sale}

@@ -11,7 +11,7 @@
 //	srv.SetFence(leadership)
 //
 //	r := report.NewReporter(srv, leadership, ledger, &recovered.State, log)
-//	parts.OnTick, parts.OnIdle, parts.Metrics = r.Tick, r.Publish, srv.Metrics()
+//	parts.Observers = append(parts.Observers, r.Observer())
 //
 // # Guarantees
 //

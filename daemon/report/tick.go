@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // Ledger is the subset of *ledger.Ledger that reports use.
@@ -29,6 +31,9 @@ type Ledger interface {
 // Reporter turns the loop's events into log lines, metrics, /statusz and reports to the operator.
 // Its methods must be called on the loop's goroutine, or after the loop has stopped.
 type Reporter struct {
+	// Preflight is gate.Preflight.Result. Set it before the loop is created.
+	Preflight func() (checks preflight.Result, due bool)
+
 	server     *Server
 	leadership lease.Leadership
 	ledger     Ledger
@@ -54,7 +59,21 @@ func NewReporter(s *Server, leadership lease.Leadership, l Ledger, recovered *co
 	return &Reporter{server: s, leadership: leadership, ledger: l, log: log, quarantined: recovered.Quarantine.Active}
 }
 
-// Tick logs, counts and publishes a tick. It serves as loop.Parts.OnTick.
+// Observer returns the Reporter as an observer of the loop.
+func (r *Reporter) Observer() loop.Observer {
+	metrics := r.server.metrics
+	return loop.Observer{
+		Tick: r.Tick, Idle: r.Publish, Commit: metrics.LedgerCommit,
+		Outcome: func(_ venue.Order, out *core.Outcome) {
+			metrics.Order(string(out.Side), string(out.Result))
+			for _, f := range out.Fills {
+				metrics.Fill(f)
+			}
+		},
+	}
+}
+
+// Tick logs, counts and publishes a tick.
 func (r *Reporter) Tick(e *loop.TickEvent) {
 	obs, d, metrics := e.Obs.Clone(), new(*e.Decision), r.server.metrics // /statusz reads the copies later
 	r.last = lastTick{
@@ -131,12 +150,12 @@ func (r *Reporter) sources(e *loop.TickEvent) []Source {
 }
 
 // Publish passes the current status to the server and to Leadership, which sends it to the operator
-// when a report is due. It serves as loop.Parts.OnIdle.
+// when a report is due.
 func (r *Reporter) Publish(status loop.Status) {
 	s := Snapshot{
 		Report: r.Report(status, v1alpha1.PhaseRunning), Equity: r.last.equity, Sources: r.last.sources, DiskLow: status.DiskLow,
-		Preflight: status.Preflight,
 	}
+	s.Preflight, _ = r.Preflight()
 	if t := r.last.record; t != nil {
 		if pnl, err := status.State.PnL(&status.Boot.Params); err == nil && pnl.DailyLimit > 0 {
 			s.DailyLossLimit = pnl.DailyLimit.String()
@@ -177,7 +196,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 			ID: u.ID, Side: string(u.Side), Quantity: u.Qty.String(), Since: metav1.NewTime(time.UnixMilli(u.Since)), LastError: u.Err,
 		}
 	}
-	out.Preflight, out.PreflightFindings = preflightReport(status)
+	out.Preflight, out.PreflightFindings = preflightReport(r.Preflight())
 	if r.last.record == nil { // no tick yet in this process
 		return out
 	}
@@ -186,8 +205,8 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
 	out.Decision = clip(r.why(status))
-	if status.Fault != nil {
-		out.Decision = clip("buys are denied: " + strings.ReplaceAll(status.Fault.Error(), "\n", "; "))
+	if i := slices.IndexFunc(status.Blocks, func(b core.Block) bool { return b.Detail != "" }); i >= 0 {
+		out.Decision = clip("buys are denied: " + strings.ReplaceAll(status.Blocks[i].Detail, "\n", "; "))
 	}
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
@@ -201,20 +220,20 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 }
 
 // preflightReport returns the state of the preflight and its findings, or nothing on paper.
-func preflightReport(s loop.Status) (state v1alpha1.PreflightState, findings string) {
+func preflightReport(checks preflight.Result, due bool) (state v1alpha1.PreflightState, findings string) {
 	switch {
-	case s.Preflight.Has(preflight.Fail):
+	case checks.Has(preflight.Fail):
 		state = v1alpha1.PreflightFailed
-	case s.PreflightDue:
+	case due:
 		state = v1alpha1.PreflightPending
-	case s.Preflight.Has(preflight.Warn):
+	case checks.Has(preflight.Warn):
 		state = v1alpha1.PreflightWarning
-	case s.Preflight.Passed():
+	case checks.Passed():
 		state = v1alpha1.PreflightPassed
 	default:
 		return "", ""
 	}
-	return state, clip(s.Preflight.Summary())
+	return state, clip(checks.Summary())
 }
 
 // why explains the last tick, and the last step after it.

@@ -16,6 +16,6 @@
 //
 // # Limitations
 //
-// A program runs as the daemon's user, so it can read what the daemon can. Run only programs that
-// you trust.
+// A program is confined by package sandbox, whose limitations apply. An unconfined one can read what
+// the daemon can.
 package strategy

@@ -52,6 +52,11 @@ func (n *Notifier) Resume(s *core.State) {
 	}
 }
 
+// Observer returns the Notifier as an observer of the loop.
+func (n *Notifier) Observer() loop.Observer {
+	return loop.Observer{Tick: n.Tick, Idle: func(s loop.Status) { n.Changed(s.State) }}
+}
+
 // Tick sends notifications for what changed since the last tick.
 func (n *Notifier) Tick(e *loop.TickEvent) {
 	if n == nil {

@@ -1,22 +1,13 @@
 package kraken
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
-
-// withPreflight turns the preflight on in the running process, as a Live start does.
-func (d *trader) withPreflight() *trader {
-	d.Loop.Preflight = true
-	d.Loop.Check = func(_ context.Context, ms int64, _ []bool) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
-	return d
-}
 
 func (d *trader) expectPreflight(state v1alpha1.PreflightState, finding string) {
 	d.T.Helper()
@@ -30,16 +21,15 @@ func (d *trader) preflights() int {
 }
 
 func TestAPreflightTradesNothingAndDelaysNoBuy(t *testing.T) {
-	without, d := startTrader(t), startTrader(t).withPreflight()
+	d := startTrader(t)
 	d.Tick(1)
 	d.expectPreflight(v1alpha1.PreflightPassed, "every check passed")
 	if orders := d.server.Orders(); len(orders) > 0 {
 		t.Fatalf("expected no order, found %+v", orders)
 	}
-	without.Until("a buy", 10, without.Holding)
 	d.Until("a buy", 10, d.Holding)
-	if d.State().Tick != without.State().Tick || d.preflights() != 1 {
-		t.Errorf("expected one preflight and a buy at tick %d, found %d and tick %d", without.State().Tick, d.preflights(), d.State().Tick)
+	if d.State().Tick != 3 || d.preflights() != 1 {
+		t.Errorf("expected one preflight and a buy at tick 3, as on paper, found %d and tick %d", d.preflights(), d.State().Tick)
 	}
 }
 
@@ -60,7 +50,7 @@ func TestAFailedPreflightBlocksBuysUntilItPasses(t *testing.T) {
 			d := newTrader(t, func(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 })
 			cause(d.server)
 			d.Start()
-			d.withPreflight().Tick(20)
+			d.Tick(20)
 			d.expectPreflight(v1alpha1.PreflightFailed, finding)
 			if r := d.Report(v1alpha1.PhaseRunning); len(d.server.Orders()) > 0 || r.Anomaly != nil {
 				t.Fatalf("expected no order and no anomaly, found %+v and %+v", d.server.Orders(), r)
@@ -84,11 +74,11 @@ func TestAPreflightWaitsForTheExit(t *testing.T) {
 	d.Until("a buy", 10, d.Holding)
 	d.Restart()
 	d.server.SetPermissions("query-funds", "query-open-trades", "query-closed-trades", "modify-trades")
-	d.withPreflight().Tick(1)
+	d.Tick(1)
 	d.expectPreflight(v1alpha1.PreflightPending, "once no position is held")
 	d.Until("the exit", 5, d.Flat)
-	if d.preflights() > 0 {
-		t.Errorf("expected no preflight before the exit, found %q", d.server.Log())
+	if d.preflights() != 1 {
+		t.Errorf("expected only the first process's preflight before the exit, found %q", d.server.Log())
 	}
 	d.Tick(10)
 	d.expectPreflight(v1alpha1.PreflightFailed, "Cancel/Close Orders")
@@ -98,7 +88,7 @@ func TestAPreflightWaitsForTheExit(t *testing.T) {
 }
 
 func TestAFillAboveTheConfiguredFeeRepeatsThePreflight(t *testing.T) {
-	d := startTrader(t).withPreflight()
+	d := startTrader(t)
 	d.Tick(1)
 	d.server.SetFee(80)
 	d.Until("a buy", 10, d.Holding)
@@ -113,7 +103,7 @@ func TestAFillAboveTheConfiguredFeeRepeatsThePreflight(t *testing.T) {
 }
 
 func TestARefusedMethodIsUnknownAndBlocksNothing(t *testing.T) {
-	d := startTrader(t).withPreflight()
+	d := startTrader(t)
 	d.server.Fail(krakentest.Fault{Method: "GetApiKeyInfo", Errors: []string{"EGeneral:Unknown method"}})
 	d.Until("a buy", 10, d.Holding)
 	d.expectPreflight(v1alpha1.PreflightPassed, "unknown: permissions, withdrawals")

@@ -19,6 +19,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/engine"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/gate"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -86,6 +87,10 @@ type Agent struct {
 	NewCandles func(c *config.Config, s *core.State) loop.Candles
 	// Policy, if set, delivers the RiskPolicy.
 	Policy loop.Policy
+	// GateInputs feed the gates that ship. Gates and Observers are added to those of each process.
+	GateInputs gate.Inputs
+	Gates      []loop.Gate
+	Observers  []loop.Observer
 	// Local delivers manual requests.
 	Local *command.Inbox
 
@@ -208,13 +213,14 @@ func (a *Agent) TryStart() error {
 	parts := loop.Parts{
 		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local, Policy: a.Policy,
 		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot,
-		NewVenue: func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
-		OnTick:   func(e *loop.TickEvent) { a.event = e; a.reporter.Tick(e) },
-		OnIdle:   a.reporter.Publish, Metrics: a.Server.Metrics(),
+		NewVenue:  func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
+		Observers: append([]loop.Observer{{Tick: func(e *loop.TickEvent) { a.event = e }}, a.reporter.Observer()}, a.Observers...),
 	}
 	if a.NewCandles != nil {
 		parts.Candles = a.NewCandles(cfg, &recovered.State)
 	}
+	a.reporter.Preflight = gate.Add(&parts, a.GateInputs).Result
+	parts.Gates = append(parts.Gates, a.Gates...)
 	a.Loop, err = loop.New(context.Background(), parts, recovered)
 	return err
 }
@@ -274,8 +280,8 @@ func (a *Agent) Idle(d time.Duration) {
 // TryIdle is Idle, but returns the error that stopped the loop.
 func (a *Agent) TryIdle(d time.Duration) error {
 	end := a.Clock.Elapsed() + d
-	for at, ok := a.Loop.Due(); ok && at <= end; at, ok = a.Loop.Due() {
-		a.Clock.Advance(max(at-a.Clock.Elapsed(), 0))
+	for task := a.Loop.Next(); task.At <= end; task = a.Loop.Next() {
+		a.Clock.Advance(max(task.At-a.Clock.Elapsed(), 0))
 		if err := a.Loop.Between(context.Background()); err != nil {
 			return err
 		}

@@ -1,0 +1,40 @@
+package gate
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// Inputs are what the gates ask the process. Each may be nil, and none may wait.
+type Inputs struct {
+	// Fault returns what is wrong with the configuration or its files, or nil.
+	Fault func() error
+	// Unproven reports whether the specs still lack a proof that buys require.
+	Unproven func() bool
+}
+
+// Add adds the gates to parts that are otherwise complete, the most important first. It returns
+// the preflight's gate, whose result the report shows.
+func Add(parts *loop.Parts, in Inputs) *Preflight {
+	preflight := newPreflight(parts)
+	parts.Gates = append(parts.Gates, loop.GateFunc(in.faultBlock), loop.GateFunc(in.proofBlock), preflight)
+	return preflight
+}
+
+func (in Inputs) faultBlock() core.Block {
+	if in.Fault == nil {
+		return core.Block{}
+	}
+	if err := in.Fault(); err != nil {
+		return core.Block{Code: reason.ReduceOnly, Detail: err.Error()}
+	}
+	return core.Block{}
+}
+
+func (in Inputs) proofBlock() core.Block {
+	if in.Unproven != nil && in.Unproven() {
+		return core.Block{Code: reason.SpecsNotProven}
+	}
+	return core.Block{}
+}

@@ -1,0 +1,57 @@
+package loop
+
+import (
+	"context"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// Gate can forbid buys, and nothing else. It knows neither the tick's prices nor its signal. A rule
+// that needs them, or that must survive a restart, belongs in core.
+type Gate interface {
+	// Block returns why this tick must not buy, or the zero Block. It must not wait.
+	Block() core.Block
+}
+
+// GateFunc is a function that serves as a Gate.
+type GateFunc func() core.Block
+
+// Block calls f.
+func (f GateFunc) Block() core.Block { return f() }
+
+// SlowGate is a Gate that needs I/O.
+type SlowGate interface {
+	Gate
+	// Prepare runs on the loop's goroutine just before a tick, and sets its own deadlines. It is never
+	// called while a position is held or an order may be open, so no exit waits for it.
+	Prepare(ctx context.Context, s Status)
+}
+
+// prepareGates lets the slow gates do their I/O.
+func (l *Loop) prepareGates(ctx context.Context) {
+	for _, g := range l.Gates {
+		if slow, ok := g.(SlowGate); ok && l.idle() {
+			slow.Prepare(ctx, l.Status())
+		}
+	}
+}
+
+// idle reports whether there is neither a position nor an order that may be open.
+func (l *Loop) idle() bool { return !l.Executor.Exposed() && l.Executor.Reconciling() == "" }
+
+// blocks returns the tick's reasons not to buy, the most important first.
+func (l *Loop) blocks(policy PolicyCopy, reduceOnly bool) (all []core.Block) {
+	if l.unreadable(policy) {
+		all = append(all, core.Block{Code: reason.PolicyUnreadable})
+	}
+	if reduceOnly {
+		all = append(all, core.Block{Code: reason.ReduceOnly})
+	}
+	for _, g := range l.Gates {
+		if b := g.Block(); b.Code != "" {
+			all = append(all, b)
+		}
+	}
+	return all
+}

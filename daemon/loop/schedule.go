@@ -1,0 +1,100 @@
+package loop
+
+import (
+	"math"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// This file holds the complete rule for what the loop does next between two ticks. It reads no clock
+// and changes nothing. All times are those of Clock.Boot.
+
+// Work is something that the loop does between two ticks.
+type Work string
+
+// The kinds of work.
+const (
+	RecordPolicy Work = "record the policy"
+	Unlock       Work = "unlock"
+	Retry        Work = "retry"
+	CheckStops   Work = "check the stops"
+)
+
+// Never is the time of work that is not wanted.
+const Never = time.Duration(math.MaxInt64)
+
+// Task is work, and the time from which it is due.
+type Task struct {
+	Work Work
+	At   time.Duration
+}
+
+// situation is everything that the work between two ticks depends on.
+type situation struct {
+	state  *core.State
+	params *core.Params
+	due    *schedule
+
+	now, lastTick, nextTick time.Duration
+	// checksStops is true if prices are read between ticks.
+	checksStops bool
+	// resolved is true if every order has a final status, other than a working exchange stop.
+	resolved bool
+	// newPolicy is true if a changed RiskPolicy may be recorded.
+	newPolicy bool
+	// anomalies is true if some wait for the next tick.
+	anomalies bool
+}
+
+// next returns the next work between ticks. Of two tasks that are due, the earlier row wins.
+func (s *situation) next() Task {
+	return first(s.now,
+		Task{RecordPolicy, when(s.newPolicy, s.lastTick)},
+		Task{Unlock, when(s.unlocks(), s.lastTick)},
+		Task{Retry, when(s.retries(), s.due.retryAt)},
+		Task{CheckStops, when(s.checks(), s.due.checkAt)},
+	)
+}
+
+// unlocks reports whether the unlock tick is due: see unlock.go.
+func (s *situation) unlocks() bool {
+	return s.due.sale != nil && s.state.Locked(s.params) && s.resolved && !s.anomalies
+}
+
+// retries reports whether an order awaits its status, a pending exit its next try, or a position its
+// exchange stop. An exit that the RiskPolicy requires is tried even without stop checks.
+func (s *situation) retries() bool {
+	switch {
+	case !s.resolved || s.state.PolicyExit() != "":
+		return true
+	case s.state.Exit != "":
+		return s.checksStops
+	}
+	return s.state.Open == nil && s.state.NeedsStep(s.params)
+}
+
+// checks reports whether a stop check is scheduled. None begins just before a tick, which would act
+// no later than the check's second reading.
+func (s *situation) checks() bool {
+	guards := s.checksStops && s.state.Position.Qty > 0 && s.state.Exit == ""
+	return guards && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
+}
+
+// first returns the task that is due first, counting none as due before now.
+func first(now time.Duration, rows ...Task) Task {
+	best := Task{At: Never}
+	for _, row := range rows {
+		if max(row.At, now) < max(best.At, now) {
+			best = row
+		}
+	}
+	return best
+}
+
+func when(wanted bool, at time.Duration) time.Duration {
+	if wanted {
+		return at
+	}
+	return Never
+}
