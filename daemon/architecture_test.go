@@ -48,7 +48,7 @@ var mayImport = map[string][]string{
 	"daemon/core":          {"daemon/fixed", "daemon/maxloss"},
 	"daemon/explain":       {"daemon/core/...", "daemon/fixed"},
 	"daemon/oracle/moment": nil,
-	"daemon/oracle/series": {"daemon/fixed", "daemon/oracle/moment"},
+	"daemon/oracle/series": {"daemon/candle", "daemon/fixed"},
 	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
 	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
@@ -60,18 +60,17 @@ var mayImport = map[string][]string{
 	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/proof", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
-	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/venue"},
+	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
 	// Only this package knows Binance's client library.
 	"daemon/venue/binance": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy": {"config/samples/strategies", "daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed",
 		"daemon/httpx", "daemon/sandbox"},
-	"daemon/candle/exchange": {"daemon/candle", "daemon/config", "daemon/fixed", "daemon/httpx", "daemon/logging", "daemon/oracle/remote",
-		"daemon/strategy"},
-	"daemon/sandbox":       nil,
-	"daemon/httpx":         nil,
-	"daemon/command":       {"daemon/core"},
-	"daemon/report/notify": {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
+	"daemon/candle/exchange": {"daemon/candle", "daemon/config", "daemon/fixed", "daemon/httpx", "daemon/logging", "daemon/oracle/remote"},
+	"daemon/sandbox":         nil,
+	"daemon/httpx":           nil,
+	"daemon/command":         {"daemon/core"},
+	"daemon/report/notify":   {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
 	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
@@ -96,7 +95,7 @@ var mayImport = map[string][]string{
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
 	"daemon/execution": {"daemon/config", "daemon/core/...", "daemon/fixed", "daemon/replay", "daemon/venue"},
 	// The preflight judges what any venue reports, and knows none of them.
-	"daemon/preflight": {"daemon/core/...", "daemon/execution", "daemon/explain", "daemon/fixed", "daemon/venue"},
+	"daemon/preflight": {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {

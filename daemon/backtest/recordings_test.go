@@ -21,7 +21,7 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 	var csv strings.Builder
 	csv.WriteString("ts_ms,open,high,low,close,volume\n")
 	for _, row := range recorded.Rows {
-		at, err := time.Parse(time.DateOnly, row.Date)
+		at, err := time.Parse(time.DateOnly, row.Date())
 		if err != nil {
 			t.Fatal(err)
 		}

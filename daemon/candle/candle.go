@@ -69,3 +69,6 @@ type Series struct {
 	// Digest is "sha256:" and the hex digest of the files' bytes.
 	Digest string
 }
+
+// MaxMissed is the most missed candles that one request to a strategy carries.
+const MaxMissed = 10_000

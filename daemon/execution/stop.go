@@ -14,13 +14,10 @@ import (
 //
 //   - A working stop is queried at every tick. Any other is also polled between ticks.
 //   - A recorded cancel is repeated in place of each query, until the status is final.
-//   - "Not found" is final only after the request's deadline, and only twice, listLag apart.
+//   - "Not found" is final only after the request's deadline, and only twice, venue.ListsLag apart.
 //   - After a failed ledger write, a working stop is kept, and no fallback exit is submitted.
 //   - If the ledger may lack orders, the venue's list is checked once the last of them would show.
 //     An order that the ledger lacks halts the daemon, because it may have sold the position.
-
-// listLag is how long an order that has just closed may be in none of the venue's lists.
-const listLag = 10 * time.Second
 
 // unlisted is an exchange stop that the venue could not find after its request's deadline.
 type unlisted struct {
@@ -42,7 +39,7 @@ func (e *Executor) stopGone(stop *core.Intent, result core.Result) bool {
 	case e.unlisted.id != stop.ID:
 		e.unlisted = unlisted{stop.ID, e.Clock.Boot()}
 	default:
-		return e.Clock.Boot()-e.unlisted.since >= listLag
+		return e.Clock.Boot()-e.unlisted.since >= venue.ListsLag
 	}
 	return false
 }

@@ -23,17 +23,18 @@ const (
 // starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
 // because another host would see the URL's and the header's credentials.
 func NewClient() *http.Client {
-	return &http.Client{
-		CheckRedirect: checkRedirect,
-		Transport: &http.Transport{
-			Proxy:                  http.ProxyFromEnvironment,
-			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
-			TLSHandshakeTimeout:    connectTimeout,
-			MaxResponseHeaderBytes: maxHeaderBytes,
-			MaxIdleConns:           1,
-			IdleConnTimeout:        2 * time.Minute,
-			ForceAttemptHTTP2:      true,
-		},
+	return &http.Client{CheckRedirect: checkRedirect, Transport: newTransport()}
+}
+
+func newTransport() *http.Transport {
+	return &http.Transport{
+		Proxy:                  http.ProxyFromEnvironment,
+		DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		TLSHandshakeTimeout:    connectTimeout,
+		MaxResponseHeaderBytes: maxHeaderBytes,
+		MaxIdleConns:           1,
+		IdleConnTimeout:        2 * time.Minute,
+		ForceAttemptHTTP2:      true,
 	}
 }
 

@@ -4,5 +4,6 @@
 // turns its errors into ones without the URL or the server's text. [ConnLimit] bounds a server's
 // memory under a connection flood. [SetRoots] provides root certificates in an empty image.
 //
-// The package does not limit the size of a response body or the duration of a request. Callers do.
+// [Once] sends the exchanges' requests, and reports whether one may have arrived. It limits the size
+// of a response and the duration of a request. Callers of NewClient must do that themselves.
 package httpx

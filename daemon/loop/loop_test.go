@@ -15,7 +15,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
-	"github.com/taudaemon/taudaemon/daemon/execution"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/replay"
@@ -76,7 +75,7 @@ func TestAnOrderThatNeverReachedTheVenueIsNotSentAgain(t *testing.T) {
 	r.Start()
 	// The order may still arrive. "Not found" counts only after the venue would drop it.
 	for n := 0; r.State().Open != nil; n++ {
-		if late := r.Time.Wall().UnixMilli() > r.State().Open.Expires+execution.MaxVenueSkew.Milliseconds(); late || n > 9 {
+		if late := r.Time.Wall().UnixMilli() > r.State().Open.Expires+venue.MaxSkew.Milliseconds(); late || n > 9 {
 			t.Fatalf("expected the intent settled when it had expired, found %+v", r.State())
 		}
 		r.Tick(1)

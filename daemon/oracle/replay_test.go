@@ -26,7 +26,7 @@ func recordedSource(t *testing.T, text string, c config.ReplaySource) (Source, e
 // TestARecordingIsPlayedByTheClock polls at each of the times and lists price, volume and publish
 // time, or the reason.
 func TestARecordingIsPlayedByTheClock(t *testing.T) {
-	const text = "ts_ms,price,quantity\n10000,1,5\n12000,2,6\n12000,3,7\n20000,4,8\n"
+	const text = "ts_ms,price,quantity,taker_side\n10000,1,5,buy\n12000,2,6,buy\n12000,3,7,buy\n20000,4,8,buy\n"
 	for _, c := range []struct {
 		name  string
 		begin int64
@@ -44,46 +44,30 @@ func TestARecordingIsPlayedByTheClock(t *testing.T) {
 			"time: the recording begins at 1970-01-01T00:16:40Z, 1 5 1000000, 3 13 1002000"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			jsonl := strings.NewReplacer("ts_ms,price,quantity\n", "").Replace(text)
-			var lines strings.Builder
-			for row := range strings.Lines(jsonl) {
-				f := strings.Split(strings.TrimSpace(row), ",")
-				fmt.Fprintf(&lines, `{"ts_ms":%s,"price":"%s","volume":%s}`+"\n", f[0], f[1], f[2])
+			s, err := recordedSource(t, text, config.ReplaySource{BeginMS: c.begin})
+			if err != nil {
+				t.Fatal(err)
 			}
-			for _, recording := range []string{text, lines.String()} {
-				s, err := recordedSource(t, recording, config.ReplaySource{BeginMS: c.begin})
-				if err != nil {
-					t.Fatal(err)
+			var found []string
+			for _, at := range c.at {
+				q := s.Poll(t.Context(), 0, at)
+				if q.Received != at || q.Source != "a" {
+					t.Fatalf("%+v", q)
 				}
-				var found []string
-				for _, at := range c.at {
-					q := s.Poll(t.Context(), 0, at)
-					if q.Received != at || q.Source != "a" {
-						t.Fatalf("%+v", q)
-					}
-					if q.Err == "" {
-						q.Err = fmt.Sprintf("%s %s %d", q.Price, q.Volume, q.Published)
-					}
-					found = append(found, q.Err)
+				if q.Err == "" {
+					q.Err = fmt.Sprintf("%s %s %d", q.Price, q.Volume, q.Published)
 				}
-				if got := strings.Join(found, ", "); got != c.want {
-					t.Fatalf("expected %s\nfound    %s", c.want, got)
-				}
+				found = append(found, q.Err)
+			}
+			if got := strings.Join(found, ", "); got != c.want {
+				t.Fatalf("expected %s\nfound    %s", c.want, got)
 			}
 		})
 	}
 }
 
-func TestARecordingWithoutTimesIsNotPlayedByThem(t *testing.T) {
-	_, err := recordedSource(t, "price\n1\n", config.ReplaySource{})
-	if err == nil || !strings.HasPrefix(err.Error(), "oracle source a: ") || !strings.Contains(err.Error(),
-		"recording:2: playback by recorded times needs a column ts_ms, time or date") {
-		t.Fatalf("%v", err)
-	}
-}
-
 func TestTheVolumeOfManyRowsOverflowsAsAReason(t *testing.T) {
-	s, err := recordedSource(t, "ts_ms,price,volume\n1000,1,9000000000\n2000,1,9000000000\n", config.ReplaySource{})
+	s, err := recordedSource(t, "ts_ms,price,quantity,taker_side\n1000,1,9000000000,buy\n2000,1,9000000000,buy\n", config.ReplaySource{})
 	if err != nil {
 		t.Fatal(err)
 	}

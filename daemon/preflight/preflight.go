@@ -9,7 +9,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
-	"github.com/taudaemon/taudaemon/daemon/execution"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -140,8 +139,8 @@ func (r *run) clock(c guard.Clock) {
 	}
 	verdict := Warn
 	switch {
-	case ahead <= execution.MaxVenueSkew.Milliseconds():
-		r.add("clock", Pass, "within %v of the venue's", execution.MaxVenueSkew)
+	case ahead <= venue.MaxSkew.Milliseconds():
+		r.add("clock", Pass, "within %v of the venue's", venue.MaxSkew)
 		return
 	case ahead > maxSkew.Milliseconds():
 		verdict = Fail

@@ -11,9 +11,6 @@ import (
 // is the time of its first tick.
 type Bar = candle.Candle
 
-// MaxMissed is the most missed candles that one request carries.
-const MaxMissed = 10_000
-
 // sample is a bar that is being aggregated.
 type sample struct {
 	Bar
@@ -61,7 +58,7 @@ func (b *Bars) Add(tick uint64, ms int64, price, volume fixed.Value) {
 	}
 	if tick%uint64(b.every) == 0 && b.open.Open != 0 {
 		if b.unsent > 0 { // since a Skip
-			b.unsent = min(b.unsent+1, MaxMissed+1)
+			b.unsent = min(b.unsent+1, candle.MaxMissed+1)
 		}
 		b.push(b.open.take())
 	}
@@ -70,7 +67,7 @@ func (b *Bars) Add(tick uint64, ms int64, price, volume fixed.Value) {
 // AddCandle adds a closed candle. A candle of the warm-up is sent only as history.
 func (b *Bars) AddCandle(c Bar, warmUp bool) {
 	if !warmUp {
-		b.unsent = min(b.unsent+1, MaxMissed+1)
+		b.unsent = min(b.unsent+1, candle.MaxMissed+1)
 	}
 	b.push(c)
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/logging"
 	"github.com/taudaemon/taudaemon/daemon/oracle/remote"
-	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 
 const (
@@ -102,7 +101,7 @@ func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 // them, because an old candle must not be taken for the latest.
 func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
 	step := f.client.step
-	oldest := ms - (strategy.MaxMissed+2)*step
+	oldest := ms - (candle.MaxMissed+2)*step
 	if f.newest != 0 { // only this goroutine writes it
 		return f.since(ctx, max(f.newest+1, oldest), ms)
 	}

@@ -29,12 +29,3 @@ func TestParse(t *testing.T) {
 		}
 	}
 }
-
-func TestParseDate(t *testing.T) {
-	for text, want := range map[string]int64{"2023-07-22": 1_689_984_000_000, "2023-7-22": 0, "2023-02-30": 0, "1970-01-01": 0, "": 0,
-		"9999-01-01": 0} {
-		if got, ok := moment.ParseDate(text); got != want || ok != (want != 0) {
-			t.Errorf("%q: expected %d, found %d, %t", text, want, got, ok)
-		}
-	}
-}

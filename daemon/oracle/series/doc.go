@@ -1,4 +1,4 @@
-// Package series reads recorded prices from CSV or JSONL. It also contains one recording:
+// Package series plays the price files that package candle reads. It also contains one recording:
 // sp500-daily, the daily closing values of the S&P 500 from 2000 to 2020. The file ORIGIN names its
 // source.
 //

@@ -83,7 +83,7 @@ func (v *Venue) absent(o venue.Order) venue.OrderStatus {
 		}
 		from = v.stop.missingAt
 	}
-	if left := from.Add(listsLag).Sub(v.now()); left > 0 {
+	if left := from.Add(venue.ListsLag).Sub(v.now()); left > 0 {
 		return venue.Inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v", left.Round(time.Second)))
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}

@@ -487,7 +487,7 @@ func TestAnExitOfUnknownTimeIsNotThereWhenTheListsHadTime(t *testing.T) {
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.Pending {
 		t.Errorf("just started: found %+v", got)
 	}
-	m.clock.Advance(listsLag)
+	m.clock.Advance(venue.ListsLag)
 	if got := m.venue.Query(m.ctx(), o); got.Result != core.NotFound {
 		t.Errorf("found %+v", got)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // maxPages bounds how many pages of closed orders one call reads. A page has 50 orders.
@@ -78,7 +79,7 @@ func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
 			begun.from += skew.Milliseconds()
 		}
 		if !v.clock.at.IsZero() { // an order that is in flight now has a deadline at most maxLead ahead
-			begun.until = v.clock.project(now).Add(maxLead+listsLag).Unix() + 1
+			begun.until = v.clock.project(now).Add(maxLead+venue.ListsLag).Unix() + 1
 		}
 		if err := begun.add(v.pair, open); err != nil {
 			return nil, err

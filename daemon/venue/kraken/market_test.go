@@ -8,6 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
@@ -104,7 +105,7 @@ func TestAnOrderLivesAsLongWhateverTheExchangesClockShows(t *testing.T) {
 				if got := m.venue.Query(m.ctx(), o); got.Result != want {
 					t.Errorf("skew %v: want %s, got %+v", skew, want, got)
 				}
-				m.clock.Advance(listsLag + time.Second)
+				m.clock.Advance(venue.ListsLag + time.Second)
 			}
 		}
 	}

@@ -257,7 +257,7 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 				err.Error()}
 		}
 	}
-	if left := v.lifeLeft(o.ID, o.Expires) + listsLag; left > 0 {
+	if left := v.lifeLeft(o.ID, o.Expires) + venue.ListsLag; left > 0 {
 		pause := min(left, missingPause)
 		if o.Expires == 0 { // it was most likely never sent, and startup needs the calls
 			pause = left

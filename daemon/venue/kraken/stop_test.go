@@ -123,7 +123,7 @@ func TestCoinsThatStayMissingUnderAStopAreReported(t *testing.T) {
 	o := m.rest()
 	m.server.Add("XETH", -val("0.4"))
 	m.expectBase("at first", "1", "0")
-	m.clock.Advance(listsLag)
+	m.clock.Advance(venue.ListsLag)
 	m.expect("the status", m.venue.Query(m.ctx(), o), core.Pending)
 	m.expectBase("once the lists had time", "0.6", "0")
 }
@@ -172,7 +172,7 @@ func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 	m.clock.Advance(time.Hour)
 	m.bid("1900", "10")
 	m.expect("just filled", m.venue.Query(m.ctx(), o), core.NotFound)
-	m.clock.Advance(listsLag)
+	m.clock.Advance(venue.ListsLag)
 	m.expect("listed again", m.venue.Query(m.ctx(), o), core.Filled, soldAt1900)
 }
 

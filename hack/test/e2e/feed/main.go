@@ -96,7 +96,7 @@ func newHandler(recording *series.Series, step time.Duration, now func() time.Ti
 		w.Header().Set("Cache-Control", "no-store")
 		// An error here means that the client is gone.
 		_ = json.NewEncoder(w).Encode(quote{
-			Recording: recording.Name, Symbol: recording.Symbol, Price: row.Price, Time: n * step.Milliseconds(), Row: index, Date: row.Date,
+			Recording: recording.Name, Symbol: recording.Symbol, Price: row.Price, Time: n * step.Milliseconds(), Row: index, Date: row.Date(),
 		})
 	})
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
