@@ -13,7 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 )
 
 // observeProof sets o.Proof. A verdict is kept in status, which only the operator writes, so it

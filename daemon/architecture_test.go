@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -27,88 +29,120 @@ var mayImport = map[string][]string{
 	"config/samples/strategies": nil,
 	"config/crd":                nil,
 
-	"daemon":               nil,
-	"daemon/fixed":         nil,
-	"daemon/candle":        {"daemon/fixed"},
-	"daemon/maxloss":       {"daemon/fixed"},
-	"daemon/credential":    {"daemon/durable", "daemon/fixed"},
-	"daemon/durable":       nil,
-	"daemon/ledger":        nil,
-	"daemon/logging":       nil,
-	"daemon/terminal":      nil,
-	"daemon/tau/lang":      nil,
-	"daemon/tau":           nil,
-	"daemon/tau/process":   {"daemon/durable", "daemon/sandbox", "daemon/tau", "daemon/tau/lang"},
-	"daemon/core/reason":   nil,
-	"daemon/core/guard":    {"daemon/core/reason", "daemon/fixed"},
-	"daemon/core/solver":   {"daemon/fixed", "daemon/core/guard"},
-	"daemon/core/signal":   {"daemon/fixed"},
-	"daemon/config":        {"api/v1alpha1", "daemon/core/...", "daemon/credential", "daemon/fixed"},
-	"daemon/core/contract": {"daemon/tau"},
-	"daemon/core":          {"daemon/fixed", "daemon/maxloss"},
-	"daemon/explain":       {"daemon/core/...", "daemon/fixed"},
-	"daemon/oracle/moment": nil,
-	"daemon/oracle/series": {"daemon/candle", "daemon/fixed"},
-	"daemon/oracle/remote": {"daemon/core/guard", "daemon/httpx"},
-	"daemon/oracle":        {"daemon/config", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/core/guard", "daemon/httpx"},
+	"daemon":                      nil,
+	"daemon/fixed":                nil,
+	"daemon/market/candle":        {"daemon/fixed"},
+	"daemon/core/maxloss":         {"daemon/fixed"},
+	"daemon/sys/credential":       {"daemon/fixed", "daemon/sys/durable"},
+	"daemon/sys/durable":          nil,
+	"daemon/ledger":               nil,
+	"daemon/sys/logging":          nil,
+	"daemon/sys/terminal":         nil,
+	"daemon/tau/lang":             nil,
+	"daemon/tau":                  nil,
+	"daemon/tau/process":          {"daemon/sys/durable", "daemon/sys/sandbox", "daemon/tau", "daemon/tau/lang"},
+	"daemon/core/reason":          nil,
+	"daemon/core/guard":           {"daemon/core/reason", "daemon/fixed"},
+	"daemon/core/solver":          {"daemon/core/guard", "daemon/fixed"},
+	"daemon/core/signal":          {"daemon/fixed"},
+	"daemon/config":               {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/sys/credential"},
+	"daemon/core/contract":        {"daemon/tau"},
+	"daemon/core":                 {"daemon/fixed"},
+	"daemon/explain":              {"daemon/core/...", "daemon/fixed"},
+	"daemon/market/oracle/moment": nil,
+	"daemon/market/oracle/series": {"daemon/fixed", "daemon/market/candle"},
+	"daemon/market/oracle/remote": {"daemon/core/guard", "daemon/sys/httpx"},
+	"daemon/market/oracle": {
+		"daemon/config", "daemon/core/guard", "daemon/fixed", "daemon/sys/credential", "daemon/sys/evm", "daemon/sys/httpx",
+	},
 	// The operator links agentspec, so it must not import core. Only manifest links CEL.
-	"daemon/config/agentspec": {"api/v1alpha1", "daemon/credential", "daemon/fixed", "daemon/maxloss", "daemon/proof"},
-	"daemon/config/manifest":  {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
+	"daemon/config/agentspec": {
+		"api/v1alpha1", "daemon/config/proof", "daemon/core/maxloss", "daemon/fixed", "daemon/sys/credential",
+	},
+	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
-	"daemon/proof":        {"daemon/core/contract", "specs"},
-	"daemon/prove":        {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/proof", "daemon/tau"},
+	"daemon/config/proof": {"daemon/core/contract", "specs"},
+	"daemon/prove":        {"daemon/config/proof", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/tau"},
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
-	"daemon/venue/kraken": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
+	"daemon/venue/kraken": {
+		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/venue",
+	},
 	// Only this package knows Binance's client library.
-	"daemon/venue/binance": {"daemon/config", "daemon/core", "daemon/credential", "daemon/fixed", "daemon/httpx", "daemon/venue"},
+	"daemon/venue/binance": {
+		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/venue",
+	},
 	// A strategy is asked by the loop, and knows only what a proposal is.
-	"daemon/strategy": {"config/samples/strategies", "daemon/candle", "daemon/core", "daemon/credential", "daemon/durable", "daemon/fixed",
-		"daemon/httpx", "daemon/sandbox"},
-	"daemon/candle/exchange": {"daemon/candle", "daemon/config", "daemon/fixed", "daemon/httpx", "daemon/logging", "daemon/oracle/remote"},
-	"daemon/sandbox":         nil,
-	"daemon/httpx":           nil,
-	"daemon/command":         {"daemon/core"},
-	"daemon/report/notify":   {"daemon/config", "daemon/core", "daemon/credential", "daemon/explain", "daemon/httpx", "daemon/loop"},
+	"daemon/strategy": {
+		"config/samples/strategies", "daemon/core", "daemon/fixed", "daemon/market/candle", "daemon/sys/credential",
+		"daemon/sys/durable", "daemon/sys/httpx", "daemon/sys/sandbox",
+	},
+	"daemon/market/candle/exchange": {
+		"daemon/config", "daemon/fixed", "daemon/market/candle", "daemon/market/oracle/remote", "daemon/sys/httpx",
+		"daemon/sys/logging",
+	},
+	"daemon/sys/sandbox":  nil,
+	"daemon/sys/httpx":    nil,
+	"daemon/loop/command": {"daemon/core"},
+	"daemon/report/notify": {
+		"daemon/config", "daemon/core", "daemon/explain", "daemon/loop", "daemon/sys/credential", "daemon/sys/httpx",
+	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
-	"daemon/evm":             {"daemon/credential", "daemon/fixed"},
-	"daemon/venue/uniswapv2": {"daemon/core", "daemon/credential", "daemon/evm", "daemon/fixed", "daemon/venue"},
+	"daemon/sys/evm": {"daemon/fixed", "daemon/sys/credential"},
+	"daemon/venue/uniswapv2": {
+		"daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/evm", "daemon/venue",
+	},
 	// Of api, report uses only the report's wire type.
-	"daemon/report": {"api/v1alpha1", "daemon/core/...", "daemon/fixed", "daemon/httpx", "daemon/lease", "daemon/ledger", "daemon/logging",
-		"daemon/explain", "daemon/loop", "daemon/preflight", "daemon/venue"},
+	"daemon/report": {
+		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger", "daemon/loop",
+		"daemon/sys/httpx", "daemon/sys/logging", "daemon/venue", "daemon/venue/preflight",
+	},
 	"daemon/lease": {"api/v1alpha1"},
 	// What happened in a run, as the report of a backtest and the daemon's page draw it.
 	"daemon/report/chart": {"daemon/core", "daemon/fixed"},
 	"daemon/report/page": {
 		"api/v1alpha1", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/report", "daemon/report/chart",
-		"daemon/preflight", "daemon/report/history",
+		"daemon/report/history", "daemon/venue/preflight",
 	},
 	"daemon/report/history": {"daemon/core/...", "daemon/explain", "daemon/fixed"},
 	// The MCP server is an HTTP client of an agent. It reads no manifest, and imports neither the
 	// commands nor a venue.
-	"daemon/mcp": {"api/v1alpha1", "daemon/core/...", "daemon/credential", "daemon/httpx", "daemon/report", "daemon/report/history"},
+	"daemon/report/mcp": {
+		"api/v1alpha1", "daemon/core/...", "daemon/report", "daemon/report/history", "daemon/sys/credential", "daemon/sys/httpx",
+	},
 	// engine is the one package that knows where a spec runs.
-	"daemon/engine": {"daemon/config", "daemon/core/contract", "daemon/core", "daemon/tau/..."},
-	"daemon/replay": {"daemon/config", "daemon/core", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/strategy", "daemon/tau"},
+	"daemon/loop/engine": {"daemon/config", "daemon/core", "daemon/core/contract", "daemon/tau/..."},
+	"daemon/loop/replay": {
+		"daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/ledger", "daemon/loop/engine", "daemon/strategy",
+		"daemon/tau",
+	},
 	// Execution knows the venue's interface, and neither the loop nor the ledger.
-	"daemon/execution": {"daemon/config", "daemon/core/...", "daemon/fixed", "daemon/replay", "daemon/venue"},
+	"daemon/loop/execution": {
+		"daemon/config", "daemon/core/...", "daemon/fixed", "daemon/loop/replay", "daemon/venue",
+	},
 	// The preflight judges what any venue reports, and knows none of them.
-	"daemon/preflight": {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/venue"},
+	"daemon/venue/preflight": {"daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/venue"},
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"daemon/candle", "daemon/command", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/execution", "daemon/explain", "daemon/fixed",
-		"daemon/lease", "daemon/ledger", "daemon/logging", "daemon/replay", "daemon/strategy", "daemon/venue",
+		"daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger", "daemon/loop/command",
+		"daemon/loop/engine", "daemon/loop/execution", "daemon/loop/replay", "daemon/market/candle", "daemon/strategy",
+		"daemon/sys/logging", "daemon/venue",
 	},
-	"daemon/gate":   {"daemon/config", "daemon/core/...", "daemon/logging", "daemon/loop", "daemon/preflight", "daemon/venue"},
-	"daemon/policy": {"api/v1alpha1", "daemon/config/agentspec", "daemon/core", "daemon/fixed", "daemon/logging", "daemon/loop"},
+	"daemon/agent/gate": {
+		"daemon/config", "daemon/core/...", "daemon/loop", "daemon/sys/logging", "daemon/venue", "daemon/venue/preflight",
+	},
+	"daemon/agent/policy": {
+		"api/v1alpha1", "daemon/config/agentspec", "daemon/core", "daemon/fixed", "daemon/loop", "daemon/sys/logging",
+	},
 	// A backtest is the loop with a recording in place of the sources. Of the venues it knows only
 	// the paper venue.
 	"daemon/backtest": {
-		"api/v1alpha1", "daemon/candle", "daemon/config", "daemon/core/...", "daemon/engine", "daemon/explain", "daemon/fixed", "daemon/ledger",
-		"daemon/loop", "daemon/replay", "daemon/lease", "daemon/report/chart", "daemon/venue", "daemon/venue/paper",
+		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger",
+		"daemon/loop", "daemon/loop/engine", "daemon/loop/replay", "daemon/market/candle", "daemon/report/chart", "daemon/venue",
+		"daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.
 	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},
@@ -117,14 +151,19 @@ var mayImport = map[string][]string{
 	// The operator checks a configuration and a spec before it touches a pod. Nothing else of the
 	// daemon is its business. A user's spec is good if the language accepts it and its streams are
 	// those of the contract. These packages are pure.
-	"controllers": {"api/v1alpha1/...", "daemon/config/agentspec", "daemon/core/contract", "daemon/credential", "daemon/fixed", "daemon/tau",
-		"daemon/tau/lang", "daemon/proof"},
-	"controllers/plan":        {"api/v1alpha1", "controllers/desired", "controllers/witness/...", "daemon/proof"},
-	"controllers/status":      {"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/fixed", "daemon/proof"},
+	"controllers": {
+		"api/v1alpha1/...", "daemon/config/agentspec", "daemon/config/proof", "daemon/core/contract", "daemon/fixed",
+		"daemon/sys/credential", "daemon/tau", "daemon/tau/lang",
+	},
+	"controllers/plan": {"api/v1alpha1", "controllers/desired", "controllers/witness/...", "daemon/config/proof"},
+	"controllers/status": {
+		"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/config/proof", "daemon/fixed",
+	},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {
-		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger", "daemon/terminal",
+		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger",
+		"daemon/sys/terminal",
 	},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
@@ -135,7 +174,7 @@ var mayImport = map[string][]string{
 var (
 	pure = []string{
 		"daemon/core/contract", "daemon/core", "daemon/fixed", "daemon/core/guard", "daemon/core/signal", "daemon/core/solver", "daemon/tau",
-		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/maxloss",
+		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss",
 	}
 	pureStandard = []string{
 		"bytes", "cmp", "encoding/json", "errors", "fmt", "math", "math/bits", "path", "slices", "sort", "strconv", "strings", "unicode",
@@ -164,9 +203,9 @@ var notLinkedInto = map[string][]string{
 		"k8s.io/client-go/tools/cache",
 		"k8s.io/client-go/dynamic", "k8s.io/api/apps",
 	},
-	// The operator cannot trade. Of core it links only the contract of the specs: see overlinked.
+	// The operator cannot trade. Of core it links only the specs' contract and maxloss: see overlinked.
 	"controllers/cmd/manager": {"github.com/ethereum/go-ethereum", module + "daemon/core", module + "daemon/venue", module + "daemon/ledger",
-		module + "daemon/oracle", module + "daemon/loop", module + "daemon/prove", "github.com/adshao/go-binance"},
+		module + "daemon/market/oracle", module + "daemon/loop", module + "daemon/prove", "github.com/adshao/go-binance"},
 }
 
 // pkg is a package and its imports, by import path.
@@ -180,6 +219,50 @@ func TestDependenciesPointDownward(t *testing.T) {
 	for _, finding := range slices.Sorted(slices.Values(misplaced(list(t)))) {
 		t.Error(finding)
 	}
+}
+
+// TestTheOverviewListsEveryPackageInItsLayer reads the layers from doc.go, where an empty line
+// separates them.
+func TestTheOverviewListsEveryPackageInItsLayer(t *testing.T) {
+	text, err := os.ReadFile("doc.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	layers := map[string]int{}
+	for layer, paragraph := range strings.Split(string(text), "\n//\n") {
+		for _, row := range regexp.MustCompile(`(?m)^//\t(\S+)`).FindAllStringSubmatch(paragraph, -1) {
+			layers[module+"daemon/"+row[1]] = layer
+		}
+	}
+	for _, finding := range outsideItsLayer(list(t), layers) {
+		t.Error(finding)
+	}
+}
+
+// outsideItsLayer returns where the daemon's packages and their imports differ from the layers,
+// which count from the top.
+func outsideItsLayer(pkgs map[string]pkg, layers map[string]int) (found []string) {
+	folder := func(path string) string {
+		name, _, _ := strings.Cut(strings.TrimPrefix(path, module+"daemon/"), "/")
+		return name
+	}
+	for path := range layers {
+		if _, ok := pkgs[path]; !ok {
+			found = append(found, path+" is in doc.go, but is no package")
+		}
+	}
+	for path, p := range pkgs {
+		layer, listed := layers[path]
+		if !listed && strings.HasPrefix(path, module+"daemon/") {
+			found = append(found, path+" is missing in doc.go")
+		}
+		for _, to := range p.Imports {
+			if other, ok := layers[to]; listed && ok && other <= layer && folder(to) != folder(path) {
+				found = append(found, fmt.Sprintf("%s imports %s, which is not in a lower layer", path, to))
+			}
+		}
+	}
+	return found
 }
 
 func TestThePureCoreImportsNothingThatCouldTellTwoRunsApart(t *testing.T) {
@@ -233,9 +316,12 @@ func TestWhatIsWrongIsFound(t *testing.T) {
 			"daemon/loop imports daemon/report"},
 		{"the operator does not trade", misplaced, graph(module + "controllers/desired -> " + module + "daemon/core"),
 			"controllers/desired imports daemon/core"},
-		{"only the report speaks the wire type", misplaced, graph(module + "daemon/oracle/http -> " + module + "api/v1alpha1"),
-			"daemon/oracle/http imports api/v1alpha1"},
+		{"only the report speaks the wire type", misplaced, graph(module + "daemon/market/oracle/http -> " + module + "api/v1alpha1"),
+			"daemon/market/oracle/http imports api/v1alpha1"},
 		{"a folder that nobody placed", misplaced, graph(module + "daemon/new -> fmt"), "daemon/new has no row"},
+		{"an import within a layer", func(g map[string]pkg) []string {
+			return outsideItsLayer(g, map[string]int{module + "daemon/venue": 1, module + "daemon/prove": 1})
+		}, graph(module + "daemon/venue -> " + module + "daemon/prove"), module + "daemon/venue imports"},
 		{"core reads no clock", impure, graph(module + "daemon/core -> time"), "daemon/core imports time"},
 		{"a guard draws no lots", impure, graph(module + "daemon/core/guard -> math/rand/v2"), "daemon/core/guard imports math/rand/v2"},
 		{"the language takes nobody's library", impure, graph(module + "daemon/tau/lang -> example.org/parser"),
@@ -342,7 +428,7 @@ func overlinked(pkgs map[string]pkg) (found []string) {
 			}
 			linked[path] = true
 			for _, f := range forbidden {
-				if within(path, f) && path != module+"daemon/core/contract" {
+				if within(path, f) && path != module+"daemon/core/contract" && path != module+"daemon/core/maxloss" {
 					found = append(found, fmt.Sprintf("%s links %s, through %s", main, path, by))
 				}
 			}

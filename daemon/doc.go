@@ -1,44 +1,82 @@
 // Package daemon is an overview of taud, the tick daemon. It contains no code except the test that
-// enforces the import rules between the packages below it. CONTRIBUTING.md lists which file
-// implements which rule.
+// enforces the import rules between the packages below it. CONTRIBUTING.md lists where a new
+// feature goes, and which file implements which rule.
 //
-// Decision logic. These packages are pure: they use no clock, file, network, randomness, goroutine,
-// map iteration or floating point, so the same input always gives the same output.
+// The supported Go API is api/v1alpha1 and verification in daemon/ledger. All else may change.
 //
-//	fixed       fixed-point money: 64 bits of 1e-9 units, explicit rounding, overflow is an error
-//	tau/lang    the Tau language: parser, checker, evaluator
-//	tau         the interface of spec engines, and the embedded engine
-//	core        the tick: from observation and verdicts to state and decision
-//	  guard     freshness, profit, failure echo, cooldown, risk
-//	  signal    the built-in signal: price band, target, volume, trend
-//	  solver    break-even price and trade size after all costs
-//	  contract  the streams between the daemon and the nine specs
+// This is the list of all packages, in layers. A folder imports only the layers below its own.
+// Packages marked "pure" use no clock, file, network, randomness, goroutine, map iteration or
+// floating point, so the same input always gives the same output. The others make no risk decisions.
 //
-// I/O. These packages make no risk decisions.
+//	cmd/taud                   flags and printing
 //
-//	config      reads the manifest, and derives the configuration from it
-//	tau/process runs the user's Tau binary; tau/shadow compares two engines
-//	engine      assigns each spec to an engine
-//	oracle      price sources: http, pyth, chainlink, uniswapV2, recorded, simulated
-//	venue       the exchanges' APIs: paper, binance, kraken, uniswapv2
-//	ledger      records, hash chain, Merkle tree, proofs, backup
-//	replay      replays a ledger, for crash recovery and for audits
-//	command     manual requests on the daemon's machine: halt, flatten, release
-//	strategy    user strategies: a subprocess, an HTTP service, or pushed proposals
-//	httpx       the hardened HTTP client, server limits and root certificates
-//	sandbox     Landlock and seccomp for programs that the daemon does not trust
-//	terminal    escapes untrusted text where it is printed
-//	lease       leader election and fencing
-//	execution   submits, polls, cancels and reconciles orders; the fallback exit
-//	preflight   checks the manifest against the venue before the first buy
-//	loop        the nine steps of a tick, around core; emits a TickEvent
+//	agent                      the process lifecycle: recover, take the Lease, run, halt
+//	agent/gate                 the reasons not to buy that lie outside a tick
+//	agent/policy               reads the RiskPolicy, and judges the configuration against it
+//	backtest                   runs the loop on recorded market data
 //
-// Built on the loop and the core:
+//	report                     HTTP status, metrics and the report to the operator
+//	report/chart               the chart of the dashboard and of a backtest's report
+//	report/history             the latest ticks, for the dashboard and MCP
+//	report/mcp                 the MCP server, an HTTP client of an agent
+//	report/notify              notifications
+//	report/page                the dashboard
 //
-//	report      HTTP status, metrics, the web page and notifications
-//	agent       the process lifecycle: recover, take the Lease, run, halt
-//	backtest    runs the loop on recorded market data
-//	proof       the request for a proof of a user's specs, and its result
-//	prove       model-checks every reachable state of core and the specs
-//	cmd/taud    flags and printing
+//	loop                       the nine steps of a tick, around core, and the work between ticks
+//	loop/command               manual requests on the daemon's machine: halt, flatten, release
+//	loop/engine                assigns each spec to an engine
+//	loop/execution             submits, polls, cancels and reconciles orders; the fallback exit
+//	loop/replay                replays a ledger, for crash recovery and for audits
+//
+//	strategy                   user strategies: a subprocess, an HTTP service, or pushed proposals
+//
+//	prove                      model-checks every reachable state of core and the specs
+//	venue                      the interface of venues, and what the exchanges share
+//	venue/binance              Binance spot
+//	venue/binance/binancetest  a simulated Binance, for tests
+//	venue/kraken               Kraken spot
+//	venue/kraken/krakentest    a simulated Kraken, for tests
+//	venue/paper                the simulated venue of mode Paper and of backtests
+//	venue/preflight            checks the manifest against the venue before the first buy
+//	venue/uniswapv2            a Uniswap V2 pair on an EVM chain
+//	market/candle              candles, and the reader of price files
+//	market/candle/exchange     fetches candles from the exchanges
+//	market/oracle              price sources: http, pyth, chainlink, uniswapV2, recorded, simulated
+//	market/oracle/hermestest   a simulated Pyth server, for tests
+//	market/oracle/moment       parses the times that sources report
+//	market/oracle/remote       failures, backoff and streams of remote sources
+//	market/oracle/series       plays recorded prices
+//
+//	config                     the configuration, derived from the manifest
+//	config/agentspec           the checks of a spec that the operator shares
+//	config/manifest            reads a manifest, or the mission's TOML file
+//	config/proof               the request for a proof of a user's specs, and its result
+//	explain                    pure: the wording of reasons, anomalies and ticks
+//
+//	core                       pure: the tick, from observation and verdicts to state and decision
+//	core/contract              pure: the streams between the daemon and the nine specs
+//	core/guard                 pure: freshness, profit, failure echo, cooldown, risk
+//	core/maxloss               pure: the most that a day can cost
+//	core/reason                pure: the reason codes
+//	core/signal                pure: the built-in signal
+//	core/solver                pure: break-even price and trade size after all costs
+//
+//	tau                        pure: the interface of spec engines, and the embedded engine
+//	tau/lang                   pure: the Tau language: parser, checker, evaluator
+//	tau/lang/langtest          random specs, for tests
+//	tau/process                runs the user's Tau binary
+//	tau/process/double         a stand-in for the Tau binary, for tests
+//	tau/shadow                 compares two engines
+//
+//	sys/credential             credentials, and where each may be sent
+//	sys/durable                replaces a file atomically
+//	sys/evm                    JSON-RPC and amounts of EVM chains
+//	sys/httpx                  the hardened HTTP client, server limits and root certificates
+//	sys/logging                the log
+//	sys/sandbox                Landlock and seccomp for programs that the daemon does not trust
+//	sys/terminal               escapes untrusted text where it is printed
+//
+//	lease                      leader election and fencing
+//	ledger                     records, hash chain, Merkle tree, proofs, backup
+//	fixed                      pure: money as 64 bits of 1e-9 units; overflow is an error
 package daemon

@@ -5,7 +5,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
-	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 )
 
 // specsProven returns the condition about the specs that spec.engine.specs currently names.

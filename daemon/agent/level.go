@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/taudaemon/taudaemon/daemon/lease"
-	"github.com/taudaemon/taudaemon/daemon/logging"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
 // logLevel is the log's level: the one that the operator sets on the Lease, or else the daemon's

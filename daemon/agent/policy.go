@@ -4,11 +4,11 @@ import (
 	"context"
 	"os"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/policy"
 )
 
 // pollPolicy returns loop.Parts.Policy, which is nil unless the agent is Live and in a cluster. It

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/oracle"
-	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
 // Preflight runs the preflight once, for an agent whose ledger has that state. No daemon may be

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/durable"
-	"github.com/taudaemon/taudaemon/daemon/logging"
-	"github.com/taudaemon/taudaemon/daemon/proof"
 	"github.com/taudaemon/taudaemon/daemon/prove"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 )
 
 // proofRequest returns the request for a proof of the agent's specs with its limits.

@@ -6,8 +6,8 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 func TestAProgramIsDeniedThePortOfListen(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/taudaemon/taudaemon/daemon/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 )
 

@@ -6,11 +6,11 @@ import (
 	"math"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
 // candleFeed makes one tick of each candle. The tick comes when the next candle opens, so a gap is

@@ -1,8 +1,8 @@
 package backtest
 
 import (
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
 // Kind is the format of a recording.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 )
 
 // TestTheShippedSeriesAsCandles runs the daily closes of the S&P 500 as candles of one day each.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // Credential is a credential that the configuration names.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // Machine holds the settings that belong to the machine that runs an agent, and not to the agent.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // KrakenHost is where Kraken's keys may be sent if their Secret has no allowed-hosts.

@@ -1,8 +1,8 @@
 package core
 
 import (
+	"github.com/taudaemon/taudaemon/daemon/core/maxloss"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/maxloss"
 )
 
 // This file holds the complete rule for capital. An agent trades Params.Capital plus its own gains

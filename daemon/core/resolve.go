@@ -8,7 +8,7 @@ import (
 )
 
 // This file holds the terms of a manual resolution: the user states the outcome of an order whose
-// status the venue does not report. execution/unresolved.go decides which order may be resolved.
+// status the venue does not report. loop/execution/unresolved.go decides which order may be resolved.
 //
 //  1. The statement is validated against the order, and recorded as its final outcome, with the
 //     user's name. Nothing is burned for a trade whose proceeds only the user has stated.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 )
 
 // FuzzRecordBody checks that no boot, tick, step or outcome of a forged ledger causes a panic when

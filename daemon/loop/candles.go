@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
 // Candles delivers closed candles, from an exchange or from a file.

@@ -14,14 +14,14 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
-	candles "github.com/taudaemon/taudaemon/daemon/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	candles "github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/candletest"

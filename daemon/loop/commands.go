@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
 )
 
 // Commands have two sources. Operator commands are desired state, stored on the Lease. Manual

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/execution"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
 // InputTime returns how long after a tick's start the specs must have their inputs.

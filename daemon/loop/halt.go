@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/execution"
+	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
 // HaltReason is a machine-readable code for why the daemon is halted. It appears in reports.

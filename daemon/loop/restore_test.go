@@ -10,7 +10,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/controllers/witness"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 

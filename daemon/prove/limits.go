@@ -3,8 +3,8 @@ package prove
 import (
 	"fmt"
 
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/proof"
 )
 
 // Limits are the settings that a proof is made for.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/lease"
-	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
 // Snapshot is the daemon's state after a tick, as the server shows it. Do not modify what it points

@@ -3,8 +3,8 @@ package strategy
 import (
 	"slices"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
 // Bar is a closed candle, or the aggregate of the prices of some ticks. The open time of the latter

@@ -19,7 +19,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/config/samples/strategies"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // silenceLimit is how long a program may stay silent after a request before it is restarted. The

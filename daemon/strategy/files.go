@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // systemFiles are what interpreters read besides sandbox.System: users, name resolution, root

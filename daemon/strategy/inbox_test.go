@@ -18,8 +18,8 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 const token = "a-token-of-enough-characters"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
 )
 
 // This file persists a pushed flat until a tick has consumed it, even across a restart. Its sender

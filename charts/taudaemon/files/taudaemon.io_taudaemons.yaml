@@ -2872,7 +2872,7 @@ spec:
                           bandWindow is the length, in ticks, of the moving average that the price is compared with.
                           Default: 20.
                         format: int32
-                        maximum: 1024
+                        maximum: 256
                         minimum: 1
                         type: integer
                       minVolume:
@@ -2901,7 +2901,7 @@ spec:
                           trendWindow: the trend is up if the price is higher than it was this many ticks ago. 0: always
                           up. Default: 1.
                         format: int32
-                        maximum: 1024
+                        maximum: 256
                         minimum: 0
                         type: integer
                       volumeWindow:
@@ -2909,7 +2909,7 @@ spec:
                         description: 'volumeWindow: ticks over which volume is summed.
                           Default: 1.'
                         format: int32
-                        maximum: 1024
+                        maximum: 256
                         minimum: 1
                         type: integer
                     type: object

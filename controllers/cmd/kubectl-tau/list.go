@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // screen is the space for a list, in columns and lines. 0 means unlimited, as for a file.

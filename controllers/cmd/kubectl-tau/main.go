@@ -32,7 +32,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/daemon/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // version is set at link time: -X main.version=...

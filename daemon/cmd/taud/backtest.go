@@ -16,10 +16,10 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/backtest"
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 )
 
 type backtestFlags struct {

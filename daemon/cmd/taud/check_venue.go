@@ -11,10 +11,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/preflight"
-	"github.com/taudaemon/taudaemon/daemon/replay"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/report"
-	"github.com/taudaemon/taudaemon/daemon/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
 // checkVenue prints the preflight, and returns a wrongError if it failed.

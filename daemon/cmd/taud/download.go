@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/taudaemon/taudaemon/daemon/candle/exchange"
+	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 )
 
 func downloadCommand() *cobra.Command {

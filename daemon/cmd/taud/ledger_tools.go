@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 func proveCommand() *cobra.Command {

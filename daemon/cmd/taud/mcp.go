@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/mcp"
+	"github.com/taudaemon/taudaemon/daemon/report/mcp"
 )
 
 // proposalWait is how long a proposal waits for its tick. MCP clients commonly time out after 60 s.

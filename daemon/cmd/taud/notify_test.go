@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/taudaemon/taudaemon/daemon/credential"
 	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted runs taud as systemd would.

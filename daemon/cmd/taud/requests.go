@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
+	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 )
 
 const requestHelp = "\n\nThe request is queued in the agent's data folder, where the daemon picks it up. In a pod, run:\n" +

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	requests "github.com/taudaemon/taudaemon/daemon/command"
-	"github.com/taudaemon/taudaemon/daemon/proof"
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
+	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	requests "github.com/taudaemon/taudaemon/daemon/command"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
+	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )

@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/daemon/config/proof"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
-	"github.com/taudaemon/taudaemon/daemon/proof"
 	"github.com/taudaemon/taudaemon/daemon/prove"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )

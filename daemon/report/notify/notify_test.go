@@ -14,7 +14,7 @@ import (
 
 	"github.com/go-logr/logr/funcr"
 
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 const hidden = "T000/B000/s3cr3t"

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // binary identifies the binary's file. Size and time are compared before each start. The digest

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // child is one process of the binary, in a folder of its own.

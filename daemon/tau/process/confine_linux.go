@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/taudaemon/taudaemon/daemon/sandbox"
+	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // The binary is third-party code that runs as the daemon's user, next to mounted credentials. It is

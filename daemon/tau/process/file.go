@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/durable"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 

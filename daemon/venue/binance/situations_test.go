@@ -9,7 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/preflight"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
 
 func TestPercentFilterFollowsTheReferencePrice(t *testing.T) {

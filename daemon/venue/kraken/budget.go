@@ -3,7 +3,7 @@ package kraken
 import (
 	"context"
 
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 

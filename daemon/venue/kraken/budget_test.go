@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 func TestTheKeysOwnerLimitsBuysAndNoSell(t *testing.T) {

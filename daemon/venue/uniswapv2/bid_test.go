@@ -6,8 +6,8 @@ import (
 
 	"github.com/ethereum/go-ethereum/common"
 
-	"github.com/taudaemon/taudaemon/daemon/evm"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 )
 
 func TestTheBidIsTheAveragePriceOfTheSwap(t *testing.T) {

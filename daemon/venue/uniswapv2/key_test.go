@@ -16,8 +16,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/credential"
-	"github.com/taudaemon/taudaemon/daemon/evm"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 )
 
 func TestKeysAreReadFromFilesAndNeverShown(t *testing.T) {

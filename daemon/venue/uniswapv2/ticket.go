@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"math/big"
 
-	"github.com/taudaemon/taudaemon/daemon/evm"
+	"github.com/taudaemon/taudaemon/daemon/sys/evm"
 )
 
 // ticket holds the inputs of an order's transaction other than the order. Package core calls its

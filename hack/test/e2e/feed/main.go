@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 )
 
 func main() {

@@ -13,8 +13,8 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/oracle"
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 )
 
 func at(ms int64) func() time.Time { return func() time.Time { return time.UnixMilli(ms) } }

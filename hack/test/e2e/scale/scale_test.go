@@ -26,7 +26,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers"
-	riskpolicy "github.com/taudaemon/taudaemon/daemon/policy"
+	riskpolicy "github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )

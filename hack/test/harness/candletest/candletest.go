@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/taudaemon/taudaemon/daemon/candle"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
 )
 
 // Exchange is an http.Handler for the candle endpoints of all four exchanges.

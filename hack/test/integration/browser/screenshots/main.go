@@ -26,7 +26,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	"github.com/taudaemon/taudaemon/daemon/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/page"
 	"github.com/taudaemon/taudaemon/hack/test/integration/browser"

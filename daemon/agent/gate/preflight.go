@@ -1,0 +1,138 @@
+package gate
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+)
+
+// This file holds the rule for when the preflight runs:
+//
+//  1. It runs just before a tick, so that tick may already buy. It has a deadline of its own.
+//  2. It never runs while a position is held or an order may be open. So no exit waits for it, or
+//     competes with it for the venue's rate limit.
+//  3. Buys are blocked until it has passed. A failure is repeated with exponential backoff.
+//  4. After it has passed, it runs again only if a fill pays more than the configured fee.
+
+const (
+	// The backoff keeps repeated preflights within the lowest rate limit of Kraken.
+	firstPreflightPause = 10 * time.Second
+	maxPreflightPause   = time.Minute
+)
+
+// Preflight is the gate of the preflight.
+type Preflight struct {
+	parts *loop.Parts
+	venue venue.Venue
+	// required is true in mode Live. Without it, the gate only warns about fees.
+	required bool
+	// outage is true if the last tick lacked the balances or fresh prices.
+	outage bool
+	progress
+}
+
+// progress is what a fill with too high a fee resets.
+type progress struct {
+	result preflight.Result
+	// feePaid is the warning about the last fill that paid too much, if there was one.
+	feePaid preflight.Result
+	passed  bool
+	// retryAt is by Clock.Boot.
+	retryAt, pause time.Duration
+}
+
+// newPreflight returns the gate, and lets it see the venue, the ticks and the fills.
+func newPreflight(parts *loop.Parts) *Preflight {
+	p := &Preflight{parts: parts, required: parts.Config.Mode == config.ModeLive}
+	newVenue := parts.NewVenue
+	parts.NewVenue = func(s *core.State) (_ venue.Venue, err error) {
+		p.venue, err = newVenue(s)
+		return p.venue, err
+	}
+	// It comes first, so that the other observers report what it has found.
+	parts.Observers = slices.Insert(parts.Observers, 0, loop.Observer{Tick: p.noteOutage, Outcome: p.checkFees})
+	return p
+}
+
+// Result returns the last preflight's checks, and whether buys wait for one that passes.
+func (p *Preflight) Result() (checks preflight.Result, due bool) {
+	return p.result, p.required && !p.passed
+}
+
+// Block implements loop.Gate.
+func (p *Preflight) Block() core.Block {
+	if _, due := p.Result(); due {
+		return core.Block{Code: reason.PreflightNotPassed}
+	}
+	return core.Block{}
+}
+
+func (p *Preflight) noteOutage(e *loop.TickEvent) {
+	p.outage = e.Obs.Account.Err != "" || !e.Decision.Facts.Fresh.OK
+}
+
+// Prepare implements loop.SlowGate. It runs the preflight if that is due.
+func (p *Preflight) Prepare(ctx context.Context, s loop.Status) {
+	parts := p.parts
+	if !p.required || p.passed || parts.Clock.Boot() < p.retryAt {
+		return
+	}
+	if len(p.result) > 0 && p.outage {
+		return // it would fail again, and an outage must not lengthen the backoff
+	}
+	if parts.Leadership.Margin() <= 0 || parts.Leadership.Commands().Halt != "" {
+		return // the key may be another daemon's by now
+	}
+	agent := preflight.Agent{Params: &s.Boot.Params, State: s.State, MS: parts.Clock.Wall().UnixMilli()}
+	priceCtx, cancel := parts.Clock.WithTimeout(ctx, parts.InputTime())
+	agent.Quotes = parts.Check(priceCtx, agent.MS, make([]bool, len(parts.Config.Oracle.Sources)))
+	cancel()
+	parts.Leadership.Progress()
+	venueCtx, cancel := parts.Clock.WithTimeout(ctx, parts.Config.Tick.Deadline)
+	defer cancel()
+	result := append(preflight.Live(venueCtx, agent, p.venue), p.feePaid...)
+	parts.Leadership.Progress()
+	if ctx.Err() != nil {
+		return // the daemon is stopping
+	}
+	p.log(result)
+	p.result, p.passed = result, result.Passed()
+	p.retryAt = parts.Clock.Boot() + p.pause
+	p.pause = min(max(2*p.pause, firstPreflightPause), maxPreflightPause)
+}
+
+// log logs a result, unless its verdicts are those of the last one.
+func (p *Preflight) log(r preflight.Result) {
+	switch {
+	case slices.EqualFunc(r, p.result, func(a, b preflight.Check) bool { return a.Name == b.Name && a.Verdict == b.Verdict }):
+	case !r.Passed():
+		logging.Warn(p.parts.Log, "the preflight failed; buys are denied until it passes", "findings", r.Summary())
+	case r.Has(preflight.Warn):
+		logging.Warn(p.parts.Log, "the preflight passed with warnings", "findings", r.Summary())
+	default:
+		p.parts.Log.Info("the preflight passed", "findings", r.Summary())
+	}
+}
+
+// checkFees warns about a fill that paid more than the configured fee. The account's fee may have
+// risen, so the next buy waits for another preflight.
+func (p *Preflight) checkFees(_ venue.Order, out *core.Outcome) {
+	for _, f := range out.Fills {
+		warning, tooHigh := preflight.FillFee(p.parts.Config.Params.Costs, out.Side, f)
+		if !tooHigh {
+			continue
+		}
+		logging.Warn(p.parts.Log, warning.Text)
+		if p.required {
+			p.progress = progress{result: preflight.Result{warning}, feePaid: preflight.Result{warning}}
+		}
+	}
+}

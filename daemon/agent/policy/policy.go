@@ -1,0 +1,138 @@
+package policy
+
+import (
+	"context"
+	"reflect"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-logr/logr"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+const (
+	// Interval is the time between two reads, and the timeout of each.
+	Interval = 5 * time.Second
+	// Validity is how long a copy permits buys after its request was sent.
+	Validity = 30 * time.Second
+)
+
+// Options configure a Poller.
+type Options struct {
+	// Get reads the policy from the API server. Its error is NotFound if there is none.
+	Get func(context.Context) (*v1alpha1.RiskPolicy, error)
+	// Agent is the resource that the daemon runs. OwnSpecs is as for agentspec.Violations.
+	Agent    *v1alpha1.TauDaemon
+	OwnSpecs bool
+	// Required blocks buys while there is no policy.
+	Required bool
+	// Now is the loop's Clock.Boot.
+	Now func() time.Duration
+	Log logr.Logger
+}
+
+// Poller implements loop.Policy.
+type Poller struct {
+	o       Options
+	latest  atomic.Pointer[loop.PolicyCopy]
+	changed chan struct{}
+}
+
+// NewPoller returns a Poller that has no copy yet.
+func NewPoller(o Options) *Poller {
+	p := &Poller{o: o, changed: make(chan struct{}, 1)}
+	p.latest.Store(&loop.PolicyCopy{})
+	return p
+}
+
+// Latest implements loop.Policy.
+func (p *Poller) Latest() loop.PolicyCopy { return *p.latest.Load() }
+
+// Changed implements loop.Policy.
+func (p *Poller) Changed() <-chan struct{} { return p.changed }
+
+// Run polls at once, and then every Interval until ctx is done.
+func (p *Poller) Run(ctx context.Context) {
+	ticker := time.NewTicker(Interval)
+	defer ticker.Stop()
+	for {
+		p.Poll(ctx)
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+	}
+}
+
+// Poll reads the policy once. After a failure, the last copy stays until it expires. Poll must not
+// be called concurrently.
+func (p *Poller) Poll(ctx context.Context) {
+	request, cancel := context.WithTimeout(ctx, Interval)
+	defer cancel()
+	last, sent := p.Latest(), p.o.Now()
+	next := loop.PolicyCopy{Expires: sent + Validity}
+	switch found, err := p.o.Get(request); {
+	case err == nil:
+		next.Policy, next.Violation = p.judge(found)
+	case apierrors.IsNotFound(err) && p.o.Required:
+		next.Policy = &core.Policy{Verdict: core.PolicyRequired}
+	case apierrors.IsNotFound(err):
+		next.Policy = &core.Policy{Verdict: core.PolicyAbsent}
+	case ctx.Err() != nil:
+		return // the daemon is stopping
+	default:
+		next, next.Err = last, err
+	}
+	p.latest.Store(&next)
+	switch {
+	case next.Err != nil && last.Err == nil:
+		logging.Warn(p.o.Log, "reading the RiskPolicy failed; buys are denied without a valid copy", "error", next.Err.Error())
+	case next.Err == nil && last.Err != nil:
+		p.o.Log.Info("the RiskPolicy can be read again")
+	}
+	if !reflect.DeepEqual(next.Policy, last.Policy) {
+		select {
+		case p.changed <- struct{}{}:
+		default:
+		}
+	}
+}
+
+// judge returns the policy as it applies to the agent, and its violations in one line.
+func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violation string) {
+	judged = &core.Policy{
+		UID: string(found.UID), Generation: found.Generation, KillSwitch: core.KillSwitch(found.KillSwitch()),
+		Limits: limits(&found.Spec.Limits), Verdict: core.PolicyCompliant,
+		Untrusted: !agentspec.TrustsPrices(&p.o.Agent.Spec, &found.Spec.Limits),
+	}
+	if a := found.Spec.Allocation(p.o.Agent.Name); a != nil {
+		capital, _ := fixed.Parse(string(a.Capital)) // a malformed one is a violation
+		judged.Allocation = core.PolicyAllocation{Market: string(a.Market), Secret: a.SecretRef.Name, Capital: capital}
+	}
+	if err := agentspec.Violations(p.o.Agent, p.o.OwnSpecs, &found.Spec).Err(agentspec.Origin{}); err != nil {
+		judged.Verdict, violation = core.PolicyViolated, strings.ReplaceAll(err.Error(), "\n", "; ")
+	}
+	judged.Clip()
+	return judged, violation
+}
+
+func limits(l *v1alpha1.PolicyLimits) core.PolicyLimits {
+	exchanges := make([]string, len(l.Exchanges))
+	for i, e := range l.Exchanges {
+		exchanges[i] = string(e)
+	}
+	return core.PolicyLimits{
+		MaxDailyLossBps: l.MaxDailyLossBps, StopLossBps: l.StopLossBps, SlippageBps: l.SlippageBpsLimit,
+		EmergencySlippageBps: l.EmergencySlippageBps, MaxTotalLossBps: l.MaxTotalLossBps,
+		MaxPriceAgeMS: int32(l.MaxPriceAge.Value().Milliseconds()), RequireExchangeStop: l.RequireExchangeStop, Exchanges: strings.Join(exchanges, ","),
+	}
+}

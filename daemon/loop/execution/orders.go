@@ -1,0 +1,346 @@
+package execution
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+// This file holds the complete rule for an order whose response was lost:
+//
+//  1. The order is recorded as Ambiguous and stays open. The agent is quarantined until the status
+//     is known.
+//  2. No other order is submitted. If an exit is pending, each tick cancels an open buy or an
+//     expired sell, if the venue supports that.
+//  3. The order is polled at every tick, and between ticks with exponential backoff. If a Uniswap
+//     node does not know a sell or a burn, the same transaction is rebroadcast; it can execute only
+//     once. No other order is ever resubmitted.
+//  4. The final status is booked. "Not found" is final only after the order has expired, because
+//     until then it may still be in flight. Execution waits for venue.MaxSkew past the expiry. A
+//     venue's package may wait longer before it reports NotFound: see its doc.go.
+//
+// If the process dies meanwhile, the next one finds the open order in the ledger and resumes at
+// step 2. It also reconciles orders that the ledger may be missing: see Reconcile.
+// If the process died before step 1 and the venue now reports a status, no quarantine starts.
+//
+// A manual release does not resolve the order. If the venue never responds, the agent cannot sell
+// until the user states the outcome: see unresolved.go.
+
+// startupReconciliation tracks the orders, other than the open intent, that a previous process may
+// have submitted. Only the venue can resolve them.
+type startupReconciliation struct {
+	// fallback is the ID of a fallback exit that may have been submitted; empty if there is none.
+	fallback string
+	// until is the Unix time in milliseconds until which a previous process's order may still be in
+	// flight.
+	until int64
+	// intent is the ID of a buy that a previous process left open while flat. The fallback exit
+	// that its outcome authorizes may have been submitted too.
+	intent string
+	// since is the Unix time in milliseconds from which the ledger may be missing orders; 0 if it
+	// is complete. known holds the order IDs that the ledger has since then.
+	since int64
+	known []string
+	// listUntil is the Unix time in milliseconds until which the list may still gain an order.
+	listUntil int64
+	// unrecorded is the start of the ID of an order that requires a halt: see Unrecorded.
+	unrecorded string
+	// why is the last error from listing the venue's orders.
+	why string
+}
+
+// Reconcile begins startup reconciliation, which Poll then advances. A graceful shutdown leaves
+// nothing to reconcile, unless a buy is open: an even earlier process may have sold its fills. With
+// incomplete, the ledger may lack orders, as one that was restored from a backup may: see
+// replay.Replayer.MayLackOrders. All orders since the last outcome are then listed, if the venue
+// supports that.
+func (e *Executor) Reconcile(r *replay.Replayer, incomplete bool) {
+	s := &e.startup
+	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
+	if r.Stopped && !buying {
+		return
+	}
+	s.until = e.Clock.Wall().Add(e.fallbackLife() + venue.MaxSkew).UnixMilli()
+	if exit := r.State.Fallback; exit != nil {
+		s.fallback = exit.ID
+	} else if buying {
+		s.intent = r.State.Open.ID
+	}
+	if _, lists := e.Venue.(venue.OrderLister); lists && (incomplete || r.Incomplete) {
+		s.since, s.known, s.why = r.SettledMS+1, slices.Clone(r.OrderIDs), "an order may not be listed yet"
+		if s.intent != "" { // the write that failed may be the only record of this ID
+			s.known = append(s.known, core.FallbackID(s.intent))
+		}
+		if e.Params.StopOffsetBps > 0 || r.State.Stop() != nil {
+			s.listUntil = max(s.until, e.Clock.Wall().Add(venue.ListsLag).UnixMilli())
+		}
+	}
+}
+
+// resolved notes that order id has an outcome, which authorizes exit. If a previous process left
+// that order open, the exit may have been submitted too and must be reconciled next.
+func (s *startupReconciliation) resolved(id string, exit *core.FallbackExit) {
+	if id == s.intent && exit != nil {
+		s.fallback, s.intent = exit.ID, ""
+	}
+}
+
+// Reconciling describes the orders still being reconciled, excluding the open intent. It is empty
+// once startup reconciliation is complete.
+func (e *Executor) Reconciling() string {
+	s := &e.startup
+	var open []string
+	if s.fallback != "" {
+		open = append(open, "exit "+s.fallback)
+	}
+	if s.since != 0 {
+		open = append(open, fmt.Sprintf("orders since %d: %s", s.since, s.why))
+	}
+	return strings.Join(open, "; ")
+}
+
+// Reply collects the venue's responses during one poll.
+type Reply struct {
+	// Account holds the balances. Only Observe fetches them.
+	Account core.Account
+
+	fallback, open *venue.OrderStatus // nil if not queried
+	verification   *verification      // nil if not queried
+	listed         bool               // orders or ordersErr is the response
+	orders         []string
+	ordersErr      error
+}
+
+// query queries every unresolved order: a fallback exit that may have been submitted, then the
+// open intent, then the list of all orders if the ledger may lack one. That list is expensive, so it
+// is read only when it can gain no more orders. It writes no record.
+func (e *Executor) query(ctx context.Context) (r Reply) {
+	if e.startup.fallback != "" && e.State.Fallback != nil {
+		status := e.Venue.Query(ctx, fallbackOrder(e.State.Fallback, e.State.Fallback.Qty, 0))
+		r.fallback = &status
+	}
+	if e.State.Open != nil {
+		r.open = new(e.readOpen(ctx))
+	}
+	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 && e.Clock.Wall().UnixMilli() >= e.startup.listUntil {
+		r.listed = true
+		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
+	}
+	return r
+}
+
+// Observe fetches order statuses and balances for a tick. It records nothing, so it may run
+// concurrently with other reads. Pass the result to Apply.
+func (e *Executor) Observe(ctx context.Context) Reply {
+	r := e.query(ctx)
+	r.Account = e.readAccount(ctx)
+	if e.State.Stop() != nil && r.open.Result == core.Pending && r.Account.Err == "" && r.Account.Base < e.State.Position.Qty {
+		r.open = new(e.queryOpen(ctx)) // the stop may have filled between the two requests
+	}
+	r.verification = e.verify(ctx)
+	return r
+}
+
+// SetPrice gives a simulated venue the price that a quorum agrees on, if there is one.
+func (e *Executor) SetPrice(fresh *guard.FreshnessResult) {
+	if v, ok := e.Venue.(venue.Simulator); ok && fresh.OK {
+		v.SetPrice(fresh.Median, fresh.Median+fresh.Spread)
+	}
+}
+
+// Poll queries unresolved orders and records any changes.
+func (e *Executor) Poll(ctx context.Context) error {
+	r := e.query(ctx)
+	return e.Apply(&r)
+}
+
+// Apply records the venue's responses and advances startup reconciliation.
+func (e *Executor) Apply(r *Reply) error {
+	s := &e.startup
+	if open := e.State.Open; open != nil && r.open != nil {
+		err := e.recordStatus(open, *r.open, queried)
+		s.resolved(open.ID, e.State.Fallback)
+		if err != nil {
+			return err
+		}
+	}
+	if r.fallback != nil {
+		if err := e.applyFallbackStatus(*r.fallback); err != nil {
+			return err
+		}
+	}
+	if exit := e.State.Fallback; exit == nil || exit.ID != s.fallback {
+		s.fallback = ""
+	}
+	if r.listed {
+		e.compareOrders(r)
+	}
+	return nil
+}
+
+// applyFallbackStatus records the status of a fallback exit that a previous process may have
+// submitted. The order is short-lived, so only a final status is recorded. That is deferred while a
+// buy is open, because the exit sold that buy's fills.
+func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
+	exit, open := e.State.Fallback, e.State.Open
+	if exit == nil || open != nil && open.Side == core.Buy {
+		return nil
+	}
+	e.note(&e.lastFallback, exit.ID, &status)
+	var sold int64
+	for _, f := range status.Fills {
+		sold += int64(f.Qty)
+	}
+	switch {
+	case status.Result == core.NotFound && e.Clock.Wall().UnixMilli() > e.startup.until:
+		e.startup.fallback = "" // it was never submitted
+	case !status.Result.Final() || status.Result == core.NotFound:
+	case sold > int64(e.State.Position.Qty):
+		e.Raise(core.SettlementMismatch,
+			fmt.Sprintf("exit %s sold %s, but the ledger's position is %s", exit.ID, fixed.Value(sold), e.State.Position.Qty))
+	default:
+		e.Log.Info("a fallback exit was submitted after the ledger failed", "id", exit.ID, "result", string(status.Result))
+		err := e.record(&core.Outcome{Intent: exit.Seq, ID: exit.ID, Side: core.Sell}, fallbackOrder(exit, exit.Qty, 0), status)
+		// A previous process may have received the same status, failed to record it, and submitted
+		// the exit that it authorizes. So that exit is reconciled next. If the ledger fails now,
+		// this process does not submit it either.
+		e.startup.fallback = ""
+		if next := e.State.Fallback; next != nil {
+			e.startup.fallback, e.startup.known = next.ID, append(e.startup.known, next.ID)
+		}
+		return err
+	}
+	return nil
+}
+
+// compareOrders checks the venue's order list against the ledger. An order that the ledger lacks
+// starts a manual quarantine, or with an exchange stop requires a halt. Its ID is the venue's own
+// text, so too little of it is quoted to hold a credential.
+func (e *Executor) compareOrders(r *Reply) {
+	s := &e.startup
+	if r.ordersErr != nil {
+		s.why = r.ordersErr.Error()
+		return
+	}
+	for _, id := range r.orders {
+		switch {
+		case slices.Contains(s.known, id):
+		case s.listUntil != 0:
+			s.unrecorded = fmt.Sprintf("%.8q", id)
+		default:
+			e.Raise(core.OrderUnrecorded,
+				fmt.Sprintf("the venue has an order whose ID begins with %.8q, which the ledger lacks after a restore, a torn tail or a takeover", id))
+		}
+	}
+	if s.unrecorded == "" {
+		s.since, s.known, s.why = 0, nil, ""
+	}
+}
+
+// call is the kind of request that a venue responded to.
+type call int
+
+const (
+	submitted call = iota // submitting the order
+	queried               // querying or cancelling it
+)
+
+// interpret normalizes a response about the open intent, and reports whether it has anything new to
+// record. "Not found" is final only after the order's expiry, because it may still be in flight. In
+// response to the submission itself, "not found" is Ambiguous and not a rejection.
+func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call) (venue.OrderStatus, bool) {
+	stop := open.Trigger > 0
+	gone := !stop || e.stopGone(open, status.Result)
+	switch status.Result {
+	case core.Filled, core.Partial, core.Rejected, core.Cancelled, core.Dust, core.Pending, core.Ambiguous:
+	case core.NotFound:
+		if c == submitted {
+			status.Result, status.Reason = core.Ambiguous, "the venue cannot find the order that was just submitted: "+status.Reason
+			break
+		}
+		if e.mayStillArrive(open) || !gone {
+			return status, false
+		}
+	default:
+		status.Reason = fmt.Sprintf("the venue returned the unknown result %q: %s", status.Result, status.Reason)
+		status.Result = core.Ambiguous
+	}
+	known := e.outcomes[open.ID] && open.Ambiguous == (status.Result == core.Ambiguous)
+	if open.Stop.State == core.StopWorking { // a failed query does not change that
+		known = true
+	}
+	return status, status.Result.Final() || len(status.Fills) > 0 || !known
+}
+
+// mayStillArrive reports whether the venue would still accept the order if it arrived now.
+func (e *Executor) mayStillArrive(open *core.Intent) bool {
+	return e.Clock.Wall().UnixMilli() <= open.Expires+venue.MaxSkew.Milliseconds()
+}
+
+// recordStatus records a response about the open intent, unless it has nothing new.
+func (e *Executor) recordStatus(open *core.Intent, status venue.OrderStatus, c call) error {
+	status, changed := e.interpret(open, status, c)
+	e.note(&e.lastOpen, open.ID, &status)
+	if !changed {
+		return nil
+	}
+	if err := e.record(&core.Outcome{Intent: open.Seq, ID: open.ID, Side: open.Side}, venue.OrderOf(open), status); err != nil {
+		return err
+	}
+	if e.outcomes[open.ID] = true; status.Result.Final() {
+		delete(e.outcomes, open.ID)
+	}
+	return nil
+}
+
+// complete fills in an outcome from the venue's response, and returns the resulting state. If a
+// position remains, the outcome authorizes a fallback exit.
+func (e *Executor) complete(out *core.Outcome, o venue.Order, status venue.OrderStatus) (core.State, error) {
+	if status.Result == core.Dust && (o.Side != core.Sell || o.Qty < e.State.Position.Qty) {
+		status.Result = core.Rejected // only a whole position is dust; a part can be sold with the rest
+	}
+	out.Result, out.Fills, out.Gas, out.Reason, out.Replay = status.Result, status.Fills, status.Gas, status.Reason, status.Replay
+	if out.Stop = o.Trigger > 0; out.Stop {
+		out.WouldTrigger, out.Transient = status.WouldTrigger, status.Transient
+	}
+	out.Clip()
+	next, err := core.ApplyOutcome(*e.State, out)
+	if err != nil {
+		return next, err
+	}
+	token := ""
+	if v, ok := e.Venue.(venue.ResendTokens); ok && next.Position.Qty > 0 {
+		token = v.Next(o, status)
+	}
+	out.Fallback, err = core.AuthorizeExit(e.Params, e.State, &next, out, token)
+	next.Fallback = out.Fallback
+	return next, err
+}
+
+// record commits an outcome. The in-memory state is updated even if the commit fails, because the
+// fallback exit needs the current position.
+func (e *Executor) record(out *core.Outcome, o venue.Order, status venue.OrderStatus) error {
+	next, err := e.complete(out, o, status)
+	if err != nil {
+		return &InconsistentError{err}
+	}
+	*e.State = next
+	seq, err := e.Commit(out)
+	if err != nil {
+		return err
+	}
+	*e.State = next.Authorized(seq)
+	if e.Log.Enabled() {
+		e.Log.Info("outcome", "side", string(out.Side), "result", string(out.Result), "id", out.ID, "fills", out.Fills, "why", out.Reason,
+			"position", next.Position.Qty.String())
+	}
+	e.OnOutcome(o, out)
+	return nil
+}

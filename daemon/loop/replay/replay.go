@@ -1,0 +1,380 @@
+// Package replay re-executes a ledger: it feeds the recorded inputs to core and the specs, and
+// checks that they reproduce each record byte for byte. The daemon uses it to recover its state at
+// startup, and anyone can use it to audit a ledger.
+//
+// A ledger that does not replay was either written by different logic or tampered with, and the
+// daemon does not continue it. Replay needs no network, venue or strategy.
+package replay
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/engine"
+	"github.com/taudaemon/taudaemon/daemon/tau"
+)
+
+// DivergedError reports a record that does not follow from the records before it.
+type DivergedError struct {
+	// Seq is the record's sequence number.
+	Seq uint64
+	// What differs.
+	What            string
+	Expected, Found string
+}
+
+// Error names the record and the difference, with both versions.
+func (e *DivergedError) Error() string {
+	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
+}
+
+// RulesError reports a ledger that was written under another version of [core.Rules]. Such a ledger
+// can be verified, but neither replayed nor continued. It is no sign of tampering.
+type RulesError struct {
+	// Seq is the boot record's sequence number, and Found is its rules version.
+	Seq   uint64
+	Found int
+}
+
+// Error names both versions and what to do.
+func (e *RulesError) Error() string {
+	return fmt.Sprintf("boot record %d was written under rules version %d, and this taud needs version %d: "+
+		"use the taud that wrote the ledger, or close its position with that taud and start a new ledger", e.Seq, e.Found, core.Rules)
+}
+
+// CheckRules returns a [*RulesError] if a boot record has another rules version. It reads no other
+// field, because their format may differ between versions.
+func CheckRules(boot *ledger.Record) error {
+	var b struct {
+		Rules int `json:"rules"`
+	}
+	if err := decode(boot, &b); err != nil {
+		return err
+	}
+	if b.Rules != core.Rules {
+		return &RulesError{boot.Seq, b.Rules}
+	}
+	return nil
+}
+
+// Replayer applies records in order, and compares each with the recomputed record byte for byte.
+// The zero value starts at an empty ledger.
+type Replayer struct {
+	// State is the core's state after the last record.
+	State core.State
+	// Boot is the current boot record, nil before the first. BootSeq is its sequence number.
+	Boot    *core.Boot
+	BootSeq uint64
+	// Last is the last tick record, nil before the first.
+	Last *core.Tick
+	// Stopped is true if the last record is a shutdown with no startup reconciliation outstanding.
+	Stopped bool
+
+	// OrderIDs are the client order IDs of the latest orders, and of the fallback exit.
+	OrderIDs []string
+	// SettledMS is the Unix time in milliseconds up to which the ledger has every order: that of the
+	// last outcome before it became incomplete.
+	SettledMS int64
+	// Incomplete is true if the ledger may lack orders, and startup reconciliation is not known to
+	// have ended since. It was restored from a backup, or a boot found it so: see MayLackOrders.
+	Incomplete bool
+
+	specs *engine.Set
+}
+
+// MayLackOrders reports whether the process that boots with b cannot rely on the records before
+// that boot to have every order. It has truncated a torn tail, or it takes over from another pod
+// that did not shut down. That pod may have traded on after its volume was moved or cloned.
+func (r *Replayer) MayLackOrders(b *core.Boot) bool {
+	return b.Torn > 0 || r.Boot != nil && r.Boot.PodUID != b.PodUID && !r.Stopped
+}
+
+// Apply replays the next record. It returns a *DivergedError if the record does not match.
+func (r *Replayer) Apply(rec *ledger.Record) (err error) {
+	// Core assumes validated parameters and a state of its own making. A forged ledger has neither.
+	defer func() {
+		if p := recover(); p != nil {
+			err = &DivergedError{rec.Seq, "values", "ones that a daemon can write", fmt.Sprint("others: ", p)}
+		}
+	}()
+	if rec.Kind == ledger.KindBoot {
+		return r.boot(rec)
+	}
+	if r.Stopped = false; r.Boot == nil {
+		return &DivergedError{rec.Seq, "kind", "boot", string(rec.Kind)}
+	}
+	switch rec.Kind {
+	case ledger.KindTick:
+		return r.tick(rec)
+	case ledger.KindStep:
+		return r.step(rec)
+	case ledger.KindOutcome:
+		return r.outcome(rec)
+	case ledger.KindSnapshot:
+		r.Incomplete = false // none is written during startup reconciliation
+		return compare(rec, core.Snapshot{Boot: r.BootSeq, State: r.State})
+	case ledger.KindShutdown:
+		var end core.Shutdown
+		if err := decode(rec, &end); err != nil {
+			return err
+		}
+		r.Stopped = end.Reconciling == ""
+		r.Incomplete = r.Incomplete && !r.Stopped
+	case ledger.KindCommand:
+		var c struct {
+			core.Command
+			Restore json.RawMessage `json:"restore"` // see ledger.Restored
+		}
+		if err := decode(rec, &c); err != nil {
+			return err
+		}
+		r.State = core.ApplyCommand(r.State, &c.Command)
+		r.Incomplete = r.Incomplete && !c.Unrecorded || c.Restore != nil
+		if c.Unrecorded { // the halt covers every order until now
+			r.SettledMS = rec.UnixMilli
+		}
+	}
+	return nil
+}
+
+func (r *Replayer) boot(rec *ledger.Record) error {
+	before := *r
+	boot, err := r.useBoot(rec)
+	if err != nil {
+		return err
+	}
+	r.State, r.SettledMS = core.ApplyBoot(r.State, boot), cmp.Or(r.SettledMS, rec.UnixMilli-1)
+	r.Stopped, r.Incomplete = false, r.Incomplete || before.MayLackOrders(boot)
+	return r.specs.Restore(r.State.Words)
+}
+
+// useBoot activates a boot record's parameters and loads its specs into the embedded engine. It
+// does not change the state.
+func (r *Replayer) useBoot(rec *ledger.Record) (*core.Boot, error) {
+	if err := CheckRules(rec); err != nil {
+		return nil, err
+	}
+	var boot core.Boot
+	if err := decode(rec, &boot); err != nil {
+		return nil, err
+	}
+	for i, spec := range boot.Specs {
+		if got := tau.Digest([]byte(spec.Text)); got != spec.Digest {
+			return nil, &DivergedError{rec.Seq, fmt.Sprintf("specs[%d].digest", i), got, spec.Digest}
+		}
+	}
+	if r.Boot == nil || r.Boot.Specs != boot.Specs { // otherwise they are compiled already
+		specs, err := engine.Embedded(boot.Specs)
+		if err != nil {
+			return nil, &DivergedError{rec.Seq, "specs", "specs that compile", err.Error()}
+		}
+		r.specs = specs
+	}
+	r.BootSeq, r.Boot = rec.Seq, &boot
+	return &boot, nil
+}
+
+// DecodeTick returns the body of a tick record. It returns a [*DivergedError] if the observation or
+// the facts are missing.
+func DecodeTick(rec *ledger.Record) (*core.Tick, error) {
+	var t core.Tick
+	switch err := decode(rec, &t); {
+	case err != nil:
+		return nil, err
+	case t.Obs == nil:
+		return nil, &DivergedError{rec.Seq, "obs", "an observation", "none"}
+	case t.Facts == nil:
+		return nil, &DivergedError{rec.Seq, "facts", "the tick's facts", "none"}
+	}
+	return &t, nil
+}
+
+func (r *Replayer) tick(rec *ledger.Record) error {
+	t, err := DecodeTick(rec)
+	if err != nil {
+		return err
+	}
+	if got, want := len(t.Obs.Quotes), len(r.Boot.Params.Freshness.MaxAgeMS); got != want {
+		return &DivergedError{rec.Seq, "obs.quotes", strconv.Itoa(want), strconv.Itoa(got)}
+	}
+	t.Obs.MS = rec.UnixMilli
+	p := &r.Boot.Params
+	facts := core.Assess(p, &r.State, t.Obs)
+	verdicts := core.Verdicts{Err: t.NoVerdict, Disagreement: t.Disagreement}
+	if t.NoVerdict == "" {
+		verdicts = r.specs.Consult(context.Background(), p, &r.State, t.Obs, &facts)
+		if verdicts.Err != "" {
+			return &DivergedError{rec.Seq, "the specs' verdicts", verdicts.Err, t.Out}
+		}
+	}
+	next, decision := core.Decide(p, r.State, t.Obs, facts, &verdicts)
+	if err := compare(rec, core.NewTick(t.Obs, &verdicts, &next, &decision)); err != nil {
+		return err
+	}
+	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), t
+	if t.Act != nil {
+		r.noteOrder(r.State.Open.ID)
+	}
+	return nil
+}
+
+func (r *Replayer) step(rec *ledger.Record) error {
+	var s core.Step
+	if err := decode(rec, &s); err != nil {
+		return err
+	}
+	if s.Obs == nil {
+		return &DivergedError{rec.Seq, "obs", "an observation", "none"}
+	}
+	for _, reading := range []core.Reading{s.Obs.First, s.Obs.Reading} {
+		if got, want := len(reading.Quotes), len(r.Boot.Params.Freshness.MaxAgeMS); got != 0 && got != want {
+			return &DivergedError{rec.Seq, "quotes of a reading", strconv.Itoa(want), strconv.Itoa(got)}
+		}
+	}
+	next, step := core.Execute(&r.Boot.Params, r.State, s.Obs)
+	if step.Idle() {
+		return &DivergedError{rec.Seq, "step", "no record, because the step does nothing", "one"}
+	}
+	if err := compare(rec, step); err != nil {
+		return err
+	}
+	if r.State = next.Named(rec.Seq, core.OrderID(rec.Leaf)); step.Act != nil {
+		r.noteOrder(r.State.Open.ID)
+	}
+	return nil
+}
+
+// keptOrderIDs bounds OrderIDs. It covers the orders that a venue whose clock is ahead of ours may
+// date after the last outcome.
+const keptOrderIDs = 32
+
+func (r *Replayer) noteOrder(id string) {
+	if !slices.Contains(r.OrderIDs, id) {
+		r.OrderIDs = append(r.OrderIDs, id)
+	}
+	if !r.Incomplete {
+		r.OrderIDs = r.OrderIDs[max(0, len(r.OrderIDs)-keptOrderIDs):]
+	}
+}
+
+// outcome replays an outcome record. Its fallback exit is recomputed only if the record has one.
+func (r *Replayer) outcome(rec *ledger.Record) error {
+	var out core.Outcome
+	if err := decode(rec, &out); err != nil {
+		return err
+	}
+	next, err := core.ApplyOutcome(r.State, &out)
+	if err != nil {
+		return &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}
+	}
+	r.noteOrder(out.ID)
+	if out.Fallback != nil {
+		out.Fallback, err = core.AuthorizeExit(&r.Boot.Params, &r.State, &next, &out, out.Fallback.ResendToken)
+		if err != nil {
+			return &DivergedError{rec.Seq, "outcome", "a fallback exit", err.Error()}
+		}
+		if err := compare(rec, out); err != nil {
+			return err
+		}
+		r.noteOrder(out.Fallback.ID)
+	}
+	if r.State = next.Authorized(rec.Seq); !r.Incomplete {
+		r.SettledMS = rec.UnixMilli
+	}
+	return nil
+}
+
+// compare compares a record's body with what it should be.
+func compare(rec *ledger.Record, want any) error {
+	b, err := core.Encode(want)
+	if err != nil {
+		return err
+	}
+	got := rec.Body()
+	if bytes.Equal(b, got) {
+		return nil
+	}
+	i := 0
+	for i < len(b) && i < len(got) && b[i] == got[i] {
+		i++
+	}
+	return &DivergedError{rec.Seq, fmt.Sprintf("body, byte %d", i+1), excerpt(b, i), excerpt(got, i)}
+}
+
+// excerpt quotes the 40 bytes on each side of offset at.
+func excerpt(b []byte, at int) string {
+	return fmt.Sprintf("%q", b[max(0, at-40):min(len(b), at+40)])
+}
+
+func decode(rec *ledger.Record, into any) error {
+	if err := json.Unmarshal(rec.Body(), into); err != nil {
+		return fmt.Errorf("record %d: %s: %w", rec.Seq, rec.Kind, err)
+	}
+	return nil
+}
+
+// Recover returns a Replayer at the ledger's head. It begins with the newest snapshot, and replays
+// all later records.
+func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
+	r := &Replayer{}
+	if found.Last == nil {
+		return r, nil
+	}
+	from := uint64(0)
+	if found.Snapshot != nil {
+		if err := r.restore(dir, found.Snapshot); err != nil {
+			return nil, err
+		}
+		from = found.Snapshot.Seq + 1
+	}
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return nil, err
+		}
+		if err := r.Apply(rec); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// restore takes the state from a snapshot, under the boot record that the snapshot names.
+func (r *Replayer) restore(dir string, at *ledger.Record) error {
+	var snap struct {
+		Boot uint64 `json:"boot"`
+	}
+	if err := decode(at, &snap); err != nil {
+		return err
+	}
+	for rec, err := range ledger.Scan(dir, snap.Boot) {
+		if err != nil {
+			return err
+		}
+		if rec.Kind != ledger.KindBoot || rec.Seq >= at.Seq {
+			return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", fmt.Sprintf("%d (%s)", rec.Seq, rec.Kind)}
+		}
+		if _, err := r.useBoot(rec); err != nil {
+			return err
+		}
+		var whole core.Snapshot // its format is known only now that the rules are checked
+		if err := decode(at, &whole); err != nil {
+			return err
+		}
+		r.State, r.SettledMS = whole.State, at.UnixMilli
+		if open := r.State.Open; open != nil {
+			r.noteOrder(open.ID)
+		}
+		if exit := r.State.Fallback; exit != nil {
+			r.noteOrder(exit.ID)
+		}
+		return r.specs.Restore(r.State.Words)
+	}
+	return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", strconv.FormatUint(snap.Boot, 10)}
+}

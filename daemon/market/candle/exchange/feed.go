@@ -1,0 +1,177 @@
+package exchange
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/market/candle"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+const (
+	// fetchDelay is the time from a close to the first request. The tick follows a second later.
+	fetchDelay = time.Second
+	// firstRetry is the first pause after a request without the candle. It grows to maxRetry.
+	firstRetry = 500 * time.Millisecond
+	maxRetry   = 30 * time.Second
+	// sparseFactor is how much further back a warm-up looks if some intervals have no row.
+	sparseFactor = 4
+)
+
+// Feed follows a market's candles. Only Run waits for the exchange, so that a slow one never delays
+// a tick or a stop check. It implements loop.LiveCandles.
+type Feed struct {
+	client  *Client
+	history int64
+	log     logr.Logger
+	arrived chan struct{}
+	// seen is the open time of the newest candle of earlier runs, or 0.
+	seen int64
+	// retry is the last pause, or 0 after a success. Only the polling goroutine uses it.
+	retry time.Duration
+
+	mu sync.Mutex // guards the fields below; times are Unix milliseconds
+	// started is the time of the first poll that ended, and newest the open time of the newest
+	// closed candle. Both are 0 before.
+	started, newest int64
+	pending         []candle.Candle
+	failure         error // of the last poll
+	// reported is the number of the last interval in which Closed reported an overdue candle.
+	reported int64
+}
+
+// NewFeed returns a feed whose first delivery has a warm-up of history candles, and every candle
+// after the open time seen. That is in Unix milliseconds, and 0 for a new ledger.
+func NewFeed(c *Client, history, seen int64, log logr.Logger) *Feed {
+	return &Feed{client: c, history: history, seen: seen, log: log, arrived: make(chan struct{}, 1)}
+}
+
+// Run polls until ctx is done.
+func (f *Feed) Run(ctx context.Context) {
+	for {
+		begun := time.Now()
+		pause := f.Poll(ctx, begun.UnixMilli())
+		if f.retry == 0 { // the next poll is due at a close, however long this one took
+			pause -= time.Since(begun)
+		}
+		if f.client.Sleep(ctx, pause) != nil {
+			return
+		}
+	}
+}
+
+// Poll fetches the candles that have closed by the Unix time ms, and returns the pause before the
+// next poll. Calls must not overlap.
+func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
+	closed, err := f.fetch(ctx, ms)
+	f.mu.Lock()
+	if f.failure = err; f.started == 0 {
+		f.started = ms
+	}
+	if n := len(closed); n > 0 {
+		f.pending, f.newest = append(f.pending, closed...), closed[n-1].MS
+		select {
+		case f.arrived <- struct{}{}:
+		default:
+		}
+	}
+	overdue := f.overdue(ms)
+	f.mu.Unlock()
+
+	step := f.client.step
+	untilNext := time.Duration(step-ms%step)*time.Millisecond + fetchDelay
+	if !overdue {
+		f.retry = 0
+		return untilNext
+	}
+	f.retry = min(max(f.retry+f.retry/2, firstRetry), maxRetry)
+	if failure := new(remote.Failure); errors.As(err, &failure) && failure.After > 0 {
+		return max(failure.After, f.retry)
+	}
+	return min(f.retry, untilNext)
+}
+
+// fetch returns the closed candles after the newest, or the warm-up. It returns all or none of
+// them, because an old candle must not be taken for the latest.
+func (f *Feed) fetch(ctx context.Context, ms int64) ([]candle.Candle, error) {
+	step := f.client.step
+	oldest := ms - (candle.MaxMissed+2)*step
+	if f.newest != 0 { // only this goroutine writes it
+		return f.since(ctx, max(f.newest+1, oldest), ms)
+	}
+	from := ms - (f.history+2)*step
+	if f.seen != 0 {
+		from = min(from, max(f.seen+1, oldest))
+	}
+	closed, err := f.since(ctx, from, ms)
+	if wider := ms - sparseFactor*(f.history+2)*step; err == nil && int64(len(closed)) <= f.history && wider < from && !f.client.api.onlyLatest {
+		closed, err = f.since(ctx, wider, ms)
+	}
+	if n := int64(len(closed)); n > 0 && n <= f.history {
+		logging.Warn(f.log, fmt.Sprintf("strategy.history is %d, but %s has only %d earlier candles", f.history, f.client.source.Exchange, n-1))
+	}
+	return closed, err
+}
+
+func (f *Feed) since(ctx context.Context, from, ms int64) (all []candle.Candle, _ error) {
+	most := 2*(ms-from)/f.client.step + f.client.api.page // generous, for candles off the grid
+	err := f.client.read(ctx, from, ms, func(closed []candle.Candle, _ int64) error {
+		if all = append(all, closed...); int64(len(all)) > most {
+			return fmt.Errorf("expected at most %d candles since %s, found more", most, timestamp(from))
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return all, nil
+}
+
+// overdue reports whether the candle after the newest should have closed by ms.
+func (f *Feed) overdue(ms int64) bool {
+	return max(f.newest, f.seen)+2*f.client.step <= ms
+}
+
+// Arrived returns a channel that fires when Ready may have become true.
+func (f *Feed) Arrived() <-chan struct{} { return f.arrived }
+
+// Ready reports whether Closed has a new candle.
+func (f *Feed) Ready() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.ready()
+}
+
+// ready holds the warm-up back after a restart within a candle, until the next one closes.
+func (f *Feed) ready() bool { return len(f.pending) > 0 && f.newest > f.seen }
+
+// Closed returns the candles since its last call. The newest is stale if it closed more than an
+// interval before ms, or a tenth of that if it closed before the start: no backtest enters so late.
+// An overdue candle is reported once an interval, however many ticks there are.
+func (f *Feed) Closed(ms int64) (closed []candle.Candle, stale bool, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	step := f.client.step
+	if f.ready() {
+		closed, f.pending = f.pending, nil
+		closedAt, limit := f.newest+step, step
+		if closedAt < f.started {
+			limit /= 10
+		}
+		return closed, ms-closedAt > limit, nil
+	}
+	if f.started == 0 || !f.overdue(ms) || f.reported == ms/step {
+		return nil, false, nil
+	}
+	f.reported = ms / step
+	if f.failure != nil {
+		return nil, false, fmt.Errorf("the candle of %s is late: %w", f.client.source.Exchange, f.failure)
+	}
+	return nil, false, fmt.Errorf("the candle of %s is late: no later one has begun", f.client.source.Exchange)
+}

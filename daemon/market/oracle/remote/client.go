@@ -1,0 +1,127 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+)
+
+// MaxDocumentBytes is the largest response that is read.
+const MaxDocumentBytes = 64 << 10
+
+// requestTimeout applies to a caller whose ctx has no deadline.
+const requestTimeout = 30 * time.Second
+
+// LongestWait caps the delay that a server can request.
+const LongestWait = 10 * time.Minute
+
+// DefaultWait is the wait after "too many requests" without Retry-After. Hermes sends no such
+// header, and blocks the client for a minute.
+const DefaultWait = time.Minute
+
+// Get fetches a document. serverMS is the server's clock by its Date header, in Unix milliseconds.
+// It is 0 if no header gives the time of the response, and is also returned with an HTTP status
+// failure.
+func Get(ctx context.Context, client *http.Client, address string, header http.Header) (body []byte, serverMS int64, f *Failure) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	response, serverMS, f := Open(ctx, client, address, header)
+	if f != nil {
+		return nil, serverMS, f
+	}
+	defer func() { _ = response.Body.Close() }()
+	body, err := io.ReadAll(io.LimitReader(response.Body, MaxDocumentBytes+1))
+	if err != nil {
+		return nil, serverMS, Worded(err)
+	}
+	if len(body) > MaxDocumentBytes {
+		return nil, serverMS, &Failure{Code: Size, Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes)}
+	}
+	return body, serverMS, nil
+}
+
+// Open is Get without reading the body. The response has status 200, ends with ctx, and must be
+// closed.
+func Open(ctx context.Context, client *http.Client, address string, header http.Header) (*http.Response, int64, *Failure) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, 0, &Failure{Code: Connect, Detail: "the URL is not usable"}
+	}
+	request.Header.Set("Accept", "application/json")
+	request.Header.Set("User-Agent", "taud")
+	for name, values := range header {
+		request.Header[name] = values
+	}
+	response, err := client.Do(request)
+	if err != nil {
+		return nil, 0, Worded(err)
+	}
+	serverMS := serverClock(response.Header)
+	if response.StatusCode != http.StatusOK {
+		_ = response.Body.Close()
+		return nil, serverMS, statusFailure(response)
+	}
+	return response, serverMS, nil
+}
+
+// serverClock reads the Date header. It returns 0 for a cached response, whose date is stale.
+func serverClock(h http.Header) int64 {
+	if age := h.Get("Age"); age != "" && age != "0" {
+		return 0
+	}
+	date, err := http.ParseTime(h.Get("Date"))
+	if err != nil {
+		return 0
+	}
+	return date.UnixMilli()
+}
+
+// statusFailure returns the failure for a status other than 200.
+func statusFailure(r *http.Response) *Failure {
+	f := &Failure{Code: Status, Detail: fmt.Sprintf("expected 200, found %d", r.StatusCode),
+		Passing: r.StatusCode >= http.StatusInternalServerError}
+	wait, asked := retryAfter(r.Header)
+	if r.StatusCode == http.StatusTooManyRequests && !asked {
+		wait, asked = DefaultWait, true
+	}
+	if asked {
+		f.Code, f.Passing, f.After = RateLimit, false, min(max(wait, 0), LongestWait)
+	}
+	return f
+}
+
+// retryAfter reads the header Retry-After: seconds, or a date, which counts from the server's own
+// Date.
+func retryAfter(h http.Header) (wait time.Duration, ok bool) {
+	text := strings.TrimSpace(h.Get("Retry-After"))
+	if seconds, err := strconv.ParseUint(text, 10, 31); err == nil {
+		return time.Duration(seconds) * time.Second, true
+	}
+	until, err := http.ParseTime(text)
+	if err != nil {
+		return 0, false
+	}
+	now, err := http.ParseTime(h.Get("Date"))
+	if err != nil {
+		return DefaultWait, true
+	}
+	return until.Sub(now), true
+}
+
+// Worded converts an HTTP client's error to a failure that does not contain the URL.
+func Worded(err error) *Failure {
+	switch err = httpx.Cause(err); {
+	case errors.Is(err, httpx.ErrRedirect):
+		return &Failure{Code: Redirect, Detail: strings.TrimPrefix(err.Error(), "redirect: ")}
+	case errors.Is(err, context.DeadlineExceeded):
+		return &Failure{Code: Deadline}
+	}
+	return &Failure{Code: Connect, Detail: err.Error(), Passing: true}
+}

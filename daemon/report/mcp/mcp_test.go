@@ -1,0 +1,261 @@
+package mcp_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr"
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/report/history"
+	"github.com/taudaemon/taudaemon/daemon/report/mcp"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+const token = "a-token-of-enough-characters"
+
+// rig is a real loop and inbox, a status port in front of them, and an MCP client. propose does not
+// wait for a tick.
+type rig struct {
+	*agenttest.Agent
+	options mcp.Options
+	port    *httptest.Server
+	history *history.Log
+	shown   int // the records that history has
+	status  atomic.Pointer[report.Status]
+	session *sdk.ClientSession
+}
+
+func newRig(t *testing.T, spec ...string) *rig {
+	t.Helper()
+	r := &rig{
+		Agent:   agenttest.New(t, append(spec, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}\n")...),
+		history: history.New(history.Agent{Market: "ETH/USD", IntervalMillis: 1000, Inbox: true}),
+	}
+	file := filepath.Join(t.TempDir(), "token")
+	r.Must(os.WriteFile(file, []byte(token), 0o600))
+	inbox, err := strategy.NewInbox("127.0.0.1:0", credential.File(file), t.TempDir(), time.Second, logr.Discard())
+	r.Must(err)
+	t.Cleanup(func() { _ = inbox.Close() })
+	r.Inbox = inbox
+	mux := http.NewServeMux()
+	mux.Handle("/ticks", r.history)
+	mux.HandleFunc("/statusz", func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(r.status.Load()) })
+	r.port = httptest.NewServer(mux)
+	t.Cleanup(r.port.Close)
+	r.options = mcp.Options{StatusURL: r.port.URL, InboxURL: "http://" + inbox.Listener().Addr().String(), Token: credential.File(file)}
+	r.Start()
+	r.tick(3)
+	r.connect()
+	return r
+}
+
+func (r *rig) connect() {
+	server, err := mcp.New(r.options)
+	r.Must(err)
+	near, far := sdk.NewInMemoryTransports()
+	_, err = server.Connect(r.T.Context(), far, nil)
+	r.Must(err)
+	session, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(r.T.Context(), near, nil)
+	r.Must(err)
+	r.T.Cleanup(func() { _ = session.Close() })
+	r.session = session
+}
+
+// tick runs n ticks, and publishes them on the status port.
+func (r *rig) tick(n int) {
+	r.Tick(n)
+	for _, rec := range r.Records()[r.shown:] {
+		r.shown++
+		if rec.Kind == ledger.KindTick {
+			t, err := replay.DecodeTick(rec)
+			r.Must(err)
+			t.Obs.MS = rec.UnixMilli
+			r.history.Tick(rec.Seq, t)
+		}
+		if rec.Kind == ledger.KindOutcome {
+			var o core.Outcome
+			r.Must(json.Unmarshal(rec.Body(), &o))
+			r.history.Outcome(&o)
+		}
+	}
+	r.status.Store(&report.Status{Report: r.Server.Status().Report})
+}
+
+// expect calls a tool, and checks that its result has each text. An error begins with "error: ".
+func (r *rig) expect(tool, arguments string, want ...string) {
+	r.T.Helper()
+	result, err := r.session.CallTool(r.T.Context(), &sdk.CallToolParams{Name: tool, Arguments: json.RawMessage(arguments)})
+	r.Must(err)
+	got := result.Content[0].(*sdk.TextContent).Text
+	if result.IsError {
+		got = "error: " + got
+	}
+	for _, text := range want {
+		if !strings.Contains(got, text) {
+			r.T.Errorf("%s %s: want %s, got %s", tool, arguments, text, got)
+		}
+	}
+	if strings.Contains(got, token) {
+		r.T.Errorf("%s %s disclosed the token: %s", tool, arguments, got)
+	}
+}
+
+func (r *rig) propose(target, id string, want ...string) {
+	r.T.Helper()
+	r.expect("propose", fmt.Sprintf(`{"want": %q, "id": %q, "why": "a test"}`, target, id), want...)
+}
+
+// decide proposes, runs a tick, and checks the outcome.
+func (r *rig) decide(target, id string, want ...string) {
+	r.T.Helper()
+	r.propose(target, id, `"outcome":"pending"`)
+	r.tick(1)
+	r.expect("get_proposal", fmt.Sprintf(`{"id": %q}`, id), want...)
+}
+
+// TestTheOnlyToolThatWritesIsPropose pins the tools. A new one must not place an order, change a
+// limit or release a quarantine.
+func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
+	r := newRig(t)
+	list, err := r.session.ListTools(t.Context(), nil)
+	r.Must(err)
+	var got []string
+	for _, tool := range list.Tools {
+		got = append(got, fmt.Sprint(tool.Name, " ", tool.Annotations.ReadOnlyHint))
+		if tool.Description == "" || tool.OutputSchema == nil {
+			t.Errorf("%s lacks a description or an output schema", tool.Name)
+		}
+	}
+	if want := []string{"explain_tick true", "get_candles true", "get_proposal true", "get_status true", "propose false"}; !slices.Equal(got, want) {
+		t.Errorf("want the tools and read-only hints %q, got %q", want, got)
+	}
+	r.propose("short", "a", "error: ", "enum")
+	r.expect("propose", `{"want": "long", "why": "no id"}`, "error: ", "id")
+	r.expect("propose", `{"want": "long", "id": "a", "why": "", "size": 2}`, "error: ", "size")
+	r.expect("propose", `{"want": "long", "id": "a", "why": "", "quantity": 9}`, "error: ", "quantity")
+	if queued := r.Inbox.Take(); len(queued) > 0 {
+		t.Errorf("invalid proposals were queued: %v", queued)
+	}
+}
+
+func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
+	r := newRig(t, "risk: {cooldownTicks: 20}")
+	r.decide("flat", "nothing", `"outcome":"no_change"`)
+	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "size": 0.5}`, `"outcome":"pending"`, `"tick":5`)
+	r.expect("get_proposal", `{"id": "buy"}`, "error: no decision", "ticks 1 to 4")
+	r.tick(1)
+	r.expect("get_proposal", `{"id": "buy"}`, `"outcome":"ordered"`, `"side":"buy"`, `"status":"filled"`, `"quantity":"0.5"`)
+	r.expect("get_status", `{}`, `"position":"0.5"`, `"price":"100"`, `"realMoney":false`, `"equity":"unknown"`)
+	r.decide("long", "again", `"outcome":"denied"`, `"reason":"PositionOpen"`, "a position is held")
+	r.propose("long", "overridden", `"outcome":"pending"`)
+	r.decide("flat", "sell", `"outcome":"ordered"`, `"side":"sell"`, `"status":"filled"`)
+	r.expect("get_proposal", `{"id": "overridden"}`, `"outcome":"superseded"`)
+	r.tick(3)
+	r.decide("long", "early", `"outcome":"denied"`, `"reason":"Cooldown"`, "cooldown has")
+	r.expect("explain_tick", `{"tick": 5}`, "wanted long at size 0.5 (a test); ordered a buy")
+	r.expect("explain_tick", `{}`, "nothing was bought: cooldown")
+	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
+	r.Price = agenttest.At("")
+	r.decide("long", "blind", `"outcome":"denied"`)
+	r.expect("get_status", `{}`, `"price":"unknown"`, `"quarantine":{"active":true`, "OracleStale")
+}
+
+func TestARetryDoesNotBuyTwice(t *testing.T) {
+	r := newRig(t)
+	r.propose("long", "once", `"outcome":"pending"`)
+	r.propose("long", "once", "error: the inbox ignored this call", "queued for tick 4")
+	r.tick(1)
+	r.propose("flat", "once", "error: nothing was proposed", "was used for long at tick 4")
+	r.decide("flat", "sell", `"outcome":"ordered"`)
+	r.tick(5)
+	r.propose("long", "once", `"repeat":true`, `"outcome":"ordered"`, `"tick":4`)
+	if r.tick(2); !r.Flat() {
+		t.Error("the retry bought again")
+	}
+	r.decide("long", "new", `"outcome":"ordered"`)
+}
+
+func TestAnAgentThatIsNotTickingIsAnErrorAndGetsOnlyAFlat(t *testing.T) {
+	for want, fault := range map[string]func(*rig){
+		"is unreachable": func(r *rig) { r.port.Close() },
+		"is stale":       func(r *rig) { r.status.Store(&report.Status{Report: r.status.Load().Report, TickAgeMillis: 33_000}) },
+		"not trading (halted": func(r *rig) {
+			r.status.Store(&report.Status{Report: r.status.Load().Report, NotReady: "halted: Manual"})
+		},
+	} {
+		t.Run(want, func(t *testing.T) {
+			r := newRig(t)
+			fault(r)
+			for _, tool := range []string{"get_status", "get_candles", "explain_tick"} {
+				r.expect(tool, `{}`, "error: ", want, "the user")
+			}
+			r.propose("long", "a", "error: this call proposed nothing", want)
+			r.propose("flat", "b", "error: the inbox accepted the proposal, but its outcome is unknown", want)
+			if queued := r.Inbox.Take(); len(queued) != 1 || queued[0].Want != core.Flat {
+				t.Errorf("want only the flat to be queued, got %v", queued)
+			}
+		})
+	}
+}
+
+func TestTheTokenIsNeverDisclosed(t *testing.T) {
+	r := newRig(t)
+	for code, want := range map[int]string{400: "invalid", 401: "rejected the token", 500: "unknown whether the proposal arrived"} {
+		echo := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+			w.WriteHeader(code)
+			fmt.Fprintf(w, `{"error": %q}`, request.Header.Get("Authorization"))
+		}))
+		t.Cleanup(echo.Close)
+		r.options.InboxURL = echo.URL
+		r.connect()
+		r.propose("long", "a", "error: ", want)
+	}
+	for i, mistake := range []func(*mcp.Options){
+		func(o *mcp.Options) { o.InboxURL += "/" + token },
+		func(o *mcp.Options) { o.InboxURL = "http://inbox.example" },
+		func(o *mcp.Options) { o.StatusURL = "http://user:" + token + "@localhost" },
+		func(o *mcp.Options) { o.Token = token },
+	} {
+		o := r.options
+		mistake(&o)
+		if _, err := mcp.New(o); err == nil || strings.Contains(err.Error(), token) {
+			t.Errorf("mistake %d: want an error without the token, got %v", i, err)
+		}
+	}
+}
+
+func TestCandlesComeFromTheRecordedTicks(t *testing.T) {
+	r := newRig(t)
+	r.Price = func(tick uint64) string {
+		return map[uint64]string{4: "101", 5: "100.5", 6: "102", 7: "100", 8: "101", 9: "101.5"}[tick]
+	}
+	r.tick(7) // tick n is at 22:13:20 plus n seconds, and tick 10 has no price
+	r.expect("get_candles", `{"count": 1}`, "Sampled", `"candles":[{"close":"101.5","high":"101.5","low":"101.5","open":"101.5","time":"2023-11-14T22:13:29Z"`)
+	r.expect("get_candles", `{"intervalSeconds": 5}`,
+		`"close":"101","high":"101","low":"100","open":"100","partial":true,"time":"2023-11-14T22:13:20Z"`,
+		`"close":"101.5","high":"102","low":"100","open":"100.5","time":"2023-11-14T22:13:25Z"`)
+
+	older := core.Candle{Open: fixed.MustParse("2"), High: fixed.MustParse("4"), Low: fixed.MustParse("1"), Close: fixed.MustParse("3"), Volume: "15000000000.5"}
+	newer := older
+	newer.MS = 1000
+	r.history.Tick(1000, &core.Tick{Tick: 11, Facts: &core.Facts{}, Obs: &core.Observation{Candles: &core.Candles{Candle: newer, Missed: []core.Candle{older}}}})
+	r.expect("get_candles", `{"intervalSeconds": 2}`, "The exchange's",
+		`"candles":[{"close":"3","high":"4","low":"1","open":"2","time":"1970-01-01T00:00:00Z","volume":"30000000001"}]`)
+}

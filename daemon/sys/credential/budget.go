@@ -1,0 +1,219 @@
+package credential
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+)
+
+// Budget applies the limits that a key's owner sets on buys. Every live venue calls Spend before it
+// submits a buy, and none consults a Budget for a sell.
+type Budget struct {
+	// Key is the credential that the limits are next to.
+	Key File
+	// Market is BASE/QUOTE in the venue's terms: a buy pays QUOTE for BASE.
+	Market string
+	// Required makes allowed-markets and max-order mandatory. Otherwise a key without any of the
+	// three limits may buy anything.
+	Required bool
+	// Journal is the file that records the day's buys.
+	Journal string
+}
+
+// Day returns the start of the UTC day of t, over which max-daily-buys is summed.
+func Day(t time.Time) time.Time { return t.UTC().Truncate(24 * time.Hour) }
+
+// unlimited stands for an amount that the owner did not set.
+const unlimited = fixed.Value(-1)
+
+// Check returns an error if the owner does not allow the market, or if a limit cannot be applied to
+// it. A limit of 0 passes, so that an agent that may buy nothing can still start and sell.
+func (b Budget) Check() error { return b.Allow(0) }
+
+// Allow returns an error if one order may not cost that much, in quote units. It records nothing.
+func (b Budget) Allow(cost fixed.Value) error {
+	_, err := b.allow(cost)
+	return err
+}
+
+// Daily reports whether the owner limits a day's buys.
+func (b Budget) Daily() bool { return b.Key.has(MaxDailyBuys) }
+
+// allow implements Allow, and returns the limit of a day's buys.
+func (b Budget) allow(cost fixed.Value) (daily fixed.Value, err error) {
+	// An amount needs its markets. Otherwise an editor chooses what it is spent on.
+	if !b.Required && !slices.ContainsFunc([]string{AllowedMarkets, MaxOrder, MaxDailyBuys}, b.Key.has) {
+		return unlimited, nil
+	}
+	if err := b.Key.holds(AllowedMarkets, b.Market); err != nil {
+		return 0, err
+	}
+	most, err := b.amount(MaxOrder, b.Required)
+	if err != nil {
+		return 0, err
+	}
+	if most != unlimited && cost > most {
+		return 0, b.denied(MaxOrder, cost)
+	}
+	return b.amount(MaxDailyBuys, false)
+}
+
+func (b Budget) quote() string {
+	_, quote, _ := strings.Cut(b.Market, "/")
+	return quote
+}
+
+func (b Budget) denied(limit string, needed fixed.Value) error {
+	return &DeniedError{File: b.Key, Limit: limit, Wanted: fmt.Sprintf("at least %s %s", needed, b.quote())}
+}
+
+// amount returns a limit's amount of the quote asset.
+func (b Budget) amount(limit string, required bool) (fixed.Value, error) {
+	values, err := b.Key.limit(limit)
+	missing := errors.Is(err, fs.ErrNotExist)
+	switch {
+	case missing && !required:
+		return unlimited, nil
+	case err != nil && !missing:
+		return 0, err
+	}
+	found := unlimited
+	for pair := range slices.Chunk(values, 2) {
+		amount, err := fixed.Parse(pair[0])
+		if err != nil || amount < 0 || len(pair) < 2 {
+			return 0, fmt.Errorf("%s: expected amounts of at least 0, each followed by its asset, such as 5000 %s, found another text",
+				b.Key.sibling(limit), b.quote())
+		}
+		if !strings.EqualFold(pair[1], b.quote()) {
+			continue
+		}
+		if found != unlimited {
+			return 0, fmt.Errorf("%s: expected one amount of %s, found several", b.Key.sibling(limit), b.quote())
+		}
+		found = amount
+	}
+	if found == unlimited {
+		return 0, &DeniedError{File: b.Key, Limit: limit, Wanted: "an amount of " + b.quote(), Missing: missing}
+	}
+	return found, nil
+}
+
+// Buy is an order that counts toward max-daily-buys.
+type Buy struct {
+	// ID is the client order ID. An ID counts once.
+	ID string `json:"id"`
+	// Cost is the most that the order can pay, in quote units.
+	Cost fixed.Value `json:"cost"`
+}
+
+// journal is the content of Budget.Journal.
+type journal struct {
+	Day time.Time `json:"day"`
+	// Buys are listed by quote asset, in lower case.
+	Buys map[string][]Buy `json:"buys"`
+}
+
+// Spend returns an error if the owner does not allow the buy. Otherwise the buy is durably counted,
+// whether or not it fills later. listed are the buys of Day(now) that the venue reports, which the
+// journal may lack.
+func (b Budget) Spend(now time.Time, buy Buy, listed ...Buy) error {
+	daily, err := b.allow(buy.Cost)
+	if err != nil || daily == unlimited {
+		return err
+	}
+	j, err := b.read(Day(now))
+	if err != nil {
+		return fmt.Errorf("%s: reading the day's buys: %w", MaxDailyBuys, err)
+	}
+	asset := strings.ToLower(b.quote())
+	buys := j.Buys[asset]
+	for _, each := range append(slices.Clip(listed), buy) {
+		if i := slices.IndexFunc(buys, func(known Buy) bool { return known.ID == each.ID }); i >= 0 {
+			buys[i].Cost = max(buys[i].Cost, each.Cost)
+		} else {
+			buys = append(buys, each)
+		}
+	}
+	var sum fixed.Value
+	for _, each := range buys {
+		if sum, err = sum.Add(max(each.Cost, 0)); err != nil {
+			return fmt.Errorf("%s: summing the day's buys: %w", MaxDailyBuys, err)
+		}
+	}
+	if sum > daily {
+		return b.denied(MaxDailyBuys, sum)
+	}
+	j.Buys[asset] = buys
+	if err := b.write(j); err != nil {
+		return fmt.Errorf("%s: recording the buy: %w", MaxDailyBuys, err)
+	}
+	return nil
+}
+
+// read returns the journal of a day. That of a later day still counts, so that setting the clock
+// back frees nothing.
+func (b Budget) read(day time.Time) (journal, error) {
+	var j journal
+	text, err := os.ReadFile(b.Journal)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return j, err
+	case json.Unmarshal(text, &j) != nil || j.Buys == nil:
+		return j, fmt.Errorf("%s is damaged: delete it to restart the count", b.Journal)
+	}
+	if j.Day.Before(day) {
+		j = journal{Day: day, Buys: map[string][]Buy{}}
+	}
+	return j, nil
+}
+
+func (b Budget) write(j journal) error {
+	text, err := json.Marshal(j)
+	if err != nil {
+		return err
+	}
+	if err := durable.Replace(b.Journal, text); err != nil {
+		return err
+	}
+	return durable.SyncFolder(filepath.Dir(b.Journal))
+}
+
+// Spender applies a Budget to the buys of one process at an exchange. The journal is lost with its
+// volume, so it also asks the exchange once for the day's buys. The zero value is ready to use.
+type Spender struct {
+	day    time.Time // of the first buy under max-daily-buys
+	listed []Buy
+}
+
+// Spend is like Budget.Spend, for a buy of qty at a limit price. list returns the buys that the
+// exchange has had since a Unix time in milliseconds.
+func (s *Spender) Spend(b Budget, now time.Time, id string, qty, limit fixed.Value, list func(ms int64) ([]Buy, error)) error {
+	if err := b.Key.NoWallet(); err != nil {
+		return err
+	}
+	cost, err := qty.Mul(limit, fixed.Ceil) // the order's own quantity and limit are rounded down
+	if err != nil {
+		return fmt.Errorf("the cost of the buy: %w", err)
+	}
+	day := Day(now)
+	if s.day.IsZero() && b.Daily() {
+		if s.listed, err = list(day.UnixMilli()); err != nil {
+			return fmt.Errorf("%s: listing the day's buys: %w", MaxDailyBuys, err)
+		}
+		s.day = day
+	}
+	if !s.day.Equal(day) {
+		return b.Spend(now, Buy{ID: id, Cost: cost})
+	}
+	return b.Spend(now, Buy{ID: id, Cost: cost}, s.listed...)
+}

@@ -1,0 +1,298 @@
+package evm
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+)
+
+// MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node
+// can make the daemon allocate. The largest responses needed are headers of blocks with thousands
+// of transactions.
+const MaxResponseBytes = 1 << 20
+
+const (
+	connectTimeout = 5 * time.Second
+	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
+)
+
+// ErrorKind classifies a failed request by whether the node may have acted on it.
+type ErrorKind string
+
+const (
+	// NotSent means that the request was never sent.
+	NotSent ErrorKind = "not sent"
+	// HTTPError means an HTTP status from 300 to 499, such as 401 or 429. The node did not process
+	// the request.
+	HTTPError ErrorKind = "HTTP error"
+	// NoResponse means that the request may have arrived, but no usable response did. Whether the
+	// node acted on it is not known.
+	NoResponse ErrorKind = "no response"
+	// RPCError means that the node returned a JSON-RPC error.
+	RPCError ErrorKind = "rejected"
+)
+
+// Error describes why a call has no result. It includes neither the node's URL nor the node's
+// message.
+type Error struct {
+	Kind ErrorKind
+	// Method is the call's method, such as eth_call. For a failed batch it is that of the first
+	// call.
+	Method string
+	// Code is the node's error code or the HTTP status; 0 if there is none.
+	Code int
+	// Text describes the failure in our own words.
+	Text string
+	// Timeout reports whether there was no response in time, or no time left to send the request.
+	Timeout bool
+	// Credential is why a credential in the node's URL can't be used; nil if that is not the
+	// reason.
+	Credential error
+
+	message string          // the node's, in lower case
+	data    json.RawMessage // what the node added to it, such as the reason of a revert
+}
+
+// Error returns the method, the kind and the text.
+func (e *Error) Error() string { return fmt.Sprintf("%s: %s: %s", e.Method, e.Kind, e.Text) }
+
+// KindOf returns the kind of a Client's error, and NoResponse for any other error.
+func KindOf(err error) ErrorKind {
+	var e *Error
+	if errors.As(err, &e) {
+		return e.Kind
+	}
+	return NoResponse
+}
+
+// MatchMessage returns the first of these phrases that the node's message contains, and "" if it
+// contains none. The phrases are in lower case. This is the only way to inspect a node's message,
+// which is never exposed.
+func MatchMessage(err error, phrases ...string) string {
+	var e *Error
+	if !errors.As(err, &e) {
+		return ""
+	}
+	for _, phrase := range phrases {
+		if strings.Contains(e.message, phrase) {
+			return phrase
+		}
+	}
+	return ""
+}
+
+// Client is a JSON-RPC client for one node. It is safe for concurrent use.
+type Client struct {
+	url    string
+	secret credential.Dir
+	http   *http.Client
+}
+
+// Dial returns a client for the node at that URL, which must be https, or http on loopback. It
+// connects at the first call. $(KEY) in the URL stands for a key of the Secret, which is read at
+// each request.
+func Dial(address string, secret credential.Dir) (*Client, error) {
+	if u, err := url.Parse(address); !credential.IsKey(address) && (err != nil || u.Hostname() == "" || !credential.Private(address)) {
+		return nil, errors.New("expected the https URL of a node (http on this machine only), found another text") // it may be a key
+	}
+	return &Client{url: address, secret: secret, http: &http.Client{
+		Timeout: requestTimeout,
+		// A redirect is treated like any other status and is never followed.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		// Each client has its own transport, so that a hanging node cannot starve another of
+		// connections.
+		Transport: &http.Transport{
+			Proxy:                  http.ProxyFromEnvironment,
+			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
+			TLSHandshakeTimeout:    connectTimeout,
+			MaxResponseHeaderBytes: 64 << 10,
+			MaxIdleConns:           2,
+			IdleConnTimeout:        2 * time.Minute,
+			ForceAttemptHTTP2:      true,
+		},
+	}}, nil
+}
+
+// Call is one JSON-RPC call.
+type Call struct {
+	Method string
+	Args   []any
+	// Result is a pointer that the response is decoded into.
+	Result any
+	// Err is why there is no result. Do sets it to an *Error.
+	Err error
+}
+
+// Do sends all calls in one batch, and sets each one's Err. It returns the first error, in the
+// order of the calls.
+func (c *Client) Do(ctx context.Context, calls ...*Call) error {
+	for _, call := range calls {
+		call.Err = &Error{Method: call.Method, Kind: NoResponse, Text: "the batch response omits this call"}
+	}
+	if e := c.roundTrip(ctx, calls); e != nil {
+		e.Method = calls[0].Method
+		for _, call := range calls {
+			call.Err = e
+		}
+	}
+	for _, call := range calls {
+		if call.Err != nil {
+			return call.Err
+		}
+	}
+	return nil
+}
+
+// request is a call on the wire (JSON-RPC 2.0).
+type request struct {
+	Version string `json:"jsonrpc"`
+	ID      int    `json:"id"`
+	Method  string `json:"method"`
+	Params  []any  `json:"params"`
+}
+
+// response is the node's response to a call. A null result is valid, and means not found.
+type response struct {
+	ID     int             `json:"id"`
+	Result json.RawMessage `json:"result"`
+	Error  *struct {
+		Code    int             `json:"code"`
+		Message string          `json:"message"`
+		Data    json.RawMessage `json:"data"`
+	} `json:"error"`
+}
+
+// roundTrip sends one request and decodes the responses. An error applies to all calls.
+func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
+	if ctx.Err() != nil {
+		return &Error{Kind: NotSent, Text: "the deadline had passed", Timeout: true}
+	}
+	requests := make([]request, len(calls))
+	for i, call := range calls {
+		requests[i] = request{"2.0", i + 1, call.Method, append([]any{}, call.Args...)}
+	}
+	var wire any = requests
+	if len(requests) == 1 {
+		wire = requests[0] // some nodes accept transactions only outside a batch
+	}
+	body, err := json.Marshal(wire)
+	if err != nil {
+		return &Error{Kind: NotSent, Text: "the call cannot be encoded"}
+	}
+	address, err := c.secret.URL(c.url)
+	if err != nil {
+		return &Error{Kind: NotSent, Text: err.Error(), Credential: err}
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(body))
+	if err != nil {
+		return &Error{Kind: NotSent, Text: "the URL cannot be used"}
+	}
+	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set("Accept", "application/json")
+	req.Header.Set("User-Agent", "taud")
+	resp, err := c.http.Do(req)
+	if err != nil {
+		return failure(err)
+	}
+	defer func() { _ = resp.Body.Close() }()
+	if status := resp.StatusCode; status != http.StatusOK {
+		e := &Error{Kind: NoResponse, Code: status, Text: fmt.Sprintf("expected HTTP status 200, found %d", status)}
+		if 300 <= status && status < 500 && status != http.StatusRequestTimeout {
+			e.Kind = HTTPError
+		}
+		return e
+	}
+	body, err = io.ReadAll(io.LimitReader(resp.Body, MaxResponseBytes+1))
+	switch {
+	case err != nil:
+		return failure(err)
+	case len(body) > MaxResponseBytes:
+		return &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a response of at most %d bytes, found more", MaxResponseBytes)}
+	}
+	return decode(body, calls)
+}
+
+// decode matches each call with its response. It decodes no more responses than there are calls.
+func decode(body []byte, calls []*Call) *Error {
+	malformed := &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a JSON-RPC response to each call, found %d malformed bytes", len(body))}
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	list := bytes.HasPrefix(bytes.TrimSpace(body), []byte("["))
+	if !list && len(calls) > 1 {
+		return malformed
+	}
+	if list {
+		_, _ = decoder.Token() // the bracket
+	}
+	for range calls {
+		if list && !decoder.More() {
+			break
+		}
+		var r response
+		if decoder.Decode(&r) != nil {
+			return malformed
+		}
+		if 1 <= r.ID && r.ID <= len(calls) {
+			calls[r.ID-1].setResult(&r)
+		}
+	}
+	return nil
+}
+
+func (call *Call) setResult(r *response) {
+	switch {
+	case r.Error != nil:
+		call.Err = &Error{
+			Method: call.Method, Kind: RPCError, Code: r.Error.Code, Text: fmt.Sprintf("error %d, with a message of %d bytes", r.Error.Code,
+				len(r.Error.Message)),
+			message: strings.ToLower(r.Error.Message), data: r.Error.Data,
+		}
+	case r.Result == nil || json.Unmarshal(r.Result, call.Result) != nil:
+		call.Err = &Error{Method: call.Method, Kind: NoResponse,
+			Text: fmt.Sprintf("expected a result of the method's type, found %d malformed bytes", len(r.Result))}
+	default:
+		call.Err = nil
+	}
+}
+
+// failure describes an error of the HTTP client. It copies only known parts, because the error's
+// own text contains the URL.
+func failure(err error) *Error {
+	var (
+		lookup  *net.DNSError
+		dial    *net.OpError
+		number  syscall.Errno
+		cert    *tls.CertificateVerificationError
+		timeout interface{ Timeout() bool }
+	)
+	switch {
+	case errors.As(err, &lookup):
+		return &Error{Kind: NotSent, Text: "the host's name is not resolved"}
+	case errors.As(err, &cert):
+		return &Error{Kind: NotSent, Text: "the host's certificate is not trusted"}
+	case errors.As(err, &dial) && dial.Op == "dial":
+		text := "no connection"
+		if errors.As(err, &number) {
+			text += ": " + number.Error()
+		}
+		return &Error{Kind: NotSent, Text: text}
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled), errors.As(err, &timeout) && timeout.Timeout():
+		return &Error{Kind: NoResponse, Text: "deadline exceeded", Timeout: true}
+	case errors.As(err, &number):
+		return &Error{Kind: NoResponse, Text: "the connection broke: " + number.Error()}
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return &Error{Kind: NoResponse, Text: "the response was truncated"}
+	}
+	return &Error{Kind: NoResponse, Text: "the request failed (" + strings.TrimPrefix(fmt.Sprintf("%T", err), "*") + ")"}
+}
