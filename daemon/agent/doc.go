@@ -2,6 +2,7 @@
 // the ledger, takes the Lease, runs the loop, and then stops or stays halted.
 //
 //	start.go       wiring, in the order of startup
+//	host.go        the parts of the machine that a simulation replaces
 //	setup.go       reading the specs and the sources
 //	guard.go       starting despite a fault, to guard a position
 //	serve.go       the HTTP server and the dashboard

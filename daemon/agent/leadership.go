@@ -32,7 +32,7 @@ func (d *daemon) leaseOptions() lease.Options {
 	o := lease.Options{
 		API: d.api, PodUID: d.podUID, BootID: d.bootID, Duration: 30 * time.Second, ReportInterval: 10 * time.Second,
 		LedgerLocked: d.locked, LedgerEpoch: d.epoch, OtherDuration: lease.MaxDuration,
-		Attest: d.attest, KeyDigest: d.keyDigest, Log: d.log.WithName("lease"), Waiting: d.server.Waiting,
+		Clock: d.host.clock().Boot, Attest: d.attest, KeyDigest: d.keyDigest, Log: d.log.WithName("lease"), Waiting: d.server.Waiting,
 	}
 	if d.Setup != nil {
 		o.Duration, o.ReportInterval = d.Config.Report.LeaseDuration, d.Config.Report.Interval

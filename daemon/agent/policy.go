@@ -7,7 +7,6 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
@@ -19,7 +18,7 @@ func (d *daemon) pollPolicy(ctx context.Context) loop.Policy {
 	}
 	p := policy.NewPoller(policy.Options{
 		Get: d.api.RiskPolicy, Agent: d.Config.Resource, OwnSpecs: !d.proofRequest().Bundled(),
-		Required: os.Getenv(agentspec.EnvRequirePolicy) != "", Now: lease.Boottime, Log: d.log.WithName("policy"),
+		Required: os.Getenv(agentspec.EnvRequirePolicy) != "", Now: d.host.clock().Boot, Log: d.log.WithName("policy"),
 	})
 	ctx, d.stopPolicy = context.WithCancel(ctx)
 	go p.Run(ctx)

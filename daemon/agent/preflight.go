@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
 )
@@ -12,7 +13,7 @@ import (
 // Preflight runs the preflight once, for an agent whose ledger has that state. No daemon may be
 // using the venue's key: their nonces would collide.
 func (s *Setup) Preflight(ctx context.Context, state *core.State) (preflight.Result, error) {
-	v, err := newLiveVenue(s.Config)
+	v, err := newLiveVenue(s.Config, loop.SystemClock())
 	if err != nil {
 		return nil, err
 	}

@@ -39,6 +39,7 @@ type daemon struct {
 	*Setup      // nil until the configuration was read
 	load        func() (*config.Config, error)
 	version     string
+	host        Host
 	log         logr.Logger
 	level       *slog.LevelVar
 	activeLevel logLevel // level, or what the operator orders
@@ -90,6 +91,8 @@ type Options struct {
 	Warnings func(context.Context, *Setup) []string
 	// Lease finds the pod's Lease, as lease.FromEnv does.
 	Lease func(getenv func(string) string) (api lease.API, podUID string, err error)
+	// Host is zero, except in a simulation.
+	Host Host
 }
 
 // Run runs the agent until ctx is done. It starts over within the process after the Lease is lost
@@ -98,7 +101,10 @@ type Options struct {
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	for {
-		d := &daemon{load: o.Load, version: o.Version, level: new(slog.LevelVar), bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID)}
+		d := &daemon{
+			load: o.Load, version: o.Version, host: o.Host, level: new(slog.LevelVar),
+			bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID),
+		}
 		d.noSandbox = sandbox.Check()
 		d.known.report = retried // in a pod, the Lease's report replaces it
 		if err := d.run(ctx, &o); !errors.Is(err, errRestart) {
@@ -111,10 +117,10 @@ func Run(ctx context.Context, o Options) error {
 func (d *daemon) run(ctx context.Context, o *Options) error {
 	d.activeLevel.own = d.level
 	newLog := logging.New
-	if info, err := os.Stdout.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
+	if isTerminal(d.host.log()) {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(terminal.NewWriter(os.Stdout), &d.activeLevel)
+	d.log = newLog(terminal.NewWriter(d.host.log()), &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
 		if d.stopProof != nil {
@@ -230,7 +236,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.Specs = nine
 	// A wrong credential is detected before the wait for the Lease, which may last minutes. The
 	// venue is recreated after that: it reads the credentials then, and measures time from then on.
-	if _, err := newLiveVenue(c); err != nil {
+	if _, err := newLiveVenue(c, d.host.clock()); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltVenueFailed, Err: err}
 	}
 	if err := d.awaitClearance(ctx); err != nil {
@@ -264,15 +270,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
 	parts := loop.Parts{
-		Config: c, Specs: d.Specs, Ledger: d.page.Wrap(d.ledger), Leadership: d.leadership, WatchDisk: true,
-		Clock: loop.SystemClock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
+		Config: c, Specs: d.Specs, Ledger: d.host.wrap(d.page.Wrap(d.ledger)), Leadership: d.leadership, WatchDisk: true,
+		Clock: d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer()},
 		NewVenue: func(s *core.State) (venue.Venue, error) {
-			if live, err := newLiveVenue(c); live != nil || err != nil {
+			if live, err := newLiveVenue(c, d.host.clock()); live != nil || err != nil {
 				return live, err
 			}
-			return paperVenue(c, s), nil
+			return paperVenue(c, s, d.host.clock()), nil
 		},
 	}
 	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.guardOnly, Unproven: d.gateSpecs(ctx, runProver)}).Result

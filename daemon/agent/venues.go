@@ -15,14 +15,14 @@ import (
 
 // newLiveVenue returns the venue that trades with real money, or nil on paper. It reads the
 // credentials, and makes no request.
-func newLiveVenue(c *config.Config) (venue.Venue, error) {
+func newLiveVenue(c *config.Config, clock loop.Clock) (venue.Venue, error) {
 	switch v := c.Venue.Live.(type) {
 	case *config.ExchangeVenue:
 		switch v.Name {
 		case "binance":
-			return binance.New(*v, loop.SystemClock().Wall)
+			return binance.New(*v, clock.Wall)
 		case "kraken":
-			return kraken.New(*v, loop.SystemClock().Wall)
+			return kraken.New(*v, clock.Wall)
 		}
 	case *config.UniswapV2Venue:
 		return UniswapV2Venue(v, &c.Params)
@@ -35,8 +35,8 @@ func newLiveVenue(c *config.Config) (venue.Venue, error) {
 
 // paperVenue returns the simulated venue. Its balances are the position and the cash of the recovered
 // state s, at the configured capital.
-func paperVenue(c *config.Config, s *core.State) venue.Venue {
-	return paper.New(paper.Configured(c, loop.SystemClock().Wall), s.Position.Qty, s.CashWith(c.Params.Capital))
+func paperVenue(c *config.Config, s *core.State, clock loop.Clock) venue.Venue {
+	return paper.New(paper.Configured(c, clock.Wall), s.Position.Qty, s.CashWith(c.Params.Capital))
 }
 
 // UniswapV2Venue returns the configured venue. It reads the account's key, and makes no request.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
 // HTTP calls a strategy service, with one POST per request.
@@ -37,7 +38,9 @@ func NewContainer(url string, timeout time.Duration) *HTTP { return newHTTP(url,
 
 func newHTTP(address string, token credential.File, timeout time.Duration, proxy func(*http.Request) (*url.URL, error)) *HTTP {
 	return &HTTP{url: address, token: token, timeout: timeout, client: &http.Client{
-		Transport:     &http.Transport{Proxy: proxy, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1, IdleConnTimeout: time.Minute},
+		Transport: &http.Transport{
+			Proxy: proxy, DialContext: httpx.Dial, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1, IdleConnTimeout: time.Minute,
+		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") },
 	}}
 }

@@ -19,6 +19,10 @@ const (
 	connectTimeout = 5 * time.Second
 )
 
+// Dial opens the connections of each client that is created from now on. Only a simulation replaces
+// it: like the root certificates, the network belongs to the whole process.
+var Dial = (&net.Dialer{Timeout: connectTimeout}).DialContext
+
 // NewClient returns an HTTP client with its own connection pool, so that a hanging server cannot
 // starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
 // because another host would see the URL's and the header's credentials.
@@ -29,7 +33,7 @@ func NewClient() *http.Client {
 func newTransport() *http.Transport {
 	return &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
-		DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		DialContext:            Dial,
 		TLSHandshakeTimeout:    connectTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,

@@ -1,0 +1,50 @@
+package agent
+
+import (
+	"io"
+	"os"
+
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// Host replaces parts of the machine that the daemon runs on, for hack/test/simulation. The zero
+// value is the real machine. The network is replaced through httpx.Dial.
+type Host struct {
+	// Log receives the log in place of os.Stdout.
+	Log io.Writer
+	// Clock replaces loop.SystemClock for ticks, orders, the Lease and the RiskPolicy.
+	Clock *loop.Clock
+	// WrapLedger returns what the loop uses in place of the open ledger.
+	WrapLedger func(loop.Ledger) loop.Ledger
+}
+
+func (h *Host) log() io.Writer {
+	if h.Log == nil {
+		return os.Stdout
+	}
+	return h.Log
+}
+
+func (h *Host) clock() loop.Clock {
+	if h.Clock == nil {
+		return loop.SystemClock()
+	}
+	return *h.Clock
+}
+
+func (h *Host) wrap(l loop.Ledger) loop.Ledger {
+	if h.WrapLedger == nil {
+		return l
+	}
+	return h.WrapLedger(l)
+}
+
+// isTerminal reports whether w is a terminal.
+func isTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice != 0
+}
