@@ -33,7 +33,8 @@ var mayImport = map[string][]string{
 	"daemon/fixed":                nil,
 	"daemon/market/candle":        {"daemon/fixed"},
 	"daemon/core/maxloss":         {"daemon/fixed"},
-	"daemon/sys/credential":       {"daemon/fixed", "daemon/sys/durable"},
+	"daemon/sys/credential":       {"daemon/sys/bounded", "daemon/fixed", "daemon/sys/durable"},
+	"daemon/sys/bounded":          nil,
 	"daemon/sys/durable":          nil,
 	"daemon/ledger":               nil,
 	"daemon/sys/logging":          nil,
@@ -75,6 +76,7 @@ var mayImport = map[string][]string{
 	},
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy": {
+		"daemon/sys/bounded",
 		"config/samples/strategies", "daemon/core", "daemon/fixed", "daemon/market/candle", "daemon/sys/credential",
 		"daemon/sys/durable", "daemon/sys/httpx", "daemon/sys/sandbox",
 	},
@@ -84,13 +86,13 @@ var mayImport = map[string][]string{
 	},
 	"daemon/sys/sandbox":  nil,
 	"daemon/sys/httpx":    nil,
-	"daemon/loop/command": {"daemon/core"},
+	"daemon/loop/command": {"daemon/sys/bounded", "daemon/core"},
 	"daemon/report/notify": {
 		"daemon/config", "daemon/core", "daemon/explain", "daemon/loop", "daemon/sys/credential", "daemon/sys/httpx",
 	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
-	"daemon/sys/evm": {"daemon/fixed", "daemon/sys/credential"},
+	"daemon/sys/evm": {"daemon/sys/httpx", "daemon/fixed", "daemon/sys/credential"},
 	"daemon/venue/uniswapv2": {
 		"daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/evm", "daemon/venue",
 	},

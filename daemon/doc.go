@@ -68,6 +68,7 @@
 //	tau/process/double         a stand-in for the Tau binary, for tests
 //	tau/shadow                 compares two engines
 //
+//	sys/bounded                a time limit for calls to a file system that hangs
 //	sys/credential             credentials, and where each may be sent
 //	sys/durable                replaces a file atomically
 //	sys/evm                    JSON-RPC and amounts of EVM chains

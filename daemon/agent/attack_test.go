@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -40,7 +41,7 @@ func runWithInbox(t *testing.T, address string) (d *daemon, dir string) {
 		}
 		return c, err
 	})
-	d = &daemon{load: o.Load, level: new(slog.LevelVar), bootID: "boot"}
+	d = &daemon{load: o.Load, level: new(slog.LevelVar), logQueue: logging.NewQueue(io.Discard), bootID: "boot"}
 	ended := make(chan error, 1)
 	go func() { ended <- d.run(t.Context(), &o) }()
 	waitFor(t, "a tick", func() bool { return len(ended) > 0 || countRecords(dir, `"kind":"tick"`) > 0 })

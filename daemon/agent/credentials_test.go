@@ -26,6 +26,7 @@ import (
 	"github.com/ethereum/go-ethereum/crypto"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/sys/evm"
@@ -125,7 +126,7 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
 	d.level.Set(slog.LevelDebug)
 	d.log = logging.New(out, d.level)
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	look := func() {

@@ -3,6 +3,7 @@
 //
 //	start.go       wiring, in the order of startup
 //	host.go        the parts of the machine that a simulation replaces
+//	disk.go        the time limits on the ledger's disk
 //	setup.go       reading the specs and the sources
 //	guard.go       starting despite a fault, to guard a position
 //	serve.go       the HTTP server and the dashboard

@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -16,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -124,7 +126,7 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 	}
 	o := localOptions(listeningOn(dir, "127.0.0.1:0"))
 	next := func(before *daemon) *daemon {
-		return &daemon{load: o.Load, level: first.level, bootID: lease.NewBootID(), known: leaseHistory{report: before.retried}}
+		return &daemon{load: o.Load, level: first.level, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(), known: leaseHistory{report: before.retried}}
 	}
 	path := filepath.Join(dir, "data", "ledger")
 	if err := errors.Join(os.Rename(path, path+".away"), os.WriteFile(path, nil, 0o600)); err != nil {

@@ -9,12 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
 func TestThePageOfAPodShowsThatItsConfigurationIsWrong(t *testing.T) {
 	d := &daemon{load: loader(t.TempDir()), bootID: "boot", podUID: "pod"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	defer d.stopServer()

@@ -26,6 +26,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/witness"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
@@ -118,7 +119,7 @@ func podDaemon(t *testing.T, dir string, api *oneLease) *daemon {
 		t.Fatal(err)
 	}
 	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	return d
@@ -140,7 +141,7 @@ func tickUntil(t *testing.T, dir string, records int) {
 		t.Fatal(err)
 	}
 	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "before"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	l, err := d.start(t.Context())
@@ -392,7 +393,7 @@ func TestAStartSignsACheckpoint(t *testing.T) {
 		t.Fatal(err)
 	}
 	d := &daemon{Setup: s, load: loader(dir), log: logr.Discard(), bootID: "boot"}
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	defer d.stopServer()

@@ -31,6 +31,7 @@ import (
 type holder struct {
 	t        *testing.T
 	dir      string
+	exchange *krakentest.Server
 	setPrice func(string)
 	// noSandbox is what its daemons find, and change edits their configuration.
 	noSandbox error
@@ -60,7 +61,7 @@ oracle: {sources: [{name: feed, http: {url: %q, price: $.p}}, {name: paid, http:
 	put(t, secretOf(dir), credential.APIKey, apiKey)
 	put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
-	h := &holder{t: t, dir: dir, setPrice: setPrice, change: func(*config.Config) {}}
+	h := &holder{t: t, dir: dir, exchange: exchange, setPrice: setPrice, change: func(*config.Config) {}}
 	put(t, h.other(), credential.Token, "abc")
 	put(t, h.other(), credential.AllowedHosts, "127.0.0.1")
 	setPrice("2000")
@@ -87,7 +88,7 @@ func (h *holder) run(ticks int, started func()) (held bool, decision string, err
 	if err := d.configure(); err != nil {
 		return false, "", err
 	}
-	if err := d.listen(t.Context(), "127.0.0.1:0", time.Second); err != nil {
+	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {
 		t.Fatal(err)
 	}
 	defer d.stopServer()

@@ -3,7 +3,6 @@ package agent
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -24,10 +23,11 @@ func labels[T ~string](values ...T) []string {
 	return all
 }
 
-func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration) (err error) {
+func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (err error) {
 	options := report.Options{
-		Listen: addr, Interval: interval, Version: d.version, Log: d.log.WithName("http"),
-		Anomalies: labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
+		Listen: addr, Interval: tick.Interval, Deadline: tick.Deadline, Version: d.version, Log: d.log.WithName("http"),
+		DroppedLogLines: d.logQueue.Dropped,
+		Anomalies:       labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
 	if err != nil {
@@ -43,7 +43,7 @@ func (d *daemon) listen(ctx context.Context, addr string, interval time.Duration
 		c := d.Config
 		shown.History = history.New(history.Agent{
 			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: c.Mode == config.ModeLive && !c.Venue.Testnet,
-			IntervalMillis: interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil,
+			IntervalMillis: tick.Interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil,
 		})
 	}
 	d.page = page.New(shown)

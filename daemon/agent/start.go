@@ -41,6 +41,7 @@ type daemon struct {
 	version     string
 	host        Host
 	log         logr.Logger
+	logQueue    *logging.Queue // what log writes to
 	level       *slog.LevelVar
 	activeLevel logLevel // level, or what the operator orders
 	server      *report.Server
@@ -100,9 +101,11 @@ type Options struct {
 // failed while a position may be held: see reopens.
 func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
+	logQueue := logging.NewQueue(terminal.NewWriter(o.Host.log()))
+	defer logQueue.Close()
 	for {
 		d := &daemon{
-			load: o.Load, version: o.Version, host: o.Host, level: new(slog.LevelVar),
+			load: o.Load, version: o.Version, host: o.Host, logQueue: logQueue, level: new(slog.LevelVar),
 			bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID),
 		}
 		d.noSandbox = sandbox.Check()
@@ -120,7 +123,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	if isTerminal(d.host.log()) {
 		newLog = logging.NewText // the user is watching a terminal
 	}
-	d.log = newLog(terminal.NewWriter(d.host.log()), &d.activeLevel)
+	d.log = newLog(d.logQueue, &d.activeLevel)
 	logging.SetDefault(d.log)
 	defer func() {
 		if d.stopProof != nil {
@@ -149,7 +152,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	for _, w := range o.Warnings(ctx, s) {
 		logging.Warn(d.log, w)
 	}
-	if err := d.listen(ctx, s.Config.Report.Listen, s.Config.Tick.Interval); err != nil {
+	if err := d.listen(ctx, s.Config.Report.Listen, s.Config.Tick); err != nil {
 		return err
 	}
 	if i := s.Config.Strategy.Inbox; i != nil {
@@ -270,8 +273,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.notifier.Resume(&recovered.State)
 	parts := loop.Parts{
-		Config: c, Specs: d.Specs, Ledger: d.host.wrap(d.page.Wrap(d.ledger)), Leadership: d.leadership, WatchDisk: true,
-		Clock: d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
+		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,
+		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.Report.LeaseDuration / 2},
+		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer()},
 		NewVenue: func(s *core.State) (venue.Venue, error) {

@@ -20,9 +20,9 @@ func newLiveVenue(c *config.Config, clock loop.Clock) (venue.Venue, error) {
 	case *config.ExchangeVenue:
 		switch v.Name {
 		case "binance":
-			return binance.New(*v, clock.Wall)
+			return binance.New(*v, clock.Machine())
 		case "kraken":
-			return kraken.New(*v, clock.Wall)
+			return kraken.New(*v, clock.Machine())
 		}
 	case *config.UniswapV2Venue:
 		return UniswapV2Venue(v, &c.Params)

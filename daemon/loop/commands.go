@@ -161,18 +161,16 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 // checkPosition raises PositionGone for coins that stay missing from the account or can't be sold,
 // or writes them off if the user has released that incident. See core/writeoff.go.
 func (l *Loop) checkPosition(obs *core.Observation) error {
-	s, account := &l.state, &obs.Account
-	if s.Exit == "" || account.Err == "" && account.MarketStatus == "" {
-		l.closedSince = 0
-	} else if account.Err == "" {
-		l.closedSince = cmp.Or(l.closedSince, obs.MS)
+	s, account, now := &l.state, &obs.Account, l.Clock.Boot()
+	if s.Exit == "" || account.Err == "" {
+		l.unsellable.set(s.Exit != "" && account.MarketStatus != "", now)
 	}
 	lost, why := core.Missing(s, obs), ""
-	if lost.Qty > 0 {
-		if l.missingSince = cmp.Or(l.missingSince, obs.MS); obs.MS-l.missingSince >= core.GoneAfterMS {
-			why = fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back", lost.Qty, s.Position.Qty)
-		}
-	} else if l.missingSince = 0; l.closedSince != 0 && obs.MS-l.closedSince >= account.UnsellableAfterMS() {
+	l.missing.set(lost.Qty > 0, now)
+	switch {
+	case l.missing.reached(core.GoneAfterMS, now):
+		why = fmt.Sprintf("the account lacks %s of the position of %s: bring the coins back", lost.Qty, s.Position.Qty)
+	case lost.Qty == 0 && l.unsellable.reached(account.UnsellableAfterMS(), now):
 		lost = core.Unsellable(s, obs)
 		why = fmt.Sprintf("the market's status is %q, so %s coins can't be sold: wait for it to open", account.MarketStatus, lost.Qty)
 	}
@@ -185,6 +183,22 @@ func (l *Loop) checkPosition(obs *core.Observation) error {
 		l.raise(core.PositionGone, why+", or release this incident by its name to write them off")
 	}
 	return nil
+}
+
+// stopwatch measures for how long a condition has held, by Clock.Boot.
+type stopwatch struct {
+	running bool
+	since   time.Duration
+}
+
+func (w *stopwatch) set(holds bool, now time.Duration) {
+	if holds != w.running {
+		*w = stopwatch{running: holds, since: now}
+	}
+}
+
+func (w *stopwatch) reached(ms int64, now time.Duration) bool {
+	return w.running && (now-w.since).Milliseconds() >= ms
 }
 
 // command commits a command record and applies it.

@@ -17,8 +17,8 @@
 //
 // Set takes no lock and does no I/O, so a slow reader of /statusz can't hold up a tick.
 //
-// /livez fails only if a restart would help: the process runs, but no tick has ended for ten
-// intervals, and for at least a minute. Waiting, quarantine and a halt do not fail it.
+// /livez fails only if a restart would help: the process runs, but the loop has had no heartbeat
+// for a minute, or ten tick deadlines if that is longer. Waiting, quarantine and a halt do not fail it.
 //
 // /readyz returns a one-line reason when it is not 200. It does not fail in quarantine, because the
 // daemon is still working.

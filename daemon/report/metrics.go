@@ -114,6 +114,11 @@ func newMetrics(s *Server, o *Options) *Metrics {
 	build.Set(1)
 	interval := prometheus.NewGauge(prometheus.GaugeOpts{Name: "taud_tick_interval_seconds", Help: "Configured time between two ticks."})
 	interval.Set(o.Interval.Seconds())
+	if o.DroppedLogLines != nil {
+		m.registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+			Name: "taud_log_lines_dropped_total", Help: "Log lines that were lost, because nothing read the log.",
+		}, func() float64 { return float64(o.DroppedLogLines()) }))
+	}
 	// Prometheus sees a counter's first increment only if the counter starts at 0.
 	for _, code := range o.Anomalies {
 		m.anomalies.WithLabelValues(code)

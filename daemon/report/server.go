@@ -25,9 +25,10 @@ import (
 type Options struct {
 	// Listen is the TCP address, such as ":8080".
 	Listen string
-	// Interval is the tick interval. /livez fails after ten intervals without a tick, and at least
-	// a minute.
-	Interval time.Duration
+	// Interval is the tick interval, and Deadline the tick's deadline.
+	Interval, Deadline time.Duration
+	// DroppedLogLines counts the lines that the log has lost. It may be nil.
+	DroppedLogLines func() uint64
 	// Version is the program's version, for taud_build_info.
 	Version string
 	// Anomalies are the codes that may be counted.
@@ -65,7 +66,7 @@ func Listen(o Options) (*Server, error) {
 		o.Log = logr.Discard()
 	}
 	mux := http.NewServeMux()
-	s := &Server{mux: mux, listener: l, limit: wedgeLimit(o.Interval)}
+	s := &Server{mux: mux, listener: l, limit: wedgeLimit(o.Deadline)}
 	s.metrics = newMetrics(s, &o)
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
@@ -130,11 +131,11 @@ func (s *Server) Serve(ctx context.Context) error {
 	return nil
 }
 
-// Set publishes the snapshot n. Call it at the end of every tick, and when the phase changes.
+// Set publishes the snapshot n, and counts as a heartbeat. Only the loop's goroutine calls it.
 func (s *Server) Set(n Snapshot) {
-	next := &state{Snapshot: n, ticked: time.Now()}
+	now := time.Now()
+	next := &state{Snapshot: n, heartbeat: now, ticked: now}
 	if prev := s.state.Load(); prev != nil && prev.Report.Phase == n.Report.Phase && prev.Report.Tick == n.Report.Tick {
-		// Repeating the same tick is not progress.
 		next.ticked = prev.ticked
 	}
 	s.state.Store(next)

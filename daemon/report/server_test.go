@@ -41,7 +41,7 @@ func TestReadinessAndLiveness(t *testing.T) {
 	now := time.Now()
 	const limit = time.Minute
 	at := func(age time.Duration, change func(*v1alpha1.Report)) *state {
-		s := &state{Snapshot: running(5), ticked: now.Add(-age)}
+		s := &state{Snapshot: running(5), heartbeat: now.Add(-age)}
 		if change != nil {
 			change(&s.Report)
 		}
@@ -71,8 +71,8 @@ func TestReadinessAndLiveness(t *testing.T) {
 		{"stopped is alive and not ready", at(time.Hour, func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseStopped }), held, "", "phase Stopped",
 			""},
 		{"a tick at the limit is alive", at(limit, nil), held, "", "", ""},
-		{"a wedged loop is neither", at(limit+time.Millisecond, nil), held, "", "no tick for 1m0.001s, at most 1m0s expected; last tick 5",
-			"no tick for 1m0.001s, at most 1m0s expected; last tick 5"},
+		{"a wedged loop is neither", at(limit+time.Millisecond, nil), held, "", "no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5",
+			"no heartbeat for 1m0.001s, at most 1m0s expected; last tick 5"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if got := notReady(c.state, c.fence, c.waiting, now, limit); got != c.notReady {
@@ -83,28 +83,11 @@ func TestReadinessAndLiveness(t *testing.T) {
 			}
 		})
 	}
-	for interval, want := range map[time.Duration]time.Duration{250 * time.Millisecond: time.Minute, 6 * time.Second: time.Minute,
-		time.Hour: 10 * time.Hour} {
-		if got := wedgeLimit(interval); got != want {
-			t.Errorf("limit at %v: got %v, want %v", interval, got, want)
+	for deadline, want := range map[time.Duration]time.Duration{250 * time.Millisecond: time.Minute, 30 * time.Second: 5 * time.Minute} {
+		if got := wedgeLimit(deadline); got != want {
+			t.Errorf("limit at %v: got %v, want %v", deadline, got, want)
 		}
 	}
-}
-
-func TestRepeatingATickIsNotProgress(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := &Server{limit: time.Minute}
-		s.Set(running(5))
-		time.Sleep(61 * time.Second)
-		s.Set(running(5))
-		if wedged(s.state.Load(), time.Now(), s.limit) == "" {
-			t.Error("alive")
-		}
-		s.Set(running(6))
-		if w := wedged(s.state.Load(), time.Now(), s.limit); w != "" {
-			t.Error(w)
-		}
-	})
 }
 
 // start gives a server on a free port that stops with the test.
@@ -330,4 +313,22 @@ func TestSetIsCheap(t *testing.T) {
 	if got := testing.AllocsPerRun(100, func() { s.Set(n) }); got > 1 {
 		t.Errorf("%v allocations", got)
 	}
+}
+
+func TestLivenessFollowsTheHeartbeatWhateverTheInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &Server{limit: wedgeLimit(5 * time.Second)}
+		s.Set(running(5))
+		time.Sleep(61 * time.Second)
+		if wedged(s.state.Load(), time.Now(), s.limit) == "" {
+			t.Error("want a wedged loop after 61s without a heartbeat")
+		}
+		s.Set(running(5))
+		if why := wedged(s.state.Load(), time.Now(), s.limit); why != "" {
+			t.Errorf("want a heartbeat without a tick to count, got %q", why)
+		}
+		if age := s.Status().TickAgeMillis; age != 61_000 {
+			t.Errorf("want the tick to stay 61,000 ms old, got %d", age)
+		}
+	})
 }

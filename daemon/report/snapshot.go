@@ -58,23 +58,25 @@ type Source struct {
 	Why string `json:"why,omitempty"`
 }
 
-// state is a Snapshot with the time at which its tick ended.
+// state is a Snapshot with its times. They are on Go's monotonic clock: a machine's suspend is not a
+// wedged loop.
 type state struct {
 	Snapshot
-	// ticked is on Go's monotonic clock: a machine's suspend is not a wedged loop.
-	ticked time.Time
+	// heartbeat is when it was published, and ticked when its tick or phase first was.
+	heartbeat, ticked time.Time
 }
 
-// wedgeLimit returns how long a running daemon may go without a tick.
-func wedgeLimit(interval time.Duration) time.Duration { return max(10*interval, time.Minute) }
+// wedgeLimit returns how long a running daemon may go without a heartbeat. Between two of them lie
+// at most a tick and its orders, each of whose requests may take the tick's deadline.
+func wedgeLimit(deadline time.Duration) time.Duration { return max(10*deadline, time.Minute) }
 
 // wedged returns why a restart would help, or "".
 func wedged(s *state, now time.Time, limit time.Duration) string {
 	if s == nil || s.Report.Phase != v1alpha1.PhaseRunning {
 		return ""
 	}
-	if age := now.Sub(s.ticked); age > limit {
-		return fmt.Sprintf("no tick for %v, at most %v expected; last tick %d", age.Round(time.Millisecond), limit, s.Report.Tick)
+	if age := now.Sub(s.heartbeat); age > limit {
+		return fmt.Sprintf("no heartbeat for %v, at most %v expected; last tick %d", age.Round(time.Millisecond), limit, s.Report.Tick)
 	}
 	return ""
 }

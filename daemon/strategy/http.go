@@ -37,10 +37,10 @@ func NewHTTP(url string, token credential.File, timeout time.Duration) *HTTP {
 func NewContainer(url string, timeout time.Duration) *HTTP { return newHTTP(url, "", timeout, nil) }
 
 func newHTTP(address string, token credential.File, timeout time.Duration, proxy func(*http.Request) (*url.URL, error)) *HTTP {
+	transport := httpx.NewTransport()
+	transport.Proxy = proxy
 	return &HTTP{url: address, token: token, timeout: timeout, client: &http.Client{
-		Transport: &http.Transport{
-			Proxy: proxy, DialContext: httpx.Dial, MaxResponseHeaderBytes: 64 << 10, MaxIdleConns: 1, IdleConnTimeout: time.Minute,
-		},
+		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return errors.New("redirects are not followed") },
 	}}
 }

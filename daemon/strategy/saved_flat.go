@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 	"github.com/taudaemon/taudaemon/daemon/sys/durable"
 )
 
@@ -31,10 +32,12 @@ func (i *Inbox) keep(a *arrived) error {
 	if err != nil {
 		return err
 	}
-	if err := durable.Replace(i.kept, b); err != nil {
-		return err
-	}
-	return durable.SyncFolder(filepath.Dir(i.kept))
+	return bounded.Run(i.kept, bounded.FileTime, func() error { // the loop waits for the inbox's lock
+		if err := durable.Replace(i.kept, b); err != nil {
+			return err
+		}
+		return durable.SyncFolder(filepath.Dir(i.kept))
+	})
 }
 
 // Restore reloads the flat that an earlier process accepted just before it ended. tick is the next

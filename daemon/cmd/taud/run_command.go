@@ -2,6 +2,9 @@ package main
 
 import (
 	"errors"
+	"os"
+	"os/signal"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +19,8 @@ func runCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use: "run [-- PROGRAM [ARG...]]", Short: "Run the agent until SIGTERM", Args: programArgs(0),
 		RunE: func(c *cobra.Command, _ []string) error {
+			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
+			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 			err := agent.Run(c.Context(), o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return found(err)

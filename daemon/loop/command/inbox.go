@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
 // abandonedAfter is the age at which a response or a temporary file is considered abandoned.
@@ -79,8 +81,10 @@ func makeFolder(dataDir string) error {
 }
 
 // Pending returns the queued requests, oldest first. An invalid request is skipped and gets an
-// error response.
-func (i *Inbox) Pending() ([]Request, error) {
+// error response. Like Done, it gives up on a folder that hangs.
+func (i *Inbox) Pending() ([]Request, error) { return bounded.Do(i.dir, bounded.FileTime, i.pending) }
+
+func (i *Inbox) pending() ([]Request, error) {
 	entries, err := os.ReadDir(i.dir) // sorted by name
 	if err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
@@ -96,7 +100,7 @@ func (i *Inbox) Pending() ([]Request, error) {
 			continue
 		}
 		if err != nil {
-			if err := i.Done(o, Response{Text: "denied: " + err.Error()}); err != nil {
+			if err := i.done(o, Response{Text: "denied: " + err.Error()}); err != nil {
 				return nil, err
 			}
 			continue
@@ -127,6 +131,10 @@ func (i *Inbox) Released() bool {
 
 // Done replaces the request with its response. Call it once the request's record is durable.
 func (i *Inbox) Done(o Request, a Response) error {
+	return bounded.Run(i.dir, bounded.FileTime, func() error { return i.done(o, a) })
+}
+
+func (i *Inbox) done(o Request, a Response) error {
 	b, err := json.Marshal(a)
 	if err != nil {
 		return err

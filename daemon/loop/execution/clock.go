@@ -3,6 +3,8 @@ package execution
 import (
 	"context"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // Clock is the source of time for orders and ticks.
@@ -23,3 +25,6 @@ func (c *Clock) WithTimeout(ctx context.Context, d time.Duration) (context.Conte
 	}
 	return c.Within(ctx, d)
 }
+
+// Machine returns the clock as a venue takes it.
+func (c *Clock) Machine() venue.Clock { return venue.Clock{Wall: c.Wall, Boot: c.Boot} }

@@ -48,6 +48,9 @@ type Executor struct {
 	unlisted unlisted
 	outcomes map[string]bool // IDs of open intents that have an outcome record
 
+	// openUntil is the time, by Clock.Boot, until which the open intent may be in flight.
+	openUntil time.Duration
+
 	lastOpen, lastFallback lastResponse
 	verifyAt               time.Duration // the Boot time from which verify may query again
 	verifications          int
@@ -78,6 +81,7 @@ func (e *Executor) Submit(observed time.Duration) error {
 	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
 	defer cancel()
 	open := e.State.Open
+	e.noteExpiry(open)
 	if e.Log.Enabled() { // a backtest would format the amounts for nothing
 		e.Log.Info("action", "tick", e.State.Tick, "side", string(open.Side), "qty", open.Qty.String(), "limit", open.Limit.String(),
 			"trigger", open.Trigger.String(), "forced", open.Forced, "why", string(open.Reason), "id", open.ID)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -38,9 +39,8 @@ import (
 type startupReconciliation struct {
 	// fallback is the ID of a fallback exit that may have been submitted; empty if there is none.
 	fallback string
-	// until is the Unix time in milliseconds until which a previous process's order may still be in
-	// flight.
-	until int64
+	// until is the time, by Clock.Boot, until which a previous process's order may still be in flight.
+	until time.Duration
 	// intent is the ID of a buy that a previous process left open while flat. The fallback exit
 	// that its outcome authorizes may have been submitted too.
 	intent string
@@ -48,8 +48,9 @@ type startupReconciliation struct {
 	// is complete. known holds the order IDs that the ledger has since then.
 	since int64
 	known []string
-	// listUntil is the Unix time in milliseconds until which the list may still gain an order.
-	listUntil int64
+	// listUntil is the time, by Clock.Boot, until which the list may still gain an order; 0 if no
+	// exchange stop can be among them.
+	listUntil time.Duration
 	// unrecorded is the start of the ID of an order that requires a halt: see Unrecorded.
 	unrecorded string
 	// why is the last error from listing the venue's orders.
@@ -63,11 +64,14 @@ type startupReconciliation struct {
 // supports that.
 func (e *Executor) Reconcile(r *replay.Replayer, incomplete bool) {
 	s := &e.startup
+	if open := r.State.Open; open != nil {
+		e.noteExpiry(open)
+	}
 	buying := r.State.Open != nil && r.State.Open.Side == core.Buy
 	if r.Stopped && !buying {
 		return
 	}
-	s.until = e.Clock.Wall().Add(e.fallbackLife() + venue.MaxSkew).UnixMilli()
+	s.until = e.Clock.Boot() + e.fallbackLife() + venue.MaxSkew
 	if exit := r.State.Fallback; exit != nil {
 		s.fallback = exit.ID
 	} else if buying {
@@ -79,7 +83,7 @@ func (e *Executor) Reconcile(r *replay.Replayer, incomplete bool) {
 			s.known = append(s.known, core.FallbackID(s.intent))
 		}
 		if e.Params.StopOffsetBps > 0 || r.State.Stop() != nil {
-			s.listUntil = max(s.until, e.Clock.Wall().Add(venue.ListsLag).UnixMilli())
+			s.listUntil = max(s.until, e.Clock.Boot()+venue.ListsLag)
 		}
 	}
 }
@@ -129,7 +133,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 	if e.State.Open != nil {
 		r.open = new(e.readOpen(ctx))
 	}
-	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 && e.Clock.Wall().UnixMilli() >= e.startup.listUntil {
+	if v, lists := e.Venue.(venue.OrderLister); lists && e.startup.since != 0 && e.Clock.Boot() >= e.startup.listUntil {
 		r.listed = true
 		r.orders, r.ordersErr = v.OrdersSince(ctx, e.startup.since)
 	}
@@ -199,7 +203,7 @@ func (e *Executor) applyFallbackStatus(status venue.OrderStatus) error {
 		sold += int64(f.Qty)
 	}
 	switch {
-	case status.Result == core.NotFound && e.Clock.Wall().UnixMilli() > e.startup.until:
+	case status.Result == core.NotFound && e.Clock.Boot() > e.startup.until:
 		e.startup.fallback = "" // it was never submitted
 	case !status.Result.Final() || status.Result == core.NotFound:
 	case sold > int64(e.State.Position.Qty):
@@ -279,10 +283,27 @@ func (e *Executor) interpret(open *core.Intent, status venue.OrderStatus, c call
 	return status, status.Result.Final() || len(status.Fills) > 0 || !known
 }
 
-// mayStillArrive reports whether the venue would still accept the order if it arrived now.
-func (e *Executor) mayStillArrive(open *core.Intent) bool {
-	return e.Clock.Wall().UnixMilli() <= open.Expires+venue.MaxSkew.Milliseconds()
+// longestLife is the longest that an exchange accepts an order after it was sent.
+const longestLife = time.Minute
+
+// noteExpiry converts the open intent's expiry to Clock.Boot, so that no later step of the wall clock
+// moves it. An earlier process had a clock of its own, so no order gets more than its life from now.
+func (e *Executor) noteExpiry(open *core.Intent) {
+	left := e.Clock.Machine().Until(open.Expires)
+	e.openUntil = e.Clock.Boot() + min(left, max(e.OrderLife(), longestLife)) + venue.MaxSkew
 }
+
+// inFlightFor returns for how long the venue would still accept the open intent or the fallback exit
+// if it arrived. It is negative afterwards.
+func (e *Executor) inFlightFor(order *core.Intent) time.Duration {
+	if open := e.State.Open; open != nil && open.ID == order.ID {
+		return e.openUntil - e.Clock.Boot()
+	}
+	return e.startup.until - e.Clock.Boot()
+}
+
+// mayStillArrive reports whether the venue would still accept the order if it arrived now.
+func (e *Executor) mayStillArrive(order *core.Intent) bool { return e.inFlightFor(order) >= 0 }
 
 // recordStatus records a response about the open intent, unless it has nothing new.
 func (e *Executor) recordStatus(open *core.Intent, status venue.OrderStatus, c call) error {

@@ -88,7 +88,7 @@ func (e *Executor) awaited() (*core.Intent, *lastResponse) {
 	}
 	if exit := e.State.Fallback; exit != nil && exit.ID == e.startup.fallback {
 		order := &core.Intent{Action: exit.Action(), Seq: exit.Seq, ID: exit.ID}
-		order.Expires = e.startup.until - venue.MaxSkew.Milliseconds()
+		order.Expires = e.Clock.Wall().Add(e.inFlightFor(order) - venue.MaxSkew).UnixMilli()
 		return order, &e.lastFallback
 	}
 	return nil, nil
@@ -134,7 +134,7 @@ func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error
 		return fmt.Sprintf("nothing resolved: expected order %s, found %s", order.ID, r.ID), false, nil
 	case e.mayStillArrive(order):
 		return fmt.Sprintf("nothing resolved: the venue may still accept order %s; check it again after %s", r.ID,
-			time.UnixMilli(order.Expires).Add(venue.MaxSkew).UTC().Format(time.RFC3339)), false, nil
+			e.Clock.Wall().Add(e.inFlightFor(order)).UTC().Format(time.RFC3339)), false, nil
 	}
 	result, fills, invalid := r.Outcome(order)
 	if invalid != nil {

@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -342,7 +343,47 @@ func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
 			return nil, err
 		}
 	}
+	if r.Stopped && !r.Incomplete && found.TornTail == nil {
+		return r, nil
+	}
+	r.noteEarlierOrders(dir, found.Last.Seq)
 	return r, nil
+}
+
+// earlierRecords is how far back noteEarlierOrders reads: an hour of the shortest ticks.
+const earlierRecords = 15_000
+
+// noteEarlierOrders adds the orders of the records up to last to OrderIDs, for a ledger that may be
+// compared with the venue's list. If a clock was wrong, that list begins before SettledMS, and so
+// possibly before the snapshot. Damage there is for the scrubber to report, and must not keep the
+// daemon from its position.
+func (r *Replayer) noteEarlierOrders(dir string, last uint64) {
+	for from := last - min(last, earlierRecords); ; {
+		gap, pruned := errors.AsType[*ledger.PrunedError](r.noteOrdersFrom(dir, from))
+		if !pruned {
+			return
+		}
+		from = gap.To
+	}
+}
+
+func (r *Replayer) noteOrdersFrom(dir string, from uint64) error {
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
+			return err
+		}
+		if rec.Kind != ledger.KindOutcome {
+			continue
+		}
+		var out struct{ ID string }
+		if err := decode(rec, &out); err != nil {
+			return err
+		}
+		if !slices.Contains(r.OrderIDs, out.ID) {
+			r.OrderIDs = append(r.OrderIDs, out.ID)
+		}
+	}
+	return nil
 }
 
 // restore takes the state from a snapshot, under the boot record that the snapshot names.

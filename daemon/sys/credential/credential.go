@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
 // File is the path of a file that holds a credential: a key, a token, a password, or the URL of a
@@ -178,8 +180,12 @@ func (f File) limit(name string) ([]string, error) {
 	return append([]string{}, values...), nil
 }
 
-// read returns a file's text without surrounding whitespace.
+// read returns a file's text without surrounding whitespace. It gives up on a folder that hangs.
 func read(path string) (string, error) {
+	return bounded.Do(filepath.Dir(path), bounded.FileTime, func() (string, error) { return readText(path) })
+}
+
+func readText(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return "", fmt.Errorf("%s: expected a readable file: %w", path, errors.Unwrap(err))

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
 // MaxResponseBytes is the largest response that a Client reads. It bounds the memory that a node
@@ -24,7 +25,6 @@ import (
 const MaxResponseBytes = 1 << 20
 
 const (
-	connectTimeout = 5 * time.Second
 	requestTimeout = 30 * time.Second // for a caller whose ctx has no deadline
 )
 
@@ -113,15 +113,7 @@ func Dial(address string, secret credential.Dir) (*Client, error) {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		// Each client has its own transport, so that a hanging node cannot starve another of
 		// connections.
-		Transport: &http.Transport{
-			Proxy:                  http.ProxyFromEnvironment,
-			DialContext:            (&net.Dialer{Timeout: connectTimeout}).DialContext,
-			TLSHandshakeTimeout:    connectTimeout,
-			MaxResponseHeaderBytes: 64 << 10,
-			MaxIdleConns:           2,
-			IdleConnTimeout:        2 * time.Minute,
-			ForceAttemptHTTP2:      true,
-		},
+		Transport: httpx.NewTransport(),
 	}}, nil
 }
 

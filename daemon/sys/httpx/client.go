@@ -27,10 +27,15 @@ var Dial = (&net.Dialer{Timeout: connectTimeout}).DialContext
 // starve another. It follows a redirect only on the same host and never from TLS to plain HTTP,
 // because another host would see the URL's and the header's credentials.
 func NewClient() *http.Client {
-	return &http.Client{CheckRedirect: checkRedirect, Transport: newTransport()}
+	return &http.Client{CheckRedirect: checkRedirect, Transport: NewTransport()}
 }
 
-func newTransport() *http.Transport {
+// NewTransport returns a transport that tries a new connection after each timeout. It speaks only
+// HTTP/1.1, where a request that is given up closes its connection, and keeps one idle connection.
+// HTTP/2 would send every request into a connection that has gone silent, until TCP gives up.
+func NewTransport() *http.Transport {
+	http1 := new(http.Protocols)
+	http1.SetHTTP1(true)
 	return &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
 		DialContext:            Dial,
@@ -38,7 +43,7 @@ func newTransport() *http.Transport {
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,
 		IdleConnTimeout:        2 * time.Minute,
-		ForceAttemptHTTP2:      true,
+		Protocols:              http1,
 	}
 }
 

@@ -28,8 +28,8 @@ type Once struct {
 
 // NewOnce returns a Once with a connection of its own, which reads at most limit bytes of a body.
 func NewOnce(limit int64) *Once {
-	t := newTransport()
-	t.IdleConnTimeout, t.ForceAttemptHTTP2 = orderIdleTimeout, false
+	t := NewTransport()
+	t.IdleConnTimeout = orderIdleTimeout
 	return &Once{transport: t, limit: limit}
 }
 

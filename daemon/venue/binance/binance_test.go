@@ -230,7 +230,7 @@ func TestSecretLimitsHostsAndBuys(t *testing.T) {
 
 	m.put(credential.AllowedHosts, "api.binance.com")
 	m.mentions(m.Account(t.Context()).Err, credential.AllowedHosts)
-	if _, err := binance.New(m.config, m.clock.Now); err == nil || m.requests(getAccount) > 0 {
+	if _, err := binance.New(m.config, m.clock.Machine()); err == nil || m.requests(getAccount) > 0 {
 		t.Errorf("want the key kept from a host that is not allowed, got %v", err)
 	}
 }

@@ -49,7 +49,7 @@ func (m *market) agent() *venuetest.Venue {
 	a.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		account := *c.Venue.Live.(*config.ExchangeVenue)
 		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
-		return binance.New(account, a.Clock.Now)
+		return binance.New(account, a.Clock.Machine())
 	}
 	quote := func(s *state) { s.Bid, s.Ask, s.Depth = price-val("0.5"), price+val("0.5"), val("5") }
 	a.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {

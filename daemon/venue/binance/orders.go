@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -26,19 +25,40 @@ const remembered = 64
 // ourID matches the client order IDs of agents. The exchange's own have another form.
 var ourID = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
+// submission is an order that this process has sent, with its expiry in monotonic time.
+type submission struct {
+	id      string
+	expires time.Time
+}
+
+// expiryOf returns the expiry of an order, if this process has sent it.
+func (v *Venue) expiryOf(id string) (time.Time, bool) {
+	for _, s := range v.sent {
+		if s.id == id {
+			return s.expires, true
+		}
+	}
+	return time.Time{}, false
+}
+
 // Do implements venue.Venue. It submits the order once.
 func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
-	if slices.Contains(v.sent, o.ID) {
+	if _, sent := v.expiryOf(o.ID); sent {
 		return v.Query(ctx, o)
+	}
+	var expires time.Time
+	if o.Expires != 0 {
+		expires = v.now().Add(v.clock.Until(o.Expires))
 	}
 	request, status := v.prepareOrder(ctx, o)
 	if request == nil {
 		return status
 	}
-	v.sent = append(v.sent[max(len(v.sent)+1-remembered, 0):], o.ID)
-	v.accountAt, v.expires = time.Time{}, o.Expires
+	v.sent = append(v.sent[max(len(v.sent)+1-remembered, 0):], submission{o.ID, expires})
+	v.accountAt, v.expires = time.Time{}, expires
 	placed, err := request.Do(ctx)
-	if v.expires = 0; err != nil {
+	v.expires = time.Time{}
+	if err != nil {
 		return v.track(o, nil, v.failed(ctx, o, failureOf(err)))
 	}
 	x := &sdk.Order{OrderID: placed.OrderID, ClientOrderID: placed.ClientOrderID, Time: placed.TransactTime, Side: placed.Side,
@@ -189,7 +209,7 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.Ord
 
 // spend counts a buy against the limits of the key's owner, or returns why it is denied.
 func (v *Venue) spend(ctx context.Context, o venue.Order) error {
-	return v.spender.Spend(v.config.Budget(), v.now(), o.ID, o.Qty, o.Limit, func(ms int64) (buys []credential.Buy, err error) {
+	return v.spender.Spend(v.config.Budget(), v.clock.Wall(), o.ID, o.Qty, o.Limit, func(ms int64) (buys []credential.Buy, err error) {
 		orders, err := v.list(ctx, ms)
 		for _, x := range orders {
 			if x.Side == sdk.SideTypeBuy {

@@ -69,14 +69,10 @@ func (v *Venue) find(ctx context.Context, o venue.Order) (x *sdk.Order, err erro
 }
 
 // absent returns the status of an order that the exchange does not list. It may be in flight until
-// its expiry, and then the exchange's queries may lag. An order with an unknown expiry (0) can only
-// have been sent by an earlier process, so the time counts from when this process began. A stop
-// may have executed just now, however old it is, so its time counts from when it went missing.
+// its expiry, and then the exchange's queries may lag. A stop may have executed just now, however
+// old it is, so its time counts from when it went missing.
 func (v *Venue) absent(o venue.Order) venue.OrderStatus {
-	from := v.begun
-	if o.Expires != 0 {
-		from = time.UnixMilli(o.Expires)
-	}
+	from := v.lifeEnd(o)
 	if v.stop.id == o.ID && v.stop.placedAt != 0 {
 		if v.stop.missingAt.IsZero() {
 			v.stop.missingAt = v.now()
@@ -87,6 +83,20 @@ func (v *Venue) absent(o venue.Order) venue.OrderStatus {
 		return venue.Inconclusive(o, fmt.Sprintf("the exchange does not list the order, which is inconclusive for another %v", left.Round(time.Second)))
 	}
 	return venue.OrderStatus{Result: core.NotFound, Reason: "the exchange has no such order"}
+}
+
+// lifeEnd returns the monotonic time from which the exchange no longer accepts an order. An earlier
+// process had a clock of its own, so its order has expired at the latest maxWindow after this process
+// began. With an unknown expiry (0), the time counts from that beginning.
+func (v *Venue) lifeEnd(o venue.Order) time.Time {
+	if expires, _ := v.expiryOf(o.ID); !expires.IsZero() {
+		return expires
+	}
+	if o.Expires == 0 {
+		return v.begun
+	}
+	now := v.now()
+	return now.Add(min(v.clock.Until(o.Expires), v.begun.Add(maxWindow).Sub(now)))
 }
 
 // Cancel implements venue.Venue. If the cancel fails, as it does for an order that has just
@@ -159,7 +169,7 @@ func (v *Venue) list(ctx context.Context, ms int64) ([]*sdk.Order, error) {
 		return v.api.NewListOrdersService().Symbol(v.config.Pair).Limit(pageSize)
 	}
 	page, err := v.orders(ctx, history().Do)
-	since := ms + v.offset
+	since := v.serverMS() + v.clock.Until(ms).Milliseconds()
 	all = append(all, page...)
 	if len(page) == pageSize && page[0].Time >= since {
 		newest, next := page[0].OrderID, history().StartTime(max(since, 1))

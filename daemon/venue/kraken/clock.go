@@ -10,17 +10,17 @@ import (
 // estimate that it does not contradict.
 const slowReading = time.Second
 
-// reading relates the exchange's clock to ours: at our time at, the exchange's was at least server.
+// reading relates the exchange's clock to ours: at our monotonic time at, the exchange's was at least server.
 // The zero value means that the clock was never read.
 type reading struct{ server, at time.Time }
 
-// project returns the earliest time that the exchange's clock can show at our time now. It counts
-// on the monotonic clock, so a step of our wall clock does not affect it.
-func (r reading) project(now time.Time) time.Time {
-	if r.at.IsZero() {
-		return now
+// serverTime returns the earliest time that the exchange's clock can show now. Until that clock was
+// read, our own has to do.
+func (v *Venue) serverTime() time.Time {
+	if v.clock.at.IsZero() {
+		return v.client.machine.Wall()
 	}
-	return r.server.Add(now.Sub(r.at))
+	return v.clock.server.Add(v.client.now().Sub(v.clock.at))
 }
 
 // readClock returns the exchange's time, which has whole seconds, and updates v.clock.
@@ -37,7 +37,7 @@ func (v *Venue) readClock(ctx context.Context) (time.Time, error) {
 		return time.Time{}, fmt.Errorf("time: expected Unix seconds, found %d", t.UnixTime)
 	}
 	r := reading{server: time.Unix(t.UnixTime, 0), at: v.client.now()}
-	took, ahead := r.at.Sub(asked), v.clock.project(r.at).Sub(r.server)
+	took, ahead := r.at.Sub(asked), v.serverTime().Sub(r.server)
 	if v.clock.at.IsZero() || took <= slowReading || ahead < 0 || ahead >= took+time.Second {
 		v.clock = r
 	}
@@ -48,14 +48,14 @@ func (v *Venue) readClock(ctx context.Context) (time.Time, error) {
 // time that is no later than expires, in Unix milliseconds on our clock. With 0 it is the latest
 // that the exchange accepts.
 func (v *Venue) deadline(expires int64) (time.Time, error) {
-	now, lead := v.client.now(), maxLead
+	lead := maxLead
 	if expires != 0 {
-		lead = min(lead, time.UnixMilli(expires).Sub(now))
+		lead = min(lead, v.client.machine.Until(expires))
 	}
 	if lead < minLead {
 		return time.Time{}, fmt.Errorf("it expires in %v, but the exchange needs a deadline at least %v ahead", lead.Round(time.Millisecond), minLead)
 	}
-	return v.clock.project(now).Add(lead), nil
+	return v.serverTime().Add(lead), nil
 }
 
 // lifeLeft returns how long the exchange may still accept an order; it is negative afterwards.
@@ -65,15 +65,14 @@ func (v *Venue) deadline(expires int64) (time.Time, error) {
 // maxLead after this process began. With an unknown expiry (0), the time counts from that beginning.
 func (v *Venue) lifeLeft(id string, expires int64) time.Duration {
 	now := v.client.now()
-	server := v.clock.project(now)
+	server := v.serverTime()
 	if deadline, ok := v.deadlineOf(id); ok {
 		return deadline.Sub(server)
 	}
 	if expires == 0 {
 		return v.begun.Sub(now)
 	}
-	at := time.UnixMilli(expires)
-	return min(max(at.Sub(now), at.Sub(server)), v.begun.Add(maxLead).Sub(now))
+	return min(max(v.client.machine.Until(expires), time.UnixMilli(expires).Sub(server)), v.begun.Add(maxLead).Sub(now))
 }
 
 // submission is an order that this process has sent, with its deadline on the exchange's clock.

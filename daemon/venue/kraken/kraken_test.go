@@ -666,7 +666,7 @@ func TestRotatedCredentialsAreTakenUpAtOnceAndLostOnesAreMissedByNobody(t *testi
 	if err := os.Remove(string(m.config.KeyFile)); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := New(m.config, m.clock.Now); err == nil || !strings.Contains(err.Error(), string(m.config.KeyFile)) {
+	if _, err := New(m.config, m.clock.Machine()); err == nil || !strings.Contains(err.Error(), string(m.config.KeyFile)) {
 		t.Errorf("at the start: expected an error that names the file, found %v", err)
 	}
 }

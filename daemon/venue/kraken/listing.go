@@ -73,13 +73,12 @@ func (v *Venue) list(ctx context.Context, ms int64) (*listing, error) {
 		if err != nil {
 			return nil, err
 		}
-		now := v.client.now()
 		begun := &listing{since: ms, from: ms}
-		if skew := v.clock.project(now).Sub(now); skew.Abs() > optionalTimeout { // less may be the reading's own error
+		if skew := v.serverTime().Sub(v.client.machine.Wall()); skew.Abs() > optionalTimeout { // less may be the reading's own error
 			begun.from += skew.Milliseconds()
 		}
 		if !v.clock.at.IsZero() { // an order that is in flight now has a deadline at most maxLead ahead
-			begun.until = v.clock.project(now).Add(maxLead+venue.ListsLag).Unix() + 1
+			begun.until = v.serverTime().Add(maxLead+venue.ListsLag).Unix() + 1
 		}
 		if err := begun.add(v.pair, open); err != nil {
 			return nil, err

@@ -59,7 +59,7 @@ func newTrader(t *testing.T, change func(*krakentest.Options)) *trader {
 		account := *c.Venue.Live.(*config.ExchangeVenue)
 		account.URL, account.KeyFile, account.SecretFile = m.config.URL, m.config.KeyFile, m.config.SecretFile
 		d.Clock.Advance(time.Second) // a start takes time, and nonces come from the clock
-		return New(account, d.Clock.Now)
+		return New(account, d.Clock.Machine())
 	}
 	d.Sources = func(_ context.Context, tick uint64, ms int64) []guard.Quote {
 		depth := val("5")

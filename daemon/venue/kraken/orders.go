@@ -213,8 +213,8 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 	if v.stop.id == o.ID && v.stop.searchAt.After(at) {
 		at = v.stop.searchAt
 	}
-	if v.client.now().Before(at) {
-		return "", venue.Inconclusive(o, "the exchange did not list the order; retrying at "+at.UTC().Format(time.TimeOnly))
+	if left := at.Sub(v.client.now()); left > 0 {
+		return "", venue.Inconclusive(o, "the exchange did not list the order; retrying at "+v.client.machine.Wall().Add(left).UTC().Format(time.TimeOnly))
 	}
 	delete(v.retryAt, o.ID)
 	if err := v.learnPair(ctx); err != nil {

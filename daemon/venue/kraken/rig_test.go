@@ -68,7 +68,7 @@ func newMarket(t *testing.T, change func(*krakentest.Options)) *market {
 func (m *market) restart() {
 	m.t.Helper()
 	m.clock.Advance(time.Second)
-	v, err := New(m.config, m.clock.Now)
+	v, err := New(m.config, m.clock.Machine())
 	if err != nil {
 		m.t.Fatal(err)
 	}

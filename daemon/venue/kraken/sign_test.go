@@ -116,7 +116,7 @@ func TestAKeyGoesNoFurtherThanItsOwnerAllows(t *testing.T) {
 	if got := m.venue.Account(m.ctx()); !strings.Contains(got.Err, "expected 127.0.0.1 in allowed-hosts next to it, found no such file") {
 		t.Errorf("expected no balances, found %+v", got)
 	}
-	if _, err := New(m.config, m.clock.Now); !errors.As(err, new(*credential.DeniedError)) {
+	if _, err := New(m.config, m.clock.Machine()); !errors.As(err, new(*credential.DeniedError)) {
 		t.Errorf("expected no start, found %v", err)
 	}
 	if calls := m.server.Log()[before:]; len(calls) != 0 {

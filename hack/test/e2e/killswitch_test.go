@@ -13,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -67,7 +68,8 @@ func TestTheKillSwitchWorksWithoutTheOperator(t *testing.T) {
 	plugin(true, "flatten paper --wait=1m", "no operator is responding", "flat, by taud flatten in its pod")
 	until(t, time.Minute, "a tick of blind without a policy, a whole cycle of its strategy after the 30 s", func() bool {
 		return slices.ContainsFunc(scan(t, blind), func(rec *ledger.Record) bool {
-			return rec.Kind == ledger.KindTick && time.UnixMilli(rec.UnixMilli).Sub(stored) > 36*time.Second && body[core.Tick](t, rec).Facts.Risk.NoEntry == "PolicyUnreadable"
+			return rec.Kind == ledger.KindTick && time.UnixMilli(rec.UnixMilli).Sub(stored) > 36*time.Second &&
+				slices.Contains(body[core.Tick](t, rec).Obs.Blocks, core.Block{Code: reason.PolicyUnreadable})
 		})
 	}, nil)
 

@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
@@ -30,7 +31,7 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 	client, err := kraken.New(config.ExchangeVenue{
 		URL: server.URL, Pair: "ETHUSD",
 		KeyFile: credential.File(filepath.Join(dir, credential.APIKey)), SecretFile: credential.File(filepath.Join(dir, credential.PrivateKey)),
-	}, time.Now)
+	}, venue.Clock{Wall: time.Now, Boot: lease.Boottime})
 	if err != nil {
 		t.Fatal(err)
 	}

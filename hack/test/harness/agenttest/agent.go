@@ -47,6 +47,9 @@ func (c *Clock) Now() time.Time { return time.UnixMilli(1_700_000_000_000).Add(c
 // Elapsed returns the monotonic time.
 func (c *Clock) Elapsed() time.Duration { return time.Duration(c.elapsed.Load()) }
 
+// Machine returns the clock as a venue takes it.
+func (c *Clock) Machine() venue.Clock { return venue.Clock{Wall: c.Now, Boot: c.Elapsed} }
+
 // Advance moves the clock forward.
 func (c *Clock) Advance(d time.Duration) { c.elapsed.Add(int64(d)) }
 

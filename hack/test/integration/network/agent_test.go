@@ -18,6 +18,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/hermestest"
@@ -162,7 +163,7 @@ func startTrader(t *testing.T) *trader {
 	d.Spec = fmt.Sprintf(agentConfig, d.sources["http"].URL, d.sources["poll"].URL, d.sources["stream"].URL, d.kraken.URL)
 	d.Machine.SecretsDir, d.Time, d.Wait = filepath.Dir(folder), loop.SystemClock(), d.moveMarket
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
-		return kraken.New(*c.Venue.Live.(*config.ExchangeVenue), time.Now)
+		return kraken.New(*c.Venue.Live.(*config.ExchangeVenue), venue.Clock{Wall: time.Now, Boot: lease.Boottime})
 	}
 	d.Edit = func(c *config.Config) { // each process connects to the sources itself
 		feeds, err := oracle.New(c.Oracle.Sources)

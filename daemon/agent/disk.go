@@ -1,0 +1,27 @@
+package agent
+
+import (
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+)
+
+// boundedLedger is a ledger whose disk may hang. A commit that does not return counts as a failed
+// one, after which the loop submits the fallback exit and halts. As after any failed commit, the
+// record may still reach the disk.
+type boundedLedger struct {
+	loop.Ledger
+	dir string
+	// commitTime is half of the lease duration, which leaves the other half for that exit.
+	commitTime time.Duration
+}
+
+func (b boundedLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
+	return bounded.Do("commit to "+b.dir, b.commitTime, func() (ledger.Receipt, error) { return b.Ledger.Commit(kind, ms, epoch, body) })
+}
+
+func (b boundedLedger) Space() (ledger.Space, error) {
+	return bounded.Do("free space of "+b.dir, bounded.FileTime, b.Ledger.Space)
+}

@@ -1,0 +1,18 @@
+package venue
+
+import "time"
+
+// Clock is the time of the machine. Its wall clock may be set forward or back at any moment, so
+// every wait and every age is measured on Boot.
+type Clock struct {
+	// Wall is the wall clock, for records and for what a venue or a source has dated.
+	Wall func() time.Time
+	// Boot is a monotonic clock: the time since the machine booted, including suspends.
+	Boot func() time.Duration
+}
+
+// Monotonic returns Boot as a time that is never zero. It can be compared only with its own kind.
+func (c Clock) Monotonic() time.Time { return time.Unix(0, 0).Add(c.Boot()) }
+
+// Until returns the time left until a Unix time in milliseconds, by the wall clock as it is set now.
+func (c Clock) Until(ms int64) time.Duration { return time.UnixMilli(ms).Sub(c.Wall()) }
