@@ -14,7 +14,7 @@ func TestLiveObjectCoversWhatIsWantedOfIt(t *testing.T) {
 		"missing":                     {m{}, m{"a": 1}, false},
 		"zero left out by the server": {m{}, m{"a": 0, "b": false, "c": ""}, true},
 		"missing map":                 {m{}, m{"a": m{"b": 1}}, false},
-		"another's container beside ours": {m{"containers": l{m{"name": "x"}, m{"name": "taud"}}},
+		"a foreign container next to ours": {m{"containers": l{m{"name": "x"}, m{"name": "taud"}}},
 			m{"containers": l{m{"name": "taud"}}}, true},
 		"our container gone":                     {m{"containers": l{m{"name": "x"}}}, m{"containers": l{m{"name": "taud"}}}, false},
 		"a rule too many in a list that is ours": {m{"rules": l{1, 2}}, m{"rules": l{1}}, false},

@@ -202,7 +202,7 @@ func (w *world) create(change func(*v1alpha1.TauDaemonSpec)) {
 	w.must(w.c.Create(w.ctx, td))
 }
 
-// edit changes the spec, as a person would.
+// edit changes the spec, as the user would.
 func (w *world) edit(change func(*v1alpha1.TauDaemonSpec)) {
 	w.t.Helper()
 	td := w.resource()
@@ -210,7 +210,7 @@ func (w *world) edit(change func(*v1alpha1.TauDaemonSpec)) {
 	w.must(w.c.Update(w.ctx, td))
 }
 
-// annotate gives a command, as the documentation tells a person to. An empty value takes it back.
+// annotate gives a command, as the documentation tells the user to. An empty value takes it back.
 func (w *world) annotate(name, value string) {
 	w.t.Helper()
 	encoded := "null"

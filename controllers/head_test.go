@@ -117,7 +117,7 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 		t.Errorf("expected no further Event of it, found %v", got)
 	}
 
-	// A person brought the right volume back. The next daemon starts halted, and reports its
+	// The user brought the right volume back. The next daemon starts halted, and reports its
 	// ledger.
 	halted = w.showing(pod, 12)
 	halted.Phase, halted.Reason, halted.BootID, halted.Epoch = v1alpha1.PhaseHalted, "HaltOrdered", "boot-2", 2
@@ -132,7 +132,7 @@ func TestAHeadThatTakesSomethingBackIsRefusedAndAHaltOrdered(t *testing.T) {
 		t.Errorf("expected no refused head, found %+v at %d", s.RejectedHead, s.Ledger.Size)
 	}
 	if got := w.events(); !slices.ContainsFunc(got, func(e string) bool { return strings.Contains(e, "LedgerAccepted") }) {
-		t.Errorf("expected an Event that the ledger is believed again, found %v", got)
+		t.Errorf("expected an Event that the ledger is accepted again, found %v", got)
 	}
 	running := w.showing(pod, 13)
 	running.BootID, running.Epoch = "boot-3", 3
@@ -304,14 +304,14 @@ func TestTheAnchorOnTheClaimFollowsAtItsOwnPace(t *testing.T) {
 	}
 }
 
-func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
+func TestARecreatedResourceFindsTheAnchorOfItsVolume(t *testing.T) {
 	t.Parallel()
 	before := newWorld(t)
 	pod := before.running(nil)
 	before.later(plan.AnchorInterval)
 	before.report(before.showing(pod, 12))
 	before.settle()
-	anew := func(t *testing.T, anchor string) *world {
+	recreated := func(t *testing.T, anchor string) *world {
 		w := newWorld(t)
 		w.book = before.book
 		claim := foreignClaim()
@@ -325,7 +325,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 	}
 	text := before.claim().Annotations[desired.AnnotationAnchors]
 	t.Run("the daemon is told before its first report", func(t *testing.T) {
-		w := anew(t, text)
+		w := recreated(t, text)
 		if _, told := w.commands(); told.Size != 12 || told.Origin != w.book.Origin || told.Head != w.book.Head(12).Head ||
 			told.Root != w.book.Head(12).Root {
 			t.Errorf("expected the anchor on the Lease, found %+v", told)
@@ -339,7 +339,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 		}
 	})
 	t.Run("an older copy of the volume is refused", func(t *testing.T) {
-		w := anew(t, text)
+		w := recreated(t, text)
 		pod := w.startPod()
 		w.report(w.showing(pod, 11))
 		w.settle()
@@ -349,7 +349,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 		}
 	})
 	t.Run("another key is refused", func(t *testing.T) {
-		w := anew(t, text)
+		w := recreated(t, text)
 		w.book = before.book.Clone()
 		w.book.SetKey("thief")
 		pod := w.startPod()
@@ -357,8 +357,8 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 		w.settle()
 		w.expectCondition(v1alpha1.ConditionLedgerConsistent, metav1.ConditionFalse, witness.ReasonKeyChanged)
 	})
-	t.Run("an anchor that cannot be read is no leave to begin anew", func(t *testing.T) {
-		w := anew(t, "{")
+	t.Run("an unreadable anchor does not permit a new ledger", func(t *testing.T) {
+		w := recreated(t, "{")
 		pod := w.startPod()
 		w.report(w.showing(pod, 14))
 		w.settle()
@@ -366,7 +366,7 @@ func TestAResourceThatIsMadeAnewFindsTheAnchorOfItsVolume(t *testing.T) {
 	})
 }
 
-func TestALeaseThatIsMadeAnewTellsTheDaemonWhatWasWitnessed(t *testing.T) {
+func TestARecreatedLeaseCarriesTheWitnessedHead(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(nil)

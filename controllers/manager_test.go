@@ -279,7 +279,7 @@ func TestIdleCost(t *testing.T) {
 	})
 	quiet(t, next)
 	if wrote := next.take(); len(wrote) != 0 {
-		t.Errorf("a new operator beside %d agents: expected no write, found %v", resources, wrote)
+		t.Errorf("a new operator with %d existing agents: expected no write, found %v", resources, wrote)
 	}
 }
 

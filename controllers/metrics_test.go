@@ -61,7 +61,7 @@ taudaemon_state{name="eth",namespace="b",state="Running"} 1
 	}
 }
 
-func TestAPositionWithoutADaemonIsUnguardedUnlessAPersonKeptIt(t *testing.T) {
+func TestAPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	holding := w.goodReport(w.running(nil))

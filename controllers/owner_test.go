@@ -28,7 +28,7 @@ import (
 )
 
 // remake deletes the resource but leaves its children, with those owners, and makes the resource
-// anew.
+// again.
 func (w *world) remake(owners []metav1.OwnerReference, change func(*v1alpha1.TauDaemonSpec)) {
 	w.t.Helper()
 	for _, child := range w.children() {
@@ -255,7 +255,7 @@ func TestTheCacheHoldsLittleOfWhatStrangersLabel(t *testing.T) {
 }
 
 // TestTwoOperatorsAreNoErrors: leader election keeps two operators apart, but a leader that was
-// held up may wake beside the next one.
+// held up may wake while the next one runs.
 func TestTwoOperatorsAreNoErrors(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

@@ -125,7 +125,7 @@ func TestBrokenSpecsNeverReachAPod(t *testing.T) {
 	w.settle()
 	w.expectNo(v1alpha1.ConditionStalled)
 	if w.pod().UID != pod.UID {
-		t.Error("mended to what runs: expected the same pod, found another")
+		t.Error("reverted to what runs: expected the same pod, found another")
 	}
 }
 

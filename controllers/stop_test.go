@@ -118,7 +118,7 @@ func TestSuspendWithFlattenWaitsUntilThePositionIsSold(t *testing.T) {
 	w.endPod()
 	w.settle()
 	if got := w.lease().Annotations[v1alpha1.AnnotationCommands]; got != `{"flattenIfDeleted":true}` {
-		t.Errorf("stopped: expected only the wish for a later deletion, found %q", got)
+		t.Errorf("stopped: expected only the request for a later deletion, found %q", got)
 	}
 }
 
@@ -213,7 +213,7 @@ func TestADeletionThatOrphansTheChildrenLeavesTheDaemonRunning(t *testing.T) {
 	}
 }
 
-func TestTheWishToSellStandsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
+func TestTheRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.create(func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten })

@@ -235,7 +235,7 @@ func TestTheFirstAgentThatBecomesUnhealthyStopsTheUpdate(t *testing.T) {
 		t.Errorf("expected UpdateStopped because of trading/e, found %+v", why)
 	}
 	if why := after.acquire(key("e"), failed); why != nil {
-		t.Errorf("the failed agent itself may get the version that mends it, found %+v", why)
+		t.Errorf("the failed agent itself may get the version that fixes it, found %+v", why)
 	}
 	failed[4].Spec.Suspend = true
 	if why := after.acquire(key("d"), failed); why != nil {
@@ -375,7 +375,7 @@ func TestAPositionOnPaperDoesNotShowAsALiveOne(t *testing.T) {
 	}
 }
 
-// TestAFailedWayToLiveCanBeReverted: a wrong Secret's name or account can only be mended on paper.
+// TestAFailedWayToLiveCanBeReverted: a wrong Secret's name or account can only be fixed on paper.
 func TestAFailedWayToLiveCanBeReverted(t *testing.T) {
 	t.Parallel()
 	halts := func(position string) func(*world, *corev1.Pod) {
@@ -427,9 +427,9 @@ func TestAStalledAgentBuysNothingAfterModePaper(t *testing.T) {
 	}
 }
 
-// TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet: a user may delete it because the
+// TestALivePositionIsGuardedAlsoIfTheUserDeletesTheStatefulSet: a user may delete it because the
 // agent seems stuck on its way to paper.
-func TestALivePositionIsGuardedAlsoIfSomebodyDeletesTheStatefulSet(t *testing.T) {
+func TestALivePositionIsGuardedAlsoIfTheUserDeletesTheStatefulSet(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(plantest.OnKraken("kraken-of-lost-set-test"))
@@ -629,8 +629,8 @@ func TestAStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.
 	w.expectReplaced("a stop loss", true)
 }
 
-// expectOthersGetTheirTurn upgrades the operator beside as many agents as there are turns, which
-// block has made unable to change. It expects that one more agent gets the new version.
+// expectOthersGetTheirTurn upgrades the operator with as many agents as there are rollout slots,
+// which block has made unable to change. It expects that one more agent gets the new version.
 func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 	t.Helper()
 	last := newWorld(t)
@@ -653,7 +653,7 @@ func expectOthersGetTheirTurn(t *testing.T, block func(*world)) {
 			t.Fatalf("expected the state Stalled, found %s", state)
 		}
 	}
-	last.expectReplaced("beside stalled agents", true)
+	last.expectReplaced("despite stalled agents", true)
 }
 
 func TestAgentsThatMustKeepTheirPodsTakeNoTurn(t *testing.T) {

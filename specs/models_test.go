@@ -261,9 +261,9 @@ var livenessMonitor = model[livenessState]{
 		return list
 	},
 	step: func(s livenessState, in []uint64) (livenessState, []uint64) {
-		held, progress, owed, limit := in[0] == 1, in[1] == 1, in[2] == 1, number(in[3:])
+		held, progress, exitPending, limit := in[0] == 1, in[1] == 1, in[2] == 1, number(in[3:])
 		var next livenessState
-		if held && (!progress || owed) {
+		if held && (!progress || exitPending) {
 			next.counting = true
 			switch {
 			case !s.counting:

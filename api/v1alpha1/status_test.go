@@ -25,7 +25,7 @@ func TestLedgerInStatusNeverGoesBack(t *testing.T) {
 	}{
 		{"a ledger grows", head("taud/a", 11, "bb"), ""},
 		{"the same head again", head("taud/a", 10, "aa"), ""},
-		{"another origin starts anew", head("taud/b", 1, "cc"), ""},
+		{"another origin starts again", head("taud/b", 1, "cc"), ""},
 		{"a size cannot fall", head("taud/a", 9, "aa"), "status.ledger.size: Invalid value: must not decrease for the same origin"},
 		{"a head cannot change at the same size", head("taud/a", 10, "bb"),
 			"status.ledger.head: Invalid value: must not change for the same origin and size: expected aa, found bb"},

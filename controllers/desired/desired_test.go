@@ -177,17 +177,17 @@ func TestConfigurationThatTheDaemonWouldRefuseIsRefused(t *testing.T) {
 			"spec.oracle.sources[0].http.url"},
 		"a lease for less than four ticks": {func(s *v1alpha1.TauDaemonSpec) { s.Tick.Interval, s.Lease.Duration = "5s", "15s" },
 			"spec.lease.duration: must be at least four times tick.deadline (5s), got 15s"},
-		"a URL without a host, beside exchanges": {func(s *v1alpha1.TauDaemonSpec) {
+		"a URL without a host, with exchanges": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Market, s.Oracle.Exchanges = "ETH/USD", []v1alpha1.Exchange{v1alpha1.ExchangeBitstamp}
 			s.Oracle.Sources[0].HTTP.URL = "http:///price"
 		}, "spec.oracle.sources[0].http.url: must be"},
-		"a proxy beside a Secret": {func(s *v1alpha1.TauDaemonSpec) {
+		"a proxy with a Secret": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Pod.Env = []v1alpha1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://proxy.test:3128"}}
 		}, "spec.pod.env: expected none in a pod with a Secret"},
 		"a flag of taud": {func(s *v1alpha1.TauDaemonSpec) {
 			s.Oracle, s.Pod.Env = v1alpha1.OracleSpec{}, []v1alpha1.EnvVar{{Name: "TAUD_LEDGER_DIR", Value: "/tmp"}}
 		}, "spec.pod.env: must not set TAUD_LEDGER_DIR"},
-		"certificates beside a Secret": {func(s *v1alpha1.TauDaemonSpec) { s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"} },
+		"certificates with a Secret": {func(s *v1alpha1.TauDaemonSpec) { s.Pod.CABundleRef = &v1alpha1.ConfigMapReference{Name: "ca"} },
 			"spec.pod.caBundleRef: expected none"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -132,7 +132,7 @@ func TestTheOwnersLimitsComeWithEachSecret(t *testing.T) {
 	}
 	for _, limit := range credential.Limits() {
 		if !strings.Contains(string(encoded), "path: kraken/"+limit) {
-			t.Errorf("expected the limit %s beside the credential, found\n%s", limit, encoded)
+			t.Errorf("expected the limit %s next to the credential, found\n%s", limit, encoded)
 		}
 	}
 	role, err := yaml.Marshal(desired.BuildRole(sample()))

@@ -435,7 +435,7 @@ func TestStopSellsFirstOnlyWithFlattenAndOnlyForSoLong(t *testing.T) {
 		}, 0, false, false, false, true},
 		"annotation Keep":    {annotated("Keep"), 0, false, false, false, false},
 		"annotation Flatten": {annotated("Flatten"), 1, true, true, false, false},
-		"annotation Keep beside suspend with Flatten": {func(s *scene) {
+		"annotation Keep together with suspend with Flatten": {func(s *scene) {
 			suspend(s)
 			annotated("Keep")(s)
 		}, 0, false, false, false, false},

@@ -52,7 +52,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			v1alpha1.StatePending, "NoQuorum", "UpToDate", "Unknown NoReport"},
 		"no quorum since the start": {func(s *scene) { s.Report.OracleFresh = false }, Result{},
 			v1alpha1.StatePending, "NoQuorum", "UpToDate", "True AsReported"},
-		"outrun by another writer": {func(*scene) {}, Result{Err: apierrors.NewConflict(schema.GroupResource{}, "x", nil)},
+		"a conflict with another writer": {func(*scene) {}, Result{Err: apierrors.NewConflict(schema.GroupResource{}, "x", nil)},
 			v1alpha1.StateRunning, "Ready", "UpToDate", "True AsReported"},
 		"undecodable": {func(s *scene) { s.Encoded = "{" }, Result{}, v1alpha1.StateUnknown, "UndecodableReport", "UpToDate",
 			"Unknown UndecodableReport"},
@@ -204,7 +204,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 				}
 			}
 			if got != want {
-				t.Errorf("Ready and what is True beside it: expected %s, found %s", want, got)
+				t.Errorf("Ready and the other True conditions: expected %s, found %s", want, got)
 			}
 			for _, c := range status.Conditions {
 				if c.ObservedGeneration != s.TD.Generation || !reasonForm.MatchString(c.Reason) {
@@ -273,7 +273,7 @@ func TestStatusOfTheSameObservationIsTheSame(t *testing.T) {
 	}
 }
 
-func TestFactsStayAsLastReportedWhileNoReportMayBeBelieved(t *testing.T) {
+func TestFactsStayAsLastReportedWhileNoReportIsAccepted(t *testing.T) {
 	s := plantest.New(t)
 	s.Report.Position = v1alpha1.PositionReport{Quantity: "2.5"}
 	o := s.Observed()
@@ -373,7 +373,7 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 		"suspended":                            {good, status(func(s *scene) { s.TD.Spec.Suspend, s.NoPod = true, true }), []string{"Suspended"}},
 		"another head is refused":              {good, status(func(s *scene) { s.Shows(forged(), 20) }), []string{"LedgerProofInvalid"}},
 		"the same refusal goes on":             {refusedFor(t, "halting"), refusedFor(t, "halted"), nil},
-		"a refused ledger is believed again":   {refusedFor(t, "halted"), good, []string{"LedgerAccepted", "Running"}},
+		"a refused ledger is accepted again":   {refusedFor(t, "halted"), good, []string{"LedgerAccepted", "Running"}},
 		"stalled":                              {good, status(func(s *scene) { s.Taken = []string{"Service x"} }), []string{"NameTaken"}},
 	} {
 		t.Run(name, func(t *testing.T) {

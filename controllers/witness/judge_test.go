@@ -11,7 +11,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/witness/witnesstest"
 )
 
-func TestAHeadIsBelievedOnlyWithSignatureAndProof(t *testing.T) {
+func TestAHeadIsAcceptedOnlyWithSignatureAndProof(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*Case)
 		want   Outcome
@@ -294,7 +294,7 @@ func TestNothingThatWasWitnessedCanBeUnsaid(t *testing.T) {
 				}
 				// The true ledger must be accepted at any time.
 				if v := Judge(Case{Before: known, Head: line.Head(line.Size()), Proof: line.Prove(known.Size, line.Size())}); v.Outcome != Accepted {
-					rt.Fatalf("the true ledger was not believed: %s", v.Message())
+					rt.Fatalf("the true ledger was not accepted: %s", v.Message())
 				}
 			},
 		})

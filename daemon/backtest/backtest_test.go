@@ -134,14 +134,14 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		},
 		Exits: []backtest.Exits{{Reason: "stale prices", Trades: 1, Won: 1, Net: val("0.1416055")}, {Reason: "target", Trades: 1, Won: 1,
 			Net: val("5.157107")}},
-		// Gas: two actions a trip, the third buy, and the burn.
+		// Gas: two actions a trade, the third buy, and the burn.
 		PnL: backtest.PnL{Gross: val("8"), Costs: backtest.Costs{Fees: val("1.4608945"), Slippage: val("1.5215"), Gas: val("0.06")},
 			Net: val("4.9576055")},
 		// Bought at 100.05 with a fee of 0.2001, sold at 106.9465 with one of 0.427786, and gas.
 		Hold:   backtest.Hold{Qty: val("2"), Entry: val("100"), Exit: val("107"), Net: val("13.145114")},
 		Burned: val("0.5157107"), EquityStart: val("1000"), EquityEnd: val("1004.4418948"), OpenQty: val("2"),
 		OpenEntry: val("107.0535"), OpenMS: 1700000016000,
-		// From 1005.2887125 after the second trip down to 1004.9576055 after the third buy.
+		// From 1005.2887125 after the second trade down to 1004.9576055 after the third buy.
 		MaxDrawdown: val("0.331107"), MaxDrawdownBps: 4, ExposureBps: 8 * 10_000 / 17,
 		Quarantines: []backtest.Quarantines{{Reason: core.OracleStale, Incidents: 1, Ticks: 5}},
 	}
@@ -166,7 +166,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 	}
 }
 
-// strip returns copies of the trips without their unexported counts.
+// strip returns copies of the trades without their unexported counts.
 func strip(s backtest.Summary) backtest.Summary {
 	trades := make([]backtest.Trade, len(s.Trades))
 	for i := range s.Trades {
@@ -332,7 +332,7 @@ func TestTheAccountsMeetTheLedgersOwn(t *testing.T) {
 	})
 }
 
-func TestTheSummaryForAPerson(t *testing.T) {
+func TestTheHumanReadableSummary(t *testing.T) {
 	s := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), t.TempDir())
 	var out strings.Builder
 	if err := s.Print(&out); err != nil {

@@ -34,7 +34,8 @@ func TestTheShippedSeriesAsCandles(t *testing.T) {
 		t.Fatalf("%+v", s.Data)
 	}
 	if len(s.Trades) < 100 || s.Ticks != uint64(len(recorded.Rows)) || s.FreshTicks != s.Ticks {
-		t.Errorf("%d trips in %d ticks, %d of them fresh: expected a market that trades, and is closed at weekends", len(s.Trades), s.Ticks, s.FreshTicks)
+		t.Errorf("%d trades in %d ticks, %d of them fresh: expected a market that trades, and is closed at weekends",
+			len(s.Trades), s.Ticks, s.FreshTicks)
 	}
 	replayAll(t, dir)
 }

@@ -52,7 +52,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 	}
 	cut := slices.IndexFunc(d.Rows, func(r backtest.Row) bool { return r.MS == found.OutOfSample[0].FromMS })
 	if cut != 1_800 {
-		t.Fatalf("expected the last 1,200 rows to be held out, found all from %d on", cut)
+		t.Fatalf("expected the last 1,200 rows to be out of sample, found all from %d on", cut)
 	}
 	first, last := *d, *d
 	first.Rows, last.Rows = d.Rows[:cut], d.Rows[cut:]
@@ -76,7 +76,7 @@ func TestASearchFindsWhatSingleBacktestsFind(t *testing.T) {
 		}
 	}
 	if traded < 100 {
-		t.Errorf("expected configurations that trade, found %d trips", traded)
+		t.Errorf("expected configurations that trade, found %d trades", traded)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestASearchChoosesByWhatCameBefore(t *testing.T) {
 	best, sum := found.Tried[0], fixed.Value(0)
 	for i, c := range found.Tried {
 		if i > 0 && c.OutOfSample.Net > found.Tried[i-1].OutOfSample.Net {
-			t.Errorf("place %d: %s held out, after %s", i, c.OutOfSample.Net, found.Tried[i-1].OutOfSample.Net)
+			t.Errorf("place %d: %s out of sample, after %s", i, c.OutOfSample.Net, found.Tried[i-1].OutOfSample.Net)
 		}
 		if c.InSample.Net > best.InSample.Net {
 			best = c

@@ -36,6 +36,6 @@ func TestMissingAnswersAreCounted(t *testing.T) {
 	s.Statistics = nil // an undefined one is null
 	text, err := json.Marshal(s)
 	if err != nil || len(s.Trades) > 0 || strings.Contains(string(text), "null") {
-		t.Errorf("expected no trips and no null, found %s, %v", text, err)
+		t.Errorf("expected no trades and no null, found %s, %v", text, err)
 	}
 }

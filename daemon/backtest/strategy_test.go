@@ -87,13 +87,13 @@ func TestAHostileStrategyBreaksNoDiscipline(t *testing.T) {
 func TestTheSampleStrategyTrades(t *testing.T) {
 	s, dir := traded(t, "ema.py", 3_000, time.Minute)
 	if seen := invariants.Check(t, dir); seen.Buys == 0 || len(s.Trades) == 0 {
-		t.Errorf("expected trades, found %d buys, %d trips", seen.Buys, len(s.Trades))
+		t.Errorf("expected trades, found %d buys, %d trades", seen.Buys, len(s.Trades))
 	}
 	for _, trade := range s.Trades {
 		switch trade.Reason {
 		case "strategy", "stale prices", "stop-loss", "trailing stop", "failure echo":
 		default:
-			t.Errorf("a trip that ended by %q", trade.Reason)
+			t.Errorf("a trade that ended by %q", trade.Reason)
 		}
 	}
 }

@@ -425,7 +425,7 @@ func TestAnAmbiguousOrderBlocksNewRiskUntilItIsResolved(t *testing.T) {
 	if w.state.Open == nil || w.state.Open.ID != id || w.state.Quarantine.Manual {
 		t.Fatalf("%+v %+v", w.state.Open, w.state.Quarantine)
 	}
-	w.settle(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not believe in
+	w.settle(core.Filled, one) // it had been filled after all: now it is a position that the kernel does not know of
 	wantAction(t, w.tick(w.observe("100")), core.Sell, true, reason.KernelFlat)
 }
 

@@ -127,7 +127,7 @@ func TestNoProposalPassesAGuard(t *testing.T) {
 	}
 }
 
-func TestTripsOfADayAreLimited(t *testing.T) {
+func TestTradesOfADayAreLimited(t *testing.T) {
 	p := ownStrategy()
 	p.Risk.MaxTradesPerDay = 2
 	w := newWorld(t, p)

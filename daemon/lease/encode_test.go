@@ -85,7 +85,7 @@ func TestUrgent(t *testing.T) {
 		{"phase is", func(r *v1alpha1.Report) { r.Phase = v1alpha1.PhaseHalted }, true},
 		{"quarantine is", func(r *v1alpha1.Report) { r.Quarantine.Active = true }, true},
 		{"another incident is", func(r *v1alpha1.Report) { r.Quarantine.Incident = "i2" }, true},
-		{"a release that needs a person is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
+		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
 		{"an acknowledgement that was taken is", func(r *v1alpha1.Report) { r.Acknowledged = "i1" }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
 		{"an exchange stop is", func(r *v1alpha1.Report) { r.ExchangeStop = &v1alpha1.ExchangeStopReport{OrderID: "3f9c"} }, true},

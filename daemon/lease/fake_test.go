@@ -77,7 +77,7 @@ func release(l *coordinationv1.Lease) {
 	metav1.SetMetaDataAnnotation(&l.ObjectMeta, v1alpha1.AnnotationReleased, strconv.FormatInt(epochOf(l), 10))
 }
 
-// edit changes the Lease as somebody else would.
+// edit changes the Lease as another client would.
 func (c *cluster) edit(f func(*coordinationv1.Lease)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -237,7 +237,7 @@ func acquire(t *testing.T, o Options) *Held {
 	return h
 }
 
-// crash ends a tenure as a killed process would: nothing is given back.
+// crash ends leadership as a killed process would: nothing is given back.
 func crash(h *Held) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -261,7 +261,7 @@ func releasedAt(epoch int32) func(*coordinationv1.Lease) {
 	}
 }
 
-// oldCopy writes a copy of the Lease from before the first tenure over it, released as it was then.
+// oldCopy writes a copy of the Lease from before the first leader over it, released as it was then.
 func oldCopy(l *coordinationv1.Lease) {
 	delete(l.Annotations, v1alpha1.AnnotationEpoch)
 	releasedAt(0)(l)

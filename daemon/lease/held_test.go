@@ -90,7 +90,7 @@ func TestAcquire(t *testing.T) {
 	}
 }
 
-func TestAcquireWaitsAnewWhenTheHolderRenews(t *testing.T) {
+func TestAcquireWaitsAgainWhenTheHolderRenews(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		cl.edit(heldBy("other/b", 6, 30))
@@ -301,7 +301,7 @@ func TestWithoutProgressTheLeaseIsLost(t *testing.T) {
 		h.Progress()
 		time.Sleep(time.Minute)
 		if h.Margin() != 0 || !errors.Is(h.Err(), ErrLost) || cl.putCount() != 1 {
-			t.Errorf("expected the tenure lost for good, found a margin of %v, %v, %d writes", h.Margin(), h.Err(), cl.putCount())
+			t.Errorf("expected leadership lost for good, found a margin of %v, %v, %d writes", h.Margin(), h.Err(), cl.putCount())
 		}
 	})
 }
@@ -364,12 +364,12 @@ func TestOutageOfTheAPI(t *testing.T) {
 		away.Store(false)
 		time.Sleep(7 * time.Second)
 		if h.Margin() != 0 || !errors.Is(h.Err(), ErrLost) {
-			t.Errorf("expected the tenure lost for good, found a margin of %v and %v", h.Margin(), h.Err())
+			t.Errorf("expected leadership lost for good, found a margin of %v and %v", h.Margin(), h.Err())
 		}
 	})
 }
 
-// edits are what somebody may do to a Lease while a daemon holds it.
+// edits are what another client may do to a Lease while a daemon holds it.
 var edits = map[string]func(*cluster){
 	"another holder is named":  func(cl *cluster) { cl.edit(heldBy("other/b", 2, 30)) },
 	"the holder is emptied":    func(cl *cluster) { cl.edit(heldBy("", 1, 30)) },
@@ -379,7 +379,7 @@ var edits = map[string]func(*cluster){
 		cl.edit(func(l *coordinationv1.Lease) { l.Spec.LeaseDurationSeconds = new(int32(1)) })
 	},
 	"an old copy is written over": func(cl *cluster) { cl.edit(oldCopy) },
-	"it is deleted and made anew": func(cl *cluster) { cl.delete(); cl.create(1) },
+	"it is deleted and recreated": func(cl *cluster) { cl.delete(); cl.create(1) },
 }
 
 // TestTheHolderKeepsItsLeaseWhateverIsDoneToIt edits the Lease every 3 s for ten minutes. The
@@ -428,9 +428,9 @@ func TestTheHolderKeepsItsLeaseWhateverIsDoneToIt(t *testing.T) {
 	}
 }
 
-// TestALeaseMadeAnewIsNotTakenBesideADaemonThatActs: a daemon is cut off from the API and still may
-// act. Somebody deletes its Lease, and the operator makes a new one.
-func TestALeaseMadeAnewIsNotTakenBesideADaemonThatActs(t *testing.T) {
+// TestARecreatedLeaseIsNotTakenWhileADaemonActs: a daemon is cut off from the API and still may
+// act. The user deletes its Lease, and the operator makes a new one.
+func TestARecreatedLeaseIsNotTakenWhileADaemonActs(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		away := &link{cluster: cl}
@@ -485,7 +485,7 @@ func TestDeletedTellsWhetherTheResourceGoesToo(t *testing.T) {
 		want bool
 	}{
 		{"nothing happens", func(*cluster) {}, false},
-		{"somebody edits the Lease", func(cl *cluster) { cl.edit(heldBy("other/b", 2, 30)) }, false},
+		{"the user edits the Lease", func(cl *cluster) { cl.edit(heldBy("other/b", 2, 30)) }, false},
 		{"the Lease is deleted", (*cluster).delete, true},
 		{"the Lease is being deleted", func(cl *cluster) {
 			cl.edit(func(l *coordinationv1.Lease) { l.DeletionTimestamp = new(metav1.Now()) })
@@ -541,7 +541,7 @@ func TestARefusedAccessMeansADeletion(t *testing.T) {
 	}
 }
 
-// TestADaemonThatOnlyReportsGivesWay: it took a Lease that somebody had marked as released by
+// TestADaemonThatOnlyReportsGivesWay: it took a Lease that the user had marked as released by
 // mistake.
 func TestADaemonThatOnlyReportsGivesWay(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {

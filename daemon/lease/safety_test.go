@@ -18,7 +18,7 @@ import (
 
 // TestNeverTwoMayAct runs three pods that boot, are cut off, hang, are killed and give the Lease
 // back. Requests come late, and requests or answers are lost. Each pod's clock is up to 4 % wrong.
-// A person edits the Lease and deletes it, and the operator makes it anew.
+// The user edits the Lease and deletes it, and the operator recreates it.
 //
 // At no time may two daemons act. With a ledger on a common volume, whose lock all pods share,
 // epochs only grow too.
@@ -146,7 +146,7 @@ func (w *world) process(ctx context.Context, r *rand.Rand, p int) {
 	_ = h.Release(giveUp, v1alpha1.Report{Phase: v1alpha1.PhaseStopped})
 }
 
-// meddle does to the Lease what a person may do, and makes a deleted Lease anew as the operator
+// meddle does to the Lease what the user may do, and recreates a deleted Lease as the operator
 // does.
 func (w *world) meddle(ctx context.Context, r *rand.Rand) {
 	for ctx.Err() == nil {
@@ -178,7 +178,7 @@ func (w *world) meddle(ctx context.Context, r *rand.Rand) {
 	}
 }
 
-// live is a tenure that makes progress. Sometimes it hangs for longer than the lease lasts.
+// live is a leader that makes progress. Sometimes it hangs for longer than the lease lasts.
 func live(ctx context.Context, r *rand.Rand, h *Held) {
 	for n := r.IntN(600); n > 0 && ctx.Err() == nil && h.Err() == nil; n-- {
 		h.Progress()

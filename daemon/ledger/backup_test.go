@@ -131,7 +131,7 @@ func TestARestoredLedgerTakesThePlaceOfAnotherWhichIsKept(t *testing.T) {
 	}
 }
 
-func TestRepairMendsWhatItCanProveAndNothingElse(t *testing.T) {
+func TestRepairFixesWhatItCanProveAndNothingElse(t *testing.T) {
 	dir, copied := t.TempDir(), filepath.Join(t.TempDir(), "copy")
 	head := buildSealed(t, dir, 95, 2000)
 	if _, err := Backup(dir, copied, nil); err != nil {

@@ -34,7 +34,7 @@ func benchCommit(b *testing.B, dir string, durability Durability) {
 	}
 }
 
-// BenchmarkCommitInMemory is what Commit costs beside the disk.
+// BenchmarkCommitInMemory is what Commit costs without the disk.
 func BenchmarkCommitInMemory(b *testing.B) { benchCommit(b, fastDir(b), AtSeal) }
 
 // BenchmarkCommitDurable and BenchmarkRawAppend: the same bytes with and without the ledger.

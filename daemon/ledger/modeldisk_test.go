@@ -13,7 +13,7 @@ import (
 
 var errInjected = errors.New("injected")
 
-// modelDisk does what osDisk does, without the syncs. Beside it, it keeps a model of what a power
+// modelDisk does what osDisk does, without the syncs. It also keeps a model of what a power
 // loss would leave. A file's content is durable up to its last sync, and a name up to the last
 // syncDir. One step can be made to fail.
 type modelDisk struct {

@@ -46,7 +46,7 @@ func tamperLedger(t testing.TB, name string, seed byte) (map[string]string, Head
 	return all, l.Head()
 }
 
-// tampering is one change that somebody with the volume makes.
+// tampering is one change that an attacker with the volume makes.
 type tampering struct {
 	what, how string
 	do        func(files map[string]string)

@@ -139,7 +139,7 @@ func TestWhateverVenueDiskAndMachineDo(t *testing.T) {
 				for _, o := range m.Sent {
 					rt.Logf("%s %s %s: %+v", o.ID, o.Side, o.Qty, m.Query(context.Background(), venue.Order{ID: o.ID}))
 				}
-				rt.Fatalf("not settled: open %+v, position %+v, asking for %q, refused %q", r.State().Open, r.State().Position,
+				rt.Fatalf("not settled: open %+v, position %+v, reconciling %q, refused %q", r.State().Open, r.State().Position,
 					r.Loop.Executor.Reconciling(), r.LastTick().Denied)
 			}
 			r.Tick(1)

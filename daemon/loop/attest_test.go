@@ -93,7 +93,7 @@ func startOn(r *agenttest.Agent, dir string) *agenttest.Agent {
 	return other
 }
 
-func TestTheOperatorBelievesTheTrueLedgerThroughEveryRestart(t *testing.T) {
+func TestTheOperatorAcceptsTheTrueLedgerThroughEveryRestart(t *testing.T) {
 	r, o := durableAgent(t), &operator{}
 	for boot := range 4 {
 		r.Start()
@@ -184,7 +184,7 @@ func TestTheOperatorRefusesEveryOtherLedger(t *testing.T) {
 		t.Errorf("expected to be told that nothing would be lost, found %s", v.Found)
 	}
 	o.accept = restored.Ledger.Origin()
-	o.accepts(restored, "the origin that a person accepted")
+	o.accepts(restored, "the origin that the user accepted")
 	restored.Tick(3)
 	o.accepts(restored, "and its next head")
 	restored.Crash()
@@ -243,9 +243,9 @@ func TestADaemonThatIsToBeKilled(t *testing.T) {
 	}
 }
 
-// TestAKilledDaemonIsBelievedAgain kills a process several times while it commits. The next process
+// TestAKilledDaemonIsAcceptedAgain kills a process several times while it commits. The next process
 // must prove that its ledger begins with every head that was shown before.
-func TestAKilledDaemonIsBelievedAgain(t *testing.T) {
+func TestAKilledDaemonIsAcceptedAgain(t *testing.T) {
 	dir, o := t.TempDir(), &operator{}
 	total := 0
 	for kill := range 4 {

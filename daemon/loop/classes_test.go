@@ -99,7 +99,7 @@ func (l *lab) checkReplay(lied bool) {
 }
 
 // staysOut checks that nothing is bought any more under a kernel whose streams contradict each
-// other, whoever acknowledges what. Other specs begin anew.
+// other, whoever acknowledges what. Other specs start from their initial state.
 func (l *lab) staysOut() {
 	l.T.Helper()
 	for range 12 {

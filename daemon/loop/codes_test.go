@@ -376,10 +376,10 @@ func TestOnlyAWholePositionIsGivenUp(t *testing.T) {
 	l.CheckReplay()
 }
 
-func TestWhatTheShieldRefuses(t *testing.T) {
+func TestWhatThePreTradeCheckDenies(t *testing.T) {
 	l := newLab(t)
 	l.Crash()
-	// A configuration file with such a limit is refused, so the shield is the second line of defence.
+	// A configuration file with such a limit is refused, so the pre-trade check is a backstop.
 	l.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionQty = fixed.MustParse("0.5") }
 	l.start()
 	l.Tick(2)

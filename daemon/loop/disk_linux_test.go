@@ -63,7 +63,7 @@ func (d *smallDisk) leave(free int64) {
 		d.t.Fatal(err)
 	}
 	defer f.Close()
-	for more := d.free() - free; more > 0; more = d.free() - free { // the ledger seals beside this, which gives back some
+	for more := d.free() - free; more > 0; more = d.free() - free { // the ledger seals concurrently, which gives back some
 		if _, err := io.CopyN(f, zeros{}, more); err != nil && !errors.Is(err, unix.ENOSPC) {
 			d.t.Fatal(err)
 		}

@@ -58,7 +58,7 @@ func TestALedgerThatFailsAtAnyCommit(t *testing.T) {
 				r.Tick(1)
 				for n := 0; r.Loop.Executor.Reconciling() != "" || r.State().Open != nil; n++ {
 					if n > 5 {
-						t.Fatalf("%s: still asking for %s, open %+v", when, r.Loop.Executor.Reconciling(), r.State().Open)
+						t.Fatalf("%s: still reconciling %s, open %+v", when, r.Loop.Executor.Reconciling(), r.State().Open)
 					}
 					if len(m.Sent) != sent {
 						t.Fatalf("%s: %+v left before it was known what had left", when, m.Sent[sent:])
@@ -271,7 +271,7 @@ func TestAfterAStopInOrderNothingIsAskedFor(t *testing.T) {
 		}
 		r.Restart()
 		if asked := r.Loop.Executor.Reconciling() != ""; asked == orderly {
-			t.Fatalf("orderly %t: asking for %q", orderly, r.Loop.Executor.Reconciling())
+			t.Fatalf("orderly %t: reconciling %q", orderly, r.Loop.Executor.Reconciling())
 		}
 		r.Price = func(uint64) string { return "" } // it must be sold
 		r.Tick(1)
@@ -367,7 +367,7 @@ func TestAfterATornTailTheVenueIsAskedForItsOrders(t *testing.T) {
 				sent := len(m.Sent)
 				r.Tick(5)
 				if !strings.Contains(r.LastTick().Obs.Reconciling, "busy") || len(m.Sent) != sent {
-					t.Fatalf("expected to go on asking, and nothing sent, found %q %+v", r.LastTick().Obs.Reconciling, m.Sent[sent:])
+					t.Fatalf("expected reconciliation to continue, and nothing sent, found %q %+v", r.LastTick().Obs.Reconciling, m.Sent[sent:])
 				}
 				// A stop does not resolve the question. An answer does.
 				r.Stop()

@@ -147,12 +147,12 @@ func TestNothingLeavesPastTheDeadline(t *testing.T) {
 	r.Lease.TimeLeft = -1
 	r.Tick(10)
 	if r.State().Position.Qty == 0 || r.State().Exit == "" {
-		t.Fatalf("expected the position kept and its exit owed, found %+v %q", r.State().Position, r.State().Exit)
+		t.Fatalf("expected the position kept and its exit pending, found %+v %q", r.State().Position, r.State().Exit)
 	}
 	r.Lease.TimeLeft = time.Hour
 	r.Tick(1)
 	if r.State().Position.Qty != 0 {
-		t.Fatal("the owed exit was not carried out when the Lease was back")
+		t.Fatal("the pending exit was not carried out when the Lease was back")
 	}
 }
 

@@ -179,7 +179,7 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 			name: "the price jumps in all sources", oracle: "minQuorum: 2, maxMoveBps: 500",
 			fault: all(func(f *feedState) { f.price = "110" }), after: 1,
 			code: core.PriceMove, detail: "from 100 to 110: 10 % in one tick, limit 5 %", exit: reason.FailureEcho,
-			recover: func(*[3]feedState) {}, // it stays there, and is believed from the next tick on
+			recover: func(*[3]feedState) {}, // it stays there, and is accepted from the next tick on
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -182,9 +182,9 @@ func TestAHaltIsNotLostWhereverTheProcessEnds(t *testing.T) {
 	}
 }
 
-// TestAHaltOfAPersonSellsNothingAlsoIfTheLedgerFailsAtIt: the ledger fails at each record that the
+// TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt: the ledger fails at each record that the
 // halt writes.
-func TestAHaltOfAPersonSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
+func TestAManualHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	for at := 1; at <= 3; at++ {
 		r, data := ordering(t)
 		m := r.UseMarket(paper.Config{})
@@ -303,7 +303,7 @@ func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r.CheckReplay()
 }
 
-// TestAHaltAsksForTheOpenOrderOnce: after the release, the daemon goes on asking.
+// TestAHaltAsksForTheOpenOrderOnce: after the release, the daemon resumes polling.
 func TestAHaltAsksForTheOpenOrderOnce(t *testing.T) {
 	r, data := ordering(t)
 	m := r.UseMarket(paper.Config{Latency: 3 * time.Second})

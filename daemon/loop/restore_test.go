@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// backedUp makes a backup beside the ticks, with a position or without one.
+// backedUp makes a backup while the agent ticks, with a position or without one.
 func backedUp(r *agenttest.Agent) (dir string, result ledger.VerifyResult) {
 	r.T.Helper()
 	dir = filepath.Join(r.T.TempDir(), "backup")
@@ -88,7 +88,7 @@ func TestABackupOfTheRunningDaemonIsRestoredUnderANewLineageThroughTheLoop(t *te
 				t.Fatalf("replay of the copy: %+v, %v", replayed, err)
 			}
 
-			// Both ledgers go on. The operator believes one of them at any time, whichever it knew
+			// Both ledgers go on. The operator accepts one of them at any time, whichever it knew
 			// before.
 			r.Tick(5)
 			o.accepts(r, "the original goes on")

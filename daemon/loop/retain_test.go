@@ -63,7 +63,7 @@ func verified(r *agenttest.Agent) ledger.VerifyResult {
 	return v
 }
 
-// prunedAtLast ticks until the pruner has run beside the ticks.
+// prunedAtLast ticks until the pruner has run in the background.
 func prunedAtLast(r *agenttest.Agent) {
 	r.T.Helper()
 	for begun := time.Now(); verified(r).Pruned == 0; {
@@ -74,7 +74,7 @@ func prunedAtLast(r *agenttest.Agent) {
 	}
 }
 
-func TestOldSegmentsArePrunedBesideTheTicksAndTheLedgerGoesOn(t *testing.T) {
+func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 	r, c := aged(t)
 	o := &operator{}
 	o.accepts(r, "before")

@@ -273,7 +273,7 @@ func TestAChangedSettingReplacesOrRemovesTheStop(t *testing.T) {
 	}
 }
 
-func TestAStopThatSomebodyCancelledIsPlacedAgain(t *testing.T) {
+func TestAManuallyCancelledStopIsPlacedAgain(t *testing.T) {
 	g := startProtected(t)
 	g.cancelByHand()
 	g.expectRequests("query, balance, stop 96.03", g.tick)

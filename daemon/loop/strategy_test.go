@@ -26,7 +26,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// keeper is a strategy without a wish that keeps its questions.
+// keeper is a strategy that proposes no change and records its requests.
 type keeper struct{ asked []strategy.Request }
 
 func (k *keeper) WantsHistory() bool { return len(k.asked) == 0 }

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
 
-// soldByHand returns a lab whose agent bought 1 at 100. Then a person sold some of it at the
+// soldByHand returns a lab whose agent bought 1 at 100. Then the user sold some of it at the
 // exchange, and the price rose.
 func soldByHand(t *testing.T, qty string) *lab {
 	l := newLab(t)
@@ -32,11 +32,11 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 			l.Tick(70)
 			s := *l.State()
 			if s.Quarantine.Reason != core.PositionGone || s.Position.Qty != fixed.MustParse(qty) {
-				t.Fatalf("expected %s to wait for a person, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
+				t.Fatalf("expected %s to wait for a manual release, found %s and %+v", qty, s.Position.Qty, s.Quarantine)
 			}
 			l.recovers(core.PositionGone)
 			if now := *l.State(); now.RealizedPnL > s.RealizedPnL || now.Burned != 0 {
-				t.Errorf("expected no profit from a guess and no burn, found %s more realised and %s burned", now.RealizedPnL-s.RealizedPnL, now.Burned)
+				t.Errorf("expected no profit from a guess and no burn, found %s more realized and %s burned", now.RealizedPnL-s.RealizedPnL, now.Burned)
 			}
 			if held := l.State().Position.Qty; held != l.Market.Held() {
 				t.Errorf("after the next buy: expected the account's %s in the ledger, found %s", l.Market.Held(), held)
@@ -46,9 +46,9 @@ func TestAReleaseWritesOffWhatWasSoldByHand(t *testing.T) {
 	}
 }
 
-func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) {
+func TestNothingIsWrittenOffUnlessTheUserSawItMissingAndItStillIs(t *testing.T) {
 	for name, c := range map[string]struct {
-		ticks   int // of a second each, before the person releases
+		ticks   int // of a second each, before the user releases
 		account func(*core.Account)
 	}{
 		"the balance may only be late":         {30, func(a *core.Account) { a.Base = 0 }},
@@ -70,7 +70,7 @@ func TestNothingIsWrittenOffUnlessAPersonSawItMissingAndItStillIs(t *testing.T) 
 	}
 }
 
-// TestAReleaseWithoutTheIncidentsNameWritesNothingOff: the person may only want to end a halt.
+// TestAReleaseWithoutTheIncidentsNameWritesNothingOff: the user may only want to end a halt.
 func TestAReleaseWithoutTheIncidentsNameWritesNothingOff(t *testing.T) {
 	l, data := soldByHand(t, "1"), t.TempDir()
 	inbox, err := command.Open(data)

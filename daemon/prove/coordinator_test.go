@@ -223,7 +223,7 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				}
 				return next, d
 			}}, Stops, Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 5, MaxPositionTicks: 2}},
-		{"a step sells beside the exchange stop", stepping(func(s *core.State, _ *core.StepObservation) {
+		{"a step sells while the exchange stop is open", stepping(func(s *core.State, _ *core.StepObservation) {
 			if s.Protected() && s.Exit != "" {
 				s.Open = nil
 			}

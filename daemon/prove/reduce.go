@@ -73,7 +73,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	case s.qty == 1 && o.balance == balanceHalf:
 		o.balance = balanceEmpty
 	}
-	// No order is submitted without the Lease or beside a stop, so the balance matters only as an
+	// No order is submitted without the Lease or with a stop open, so the balance matters only as an
 	// anomaly.
 	if (o.lease == leaseLost || s.working) && o.balance != balanceWhole {
 		o.event, o.balance = max(o.event, autoAnomaly), balanceWhole

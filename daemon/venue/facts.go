@@ -17,7 +17,7 @@ type Inspector interface {
 }
 
 // Fact is something that a venue may know. The zero value means that the venue cannot tell, and
-// that asking again will not help.
+// that a retry will not help.
 type Fact[T any] struct {
 	Value T
 	// Known is set if Value is valid.

@@ -86,7 +86,7 @@ func newMachine(t *testing.T) *machine {
 	}}
 	m.set = &Set{
 		name: "tool", programs: []string{"tool"}, kubernetes: true, variable: "TOOL_FOLDER", versionFlag: "--version", oldest: "v1.9",
-		downloads: []download{besideChecksum(serve(t, m.files)+"/tool.tar.gz", ".sha256")},
+		downloads: []download{withChecksumFile(serve(t, m.files)+"/tool.tar.gz", ".sha256")},
 		conda:     []string{"tool=1.10.0"},
 		build:     build{module: ".", packages: []string{"./cmd"}},
 	}

@@ -44,7 +44,7 @@ var Kubernetes = &Set{
 // Helm is helm 4.
 var Helm = &Set{
 	name: "helm", programs: []string{"helm"}, versionFlag: "version", oldest: "v4.0",
-	downloads: []download{besideChecksum("https://get.helm.sh/helm-v4.2.0-"+platform+".tar.gz", ".sha256sum")},
+	downloads: []download{withChecksumFile("https://get.helm.sh/helm-v4.2.0-"+platform+".tar.gz", ".sha256sum")},
 	conda:     []string{"kubernetes-helm=4.2.0"},
 	build:     build{module: "hack/tools", minutes: 5, packages: []string{"helm.sh/helm/v4/cmd/helm"}},
 }
@@ -81,7 +81,7 @@ var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 }, {
 	// Image volumes need containerd 2.1. conda-forge has none.
 	name: "containerd", programs: []string{"containerd", "containerd-shim-runc-v2", "ctr"}, versionFlag: "--version", oldest: "v2.1",
-	downloads: []download{besideChecksum(
+	downloads: []download{withChecksumFile(
 		"https://github.com/containerd/containerd/releases/download/v2.4.2/containerd-static-2.4.2-"+platform+".tar.gz", ".sha256sum")},
 	build: build{
 		module: clusterModule, minutes: 2, flags: []string{"-ldflags=-s -w -X " + containerdModule + "version.Version=v2.4.2"},
@@ -99,7 +99,7 @@ var All = []*Set{Envtest, Kubernetes, Helm, Prometheus, Alertmanager, {
 }, {
 	// It runs in an empty image, so a copy in PATH, which may be linked dynamically, is not used.
 	name: "coredns", programs: []string{"coredns"},
-	downloads: []download{besideChecksum(
+	downloads: []download{withChecksumFile(
 		"https://github.com/coredns/coredns/releases/download/v1.15.0/coredns_1.15.0_linux_"+runtime.GOARCH+".tgz", ".sha256")},
 	conda: []string{"coredns=1.8.4"},
 	build: build{module: clusterModule, minutes: 2, packages: []string{"./coredns"}},
@@ -112,7 +112,9 @@ func prefixed(prefix string, names ...string) (all []string) {
 	return all
 }
 
-func besideChecksum(url, suffix string) download { return download{url: url, checksums: url + suffix} }
+func withChecksumFile(url, suffix string) download {
+	return download{url: url, checksums: url + suffix}
+}
 
 // release is a file of a GitHub release, and the file there that lists its checksum.
 func release(repository, tag, file, checksums string) download {
@@ -122,7 +124,7 @@ func release(repository, tag, file, checksums string) download {
 
 func kubernetesDownloads() (all []download) {
 	for _, url := range prefixed("https://dl.k8s.io/release/v"+readyKubernetes+"/bin/linux/"+runtime.GOARCH+"/", kubernetesPrograms...) {
-		all = append(all, besideChecksum(url, ".sha256"))
+		all = append(all, withChecksumFile(url, ".sha256"))
 	}
 	return all
 }

@@ -72,7 +72,7 @@ func run() (err error) {
 	return nil
 }
 
-// fromEnvironment reads what the person typed behind `make release`, and asks git for the rest.
+// fromEnvironment reads what the user typed after `make release`, and asks git for the rest.
 func fromEnvironment() (*release, error) {
 	r := &release{version: os.Getenv("VERSION"), registry: strings.TrimRight(os.Getenv("REGISTRY"), "/"),
 		downloads: strings.TrimRight(os.Getenv("DOWNLOADS"), "/")}

@@ -126,7 +126,7 @@ func (r *release) signManifest(in layout.Path, signed v1.Descriptor) error {
 	return err
 }
 
-// checksums writes SHA256SUMS of all files beside the OCI layouts, and its signature.
+// checksums writes SHA256SUMS of all files next to the OCI layouts, and its signature.
 func (r *release) checksums() error {
 	files, err := os.ReadDir(r.out)
 	if err != nil {

@@ -27,7 +27,7 @@ func TestMain(m *testing.M) { os.Exit(envtest.Run(m)) }
 
 var reportTime = time.Date(2026, 12, 17, 13, 0, 9, 0, time.UTC)
 
-// quarantined returns an agent that holds a position and waits for a person.
+// quarantined returns an agent that holds a position and waits for a manual release.
 func quarantined() *v1alpha1.TauDaemon {
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: "eth", Namespace: "agents"}}
 	td.Spec.Market = "ETH/USD"

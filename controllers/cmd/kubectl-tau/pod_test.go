@@ -114,7 +114,7 @@ func TestEachCommandThatReadsPrintsJSON(t *testing.T) {
 		case strings.HasSuffix(command, "--kind boot --json"):
 			return `{"kind":"boot"}`
 		}
-		return "words for a person"
+		return "human-readable output"
 	})
 	for command, expected := range map[string]map[string]string{
 		"top -o json":                            {"kind": "List"},

@@ -19,23 +19,23 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// newTerminal returns the two ends of a terminal. A program writes to one, and a person reads the
+// newTerminal returns the two ends of a terminal. A program writes to one, and the user reads the
 // other.
-func newTerminal(t *testing.T) (program, person *os.File) {
+func newTerminal(t *testing.T) (program, user *os.File) {
 	t.Helper()
-	person, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
+	user, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
 		tier.Missing(t, "a pseudo-terminal: %v", err)
 	}
-	t.Cleanup(func() { _ = person.Close() })
-	number, err := unix.IoctlGetInt(int(person.Fd()), unix.TIOCGPTN)
-	if err := errors.Join(err, unix.IoctlSetPointerInt(int(person.Fd()), unix.TIOCSPTLCK, 0)); err != nil {
+	t.Cleanup(func() { _ = user.Close() })
+	number, err := unix.IoctlGetInt(int(user.Fd()), unix.TIOCGPTN)
+	if err := errors.Join(err, unix.IoctlSetPointerInt(int(user.Fd()), unix.TIOCSPTLCK, 0)); err != nil {
 		t.Fatal(err)
 	}
 	if program, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
 		t.Fatal(err)
 	}
-	return program, person
+	return program, user
 }
 
 func TestTopShowsAnErrorAndGoesOn(t *testing.T) {
@@ -55,7 +55,7 @@ func TestTopShowsAnErrorAndGoesOn(t *testing.T) {
 	}
 
 	away = true
-	program, person := newTerminal(t)
+	program, user := newTerminal(t)
 	root := newRoot(&p)
 	root.SetOut(program)
 	root.SetArgs([]string{"top"})
@@ -64,7 +64,7 @@ func TestTopShowsAnErrorAndGoesOn(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- errors.Join(root.ExecuteContext(ctx), program.Close()) }()
 	seen := ""
-	for lines := bufio.NewScanner(person); lines.Scan(); {
+	for lines := bufio.NewScanner(user); lines.Scan(); {
 		if seen += lines.Text() + "\n"; strings.Contains(seen, "Quarantined") {
 			interrupt()
 		}

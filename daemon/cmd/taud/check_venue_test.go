@@ -151,7 +151,7 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	stop := n.run("live")
 	n.check("live", exitGood, "the result of its last preflight", "ok fee")
 	if count := strings.Count(strings.Join(exchange.Log(), "\n"), "GetApiKeyInfo"); count != 3 {
-		t.Errorf("expected the preflights of two checks and the daemon, and none beside the daemon, found %d", count)
+		t.Errorf("expected the preflights of two checks and the daemon, and none while the daemon runs, found %d", count)
 	}
 	if metrics := n.get("/metrics"); !strings.Contains(metrics, `taud_preflight{state="Passed"} 1`) {
 		t.Errorf("expected the preflight's metric, found\n%s", metrics)

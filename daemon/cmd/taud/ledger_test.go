@@ -114,7 +114,7 @@ func TestTheLedgersCommandsSayWhatTheyFindByTheirExitCode(t *testing.T) {
 	if code, _, stderr := command(t, "ledger", "repair", dir, "--backup", in("copy")); code != 0 {
 		t.Errorf("repair: exit %d, %s", code, stderr)
 	}
-	if mended, err := os.ReadFile(packed[1]); err != nil || !bytes.Equal(mended, good) {
+	if repaired, err := os.ReadFile(packed[1]); err != nil || !bytes.Equal(repaired, good) {
 		t.Errorf("repair left another segment: %v", err)
 	}
 }
@@ -217,7 +217,7 @@ func TestABackupOnStandardOutputIsAWholeLedger(t *testing.T) {
 		t.Errorf("expected 300 records that are whole, found %d, %v", found.Head.Size, err)
 	}
 	if left, _ := filepath.Glob(filepath.Join(filepath.Dir(dir), "backup-*")); len(left) > 0 {
-		t.Errorf("expected no copy to be left beside the ledger, found %v", left)
+		t.Errorf("expected no copy to be left next to the ledger, found %v", left)
 	}
 }
 

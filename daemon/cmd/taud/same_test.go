@@ -166,7 +166,7 @@ func lines(t *testing.T, dir string) (all []string) {
 }
 
 // TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes runs in real time. Orders are late, filled
-// in parts, refused and lost. A person releases quarantines, and the process is killed.
+// in parts, refused and lost. The user releases quarantines, and the process is killed.
 func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

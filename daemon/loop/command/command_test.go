@@ -322,7 +322,7 @@ func TestRacingWritersAreEachAnsweredOnce(t *testing.T) {
 	}
 }
 
-// FuzzOrder: what is accepted is one thing that a person may request, in one line, and reads the
+// FuzzOrder: what is accepted is one thing that the user may request, in one line, and reads the
 // same when it is written again.
 func FuzzOrder(f *testing.F) {
 	for _, s := range []string{`{"halt":"x"}`, `{"release":true}`, `{"release":true,"incident":"q41"}`, `{"halt":"x"} {"release":true}`,

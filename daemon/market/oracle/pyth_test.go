@@ -433,7 +433,7 @@ func (q *quietServer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"text/event-stream"}}, Body: body}, nil
 }
 
-func TestAConnectionOnWhichNothingComesIsMadeAnew(t *testing.T) {
+func TestASilentConnectionIsReopened(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &quietServer{}
 		p := &pyth{name: "pyth", feed: ethUSD, url: "http://hermes.test", maxBps: 50, client: &http.Client{Transport: server}}

@@ -12,7 +12,7 @@ import (
 
 const secret = "s3cr3t-and-printable"
 
-// secretWith makes a folder with a credential and these limits beside it, as a Secret is mounted.
+// secretWith makes a folder with a credential and these limits next to it, as a Secret is mounted.
 func secretWith(t *testing.T, limits map[string]string) credential.File {
 	t.Helper()
 	dir := t.TempDir()
@@ -126,7 +126,7 @@ func TestAnAccountsKeySignsOnlyWhatItsOwnerAllows(t *testing.T) {
 		name   string
 		ask    credential.Transaction
 		change func(*credential.Transaction)
-		limits map[string]string // beside the owner's; "-" for none
+		limits map[string]string // in addition to the owner's; "-" for none
 		want   string
 	}{
 		{"a buy within all limits", swap, nil, nil, ""},

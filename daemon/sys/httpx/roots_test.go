@@ -24,7 +24,7 @@ func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
 	if err := addCertificates(roots, dir); err == nil || !strings.Contains(err.Error(), "found none") {
 		t.Errorf("an empty folder: expected an error, found %v", err)
 	}
-	put("..data", []byte("what Kubernetes keeps beside a ConfigMap's keys"))
+	put("..data", []byte("what Kubernetes keeps next to a ConfigMap's keys"))
 	put("corp.crt", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw}))
 	if err := addCertificates(roots, dir); err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func TestAcceptedSpecsAtTheEdgeGiveTheExpectedRows(t *testing.T) {
 		{"an initial value on an output that nothing looks back at",
 			two + "always o1[t] = o2[t-1] & i1[t] && o2[t] = o2[t-1]' && o1[0] = 1 && o2[0] = 0.", bits, []uint64{1, 0, 1, 0, 0}},
 		{"bits compare like numbers", one + "always ((i1[t] < 1) ? (o1[t] = 1) : (o1[t] = 0)).", bits, []uint64{1, 0, 0, 1}},
-		{"a look-back that cancels beside one that is as long", one + "always o1[t] = o1[t-1] ^ i1[t] | o1[t-1] & 0.", bits,
+		{"a look-back that cancels, next to one that is as long", one + "always o1[t] = o1[t-1] ^ i1[t] | o1[t-1] & 0.", bits,
 			[]uint64{0, 0, 1, 0, 0}},
 		{"a word needs an initial value only in the rows that are looked back at",
 			"i1 : bv[8] := in console.\no1 : bv[8] := out console.\no2 : sbf := out console.\nalways o1[t] = o1[t-1] + i1[t] && " +

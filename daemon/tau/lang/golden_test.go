@@ -11,7 +11,7 @@ import (
 )
 
 // TestErrorsReadAsRecorded compares the messages about testdata/errors/*.tau with the .txt file
-// beside each.
+// next to each.
 func TestErrorsReadAsRecorded(t *testing.T) {
 	files, err := filepath.Glob("testdata/errors/*.tau")
 	if err != nil || len(files) == 0 {

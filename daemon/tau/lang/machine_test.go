@@ -129,7 +129,7 @@ func TestAStepAllocatesNothing(t *testing.T) {
 	}
 }
 
-func TestMachinesOfOneProgramRunBesideEachOther(t *testing.T) {
+func TestMachinesOfOneProgramRunConcurrently(t *testing.T) {
 	p := mustLoad(t, twoDepths)
 	var wg sync.WaitGroup
 	for range 4 {

@@ -186,7 +186,7 @@ func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 				t.Errorf("expected %q, found %v", want, err)
 			}
 			if e != nil {
-				t.Errorf("expected no engine beside an error, found %T", e)
+				t.Errorf("expected no engine with an error, found %T", e)
 			}
 			requireEmpty(t, o.RunDir)
 		})

@@ -94,7 +94,7 @@ func TestWhatCannotBeReadIsAnErrorUntilItCan(t *testing.T) {
 					t.Fatalf("expected an error with %q, found %+v", test.want, got)
 				}
 				if !wantErr && got.Err != "" {
-					t.Fatalf("mended: found %+v", got)
+					t.Fatalf("after the fix: found %+v", got)
 				}
 				m.venue.config = m.config
 				put(t, m.config.KeyFile, testKey)
@@ -282,9 +282,9 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 			"an undocumented error of 31 bytes", false},
 		"an unknown error without a code": {krakentest.Fault{Errors: []string{"Something new"}}, core.Ambiguous,
 			"an undocumented error of 13 bytes", false},
-		"a certain error beside one": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds", "EService:Timeout"}},
+		"a certain error with one": {krakentest.Fault{Errors: []string{"EOrder:Insufficient funds", "EService:Timeout"}},
 			core.Ambiguous, "EOrder:Insufficient funds, EService:Timeout", false},
-		"an error beside a result": {krakentest.Fault{Body: `{"error":["EOrder:Insufficient funds"],"result":{"txid":["O1"]}}`},
+		"an error with a result": {krakentest.Fault{Body: `{"error":["EOrder:Insufficient funds"],"result":{"txid":["O1"]}}`},
 			core.Ambiguous, "EOrder:Insufficient funds", false},
 		"an id that is there already": {krakentest.Fault{Errors: []string{"EOrder:Duplicate client order id"}}, core.Ambiguous,
 			"a duplicate client order ID", true},
@@ -310,7 +310,7 @@ func TestOnlyACertainRefusalIsOne(t *testing.T) {
 			"EAPI:Invalid key", false},
 		"an error of unprintable characters": {krakentest.Fault{Errors: []string{"EAPI:Invalid key\n\x1b[31m\u202e" + strings.Repeat("x", 500)}},
 			core.Rejected, "EAPI:Invalid key", false},
-		"a warning beside nothing": {krakentest.Fault{Body: `{"error":["WGeneral:Slow"],"result":{}}`}, core.Ambiguous,
+		"a warning with an empty result": {krakentest.Fault{Body: `{"error":["WGeneral:Slow"],"result":{}}`}, core.Ambiguous,
 			"the result does not have the documented format", false},
 	} {
 		for _, executed := range []bool{false, true} {
@@ -465,7 +465,7 @@ func TestAQuestionThatIsNotAnsweredIsNoAnswer(t *testing.T) {
 	}
 }
 
-func TestTwoOrdersUnderOneIDAreLeftToAPerson(t *testing.T) {
+func TestTwoOrdersUnderOneIDAreLeftToTheUser(t *testing.T) {
 	m := newMarket(t, nil)
 	o := m.order(core.Buy, "0.1", "2005")
 	m.do(o)

@@ -82,7 +82,7 @@ func TestWhatTheExchangeSaysOfAnOrder(t *testing.T) {
 	}
 }
 
-func TestAnOrderThatIsNotOursAsWeSentItIsLeftToAPerson(t *testing.T) {
+func TestAnOrderThatIsNotOursAsWeSentItIsLeftToTheUser(t *testing.T) {
 	for name, test := range map[string]struct {
 		change func(*venue.Order, *order)
 		want   string

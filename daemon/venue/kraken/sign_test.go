@@ -63,7 +63,7 @@ func TestBadCredentialsAreRefusedWithTheirFileAndWithoutTheirContent(t *testing.
 				t.Errorf("expected %q, found %v", test.want, err)
 			}
 			if c.key.Reveal() != "" || c.private.Reveal() != nil {
-				t.Error("expected no credentials beside an error")
+				t.Error("expected no credentials with an error")
 			}
 		})
 	}

@@ -51,7 +51,7 @@ func (c *Config) find(t *testing.T, want func(scenario) bool) string {
 func TestALateOrderIsPendingUntilItsTimeOnTheVenuesClock(t *testing.T) {
 	b := newBench(Config{Latency: 250 * time.Millisecond})
 	o := b.sell("id")
-	for range 3 { // asking is no time
+	for range 3 { // requests do not advance the clock
 		if a := b.do(o); a.Result != core.Pending || a.Fills != nil {
 			t.Fatalf("expected it pending, found %+v", a)
 		}

@@ -3,7 +3,7 @@
 # shellcheck shell=bash
 
 # gather_parts DIR: fills DIR/bin with links to the programs, and DIR/images with image archives.
-# A link keeps a program beside the libraries that came with it.
+# A link keeps a program next to the libraries that came with it.
 gather_parts() {
   local root=$here/../.. set folder program
   local go=(env GOWORK=off GOTOOLCHAIN=local GOFLAGS="-trimpath -buildvcs=false" CGO_ENABLED=0 GOGC=400 GOMEMLIMIT=1GiB)

@@ -64,7 +64,7 @@ hand_down_controllers() {
 }
 
 # remember_controllers and restore_controllers keep what the machine's root cgroup hands to its
-# children, under version 2. A controller that somebody else uses meanwhile stays.
+# children, under version 2. A controller that another program uses meanwhile stays.
 remember_controllers() {
   [ "$(cgroup_version)" = 1 ] || cat /sys/fs/cgroup/cgroup.subtree_control >"$run/root-controllers"
 }

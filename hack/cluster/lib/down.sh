@@ -32,7 +32,7 @@ teardown() {
   remove_network
   restore_sysctls
   [ ! -f "$run/br_netfilter-is-ours" ] || modprobe -r br_netfilter 2>/dev/null || true
-  # Never delete through a mount: those files belong to somebody else.
+  # Never delete through a mount: those files are not the cluster's.
   if [ -z "$(mounts_left)" ]; then rm -rf --one-file-system "$run"; fi
   local left
   left=$(leftovers)

@@ -1,5 +1,5 @@
 # A node is one process tree in pid, mount, uts, ipc and network namespaces of its own. When its
-# process 1 is killed, the kernel ends the whole tree, as if somebody had pulled the plug.
+# process 1 is killed, the kernel ends the whole tree, as in a power loss.
 # shellcheck shell=bash
 
 check_node() {

@@ -1,4 +1,4 @@
-// Package e2e tests on a real cluster what a user does: apply, watch, break, mend, suspend, change
+// Package e2e tests on a real cluster what a user does: apply, watch, break, fix, suspend, change
 // and delete. The tests have the build tag e2e. `make e2e` starts the cluster, loads the images,
 // installs the operator and runs the tests.
 //

@@ -46,7 +46,7 @@ func remove(t *testing.T, name string) {
 }
 
 // TestStatusTellsTheTruthAboutTheLedger is not parallel, so that it measures a start without others
-// beside it.
+// running.
 func TestStatusTellsTheTruthAboutTheLedger(t *testing.T) {
 	create(t, "truth")
 	for range 3 {

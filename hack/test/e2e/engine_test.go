@@ -98,7 +98,7 @@ func usersSpecs(t *testing.T, before *corev1.Pod) {
 	_, took = eventually(t, "binary", 90*time.Second, "the user's kernel", func(td v1alpha1.TauDaemon) bool {
 		return isReady(td) && td.Status.Daemon.SpecDigest == want
 	})
-	t.Logf("the user's kernel runs %.1f s after its ConfigMap was mended", took.Seconds())
+	t.Logf("the user's kernel runs %.1f s after its ConfigMap was fixed", took.Seconds())
 }
 
 // mySpecs applies the ConfigMap my-specs with that kernel.

@@ -14,9 +14,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// TestAPersonHaltsAndReleasesTheDaemonInItsPod gives both orders by kubectl exec, in a pod that has
+// TestTheUserHaltsAndReleasesTheDaemonInItsPod gives both orders by kubectl exec, in a pod that has
 // a read-only root and no privileges.
-func TestAPersonHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
+func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 	t.Parallel()
 	const name, why = "ordered", "the desk is closed"
 	create(t, name)

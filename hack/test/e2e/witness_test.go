@@ -140,7 +140,7 @@ func TestALedgerSignedByAnotherKeyIsRefused(t *testing.T) {
 	up(t, name)
 	td, took = eventually(t, name, 120*time.Second, "Ready on the right volume", longer(td.Status.Ledger.Size))
 	if td.Status.RejectedHead != nil || !consistent(td, metav1.ConditionTrue) {
-		t.Fatalf("expected the ledger believed again, found %+v", td.Status)
+		t.Fatalf("expected the ledger accepted again, found %+v", td.Status)
 	}
 	t.Logf("Ready %.1f s after the right volume came back, epoch %d", took.Seconds(), epoch(td))
 }

@@ -183,7 +183,7 @@ func TestASecondQuestionDuringATrialIsAnsweredAtOnce(t *testing.T) {
 	})
 }
 
-func TestAServerIsNotAskedBeforeItWishes(t *testing.T) {
+func TestNoRequestIsSentBeforeTheServersRetryTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &script{lines: []line{{failure: later}, {}}}
 		s := exact(a)

@@ -76,7 +76,7 @@ func TestAStream(t *testing.T) {
 			[]connection{{end: refused}, {end: refused}, {end: refused}, {events: []event{{price: 3}}}},
 			[]time.Duration{0, 3499 * ms, 3501 * ms}, "[connect: connection refused connect: connection refused 3]",
 			"[0s 500ms 1.5s 3.5s]"},
-		{"the last price stands while a broken connection is made anew", []connection{
+		{"the last price stands while a broken connection is reopened", []connection{
 			{events: []event{{price: 4}}, end: cut}, {after: 100 * ms, events: []event{{price: 5}}, end: cut}},
 			[]time.Duration{0, 450 * ms, 590 * ms, 601 * ms}, "[4 4 4 5]", "[0s 500ms]"},
 		{"and is gone when that fails", []connection{{events: []event{{price: 4}}, end: cut}, {after: 100 * ms, end: refused}},
@@ -84,10 +84,10 @@ func TestAStream(t *testing.T) {
 		{"what is no price replaces the last one",
 			[]connection{{events: []event{{price: 4}, {after: 100 * ms, failure: unsure}, {after: 100 * ms, price: 6}}}},
 			[]time.Duration{0, 150 * ms, 250 * ms}, "[4 confidence: too wide 6]", "[0s]"},
-		{"what was heard begins the pauses anew",
+		{"a received message resets the backoff",
 			[]connection{{end: refused}, {end: refused}, {events: []event{{price: 7}}, end: cut}, {events: []event{{price: 8}}}},
 			[]time.Duration{0, 1501 * ms, 2001 * ms}, "[connect: connection refused 7 8]", "[0s 500ms 1.5s 2s]"},
-		{"the server's wish to wait is heeded",
+		{"the server's request to wait is honoured",
 			[]connection{{end: &Failure{Code: RateLimit, Detail: "expected 200, found 429", After: 9 * time.Second}},
 				{events: []event{{price: 1}}}},
 			[]time.Duration{0, 8999 * ms, 9001 * ms}, "[ratelimit: expected 200, found 429 ratelimit: expected 200, found 429 1]",

@@ -82,7 +82,7 @@ func troubles(o *outside) []trouble {
 			},
 		},
 		{
-			agent: "forged", cause: "somebody gives its ledger another key", spec: `{}`,
+			agent: "forged", cause: "an attacker gives its ledger another key", spec: `{}`,
 			alerts: []string{"TauDaemonLedgerRejected"},
 			begin: func(t *testing.T, a *agent) {
 				a.restart(t, func(ledger string) {

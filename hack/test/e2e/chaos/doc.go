@@ -2,7 +2,7 @@
 // exchange received. `make chaos` starts the cluster and runs it; docs/chaos.md explains the table.
 //
 // A round is one agent with an exchange account of its own and one thing that goes wrong. Rounds
-// that need the same fault of the whole cluster run beside each other, as a group. The rounds are
+// that need the same fault of the whole cluster run concurrently, as a group. The rounds are
 // listed in rounds.go. The exchange runs in this process (exchange.go), and judge.go counts.
 //
 // The exit code is 0 if nothing was wrong. It is 1 if a count is above 0 or if a round shows

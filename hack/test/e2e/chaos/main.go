@@ -101,7 +101,7 @@ func each(trials []*trial, do func(*trial) error) {
 	running.Wait()
 }
 
-// run runs rounds beside each other: all agents trade, the fault begins and ends, and all recover.
+// run runs rounds concurrently: all agents trade, the fault begins and ends, and all recover.
 func (g *group) run(ctx context.Context, c *cluster, trials []*trial) error {
 	begun := time.Now()
 	say := func(what string) {

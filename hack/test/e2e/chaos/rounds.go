@@ -15,7 +15,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
-// group is a fault of the whole cluster, or none, and the rounds that run beside each other during
+// group is a fault of the whole cluster, or none, and the rounds that run concurrently during
 // it.
 type group struct {
 	name       string
@@ -65,7 +65,7 @@ var groups = []group{
 				do: all(edit(`{"leaseDurationSeconds":1}`), (*agent).replacePod)},
 			{name: "the Lease's epoch becomes the highest number, and the pod is replaced", volume: ownCopy, ends: halts,
 				do: all(edit(`{"leaseTransitions":2147483647}`), (*agent).replacePod)},
-			{name: "the process stops, and goes on beside its successor", few: true, volume: ownCopy,
+			{name: "the process stops, and resumes while its successor runs", few: true, volume: ownCopy,
 				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).replacePod, sleep(cutOff-10*time.Second), send(syscall.SIGCONT))},
 			{name: "another resource takes the account", few: true, volume: ownCopy, ends: halts, do: passAccount},
 		},
@@ -79,7 +79,7 @@ var groups = []group{
 			{name: "the pod is cut off from the API server", few: true, do: whileCutOff(nothing)},
 			{name: "the pod is cut off, and the Lease is deleted", do: whileCutOff((*agent).deleteLease)},
 			{name: "the pod is cut off, and the Lease names another holder", do: whileCutOff(edit(`{"holderIdentity":"other/boot"}`))},
-			{name: "somebody edits the Lease every second", few: true, do: editForever},
+			{name: "another client edits the Lease every second", few: true, do: editForever},
 			{name: "the Lease's duration becomes a day, and the process is killed",
 				do: all((*agent).holds, edit(`{"leaseDurationSeconds":86400}`), send(syscall.SIGKILL), sleep(10*time.Second))},
 			{name: "the pod moves to the other node", do: all((*agent).holds, (*agent).drain)},

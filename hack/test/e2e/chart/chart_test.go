@@ -344,8 +344,8 @@ func TestAReleaseIsUpgradedToAnotherVersion(t *testing.T) {
 	must(t, append(access, "uninstall", "taudaemon", "--no-hooks")...)
 }
 
-// TestATeamInstallsWithoutRightsInTheCluster has a person install the chart who is an administrator
-// of one namespace. Somebody else made the operator's rights there.
+// TestATeamInstallsWithoutRightsInTheCluster installs the chart as the administrator
+// of one namespace. A cluster administrator created the operator's rights there.
 func TestATeamInstallsWithoutRightsInTheCluster(t *testing.T) {
 	team, access := envtest.Namespace(t), envtest.KubeConfig(t)
 	// Without a controller-manager the role admin stays empty. These are the roles that it sums up.

@@ -44,7 +44,7 @@ var notRun = map[string]string{
 	"monitoring.enabled=true": "it needs the Prometheus operator; hack/test/integration/monitoring runs what the chart makes",
 }
 
-// placeholders are what a reader replaces with names of his own.
+// placeholders are what a reader replaces with names of their own.
 var placeholders = strings.NewReplacer(
 	"YOURS/", "localhost/",
 	"=TAG", "=dev",
@@ -222,8 +222,8 @@ func (p *Page) Run(t *testing.T, repository string, cluster bool, before string)
 				last = fmt.Sprintf("%s:%d:\n%s", p.Name, b.line, printed)
 			}
 		}
-		beside, _ := os.ReadFile(filepath.Join(out, "beside")) // what ran beside it, if anything did
-		t.Fatalf("%v\n%s%s\n%s", err, text, last, beside)
+		background, _ := os.ReadFile(filepath.Join(out, "background")) // a background command's output, if any
+		t.Fatalf("%v\n%s%s\n%s", err, text, last, background)
 	}
 	for _, b := range p.blocks {
 		if b.language == "console" && b.needsCluster() == cluster {

@@ -1,17 +1,17 @@
 # The shell in which the commands of a page run. It does what a reader does who has two terminals.
 # shellcheck shell=bash
-# shellcheck disable=SC2016 # beside evaluates its first argument
+# shellcheck disable=SC2016 # background evaluates its first argument
 set -eEmuo pipefail
 trap 'echo "failed: $BASH_COMMAND"' ERR
 trap ctrl_c EXIT
 [ -z "${ALONE:-}" ] || ip link set lo up
 
 running=
-# beside READY COMMAND...: runs a command that lasts until Ctrl-C. The next commands run beside it,
-# as soon as READY succeeds.
-beside() {
+# background READY COMMAND...: runs a command that lasts until Ctrl-C. The next commands run
+# concurrently, as soon as READY succeeds.
+background() {
   ctrl_c
-  command "${@:2}" >"$OUT/beside" 2>&1 &
+  command "${@:2}" >"$OUT/background" 2>&1 &
   running=$!
   until eval "$1" >/dev/null 2>&1; do
     kill -0 "$running"
@@ -29,18 +29,18 @@ ctrl_c() {
 
 taud() {
   local flags=" ${*:2}" # taud why takes them too, but not the strategy's program after --
-  if [ "$1" = run ]; then beside "command taud why ${flags%% -- *}" taud "$@"; else command taud "$@"; fi
+  if [ "$1" = run ]; then background "command taud why ${flags%% -- *}" taud "$@"; else command taud "$@"; fi
 }
 
 make() {
-  if [ "$1" = try ]; then beside 'grep "Ready after" "$OUT/beside"' make "$@"; else command make "$@"; fi
+  if [ "$1" = try ]; then background 'grep "Ready after" "$OUT/background"' make "$@"; else command make "$@"; fi
 }
 
 # The tests share one operator. A command that would change it is only checked by the API server.
 # hack/test/e2e/install does the same in earnest.
 kubectl() {
   case "$*" in
-    port-forward* | "tau open"*) beside 'grep 127.0.0.1 "$OUT/beside"' kubectl "$@" ;;
+    port-forward* | "tau open"*) background 'grep 127.0.0.1 "$OUT/background"' kubectl "$@" ;;
     *taudaemon-system* | *"-k config/"* | *config/policy* | *--all-namespaces*)
       [[ $* != *--server-side* ]] || set -- "$@" --force-conflicts
       command kubectl "$@" --dry-run=server ;;

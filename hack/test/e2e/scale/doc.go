@@ -1,4 +1,4 @@
-// Package scale measures the operator beside the StatefulSet controller of Kubernetes: how long a
+// Package scale compares the operator with the StatefulSet controller of Kubernetes: how long a
 // number of resources takes, and how much processor and memory. `make bench-scale` runs it.
 //
 // Both programs run against an API server without kubelets. So no pod starts, and no daemon

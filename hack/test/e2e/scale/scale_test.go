@@ -56,7 +56,7 @@ type figures struct {
 	writtenByARestart int
 }
 
-func TestTheOperatorBesideTheStatefulSetController(t *testing.T) {
+func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	if *resources == 0 {
 		t.Skip("takes minutes: run make bench-scale")
 	}

@@ -1,8 +1,8 @@
-// Package golden compares what a test made with a file that is kept beside the test.
+// Package golden compares what a test made with a file that is kept next to the test.
 //
 //	go test ./some/package -update
 //
-// writes such files anew. Read the difference before you commit it.
+// rewrites such files. Read the difference before you commit it.
 package golden
 
 import (
@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew")
+var update = flag.Bool("update", false, "rewrite the golden files")
 
 // Compare fails the test if the file does not hold exactly what was found, and shows the first line
 // that differs. With -update it writes the file instead.

@@ -25,15 +25,15 @@ type Found struct {
 // breaks a discipline.
 func Check(t testing.TB, dir string) (found Found) {
 	t.Helper()
-	owed := 0  // ticks in a row with a position that must be sold
-	asked := 0 // such ticks since the last boot that waited for the venue
+	pending := 0     // ticks in a row with a position that must be sold
+	reconciling := 0 // such ticks since the last boot that waited for the venue
 	seen := map[string]bool{}
 	for rec, err := range ledger.Scan(dir, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}
 		if rec.Kind == ledger.KindBoot {
-			asked = 0
+			reconciling = 0
 		}
 		if rec.Kind != ledger.KindTick {
 			continue
@@ -60,14 +60,14 @@ func Check(t testing.TB, dir string) (found Found) {
 		must := k.Position > 0 && (f.Risk.Stop != "" || !f.Fresh.OK || f.Want == core.Flat || k.Exit != "")
 		switch {
 		case !must:
-			owed = 0
-		case k.Obs.Reconciling != "": // after a crash, no sell may leave until the venue has told of the fallback exit
-			asked++
+			pending = 0
+		case k.Obs.Reconciling != "": // after a crash, no sell is submitted until the fallback exit's status is known
+			reconciling++
 		default:
-			owed++
+			pending++
 		}
-		if owed > 3 || asked > 3 {
-			t.Fatalf("a position that must be sold is held for %d ticks: %s", owed+asked, explain.Tick(&k))
+		if pending > 3 || reconciling > 3 {
+			t.Fatalf("a position that must be sold is held for %d ticks: %s", pending+reconciling, explain.Tick(&k))
 		}
 		if v := k.Monitors; len(v) > 0 && strings.Contains(v[contract.InvariantMonitor], "0") {
 			t.Fatalf("tick %d: the kernel broke an invariant: %s", k.Tick, v[contract.InvariantMonitor])

@@ -64,7 +64,7 @@ func TestMain(m *testing.M) {
 
 // live is one life of a ledger. It opens the ledger, commits over several segments with snapshots
 // and checkpoints, and prunes what the last life left. Then it closes the ledger. Full segments
-// are sealed beside it.
+// are sealed concurrently.
 func live(dir string, say func(format string, args ...any)) (err error) {
 	l, recovery, err := ledger.Open(dir, ledger.Options{SegmentBytes: segmentBytes})
 	if err != nil {
@@ -102,8 +102,8 @@ func live(dir string, say func(format string, args ...any)) (err error) {
 	return nil
 }
 
-// owed is what a ledger must still have, because somebody was told of it.
-type owed struct {
+// promised is what a ledger must still have, because it was acknowledged to a caller.
+type promised struct {
 	leaves   []ledger.Hash // of the acknowledged records by sequence number; zero if there was none
 	head     ledger.Head   // known outside: the head that an opened ledger reported
 	inFlight bool          // a Commit has begun and not returned
@@ -111,7 +111,7 @@ type owed struct {
 }
 
 // told adds an acknowledgement.
-func (o *owed) told(ack string) error {
+func (o *promised) told(ack string) error {
 	word, rest, _ := strings.Cut(ack, " ")
 	switch word {
 	case "commit":
@@ -156,7 +156,7 @@ func (o *owed) told(ack string) error {
 	return nil
 }
 
-func (o *owed) clone() owed {
+func (o *promised) clone() promised {
 	c := *o
 	c.leaves = append([]ledger.Hash(nil), o.leaves...)
 	return c
@@ -164,7 +164,7 @@ func (o *owed) clone() owed {
 
 // check opens the image of a ledger. It must have every acknowledged record, at most one more,
 // and none twice. Chain and signatures must hold, and the ledger must accept new records.
-func (o *owed) check(image Image) error {
+func (o *promised) check(image Image) error {
 	dir, err := os.MkdirTemp("/dev/shm", "image")
 	if err != nil {
 		return err
@@ -212,7 +212,7 @@ func (o *owed) check(image Image) error {
 
 // read compares every record with the acknowledged one. For pruned records it compares the tree's
 // hashes.
-func (o *owed) read(l *ledger.Ledger, dir string, head ledger.Head) error {
+func (o *promised) read(l *ledger.Ledger, dir string, head ledger.Head) error {
 	said := map[string]uint64{}
 	for from := uint64(0); from < head.Size; {
 		for r, err := range ledger.Scan(dir, from) {
@@ -241,7 +241,7 @@ func (o *owed) read(l *ledger.Ledger, dir string, head ledger.Head) error {
 }
 
 // prove checks that the acknowledged records of a pruned part are in the tree.
-func (o *owed) prove(l *ledger.Ledger, head ledger.Head, from, to uint64) error {
+func (o *promised) prove(l *ledger.Ledger, head ledger.Head, from, to uint64) error {
 	for seq := from; seq < min(to, uint64(len(o.leaves))); seq++ {
 		if o.leaves[seq].IsZero() {
 			continue
@@ -257,7 +257,7 @@ func (o *owed) prove(l *ledger.Ledger, head ledger.Head, from, to uint64) error 
 	return nil
 }
 
-// checks runs the checks of images beside the run that makes them.
+// checks runs the checks of images concurrently with the run that makes them.
 type checks struct {
 	t       *testing.T
 	jobs    chan func() error
@@ -285,7 +285,7 @@ func newChecks(t *testing.T) *checks {
 	return c
 }
 
-func (c *checks) add(when string, image Image, o owed) {
+func (c *checks) add(when string, image Image, o promised) {
 	c.mu.Lock()
 	c.images++
 	c.mu.Unlock()
@@ -341,7 +341,7 @@ func runChild(t *testing.T, mount string, lives int, volumes ...*Volume) {
 }
 
 // watched adds a volume where the power can go after every operation.
-func watched(t *testing.T, c *checks, name string, o owed, took func(Image, owed)) *Volume {
+func watched(t *testing.T, c *checks, name string, o promised, took func(Image, promised)) *Volume {
 	seen := map[string]bool{}
 	v := &Volume{Name: name}
 	v.After = func(v *Volume) {
@@ -370,11 +370,11 @@ func TestAPowerLossAtAnyOperationLosesNothing(t *testing.T) {
 	d, mount := mounted(t)
 	c := newChecks(t)
 	type start struct {
-		image Image
-		owed  owed
+		image    Image
+		promised promised
 	}
 	var starts []start
-	first := watched(t, c, "new", owed{}, func(i Image, o owed) { starts = append(starts, start{i, o}) })
+	first := watched(t, c, "new", promised{}, func(i Image, o promised) { starts = append(starts, start{i, o}) })
 	d.Mount(first, nil)
 	runChild(t, mount, 3, first)
 
@@ -384,7 +384,7 @@ func TestAPowerLossAtAnyOperationLosesNothing(t *testing.T) {
 	var volumes []*Volume
 	for n := range again {
 		s := starts[n*len(starts)/again]
-		v := watched(t, c, fmt.Sprintf("again-%d", n), s.owed, nil)
+		v := watched(t, c, fmt.Sprintf("again-%d", n), s.promised, nil)
 		d.Mount(v, s.image)
 		volumes = append(volumes, v)
 	}
@@ -412,11 +412,11 @@ func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
 	var volumes []*Volume
 	failed := map[string]int{}
 	for at := 1; at <= steps; at++ {
-		o := owed{mayFail: true}
+		o := promised{mayFail: true}
 		v := &Volume{Name: fmt.Sprintf("fail-%d", at), FailAt: at}
 		v.Acked = func(v *Volume, ack string) {
 			if strings.HasPrefix(ack, "again") {
-				// The first life had fewer steps than in the probe, because the sealer runs beside it. No
+				// The first life had fewer steps than in the probe, because the sealer runs concurrently. No
 				// step of the second life may fail.
 				v.FailAt = 0
 			}
@@ -439,7 +439,7 @@ func TestAFailedOperationAndAPowerLossLoseNothing(t *testing.T) {
 	for _, v := range volumes {
 		failed[v.Failed]++
 	}
-	delete(failed, "") // the sealer runs beside the commits, so a run can have one step less
+	delete(failed, "") // the sealer runs concurrently, so a run can have one step less
 	if t.Failed() {
 		return
 	}

@@ -21,7 +21,7 @@ func (s *state) end(i int) {
 	*p = process{pod: p.pod, long: p.long, unreadable: p.unreadable}
 }
 
-// restart begins process i anew in its container.
+// restart starts process i again in its container.
 func (s *state) restart(i int) {
 	link := s.process[i].link
 	s.end(i)
@@ -159,9 +159,9 @@ func (m *model) hold(s *state, i int, all *moves) {
 	mine := s.lease[m.pods[i]].holder == uint8(i)+1
 	n := *s
 	switch {
-	case m.yieldLock && p.acts == 0 && m.beginAnew:
+	case m.yieldLock && p.acts == 0 && m.startOver:
 		n.restart(i)
-		all.add(n, "pod %d is past its deadline and begins anew", i)
+		all.add(n, "pod %d is past its deadline and starts over", i)
 	case m.yieldLock && p.acts == 0:
 		n.endContainer(i)
 		all.add(n, "pod %d is past its deadline, and its container ends", i)
@@ -170,9 +170,9 @@ func (m *model) hold(s *state, i int, all *moves) {
 		n.process[i].seen = true
 		m.write(&n, i, "pod %d renews the Lease", all)
 	case m.rewrite:
-	case m.beginAnew:
+	case m.startOver:
 		n.restart(i)
-		all.add(n, "pod %d has lost the Lease and begins anew", i)
+		all.add(n, "pod %d has lost the Lease and starts over", i)
 	default:
 		n.endContainer(i)
 		all.add(n, "pod %d has lost the Lease, and its container ends", i)

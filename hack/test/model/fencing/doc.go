@@ -2,7 +2,7 @@
 // exchange account.
 //
 // The model is a small world. Its processes are cut off, stopped, killed and started again. Its
-// Lease is edited, deleted and made anew. Its operator goes away and comes back, and its resources
+// Lease is edited, deleted and recreated. Its operator goes away and comes back, and its resources
 // are deleted in every way. The explorer visits every state that this world can reach, nearest
 // states first. In each state it checks that at most one daemon may act. It also checks that no
 // position is left alone for longer than the documented bound.

@@ -16,7 +16,7 @@ var (
 	oldRules = rules{margin: 1}
 	allRules = rules{
 		releaseMark: true, latestMark: true, margin: 1, knownDurations: true, durationCap: true, operatorDuration: true,
-		waitForLock: true, yieldLock: true, beginAnew: true, rewrite: true, anyEpoch: true, eldestFirst: true, oneLease: true,
+		waitForLock: true, yieldLock: true, startOver: true, rewrite: true, anyEpoch: true, oldestFirst: true, oneLease: true,
 		ownedOnly: true, firstReleased: true, longestIfUnreadable: true,
 	}
 
@@ -141,12 +141,12 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 			scenario{pods: twoPods, durations: true, unreadable: true, deleted: true, bound: longWait}, twoAct},
 		{"waitForLock", func(r *rules) { r.waitForLock = false }, scenario{pods: twoPods, sharedLock: true, bound: veryLong}, alone},
 		{"yieldLock", func(r *rules) { r.yieldLock = false }, scenario{pods: twoPods, sharedLock: true, bound: veryLong}, alone},
-		{"beginAnew", func(r *rules) { r.beginAnew = false }, scenario{pods: twoPods, bound: shortWait}, alone},
+		{"startOver", func(r *rules) { r.startOver = false }, scenario{pods: twoPods, bound: shortWait}, alone},
 		{"rewrite", func(r *rules) { r.rewrite = false }, scenario{pods: twoPods, forever: true, edited: true, bound: veryLong}, alone},
 		{"anyEpoch", func(r *rules) { r.anyEpoch = false }, scenario{pods: twoPods, edited: true, bound: shortWait}, alone},
 		{"oneLease", func(r *rules) { r.oneLease = false },
 			scenario{pods: twoResources, oneAccount: true, resources: true, bound: shortWait}, twoAct},
-		{"eldestFirst", func(r *rules) { r.eldestFirst = false },
+		{"oldestFirst", func(r *rules) { r.oldestFirst = false },
 			scenario{pods: twoResources, oneAccount: true, deleted: true, bound: veryLong}, alone},
 		{"ownedOnly", func(r *rules) { r.ownedOnly = false },
 			scenario{pods: twoPods, resources: true, orphans: true, bound: shortWait}, "acts without its resource"},
@@ -181,7 +181,7 @@ func TestWhatTheRulesDoNotPromise(t *testing.T) {
 		big  bool
 		s    scenario
 	}{
-		{"volume and Lease are deleted beside a daemon that is cut off", false,
+		{"volume and Lease are deleted while a daemon is cut off", false,
 			scenario{pods: twoPods, newVolume: true, deleted: true, bound: shortWait}},
 		{"an operator that was held up makes a Lease after its resource is gone", true,
 			scenario{pods: twoResources, oneAccount: true, resources: true, lateOperator: true, promptly: true, bound: shortWait}},

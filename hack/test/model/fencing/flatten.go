@@ -13,7 +13,7 @@ const (
 var causes = [...]string{
 	background: "resource 0 is deleted", foreground: "resource 0 is deleted in the foreground",
 	orphaned: "resource 0 is deleted, and its children stay", replaced: "pod 0 is to be replaced",
-	leaseDeleted: "a person deletes the Lease of resource 0",
+	leaseDeleted: "the user deletes the Lease of resource 0",
 }
 
 // flattening is the end of a daemon that holds a position and whose resource says onStop: Flatten.

@@ -24,19 +24,19 @@ type rules struct {
 	// yieldLock: a daemon closes the ledger when its deadline has passed, or when it waits for a
 	// Lease that it cannot reach. Without it, only the end of the process frees the lock.
 	yieldLock bool
-	// beginAnew: a daemon that lost its Lease begins anew in the same process. Without it, the
+	// startOver: a daemon that lost its Lease starts over in the same process. Without it, the
 	// container ends and waits for the kubelet's back-off.
-	beginAnew bool
+	startOver bool
 	// rewrite: until its deadline a holder writes its Lease again, whatever was done to the Lease.
 	// Without it, an edited Lease is a lost Lease.
 	rewrite bool
 	// anyEpoch: a daemon goes on from any epoch that the Lease names. Without it, the largest
 	// number of leaseTransitions ends the container.
 	anyEpoch bool
-	// eldestFirst: an account belongs to the eldest resource that names it.
-	eldestFirst bool
+	// oldestFirst: an account belongs to the oldest resource that names it.
+	oldestFirst bool
 	// oneLease: the operator makes a Lease only while no other Lease of that account exists.
-	// Without eldestFirst and oneLease, the operator remembers who has the account.
+	// Without oldestFirst and oneLease, the operator remembers who has the account.
 	oneLease bool
 	// ownedOnly: a Lease without an owner is neither taken nor renewed.
 	ownedOnly bool
@@ -64,7 +64,7 @@ type scenario struct {
 	operatorAway bool         // the operator goes away and comes back
 	lateOperator bool         // an operator that was held up makes a Lease that it had decided on before
 	promptly     bool         // operator and garbage collector work before time passes
-	resources    bool         // resources are deleted and made anew
+	resources    bool         // resources are deleted and recreated
 	orphans      bool         // resources are deleted and their children are kept
 	forever      bool         // Leases are deleted and edited for ever, and nothing else happens
 	bound        uint8        // steps that a position may be alone while all is well

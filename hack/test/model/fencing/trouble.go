@@ -12,7 +12,7 @@ func (m *model) trouble(s *state, to func(state, step)) {
 	if m.newVolume && !m.hasPod(s, 0) && (s.ledgerEpoch || s.ledgerDuration > 0) {
 		n := *s
 		n.ledgerEpoch, n.ledgerDuration, n.hadVolume = false, 0, false
-		to(n, step{"a person deletes the volume", 0})
+		to(n, step{"the user deletes the volume", 0})
 	}
 	if m.operatorAway {
 		n := *s
@@ -95,9 +95,9 @@ func (m *model) changeResource(s *state, r int, to func(state, step)) {
 	if !s.resource[r] {
 		if !s.lease[r].exists && !s.replicas[r] {
 			if m.oneAccount {
-				n.eldest = uint8(1 - r)
+				n.oldest = uint8(1 - r)
 			}
-			to(n, step{"resource %d is made anew", r})
+			to(n, step{"resource %d is recreated", r})
 		}
 		return
 	}
@@ -109,7 +109,7 @@ func (m *model) changeResource(s *state, r int, to func(state, step)) {
 	}
 }
 
-// interfere calls to for what a person, or another controller, can do to a Lease.
+// interfere calls to for what the user, or another controller, can do to a Lease.
 func (m *model) interfere(s *state, to func(state, step)) {
 	for r := range s.lease {
 		if !m.has(r) || !s.lease[r].exists {
@@ -123,19 +123,19 @@ func (m *model) interfere(s *state, to func(state, step)) {
 			}
 		}
 		if m.deleted {
-			edit("a person deletes the Lease of resource %d", func(l *leaseObject) { *l = leaseObject{} })
+			edit("the user deletes the Lease of resource %d", func(l *leaseObject) { *l = leaseObject{} })
 		}
 		if m.edited {
-			edit("a person empties the holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = 0, false })
-			edit("a person names another holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = other, false })
-			edit("a person writes a short duration into the Lease of resource %d", func(l *leaseObject) { l.duration = 1 })
-			edit("a person writes a day as duration into the Lease of resource %d", func(l *leaseObject) { l.duration = day })
-			edit("a person writes epoch 0 into the Lease of resource %d", func(l *leaseObject) { l.epoch, l.released = lowerEpoch, false })
-			edit("a person writes epoch 2147483647 into the Lease of resource %d",
+			edit("the user empties the holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = 0, false })
+			edit("the user names another holder in the Lease of resource %d", func(l *leaseObject) { l.holder, l.released = other, false })
+			edit("the user writes a short duration into the Lease of resource %d", func(l *leaseObject) { l.duration = 1 })
+			edit("the user writes a day as duration into the Lease of resource %d", func(l *leaseObject) { l.duration = day })
+			edit("the user writes epoch 0 into the Lease of resource %d", func(l *leaseObject) { l.epoch, l.released = lowerEpoch, false })
+			edit("the user writes epoch 2147483647 into the Lease of resource %d",
 				func(l *leaseObject) { l.epoch, l.released = lastEpoch, false })
 		}
 		if m.restored {
-			edit("a person writes an old, released copy over the Lease of resource %d",
+			edit("the user writes an old, released copy over the Lease of resource %d",
 				func(l *leaseObject) { l.holder, l.released, l.epoch = 0, true, lowerEpoch })
 		}
 	}

@@ -9,7 +9,7 @@ import (
 // changes which.
 const (
 	short, long = 2, 3
-	day         = 12 // a duration that a person wrote into a Lease
+	day         = 12 // a duration that the user wrote into a Lease
 	backOff     = 12 // the kubelet's pause before it starts a container that ended often
 )
 
@@ -88,7 +88,7 @@ type state struct {
 	lateLease   uint8 // one more than the resource whose Lease a held-up operator will still make
 	lateOrphan  bool  // that resource was deleted since
 	claim       uint8 // one more than the resource that the operator remembers for the account
-	eldest      uint8 // the resource that was made first
+	oldest      uint8 // the resource that was made first
 	maxDuration uint8 // the longest lease duration of the account that the operator knows
 
 	calm       bool // from now on nothing fails and nobody interferes
@@ -171,7 +171,7 @@ func (m *model) later(s state) state {
 	if !s.calm {
 		return s
 	}
-	accountElsewhere := m.oneAccount && (s.eldest == 1 && s.resource[1] || s.lease[1].exists && !s.resource[1])
+	accountElsewhere := m.oneAccount && (s.oldest == 1 && s.resource[1] || s.lease[1].exists && !s.resource[1])
 	switch {
 	case acting == s.resource[0] || !s.position || accountElsewhere:
 		s.alone = 0

@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// TestReadersBesideTheWriterNeverRaiseAFalseAlarm reads a ledger in every way while it is
+// TestConcurrentReadersNeverRaiseAFalseAlarm reads a ledger in every way while it is
 // written, sealed and pruned. Its segments hold a few records, so the folder changes during
 // almost every read. Nothing may look damaged, and no record may be missing that was there before
 // the read.
-func TestReadersBesideTheWriterNeverRaiseAFalseAlarm(t *testing.T) {
+func TestConcurrentReadersNeverRaiseAFalseAlarm(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		sealing sealMode
@@ -30,7 +30,7 @@ func TestReadersBesideTheWriterNeverRaiseAFalseAlarm(t *testing.T) {
 			if _, err := l.Checkpoint(); err != nil { // without a checkpoint there is nothing to export
 				t.Fatal(err)
 			}
-			b := &beside{t: t, l: l, dir: dir, scratch: scratch}
+			b := &concurrentReaders{t: t, l: l, dir: dir, scratch: scratch}
 			readers := map[string]func() error{"verify": b.verify, "scan": b.scan, "prove": b.prove, "show": b.show, "export": b.export,
 				"backup": b.backup}
 			done := make(chan struct{})
@@ -109,15 +109,15 @@ func values[K comparable, V any](m map[K]V) func(yield func(V) bool) {
 	}
 }
 
-// beside holds the readers of a ledger that is written at the same time.
-type beside struct {
+// concurrentReaders holds the readers of a ledger that is written at the same time.
+type concurrentReaders struct {
 	t            testing.TB
 	l            *Ledger
 	dir, scratch string
 	copies       atomic.Int64
 }
 
-func (b *beside) verify() error {
+func (b *concurrentReaders) verify() error {
 	known := b.l.Head()
 	result, err := Verify(b.dir, VerifyOptions{Known: known})
 	if err == nil && result.Head.Size < known.Size {
@@ -127,7 +127,7 @@ func (b *beside) verify() error {
 }
 
 // scan reads all records. It passes over pruned ones, and checks that no other record is missing.
-func (b *beside) scan() error {
+func (b *concurrentReaders) scan() error {
 	least, next := b.l.Head().Size, uint64(0)
 	for {
 		var gap *PrunedError
@@ -157,7 +157,7 @@ func (b *beside) scan() error {
 	return nil
 }
 
-func (b *beside) prove() error {
+func (b *concurrentReaders) prove() error {
 	result, err := openFolder(b.dir)
 	if err != nil {
 		return err
@@ -178,15 +178,15 @@ func (b *beside) prove() error {
 	return nil
 }
 
-func (b *beside) show() error { return Show(io.Discard, b.dir, ShowFilter{JSON: true}) }
+func (b *concurrentReaders) show() error { return Show(io.Discard, b.dir, ShowFilter{JSON: true}) }
 
-func (b *beside) export() error {
+func (b *concurrentReaders) export() error {
 	out := filepath.Join(b.scratch, fmt.Sprint("export", b.copies.Add(1)))
 	_, err := Export(b.dir, out, nil)
 	return errors.Join(err, os.RemoveAll(out))
 }
 
-func (b *beside) backup() error {
+func (b *concurrentReaders) backup() error {
 	out := filepath.Join(b.scratch, fmt.Sprint("backup", b.copies.Add(1)))
 	least := b.l.Head().Size
 	result, err := Backup(b.dir, out, nil)
