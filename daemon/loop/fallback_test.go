@@ -401,3 +401,13 @@ func TestOneExitIDForEachOrder(t *testing.T) {
 		t.Fatalf("%q %q", a, b)
 	}
 }
+
+func TestAFallbackExitThatSoldMoreThanThePositionIsNotBooked(t *testing.T) {
+	g := startGuarded(t)
+	g.Restart()
+	twice := core.Fill{Qty: 2 * fixed.One, Price: g.price}
+	g.respondWith(venue.OrderStatus{Result: core.Filled, Fills: []core.Fill{twice}}, "query")
+	g.tick()
+	g.CheckQuarantine(core.SettlementMismatch)
+	g.CheckBooks()
+}

@@ -1,0 +1,88 @@
+package loop_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+func TestAnExitBetweenTicksCancelsAPartlyFilledBuy(t *testing.T) {
+	g := newGuarded(t)
+	half := g.exchange.Market.Do(context.Background(), venue.Order{
+		ID: "half", Action: core.Action{Side: core.Buy, Qty: fixed.One / 2, Limit: g.price, Reference: g.price},
+	})
+	g.respondWith(venue.OrderStatus{Result: core.Pending, Fills: half.Fills}, "buy")
+	g.Start()
+	g.tick()
+	g.expect(g.Holding() && !g.Resolved(), "a position and an open buy")
+
+	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
+		switch request {
+		case "query":
+			return venue.OrderStatus{Result: core.Pending}
+		case "cancel":
+			return venue.OrderStatus{Result: core.Partial}
+		}
+		return pass()
+	}
+	g.move("96.5")
+	g.Idle(time.Minute)
+	g.expectSold()
+}
+
+func TestNoCancelIsSentWithoutTheLease(t *testing.T) {
+	t.Run("it expires while the cancel is recorded", func(t *testing.T) {
+		g := startProtected(t)
+		g.Lease.Command.Flatten = true
+		g.Disk.AfterCommit = func() { g.Lease.TimeLeft = 0 }
+		g.expectRequests("query, balance", g.tick)
+		g.expect(g.stopState() == v1alpha1.ExchangeStopPendingCancel, "a recorded cancel")
+	})
+	t.Run("it expires before the cancel is repeated", func(t *testing.T) {
+		g := startProtected(t)
+		g.Lease.Command.Flatten = true
+		g.respondWith(noResponse, "cancel")
+		g.expectRequests("query, balance, cancel", g.tick)
+		g.Lease.TimeLeft = 0
+		g.expectRequests("query, balance", g.tick)
+		g.Lease.TimeLeft = time.Hour
+		g.expectRequests("cancel, balance", g.tick)
+	})
+}
+
+// TestEachStepIsProgress: steps follow each other without a tick, and together they may take longer
+// than the Lease lasts.
+func TestEachStepIsProgress(t *testing.T) {
+	g := newGuarded(t, withStop)
+	leadership := &progressing{Unfenced: lease.NewUnfenced(1)}
+	g.Leadership = leadership
+	g.Start()
+	g.tick()
+
+	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
+		g.expect(leadership.calls > 0, "progress before the "+request)
+		leadership.calls = 0
+		return pass()
+	}
+	g.move("96.5")
+	g.expectRequests("cancel, balance, sell", g.idle(11*time.Second))
+}
+
+// TestAStopForMoreThanThePositionIsReplaced: a fallback exit is the only order that can reduce the
+// position without making an exit pending. The old stop would sell coins that are not the agent's.
+func TestAStopForMoreThanThePositionIsReplaced(t *testing.T) {
+	g := startProtected(t)
+	exit := venue.Order{ID: g.State().Fallback.ID, Action: g.State().Fallback.Action()}
+	exit.Qty = fixed.One / 4
+	g.exchange.Market.Do(context.Background(), exit)
+	g.Restart()
+	g.tick()
+	g.Idle(time.Minute)
+	g.expect(g.Protected() && g.State().Open.Qty == fixed.One*3/4 && g.stopsAtExchange() == 1, "one stop, for 0.75")
+}
