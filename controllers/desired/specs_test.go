@@ -168,7 +168,7 @@ func TestASpecThatWouldFillTheOperatorsMemoryIsRefused(t *testing.T) {
 	for want, text := range map[string]string{
 		"got 4096 times 1000":                    deep.String(),
 		"expected at most 65536 bytes, found 70": strings.Repeat("#", 70_000),
-		"at most 53248 bytes together":           kernel + "# " + strings.Repeat("&", 4000) + "\n",
+		"at most 45056 bytes together":           kernel + "# " + strings.Repeat("&", 4000) + "\n",
 		"no more than 128 values together":       strings.Replace(kernel, "oholding[t-1]", "oholding[t-200]", 1),
 	} {
 		if _, err := desired.ReplaceSpecs(specs.Bundled(), own(map[string]string{"kernel.tau": text})); err == nil ||

@@ -123,7 +123,7 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 		t.Fatal(err)
 	}
 	api := newLease(map[string]string{v1alpha1.AnnotationReport: `{"version":1}`})
-	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), bootID: "boot", podUID: "pod", api: api}
+	d := &daemon{Setup: s, load: loader(dir), level: new(slog.LevelVar), logQueue: logging.NewQueue(io.Discard), bootID: "boot", podUID: "pod", api: api}
 	d.level.Set(slog.LevelDebug)
 	d.log = logging.New(out, d.level)
 	if err := d.listen(t.Context(), "127.0.0.1:0", config.Tick{Interval: time.Second}); err != nil {

@@ -5,6 +5,7 @@
 //	host.go        the parts of the machine that a simulation replaces
 //	disk.go        the time limits on the ledger's disk
 //	setup.go       reading the specs and the sources
+//	specs.go       keeping the specs that opened a position
 //	guard.go       starting despite a fault, to guard a position
 //	serve.go       the HTTP server and the dashboard
 //	strategy.go    the user's strategy, and what its sandbox hides

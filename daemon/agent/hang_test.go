@@ -26,6 +26,7 @@ func (h *holder) background(host Host) {
 		c, err := loader(h.dir)()
 		if err == nil {
 			c.Report.Listen, c.Report.LeaseDuration = "127.0.0.1:0", 2*time.Second
+			h.change(c)
 		}
 		return c, err
 	}
@@ -36,9 +37,14 @@ func (h *holder) background(host Host) {
 	h.t.Cleanup(func() { stop(); <-ended })
 }
 
-func (h *holder) awaitSell() {
+// awaitSell waits until the exchange has more sells than before.
+func (h *holder) awaitSell(before int) {
 	h.t.Helper()
-	waitFor(h.t, "a sell at the exchange", func() bool { return strings.Contains(strings.Join(h.exchange.Log(), "\n"), "type=sell") })
+	waitFor(h.t, "a sell at the exchange", func() bool { return h.sells() > before })
+}
+
+func (h *holder) sells() int {
+	return strings.Count(strings.Join(h.exchange.Log(), "\n"), "type=sell")
 }
 
 func TestALogThatNobodyReadsHoldsUpNoExit(t *testing.T) {
@@ -47,8 +53,9 @@ func TestALogThatNobodyReadsHoldsUpNoExit(t *testing.T) {
 	reader, pipe := io.Pipe()
 	defer reader.Close()
 	h.setPrice("1970")
+	before := h.sells()
 	h.background(Host{Log: pipe})
-	h.awaitSell()
+	h.awaitSell(before)
 }
 
 // hangingLedger never returns from the commit of a tick, until released is closed.
@@ -72,8 +79,9 @@ func TestACommitThatHangsIsFollowedByTheFallbackExit(t *testing.T) {
 	h := newHolder(t)
 	disk := hangingLedger{released: make(chan struct{}), hung: new(atomic.Bool)}
 	defer close(disk.released)
+	before := h.sells()
 	h.background(Host{Log: io.Discard, WrapLedger: func(l loop.Ledger) loop.Ledger { disk.Ledger = l; return disk }})
-	h.awaitSell()
+	h.awaitSell(before)
 	if !disk.hung.Load() {
 		t.Error("want the sell to follow a commit that hangs")
 	}

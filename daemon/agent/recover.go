@@ -183,7 +183,7 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 		d.log.Info("opening a ledger of another origin, which the user has accepted", "known", origin, "origin", name)
 	}
 	opened, recovery, err := ledger.Open(dir, ledger.Options{
-		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, CheckBoot: replay.CheckRules, Space: diskThresholds(d.Config),
+		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, Check: replay.CheckRules, Space: diskThresholds(d.Config),
 	})
 	damaged := errors.As(err, new(*ledger.CorruptionError))
 	d.locked = err == nil || damaged || errors.As(err, new(*replay.RulesError))

@@ -78,6 +78,10 @@ type daemon struct {
 	lastBoot *core.Boot
 	// noSandbox is the result of sandbox.Check.
 	noSandbox error
+	// earlierSpecs is true if Texts are those of the last boot record: see specs.go.
+	earlierSpecs bool
+	// stopLoop shuts the loop down gracefully.
+	stopLoop context.CancelCauseFunc
 	// fault is the last result of findFault: see guard.go.
 	fault error
 }
@@ -165,17 +169,24 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		d.server.WatchInbox(d.pushes.Listener())
 		d.log.Info("proposals may be pushed", "to", d.pushes.Listener().Addr().String())
 	}
+	running, stopLoop := context.WithCancelCause(ctx)
+	defer stopLoop(nil)
+	d.stopLoop = stopLoop
 	l, err := d.start(ctx)
 	if err == nil {
 		d.log.Info("ticking", "version", d.version, "every", s.Config.Tick.Interval, "epoch", d.leadership.Epoch(),
 			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Executor.Venue.Name())
-		if err = l.Run(ctx); d.haltedManually(err) {
+		err = l.Run(running)
+		if d.haltedManually(err) {
 			d.notifier.Stopped(err)
 			d.log.Info("halted manually: run taud release, then start the daemon again", "why", err.Error())
-			err = nil
+			return d.end(ctx, l, nil)
 		}
 	}
-	return d.end(ctx, l, err)
+	if err := d.end(ctx, l, err); err != nil || ctx.Err() != nil {
+		return err
+	}
+	return context.Cause(running)
 }
 
 // configure loads the configuration, and sets the log's level.
@@ -230,6 +241,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err := d.requirePosition(&recovered.State); err != nil {
 		return nil, err
 	}
+	d.keepEarlierSpecs(recovered)
 	// The engine starts before the Lease is taken, which would expire if that took long.
 	d.server.Waiting("starting the engine")
 	nine, err := engine.Start(ctx, c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
@@ -277,7 +289,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.Report.LeaseDuration / 2},
 		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
-		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer()},
+		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer(), d.startOverWhenFlat()},
 		NewVenue: func(s *core.State) (venue.Venue, error) {
 			if live, err := newLiveVenue(c, d.host.clock()); live != nil || err != nil {
 				return live, err

@@ -141,7 +141,7 @@ func seen(text string) []string {
 }
 
 // largestRecords returns the largest body of each kind, with text wherever an input has one.
-func largestRecords(t *rapid.T, text string) map[string]any {
+func largestRecords(t *rapid.T, text string) map[string][]byte {
 	pending, resolution := outcomeAnomalies(t, text), clipped[core.Outcome](text).Resolution
 
 	tick := inflate[core.Tick](text)
@@ -172,19 +172,28 @@ func largestRecords(t *rapid.T, text string) map[string]any {
 	for i := range s.Resolved {
 		s.Resolved[i].Resolution = *resolution
 	}
-	ofSignal, ofStrategy := *snapshot, *snapshot
-	ofSignal.State.Strategy = core.ApplyBoot(*s, &core.Boot{}).Strategy
-	ofStrategy.State.Signal = core.ApplyBoot(*s, &core.Boot{}).Signal
-
 	step := inflate[core.Step](text)
 	step.Obs.Clip()
 
 	boot := clipped[core.Boot](text)
 	boot.Specs[contract.Kernel].Name = strings.Repeat("&", 255) // the user names this file
-	return map[string]any{
-		"boot": boot, "tick": tick, "step": step, "outcome": clipped[core.Outcome](text), "command": command,
-		"tick with candles": withCandles,
-		"shutdown":          clipped[core.Shutdown](text), "snapshot with the signal": ofSignal, "snapshot with a strategy": ofStrategy,
+	books := s.Books()
+	afterTick := *books
+	afterTick.OutcomeAnomalies = nil // the tick has raised them
+	encode := func(body any, books *core.Books) []byte {
+		b, err := core.Encode(body)
+		if err == nil {
+			b, err = core.AppendBooks(b, books)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return b
+	}
+	return map[string][]byte{
+		"boot": encode(boot, books), "tick": encode(tick, &afterTick), "tick with candles": encode(withCandles, &afterTick),
+		"step": encode(step, books), "outcome": encode(clipped[core.Outcome](text), books), "command": encode(command, books),
+		"shutdown": encode(clipped[core.Shutdown](text), nil), "snapshot": encode(snapshot, nil),
 	}
 }
 
@@ -197,9 +206,9 @@ func TestNoInputOverflowsARecord(t *testing.T) {
 	largest := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		for kind, body := range largestRecords(t, strings.Repeat(hostileText.Draw(t, "text"), 70_000)) {
-			b, err := core.Encode(body)
-			if largest[kind] = max(largest[kind], len(b)); err != nil || len(b) > recordRoom {
-				t.Fatalf("%s: expected at most %d bytes, found %d, %v", kind, recordRoom, len(b), err)
+			largest[kind] = max(largest[kind], len(body))
+			if len(body) > recordRoom {
+				t.Errorf("%s: expected at most %d bytes, found %d", kind, recordRoom, len(body))
 			}
 		}
 	})

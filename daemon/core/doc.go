@@ -24,6 +24,7 @@
 //	fallback.go    the exit that is pre-authorized in case the ledger fails
 //	capital.go     what a change of capital does, and the most that a day can cost
 //	size.go        how much is bought
+//	books.go       what survives a change of the rules
 //	bounds.go      why no input can overflow a record
 //	strategy.go    what a strategy's proposal can do
 //	outcome.go     how fills and other order outcomes are booked

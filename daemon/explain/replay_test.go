@@ -130,7 +130,7 @@ func record(t *testing.T) {
 		}
 		exit()
 		r.tick(core.Keep, 100, nil)
-		r.commit(ledger.KindSnapshot, core.Snapshot{State: r.state})
+		r.commit(ledger.KindSnapshot, core.Snapshot{State: r.state}, nil)
 	}
 	must(t, r.ledger.Close())
 	const segment = "00000000000000000000.log"
@@ -180,13 +180,15 @@ func newRecorder(t *testing.T, dir string) *recorder {
 	must(t, err)
 	r.ledger, _, err = ledger.Open(dir, ledger.Options{})
 	must(t, err)
-	r.commit(ledger.KindBoot, boot)
 	r.state = core.ApplyBoot(r.state, &boot)
+	r.commit(ledger.KindBoot, boot, r.state.Books())
 	return r
 }
 
-func (r *recorder) commit(kind ledger.Kind, body any) ledger.Receipt {
+func (r *recorder) commit(kind ledger.Kind, body any, books *core.Books) ledger.Receipt {
 	b, err := core.Encode(body)
+	must(r.t, err)
+	b, err = core.AppendBooks(b, books)
 	must(r.t, err)
 	receipt, err := r.ledger.Commit(kind, r.ms, 1, b)
 	must(r.t, err)
@@ -212,7 +214,7 @@ func (r *recorder) tick(want core.Want, price fixed.Value, edit func(*core.Obser
 		v = r.specs.Consult(r.t.Context(), &r.params, &r.state, &o, &facts)
 	}
 	next, d := core.Decide(&r.params, r.state, &o, facts, &v)
-	receipt := r.commit(ledger.KindTick, core.NewTick(&o, &v, &next, &d))
+	receipt := r.commit(ledger.KindTick, core.NewTick(&o, &v, &next, &d), core.ChangedBooks(&r.state, &next))
 	if r.state = next.Named(receipt.Seq, core.OrderID(receipt.Leaf)); r.state.Open != nil {
 		r.settle(r.state.Open)
 	}
@@ -225,8 +227,8 @@ func (r *recorder) settle(open *core.Intent) {
 	if out.Result == core.Filled && open.Side != core.Burn {
 		out.Fills = []core.Fill{{Qty: open.Qty, Price: cmp.Or(r.fillPrice*fixed.One, open.Reference)}}
 	}
-	r.commit(ledger.KindOutcome, out)
 	var err error
 	r.state, err = core.ApplyOutcome(r.state, &out)
 	must(r.t, err)
+	r.commit(ledger.KindOutcome, out, r.state.Books())
 }

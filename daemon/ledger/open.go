@@ -93,8 +93,8 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.CheckBoot != nil && found.Boot != nil {
-		if err := o.CheckBoot(found.Boot); err != nil {
+	if o.Check != nil {
+		if err := o.Check(found); err != nil {
 			return nil, err
 		}
 	}

@@ -204,10 +204,11 @@ func (w *stopwatch) reached(ms int64, now time.Duration) bool {
 // command commits a command record and applies it.
 func (l *Loop) command(ms int64, c *core.Command) error {
 	c.Clip()
-	if _, err := l.commit(ledger.KindCommand, ms, *c); err != nil {
+	next := core.ApplyCommand(l.state, c)
+	if _, err := l.commit(ledger.KindCommand, ms, *c, core.ChangedBooks(&l.state, &next)); err != nil {
 		return err
 	}
-	l.state = core.ApplyCommand(l.state, c)
+	l.state = next
 	return nil
 }
 

@@ -23,21 +23,18 @@ func (l *Loop) commitSnapshot() error {
 		return nil
 	}
 	ms := l.Clock.Wall().UnixMilli()
-	_, err := l.commit(ledger.KindSnapshot, ms, core.Snapshot{Boot: l.bootSeq, State: l.state})
+	_, err := l.commit(ledger.KindSnapshot, ms, core.Snapshot{Boot: l.bootSeq, State: l.state}, nil)
 	if err == nil {
 		l.pruneBehind(ms)
 	}
 	return err
 }
 
-// commit makes a record durable. After a failure, the state on disk is unknown until the ledger is
-// reopened, so the error is a *HaltError.
-func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, error) {
-	if !l.Unrecorded {
-		var err error
-		if l.body, err = core.Append(l.body[:0], body); err != nil {
-			return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
-		}
+// commit makes a record durable, with books at its end unless they are nil. After a failure, the
+// state on disk is unknown until the ledger is reopened, so the error is a *HaltError.
+func (l *Loop) commit(kind ledger.Kind, ms int64, body any, books *core.Books) (ledger.Receipt, error) {
+	if err := l.encode(body, books); err != nil {
+		return ledger.Receipt{}, &HaltError{HaltCommitFailed, err}
 	}
 	begun := l.Clock.Boot()
 	r, err := l.Ledger.Commit(kind, ms, uint64(l.Leadership.Epoch()), l.body)
@@ -53,15 +50,27 @@ func (l *Loop) commit(kind ledger.Kind, ms int64, body any) (ledger.Receipt, err
 	return r, nil
 }
 
-// commitOutcome commits an outcome record for the Executor.
+// encode sets l.body to a record's body, unless no record is kept.
+func (l *Loop) encode(body any, books *core.Books) (err error) {
+	if l.Unrecorded {
+		return nil
+	}
+	l.body, err = core.Append(l.body[:0], body)
+	if err == nil {
+		l.body, err = core.AppendBooks(l.body, books)
+	}
+	return err
+}
+
+// commitOutcome commits an outcome record for the Executor, which has applied it already.
 func (l *Loop) commitOutcome(out *core.Outcome) (seq uint64, err error) {
-	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out)
+	receipt, err := l.commit(ledger.KindOutcome, l.Clock.Wall().UnixMilli(), out, l.state.Books())
 	return receipt.Seq, err
 }
 
 // commitStep commits a step record for the Executor.
-func (l *Loop) commitStep(step *core.Step) (seq uint64, orderID string, err error) {
-	receipt, err := l.commit(ledger.KindStep, l.Clock.Wall().UnixMilli(), step)
+func (l *Loop) commitStep(step *core.Step, next *core.State) (seq uint64, orderID string, err error) {
+	receipt, err := l.commit(ledger.KindStep, l.Clock.Wall().UnixMilli(), step, core.ChangedBooks(&l.state, next))
 	if err != nil {
 		return 0, "", err
 	}
@@ -77,6 +86,6 @@ func (l *Loop) commitStep(step *core.Step) (seq uint64, orderID string, err erro
 func (l *Loop) commitShutdown(reason string) error {
 	end := core.Shutdown{Reason: reason, Position: l.state.Position.Qty, Reconciling: l.Executor.Reconciling()}
 	end.Clip()
-	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), end)
+	_, err := l.commit(ledger.KindShutdown, l.Clock.Wall().UnixMilli(), end, nil)
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"os"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,7 +48,8 @@ func withDouble(r *agenttest.Agent, e config.Engine, deadline time.Duration, ord
 func ticked(r *agenttest.Agent) (bodies []string) {
 	for _, rec := range r.Records() {
 		if rec.Kind == ledger.KindTick {
-			bodies = append(bodies, string(rec.Body()))
+			body, _, _ := strings.Cut(string(rec.Body()), `,"books":`) // their order IDs depend on the boot record
+			bodies = append(bodies, body)
 		}
 	}
 	return bodies

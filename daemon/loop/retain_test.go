@@ -126,30 +126,6 @@ func TestOldSegmentsArePrunedInTheBackgroundAndTheLedgerGoesOn(t *testing.T) {
 	r.Crash()
 }
 
-// Another rules version may have other record formats, so the version must be checked before a
-// snapshot is decoded.
-func TestASnapshotOfOtherRulesIsNotRecovered(t *testing.T) {
-	dir := t.TempDir()
-	led, _, err := ledger.Open(dir, ledger.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, bootErr := led.Commit(ledger.KindBoot, 1, 1, []byte(`{"rules":999,"params":"another format"}`))
-	_, snapErr := led.Commit(ledger.KindSnapshot, 2, 1, []byte(`{"boot":0,"state":"another format"}`))
-	if err := errors.Join(bootErr, snapErr, led.Close()); err != nil {
-		t.Fatal(err)
-	}
-	led, found, err := ledger.Open(dir, ledger.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer led.Close()
-	var other *replay.RulesError
-	if _, err := replay.Recover(dir, found); !errors.As(err, &other) || other.Found != 999 {
-		t.Fatalf("expected a replay.RulesError for version 999, found %v", err)
-	}
-}
-
 func TestReplayGoesThroughAWholeLedgerAndStopsAtALie(t *testing.T) {
 	r := agenttest.New(t)
 	r.Price = agenttest.Wave

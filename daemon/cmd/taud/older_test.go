@@ -1,15 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 // olderLedger was written by commit 61d8d7a, before boot records had a rules version. Its key was
@@ -35,7 +32,7 @@ func ledgerFiles(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T) {
+func TestALedgerFromBeforeTheBooksVerifiesButIsNeitherReplayedNorChanged(t *testing.T) {
 	dir := folder(t)
 	ledgerDir := filepath.Join(dir, "data", "ledger")
 	if err := os.CopyFS(ledgerDir, os.DirFS(olderLedger)); err != nil {
@@ -55,10 +52,10 @@ func TestALedgerOfOtherRulesVerifiesButIsNeitherReplayedNorChanged(t *testing.T)
 	if err := os.WriteFile(filepath.Join(ledgerDir, segment), []byte(before[segment]), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	want := fmt.Sprintf("written under rules version 0, and this taud needs version %d", core.Rules)
+	const want = "rules version 0"
 	for _, args := range [][]string{{"replay", ledgerDir}, {"run", "--config", filepath.Join(dir, "agent.yaml")}} {
 		// Exit code 1 would report tampering.
-		if code, out, stderr := command(t, args...); code != 2 || !strings.Contains(stderr, want) {
+		if code, out, stderr := command(t, args...); code != 2 || !strings.Contains(out+stderr, want) {
 			t.Fatalf("%s: expected exit 2 and %q, found exit %d, %s%s", args[0], want, code, out, stderr)
 		}
 		if after := ledgerFiles(t, ledgerDir); !maps.Equal(before, after) {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -18,8 +19,12 @@ func replayCommand() *cobra.Command {
 			if err != nil {
 				return found(err)
 			}
+			var incomplete error
+			if len(r.Followed) > 0 {
+				incomplete = errors.New("the replay is incomplete: some records have another rules version")
+			}
 			if asJSON {
-				return json.NewEncoder(c.OutOrStdout()).Encode(r)
+				return errors.Join(json.NewEncoder(c.OutOrStdout()).Encode(r), incomplete)
 			}
 			p := &printer{w: c.OutOrStdout()}
 			if r.Pruned > 0 {
@@ -29,8 +34,11 @@ func replayCommand() *cobra.Command {
 			for _, seq := range r.Trusted {
 				p.line("the snapshot in record %d is trusted without replay: the records that led to it are pruned", seq)
 			}
+			for _, f := range r.Followed {
+				p.line("records %d to %d have rules version %d, and were not replayed: replay them with a taud of that version", f.First, f.Last, f.Rules)
+			}
 			p.line("replayed %d records, %d ticks: every verdict, decision and byte is the same", r.Records, r.Ticks)
-			return p.err
+			return errors.Join(p.err, incomplete)
 		},
 	}
 	jsonFlag(c, &asJSON)

@@ -9,7 +9,7 @@ import (
 // state, and each must fit one ledger record.
 const (
 	// MaxTextBytes bounds the texts, as JSON strings.
-	MaxTextBytes = 52 << 10
+	MaxTextBytes = 44 << 10
 	// MaxStateValues bounds the number of earlier outputs that the specs look back at.
 	MaxStateValues = 128
 )

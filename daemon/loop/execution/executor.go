@@ -19,8 +19,8 @@ type Deps struct {
 	// Commit makes an outcome record durable, and returns its sequence number. Its errors are
 	// passed on unchanged.
 	Commit func(*core.Outcome) (seq uint64, err error)
-	// CommitStep does the same for a step record, and also returns the ID of its order.
-	CommitStep func(*core.Step) (seq uint64, orderID string, err error)
+	// CommitStep does the same for a step record that leads to next, and also returns the ID of its order.
+	CommitStep func(step *core.Step, next *core.State) (seq uint64, orderID string, err error)
 	// CommitTook returns how long the last commit took. An order's life must allow for the next.
 	CommitTook func() time.Duration
 	// Margin returns the time until the Lease expires, and Lease classifies it.

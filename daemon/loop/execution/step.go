@@ -20,7 +20,7 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 		if step.Idle() {
 			return acted, nil
 		}
-		seq, id, err := e.CommitStep(&step)
+		seq, id, err := e.CommitStep(&step, &next)
 		if err != nil {
 			return acted, err
 		}

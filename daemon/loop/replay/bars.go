@@ -54,8 +54,8 @@ func readTicks(dir string, from uint64, bars *strategy.Bars) error {
 				Price fixed.Value
 			}
 		}
-		if err := json.Unmarshal(rec.Line, &t); err != nil {
-			return err
+		if json.Unmarshal(rec.Line, &t) != nil {
+			continue // a tick of another rules version may have another format
 		}
 		if !t.Facts.Fresh.OK {
 			t.Facts.Price = 0

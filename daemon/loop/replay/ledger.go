@@ -22,14 +22,24 @@ type Result struct {
 	// the records before them are pruned. The ledger's Merkle tree still commits to the pruned
 	// records.
 	Trusted []uint64 `json:"trusted,omitempty"`
+	// Followed lists the records of other rules versions. Only a taud of that version replays them,
+	// so the replay is incomplete: a forger could name another version.
+	Followed []Range `json:"followed,omitempty"`
+}
+
+// Range is a run of records with one rules version. First and Last are sequence numbers.
+type Range struct {
+	Rules int    `json:"rules"`
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
 }
 
 // Ledger replays the ledger in dir, using only its records. It takes no lock, so it can run
 // concurrently with the writer. After pruned records it resumes at the next snapshot. If progress
 // is not nil, it is called periodically with the bytes read so far and the total at the start.
 //
-// It returns a [*DivergedError] for a record that does not replay, a [*ledger.CorruptionError] for
-// corruption, and a [*RulesError] for an intact ledger with a different rules version.
+// It returns a [*DivergedError] for a record that does not replay, and a [*ledger.CorruptionError]
+// for corruption.
 func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	total, err := ledger.Bytes(dir)
 	if err != nil {
@@ -44,15 +54,13 @@ func Ledger(dir string, progress func(done, total int64)) (Result, error) {
 	}
 	for from := uint64(0); ; {
 		err := a.stretch(from, read)
-		if errors.As(err, new(*RulesError)) {
-			// A damaged boot record can look like one of another version: only later hashes cover it.
-			if _, damage := ledger.Verify(dir, ledger.VerifyOptions{}); damage != nil {
-				return a.result, damage
-			}
+		if err == nil && len(a.result.Followed) > 0 {
+			// A damaged record can look like one of another version: only a signature covers the last.
+			_, err = ledger.Verify(dir, ledger.VerifyOptions{})
 		}
 		var gap *ledger.PrunedError
 		if !errors.As(err, &gap) {
-			if err == nil && a.result.Records == 0 {
+			if err == nil && a.result.Records == 0 && len(a.result.Followed) == 0 {
 				err = fmt.Errorf("replay of %s: expected a snapshot behind the pruned records, found none", dir)
 			}
 			return a.result, err
@@ -88,15 +96,39 @@ func (a *audit) stretch(from uint64, read func(int)) error {
 			}
 			continue
 		}
-		if err := a.replayer.Apply(rec); err != nil {
+		if err := a.apply(rec); err != nil {
 			return err
-		}
-		a.result.Records++
-		if rec.Kind == ledger.KindTick {
-			a.result.Ticks++
 		}
 	}
 	return nil
+}
+
+func (a *audit) apply(rec *ledger.Record) error {
+	closing := carriedBy(&a.replayer.State)
+	if err := a.replayer.Apply(rec); err != nil {
+		return err
+	}
+	a.count(rec)
+	if rec.Kind == ledger.KindBoot {
+		return a.replayer.checkOpening(rec, closing)
+	}
+	return nil
+}
+
+// count adds a record to the result.
+func (a *audit) count(rec *ledger.Record) {
+	r := &a.result
+	switch last := len(r.Followed) - 1; {
+	case !a.replayer.Follows():
+		r.Records++
+		if rec.Kind == ledger.KindTick {
+			r.Ticks++
+		}
+	case last >= 0 && r.Followed[last].Rules == a.replayer.Boot.Rules && r.Followed[last].Last+1 == rec.Seq:
+		r.Followed[last].Last = rec.Seq
+	default:
+		r.Followed = append(r.Followed, Range{Rules: a.replayer.Boot.Rules, First: rec.Seq, Last: rec.Seq})
+	}
 }
 
 // start begins at the record if it is a snapshot whose boot record still exists.
@@ -115,7 +147,7 @@ func (a *audit) start(rec *ledger.Record) error {
 		return err
 	}
 	a.started = true
-	a.result.Records++
+	a.count(rec)
 	a.result.Trusted = append(a.result.Trusted, rec.Seq)
 	return nil
 }

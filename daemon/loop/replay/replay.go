@@ -4,6 +4,8 @@
 //
 // A ledger that does not replay was either written by different logic or tampered with, and the
 // daemon does not continue it. Replay needs no network, venue or strategy.
+//
+// Records of another rules version are followed instead: their books are trusted. See follow.go.
 package replay
 
 import (
@@ -36,41 +38,13 @@ func (e *DivergedError) Error() string {
 	return fmt.Sprintf("record %d does not follow from the records before it: %s: expected %s, found %s", e.Seq, e.What, e.Expected, e.Found)
 }
 
-// RulesError reports a ledger that was written under another version of [core.Rules]. Such a ledger
-// can be verified, but neither replayed nor continued. It is no sign of tampering.
-type RulesError struct {
-	// Seq is the boot record's sequence number, and Found is its rules version.
-	Seq   uint64
-	Found int
-}
-
-// Error names both versions and what to do.
-func (e *RulesError) Error() string {
-	return fmt.Sprintf("boot record %d was written under rules version %d, and this taud needs version %d: "+
-		"use the taud that wrote the ledger, or close its position with that taud and start a new ledger", e.Seq, e.Found, core.Rules)
-}
-
-// CheckRules returns a [*RulesError] if a boot record has another rules version. It reads no other
-// field, because their format may differ between versions.
-func CheckRules(boot *ledger.Record) error {
-	var b struct {
-		Rules int `json:"rules"`
-	}
-	if err := decode(boot, &b); err != nil {
-		return err
-	}
-	if b.Rules != core.Rules {
-		return &RulesError{boot.Seq, b.Rules}
-	}
-	return nil
-}
-
 // Replayer applies records in order, and compares each with the recomputed record byte for byte.
 // The zero value starts at an empty ledger.
 type Replayer struct {
 	// State is the core's state after the last record.
 	State core.State
-	// Boot is the current boot record, nil before the first. BootSeq is its sequence number.
+	// Boot is the current boot record, nil before the first. BootSeq is its sequence number. Of
+	// another rules version, it has only what stableBoot reads.
 	Boot    *core.Boot
 	BootSeq uint64
 	// Last is the last tick record, nil before the first.
@@ -86,6 +60,10 @@ type Replayer struct {
 	// Incomplete is true if the ledger may lack orders, and startup reconciliation is not known to
 	// have ended since. It was restored from a backup, or a boot found it so: see MayLackOrders.
 	Incomplete bool
+
+	// FollowAll treats every rules version as another one. Tests use it to see what such a version
+	// would find.
+	FollowAll bool
 
 	specs *engine.Set
 }
@@ -105,24 +83,43 @@ func (r *Replayer) Apply(rec *ledger.Record) (err error) {
 			err = &DivergedError{rec.Seq, "values", "ones that a daemon can write", fmt.Sprint("others: ", p)}
 		}
 	}()
-	if rec.Kind == ledger.KindBoot {
-		return r.boot(rec)
+	if err := r.track(rec); err != nil {
+		return err
 	}
-	if r.Stopped = false; r.Boot == nil {
+	if r.Follows() {
+		err = r.follow(rec)
+	} else {
+		err = r.recompute(rec)
+	}
+	r.noteOrders()
+	return err
+}
+
+// track notes what a record of any rules version shows of its process, and of the orders that the
+// ledger may lack.
+func (r *Replayer) track(rec *ledger.Record) error {
+	if rec.Kind == ledger.KindBoot {
+		before := *r
+		if err := r.useBoot(rec); err != nil {
+			return err
+		}
+		r.SettledMS = cmp.Or(r.SettledMS, rec.UnixMilli-1)
+		r.Stopped, r.Incomplete = false, r.Incomplete || before.MayLackOrders(r.Boot)
+		return nil
+	}
+	if r.Boot == nil {
 		return &DivergedError{rec.Seq, "kind", "boot", string(rec.Kind)}
 	}
+	r.Stopped = false
 	switch rec.Kind {
-	case ledger.KindTick:
-		return r.tick(rec)
-	case ledger.KindStep:
-		return r.step(rec)
 	case ledger.KindOutcome:
-		return r.outcome(rec)
+		if !r.Incomplete {
+			r.SettledMS = rec.UnixMilli
+		}
 	case ledger.KindSnapshot:
 		r.Incomplete = false // none is written during startup reconciliation
-		return compare(rec, core.Snapshot{Boot: r.BootSeq, State: r.State})
 	case ledger.KindShutdown:
-		var end core.Shutdown
+		var end struct{ Reconciling string }
 		if err := decode(rec, &end); err != nil {
 			return err
 		}
@@ -130,13 +127,12 @@ func (r *Replayer) Apply(rec *ledger.Record) (err error) {
 		r.Incomplete = r.Incomplete && !r.Stopped
 	case ledger.KindCommand:
 		var c struct {
-			core.Command
-			Restore json.RawMessage `json:"restore"` // see ledger.Restored
+			Unrecorded bool
+			Restore    json.RawMessage // see ledger.Restored
 		}
 		if err := decode(rec, &c); err != nil {
 			return err
 		}
-		r.State = core.ApplyCommand(r.State, &c.Command)
 		r.Incomplete = r.Incomplete && !c.Unrecorded || c.Restore != nil
 		if c.Unrecorded { // the halt covers every order until now
 			r.SettledMS = rec.UnixMilli
@@ -145,41 +141,77 @@ func (r *Replayer) Apply(rec *ledger.Record) (err error) {
 	return nil
 }
 
+// recompute applies a record of this rules version, and compares it with what it should be.
+func (r *Replayer) recompute(rec *ledger.Record) error {
+	switch rec.Kind {
+	case ledger.KindBoot:
+		return r.boot(rec)
+	case ledger.KindTick:
+		return r.tick(rec)
+	case ledger.KindStep:
+		return r.step(rec)
+	case ledger.KindOutcome:
+		return r.outcome(rec)
+	case ledger.KindCommand:
+		return r.command(rec)
+	case ledger.KindSnapshot:
+		return compare(rec, core.Snapshot{Boot: r.BootSeq, State: r.State}, nil)
+	}
+	return compareBooks(rec, nil)
+}
+
 func (r *Replayer) boot(rec *ledger.Record) error {
-	before := *r
-	boot, err := r.useBoot(rec)
-	if err != nil {
+	r.State = core.ApplyBoot(r.State, r.Boot)
+	if err := compareBooks(rec, r.State.Books()); err != nil {
 		return err
 	}
-	r.State, r.SettledMS = core.ApplyBoot(r.State, boot), cmp.Or(r.SettledMS, rec.UnixMilli-1)
-	r.Stopped, r.Incomplete = false, r.Incomplete || before.MayLackOrders(boot)
 	return r.specs.Restore(r.State.Words)
+}
+
+func (r *Replayer) command(rec *ledger.Record) error {
+	var c core.Command
+	if err := decode(rec, &c); err != nil {
+		return err
+	}
+	before := r.State
+	r.State = core.ApplyCommand(before, &c)
+	return compareBooks(rec, core.ChangedBooks(&before, &r.State))
 }
 
 // useBoot activates a boot record's parameters and loads its specs into the embedded engine. It
 // does not change the state.
-func (r *Replayer) useBoot(rec *ledger.Record) (*core.Boot, error) {
-	if err := CheckRules(rec); err != nil {
-		return nil, err
+func (r *Replayer) useBoot(rec *ledger.Record) error {
+	boot, err := stableBoot(rec)
+	if err != nil {
+		return err
 	}
-	var boot core.Boot
-	if err := decode(rec, &boot); err != nil {
-		return nil, err
+	if !r.foreign(boot) {
+		if err := decode(rec, boot); err != nil {
+			return err
+		}
+		if err := r.loadSpecs(rec.Seq, boot); err != nil {
+			return err
+		}
 	}
+	r.BootSeq, r.Boot = rec.Seq, boot
+	return nil
+}
+
+func (r *Replayer) loadSpecs(seq uint64, boot *core.Boot) error {
 	for i, spec := range boot.Specs {
 		if got := tau.Digest([]byte(spec.Text)); got != spec.Digest {
-			return nil, &DivergedError{rec.Seq, fmt.Sprintf("specs[%d].digest", i), got, spec.Digest}
+			return &DivergedError{seq, fmt.Sprintf("specs[%d].digest", i), got, spec.Digest}
 		}
 	}
-	if r.Boot == nil || r.Boot.Specs != boot.Specs { // otherwise they are compiled already
-		specs, err := engine.Embedded(boot.Specs)
-		if err != nil {
-			return nil, &DivergedError{rec.Seq, "specs", "specs that compile", err.Error()}
-		}
-		r.specs = specs
+	if r.Boot != nil && !r.Follows() && r.Boot.Specs == boot.Specs {
+		return nil // they are compiled already
 	}
-	r.BootSeq, r.Boot = rec.Seq, &boot
-	return &boot, nil
+	specs, err := engine.Embedded(boot.Specs)
+	if err != nil {
+		return &DivergedError{seq, "specs", "specs that compile", err.Error()}
+	}
+	r.specs = specs
+	return nil
 }
 
 // DecodeTick returns the body of a tick record. It returns a [*DivergedError] if the observation or
@@ -216,13 +248,10 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 		}
 	}
 	next, decision := core.Decide(p, r.State, t.Obs, facts, &verdicts)
-	if err := compare(rec, core.NewTick(t.Obs, &verdicts, &next, &decision)); err != nil {
+	if err := compare(rec, core.NewTick(t.Obs, &verdicts, &next, &decision), core.ChangedBooks(&r.State, &next)); err != nil {
 		return err
 	}
 	r.State, r.Last = next.Named(rec.Seq, core.OrderID(rec.Leaf)), t
-	if t.Act != nil {
-		r.noteOrder(r.State.Open.ID)
-	}
 	return nil
 }
 
@@ -243,18 +272,26 @@ func (r *Replayer) step(rec *ledger.Record) error {
 	if step.Idle() {
 		return &DivergedError{rec.Seq, "step", "no record, because the step does nothing", "one"}
 	}
-	if err := compare(rec, step); err != nil {
+	if err := compare(rec, step, core.ChangedBooks(&r.State, &next)); err != nil {
 		return err
 	}
-	if r.State = next.Named(rec.Seq, core.OrderID(rec.Leaf)); step.Act != nil {
-		r.noteOrder(r.State.Open.ID)
-	}
+	r.State = next.Named(rec.Seq, core.OrderID(rec.Leaf))
 	return nil
 }
 
 // keptOrderIDs bounds OrderIDs. It covers the orders that a venue whose clock is ahead of ours may
 // date after the last outcome.
 const keptOrderIDs = 32
+
+// noteOrders adds the open intent and the fallback exit to OrderIDs. Every order is one of them first.
+func (r *Replayer) noteOrders() {
+	if open := r.State.Open; open != nil {
+		r.noteOrder(open.ID)
+	}
+	if exit := r.State.Fallback; exit != nil {
+		r.noteOrder(exit.ID)
+	}
+}
 
 func (r *Replayer) noteOrder(id string) {
 	if !slices.Contains(r.OrderIDs, id) {
@@ -275,30 +312,43 @@ func (r *Replayer) outcome(rec *ledger.Record) error {
 	if err != nil {
 		return &DivergedError{rec.Seq, "outcome", "one of the open intent", err.Error()}
 	}
-	r.noteOrder(out.ID)
 	if out.Fallback != nil {
 		out.Fallback, err = core.AuthorizeExit(&r.Boot.Params, &r.State, &next, &out, out.Fallback.ResendToken)
 		if err != nil {
 			return &DivergedError{rec.Seq, "outcome", "a fallback exit", err.Error()}
 		}
-		if err := compare(rec, out); err != nil {
-			return err
-		}
-		r.noteOrder(out.Fallback.ID)
 	}
-	if r.State = next.Authorized(rec.Seq); !r.Incomplete {
-		r.SettledMS = rec.UnixMilli
+	if err := compare(rec, out, next.Books()); err != nil {
+		return err
 	}
+	r.State = next.Authorized(rec.Seq)
 	return nil
 }
 
-// compare compares a record's body with what it should be.
-func compare(rec *ledger.Record, want any) error {
-	b, err := core.Encode(want)
+// compare compares a record's body with what it should be. books is nil if it should state none.
+func compare(rec *ledger.Record, body any, books *core.Books) error {
+	want, err := core.Encode(body)
+	if err == nil {
+		want, err = core.AppendBooks(want, books)
+	}
 	if err != nil {
 		return err
 	}
-	got := rec.Body()
+	return compareBytes(rec.Seq, "body", want, rec.Body())
+}
+
+// compareBooks is compare for a record whose other members are inputs.
+func compareBooks(rec *ledger.Record, books *core.Books) (err error) {
+	var want []byte
+	if books != nil {
+		if want, err = core.Encode(books); err != nil {
+			return err
+		}
+	}
+	return compareBytes(rec.Seq, "books", want, core.StatedBooks(rec.Body()))
+}
+
+func compareBytes(seq uint64, what string, b, got []byte) error {
 	if bytes.Equal(b, got) {
 		return nil
 	}
@@ -306,7 +356,7 @@ func compare(rec *ledger.Record, want any) error {
 	for i < len(b) && i < len(got) && b[i] == got[i] {
 		i++
 	}
-	return &DivergedError{rec.Seq, fmt.Sprintf("body, byte %d", i+1), excerpt(b, i), excerpt(got, i)}
+	return &DivergedError{seq, fmt.Sprintf("%s, byte %d", what, i+1), excerpt(b, i), excerpt(got, i)}
 }
 
 // excerpt quotes the 40 bytes on each side of offset at.
@@ -322,7 +372,7 @@ func decode(rec *ledger.Record, into any) error {
 }
 
 // Recover returns a Replayer at the ledger's head. It begins with the newest snapshot, and replays
-// all later records.
+// all later records. It returns a [*RulesError] for a ledger that this taud cannot continue.
 func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
 	r := &Replayer{}
 	if found.Last == nil {
@@ -342,6 +392,9 @@ func Recover(dir string, found *ledger.Recovery) (*Replayer, error) {
 		if err := r.Apply(rec); err != nil {
 			return nil, err
 		}
+	}
+	if err := checkRules(r.Boot.Rules, r.BootSeq, found); err != nil {
+		return nil, err
 	}
 	if r.Stopped && !r.Incomplete && found.TornTail == nil {
 		return r, nil
@@ -401,21 +454,24 @@ func (r *Replayer) restore(dir string, at *ledger.Record) error {
 		if rec.Kind != ledger.KindBoot || rec.Seq >= at.Seq {
 			return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", fmt.Sprintf("%d (%s)", rec.Seq, rec.Kind)}
 		}
-		if _, err := r.useBoot(rec); err != nil {
+		if err := r.useBoot(rec); err != nil {
 			return err
 		}
-		var whole core.Snapshot // its format is known only now that the rules are checked
-		if err := decode(at, &whole); err != nil {
-			return err
-		}
-		r.State, r.SettledMS = whole.State, at.UnixMilli
-		if open := r.State.Open; open != nil {
-			r.noteOrder(open.ID)
-		}
-		if exit := r.State.Fallback; exit != nil {
-			r.noteOrder(exit.ID)
-		}
-		return r.specs.Restore(r.State.Words)
+		return r.restoreState(at)
 	}
 	return &DivergedError{at.Seq, "boot", "the sequence number of an earlier boot record", strconv.FormatUint(snap.Boot, 10)}
+}
+
+func (r *Replayer) restoreState(snapshot *ledger.Record) error {
+	r.SettledMS = snapshot.UnixMilli
+	defer r.noteOrders()
+	if r.Follows() {
+		return r.follow(snapshot)
+	}
+	var whole core.Snapshot
+	if err := decode(snapshot, &whole); err != nil {
+		return err
+	}
+	r.State = whole.State
+	return r.specs.Restore(r.State.Words)
 }

@@ -104,6 +104,8 @@ type Agent struct {
 	Market *Market
 	// BeforeOrder, if set, runs when an intent is durable, before its order is submitted.
 	BeforeOrder func(core.Action)
+	// Specs, if set, replaces the bundled specs.
+	Specs *[contract.Count]core.Spec
 	// Engines, if set, replaces the embedded engines.
 	Engines func(c *config.Config, set [contract.Count]core.Spec, recovered *core.State) (*engine.Set, error)
 	// Disk injects faults into the ledger.
@@ -238,6 +240,9 @@ func (a *Agent) startEngines(cfg *config.Config, boot *core.Boot, recovered *cor
 	var err error
 	boot.Specs, err = engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, kernel)
 	a.Must(err)
+	if a.Specs != nil {
+		boot.Specs = *a.Specs
+	}
 	if a.Engines != nil {
 		engines, err = a.Engines(cfg, boot.Specs, recovered)
 	} else {

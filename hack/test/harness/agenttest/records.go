@@ -73,14 +73,18 @@ func (a *Agent) CheckQuarantine(code core.Code) {
 	}
 }
 
-// CheckReplay fails the test unless the ledger replays to the loop's state, and every intent has
-// an order ID of its own.
+// CheckReplay fails the test unless the ledger replays to the loop's state, every intent has an
+// order ID of its own, and another rules version would find the same money after every record.
 func (a *Agent) CheckReplay() {
 	a.T.Helper()
 	var replayer replay.Replayer
-	ids := map[string]bool{}
+	other, ids := replay.Replayer{FollowAll: true}, map[string]bool{}
 	for _, rec := range a.Records() {
 		a.Must(replayer.Apply(rec))
+		a.Must(other.Apply(rec))
+		if want, got := a.money(&replayer), a.money(&other); got != want {
+			a.T.Fatalf("after record %d (%s), another rules version would find\n%s\nwant\n%s", rec.Seq, rec.Kind, got, want)
+		}
 		if open := replayer.State.Open; open != nil && open.Seq == rec.Seq {
 			if ids[open.ID] {
 				a.T.Fatalf("two intents have the order ID %s", open.ID)
@@ -91,4 +95,20 @@ func (a *Agent) CheckReplay() {
 	if !reflect.DeepEqual(&replayer.State, a.State()) {
 		a.T.Fatalf("replay gives\n%+v\nthe loop had\n%+v", replayer.State, *a.State())
 	}
+}
+
+// money describes what a replayer has found, without what may continue from an earlier tick.
+func (a *Agent) money(r *replay.Replayer) string {
+	s, b := &r.State, r.State.Books()
+	b.Quarantine.Clean, b.DayStart.ExitCost = 0, 0
+	fallback := core.FallbackExit{}
+	if s.Fallback != nil {
+		fallback = core.FallbackExit{Seq: s.Fallback.Seq, ID: s.Fallback.ID, Qty: s.Fallback.Qty, ResendToken: s.Fallback.ResendToken}
+	}
+	text, err := core.Encode([]any{
+		b.Accounts, b.Open, fallback, b.Policy, append([]core.Anomaly{}, b.OutcomeAnomalies...), b.Strategy,
+		s.Strategy.Seen, s.Tick, s.LastPrice, s.Kernel.Holding, s.Config, s.Specs, r.Stopped, r.Incomplete, r.SettledMS, r.OrderIDs,
+	})
+	a.Must(err)
+	return string(text)
 }

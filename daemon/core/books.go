@@ -1,0 +1,160 @@
+package core
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the rule that lets a ledger outlive its Rules, in either direction. Every boot
+// record, every outcome, and every other record that changes money ends with the member "books". A
+// taud of another version reads the newest books, and recomputes nothing. So it needs no snapshot,
+// and continues after a crash too.
+//
+// A key of the books never changes its meaning, and a new key must be safe to ignore.
+
+// Books is the part of a State that survives a change of Rules. Its fields and keys are those of
+// State. A new intent has no ID and no Seq yet, and a new fallback exit no Seq, because those follow
+// from the record that holds them: see State.Named and State.Authorized.
+type Books struct {
+	Accounts
+	Open     *Intent       `json:"open,omitempty"`
+	Fallback *FallbackExit `json:"fallback,omitempty"`
+	Policy   *Policy       `json:"policy,omitempty"`
+	// OutcomeAnomalies lack their Detail.
+	OutcomeAnomalies []Anomaly `json:"pending,omitempty"`
+	// Strategy has only Stopped and Exiting.
+	Strategy StrategyState `json:"strategy,omitzero"`
+
+	// These move at every tick, which alone is no change of money. So the specs, the failure echo
+	// and the cooldown continue from the tick of the books.
+	Tick        uint64                 `json:"tick"`
+	LastPrice   fixed.Value            `json:"last_price"`
+	Kernel      contract.KernelOutputs `json:"kernel"`
+	Words       Words                  `json:"words"`
+	Echo        guard.Echo             `json:"echo"`
+	Cooldown    guard.Cooldown         `json:"cooldown"`
+	LateAnomaly bool                   `json:"late_anomaly,omitempty"`
+}
+
+// Accounts is the part of the Books that has no pointer or list, and so can be compared.
+type Accounts struct {
+	Position       Position         `json:"position"`
+	Exit           reason.Code      `json:"exit,omitempty"`
+	StoppedOut     guard.RiskResult `json:"stopped_out,omitzero"`
+	BuyUnfilled    bool             `json:"buy_unfilled,omitempty"`
+	Rearm          bool             `json:"rearm,omitempty"`
+	Precision      Precision        `json:"precision,omitzero"`
+	BurnArmed      bool             `json:"burn_armed,omitempty"`
+	TradePnL       fixed.Value      `json:"trade_pnl"`
+	RealizedPnL    fixed.Value      `json:"realized_pnl"`
+	Burned         fixed.Value      `json:"burned"`
+	Cash           fixed.Value      `json:"cash"`
+	Capital        fixed.Value      `json:"capital"`
+	CapitalLowered bool             `json:"capital_lowered,omitempty"`
+	Peak           fixed.Value      `json:"peak"`
+	DayStart       DayStart         `json:"day_start,omitzero"`
+	Trades         Trades           `json:"trades,omitzero"`
+	Quarantine     Quarantine       `json:"quarantine"`
+	FirstShortfall uint64           `json:"first_shortfall,omitzero"`
+	Released       string           `json:"acknowledged,omitempty"`
+	Halted         string           `json:"halted,omitempty"`
+	Selling        bool             `json:"selling,omitempty"`
+}
+
+func (s *State) accounts() Accounts {
+	return Accounts{
+		Position: s.Position, Exit: s.Exit, StoppedOut: s.StoppedOut, BuyUnfilled: s.BuyUnfilled, Rearm: s.Rearm, Precision: s.Precision,
+		BurnArmed: s.BurnArmed, TradePnL: s.TradePnL, RealizedPnL: s.RealizedPnL, Burned: s.Burned, Cash: s.Cash, Capital: s.Capital,
+		CapitalLowered: s.CapitalLowered, Peak: s.Peak, DayStart: s.DayStart, Trades: s.Trades, Quarantine: s.Quarantine,
+		FirstShortfall: s.FirstShortfall, Released: s.Released, Halted: s.Halted, Selling: s.Selling,
+	}
+}
+
+// Books returns the state's books.
+func (s *State) Books() *Books {
+	pending := slices.Clone(s.OutcomeAnomalies)
+	for i := range pending {
+		pending[i].Detail = "" // a boot record has no room for it
+	}
+	return &Books{
+		Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Policy: s.Policy, OutcomeAnomalies: pending,
+		Strategy: StrategyState{Stopped: s.Strategy.Stopped, Exiting: s.Strategy.Exiting},
+		Tick:     s.Tick, LastPrice: s.LastPrice, Kernel: s.Kernel, Words: s.Words, Echo: s.Echo, Cooldown: s.Cooldown, LateAnomaly: s.LateAnomaly,
+	}
+}
+
+// State returns the state that has these books, and nothing else.
+func (b *Books) State() State {
+	return State{
+		Position: b.Position, Exit: b.Exit, StoppedOut: b.StoppedOut, BuyUnfilled: b.BuyUnfilled, Rearm: b.Rearm, Precision: b.Precision,
+		BurnArmed: b.BurnArmed, TradePnL: b.TradePnL, RealizedPnL: b.RealizedPnL, Burned: b.Burned, Cash: b.Cash, Capital: b.Capital,
+		CapitalLowered: b.CapitalLowered, Peak: b.Peak, DayStart: b.DayStart, Trades: b.Trades, Quarantine: b.Quarantine,
+		FirstShortfall: b.FirstShortfall, Released: b.Released, Halted: b.Halted, Selling: b.Selling,
+		Open: b.Open, Fallback: b.Fallback, Policy: b.Policy, OutcomeAnomalies: b.OutcomeAnomalies,
+		Strategy: StrategyState{Stopped: b.Strategy.Stopped, Exiting: b.Strategy.Exiting},
+		Tick:     b.Tick, LastPrice: b.LastPrice, Kernel: b.Kernel, Words: b.Words, Echo: b.Echo, Cooldown: b.Cooldown, LateAnomaly: b.LateAnomaly,
+	}
+}
+
+// money is the books without what moves at every tick.
+type money struct {
+	Accounts
+	open                      Intent
+	fallbackID                string
+	policy                    *Policy // it is never modified, so another policy is another pointer
+	pending                   int
+	holding, stopped, exiting bool
+}
+
+func (s *State) money() money {
+	m := money{
+		Accounts: s.accounts(), policy: s.Policy, pending: len(s.OutcomeAnomalies),
+		holding: s.Kernel.Holding, stopped: s.Strategy.Stopped, exiting: s.Strategy.Exiting,
+	}
+	m.DayStart.Last, m.DayStart.ExitCost, m.Quarantine.Clean = 0, 0, 0
+	if s.Open != nil {
+		m.open = *s.Open
+	}
+	if s.Fallback != nil {
+		m.fallbackID = s.Fallback.ID
+	}
+	return m
+}
+
+// ChangedBooks returns the books that the record from before to after must state, or nil if it
+// changes no money.
+func ChangedBooks(before, after *State) *Books {
+	if before.money() == after.money() {
+		return nil
+	}
+	return after.Books()
+}
+
+const booksMember = `,"books":`
+
+// AppendBooks adds b to an encoded record body, as its last member. It does nothing if b is nil.
+func AppendBooks(body []byte, b *Books) ([]byte, error) {
+	if b == nil {
+		return body, nil
+	}
+	body, err := Append(append(body[:len(body)-1], booksMember...), b)
+	if err != nil {
+		return nil, err
+	}
+	return append(body, '}'), nil
+}
+
+// StatedBooks returns the encoded books at the end of a record body, or nil if it has none. No text
+// can imitate them, because JSON escapes its quotes.
+func StatedBooks(body []byte) []byte {
+	i := bytes.LastIndex(body, []byte(booksMember))
+	if i < 0 {
+		return nil
+	}
+	return body[i+len(booksMember) : len(body)-1]
+}

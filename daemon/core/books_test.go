@@ -1,0 +1,79 @@
+package core_test
+
+import (
+	"encoding/json"
+	"maps"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// notInTheBooks are the fields of State that start again under another rules version, or that follow
+// from the boot record. docs/running.md names what a user can notice.
+var notInTheBooks = []string{
+	"EverFresh", "LastMedian", "BalancesUnknownSince", "SellsWithoutQuorum", "Resolved", "Signal", "Config", "Specs",
+}
+
+func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
+	s := inflate[core.State]("")
+	s.Strategy = core.StrategyState{Stopped: true, Exiting: true}
+	after := reflect.ValueOf(s.Books().State())
+	for field, value := range reflect.ValueOf(*s).Fields() {
+		kept := reflect.DeepEqual(value.Interface(), after.FieldByName(field.Name).Interface())
+		if kept == slices.Contains(notInTheBooks, field.Name) {
+			t.Errorf("State.%s: in the books is %t; add it to Books, or correct notInTheBooks", field.Name, kept)
+		}
+	}
+}
+
+// keys returns the paths of the keys in the JSON of v, with the type of each value.
+func keys(t *testing.T, v any) []string {
+	t.Helper()
+	var document any
+	encoded, err := core.Encode(v)
+	if err == nil {
+		err = json.Unmarshal(encoded, &document)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := map[string]bool{}
+	var walk func(path string, v any)
+	walk = func(path string, v any) {
+		switch v := v.(type) {
+		case map[string]any:
+			for key, member := range v {
+				walk(path+"."+key, member)
+			}
+		case []any:
+			for _, element := range v {
+				walk(path+"[]", element)
+			}
+		case nil:
+		default:
+			found[path+" "+reflect.TypeOf(v).String()] = true
+		}
+	}
+	walk("", document)
+	return slices.Sorted(maps.Keys(found))
+}
+
+// A key may be added to the file. Removing one breaks a downgrade, unless the earlier versions can do
+// without it.
+func TestTheKeysOfTheBooksArePinned(t *testing.T) {
+	s := inflate[core.State]("")
+	pinned, err := os.ReadFile("testdata/books-keys.txt")
+	if got := strings.Join(keys(t, s.Books()), "\n") + "\n"; err != nil || got != string(pinned) {
+		t.Errorf("want the keys of testdata/books-keys.txt, got %v and\n%s", err, got)
+	}
+	inSnapshots := keys(t, s)
+	for _, key := range keys(t, s.Books()) {
+		if !slices.Contains(inSnapshots, key) {
+			t.Errorf("want %s in a snapshot too, which another version reads as books", key)
+		}
+	}
+}

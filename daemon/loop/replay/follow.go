@@ -1,0 +1,177 @@
+package replay
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+)
+
+// This file follows the records of another rules version: the state is the books that they state,
+// and nothing is recomputed. See core/books.go. Besides the books, every version keeps the format of
+// the members that this file and Replayer.track read.
+
+// firstWithBooks is the first rules version whose records state their books. The one before it has
+// them only in its snapshots.
+const firstWithBooks = 5
+
+// RulesError reports a ledger that cannot be continued, because its last records are from before
+// [core.Books]. It is no sign of tampering.
+type RulesError struct {
+	// Seq is the boot record's sequence number, and Found is its rules version.
+	Seq   uint64
+	Found int
+}
+
+// Error names the version and what to do.
+func (e *RulesError) Error() string {
+	remedy := "close its position with the taud that wrote it, and start a new ledger"
+	if e.Found == firstWithBooks-1 {
+		remedy = "start and stop the taud that wrote it once, and then this one continues the ledger"
+	}
+	return fmt.Sprintf("boot record %d was written under rules version %d, whose records do not state the books: %s", e.Seq, e.Found, remedy)
+}
+
+// CheckRules returns a [*RulesError] if this taud cannot continue the ledger. It serves as
+// ledger.Options.Check, so that such a ledger is left as it is.
+func CheckRules(found *ledger.Recovery) error {
+	if found.Boot == nil {
+		return nil
+	}
+	boot, err := stableBoot(found.Boot)
+	if err != nil {
+		return err
+	}
+	return checkRules(boot.Rules, found.Boot.Seq, found)
+}
+
+func checkRules(rules int, bootSeq uint64, found *ledger.Recovery) error {
+	shutDown := found.Last.Kind == ledger.KindShutdown && found.Snapshot != nil && found.Snapshot.Seq+1 == found.Last.Seq
+	if rules >= firstWithBooks || rules == firstWithBooks-1 && shutDown {
+		return nil
+	}
+	return &RulesError{bootSeq, rules}
+}
+
+// Follows reports whether the records since the last boot have another rules version.
+func (r *Replayer) Follows() bool { return r.Boot != nil && r.foreign(r.Boot) }
+
+func (r *Replayer) foreign(b *core.Boot) bool { return b.Rules != core.Rules || r.FollowAll }
+
+// stableBoot returns the members of a boot record that every version has.
+func stableBoot(rec *ledger.Record) (*core.Boot, error) {
+	var b struct {
+		Rules                        int
+		Mode, Market, Secret, Config string
+		PodUID                       string `json:"pod_uid"`
+		LeaseMS                      int64  `json:"lease_ms"`
+		Torn                         int64
+		Specs                        []core.Spec
+	}
+	if err := decode(rec, &b); err != nil {
+		return nil, err
+	}
+	boot := &core.Boot{
+		Rules: b.Rules, Mode: b.Mode, Market: b.Market, Secret: b.Secret, Config: b.Config, PodUID: b.PodUID, LeaseMS: b.LeaseMS, Torn: b.Torn,
+	}
+	copy(boot.Specs[:], b.Specs)
+	return boot, nil
+}
+
+// follow applies a record of another rules version.
+func (r *Replayer) follow(rec *ledger.Record) error {
+	switch {
+	case r.Boot.Rules < firstWithBooks-1:
+		return nil
+	case rec.Kind == ledger.KindSnapshot:
+		return r.followSnapshot(rec)
+	case rec.Kind == ledger.KindTick:
+		if err := r.followTick(rec); err != nil {
+			return err
+		}
+	}
+	stated := core.StatedBooks(rec.Body())
+	if stated == nil {
+		return nil
+	}
+	var books core.Books
+	if err := json.Unmarshal(stated, &books); err != nil {
+		return &DivergedError{rec.Seq, "books", "books that can be read", err.Error()}
+	}
+	r.open(&books, r.State.Strategy.Seen)
+	r.State = r.State.Named(rec.Seq, core.OrderID(rec.Leaf)).Authorized(rec.Seq)
+	return nil
+}
+
+// followSnapshot takes the books from a snapshot, whose state has their keys.
+func (r *Replayer) followSnapshot(rec *ledger.Record) error {
+	var snapshot struct{ State core.Books }
+	if err := decode(rec, &snapshot); err != nil {
+		return err
+	}
+	r.open(&snapshot.State, snapshot.State.Strategy.Seen)
+	return nil
+}
+
+// followTick takes what a tick changes without stating the books: its number, its price and equity,
+// and the IDs of the proposals that must not count twice.
+func (r *Replayer) followTick(rec *ledger.Record) error {
+	var t struct {
+		Tick  uint64
+		Obs   struct{ Pushed []struct{ ID string } }
+		Facts struct{ Price, Equity fixed.Value }
+	}
+	if err := decode(rec, &t); err != nil {
+		return err
+	}
+	r.State.Tick, r.State.LastPrice, r.State.DayStart.Last = t.Tick, t.Facts.Price, t.Facts.Equity
+	for _, proposal := range t.Obs.Pushed {
+		r.State.Strategy.See(proposal.ID)
+	}
+	return nil
+}
+
+// open replaces the state with books that were stated under the current boot record.
+func (r *Replayer) open(books *core.Books, seen []string) {
+	r.State = books.State()
+	r.State.Strategy.Seen, r.State.Config = seen, r.Boot.Config
+	for i, spec := range r.Boot.Specs {
+		r.State.Specs[i] = spec.Digest
+	}
+}
+
+// carried is what no boot of any version may change. A change of capital moves cash, the peak and
+// the day's baseline by the same amount.
+type carried struct {
+	Position                               core.Position
+	Order, Fallback, Halted                string
+	Gain, Peak, DayStart, Realized, Burned fixed.Value
+	Quarantine                             core.Quarantine
+	Selling                                bool
+}
+
+func carriedBy(s *core.State) carried {
+	c := carried{
+		Position: s.Position, Halted: s.Halted, Quarantine: s.Quarantine, Selling: s.Selling, Realized: s.RealizedPnL, Burned: s.Burned,
+		Gain: s.Cash - s.Capital, Peak: s.Peak - s.Capital, DayStart: s.DayStart.Equity - s.Capital,
+	}
+	c.Quarantine.Clean = 0 // it changes without the books being stated
+	if s.Open != nil {
+		c.Order = s.Open.ID
+	}
+	if s.Fallback != nil {
+		c.Fallback = s.Fallback.ID
+	}
+	return c
+}
+
+// checkOpening compares the books with which another version's boot record opens with the closing
+// ones before it.
+func (r *Replayer) checkOpening(boot *ledger.Record, closing carried) error {
+	if opening := carriedBy(&r.State); r.Boot.Rules >= firstWithBooks && opening != closing {
+		return &DivergedError{boot.Seq, "opening books", fmt.Sprintf("%+v", closing), fmt.Sprintf("%+v", opening)}
+	}
+	return nil
+}

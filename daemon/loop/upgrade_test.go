@@ -1,0 +1,180 @@
+package loop_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+	"github.com/taudaemon/taudaemon/daemon/venue/paper"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+var writeGolden = flag.Bool("golden-ledger", false, "write the golden ledger of this rules version")
+
+// oldestGolden is the oldest rules version that can be continued. Its ledger was shut down. Those of
+// later versions end in a crash.
+const oldestGolden = 4
+
+func goldenDir(rules int) string { return fmt.Sprintf("testdata/rules-%d", rules) }
+
+// goldenAgent returns the agent of the golden ledgers: it wants long, and has every loss limit.
+func goldenAgent(t *testing.T) (*agenttest.Agent, *agenttest.Market) {
+	a := agenttest.New(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}",
+		"risk: {stopLossBps: 300, exchangeStop: {}, maxDailyLossBps: 500, maxDrawdownBps: 900, maxTradesPerDay: 9, maxPositionTicks: 500}")
+	a.Strategy = alternating{}
+	a.Edit = func(c *config.Config) { c.Ledger.SnapshotTicks = 1000 }
+	return a, a.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+}
+
+// alternating wants flat at tick 3, and otherwise long.
+type alternating struct{}
+
+func (alternating) WantsHistory() bool { return false }
+
+func (alternating) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	if q.Tick == 3 {
+		return core.Proposal{Want: core.Flat}
+	}
+	return core.Proposal{Want: core.Long}
+}
+
+// tradeGolden loses in a first trade, and holds a second position that has risen and fallen.
+func tradeGolden(a *agenttest.Agent) {
+	a.Price = func(tick uint64) string { return cmp.Or(map[uint64]string{3: "99", 18: "102"}[tick], "100") }
+	a.Start()
+	a.Tick(20)
+}
+
+func writeGoldenLedger(t *testing.T) {
+	a, _ := goldenAgent(t)
+	tradeGolden(a)
+	a.Crash()
+	a.Must(errors.Join(os.Remove(filepath.Join(a.Dir, "LOCK")), os.RemoveAll(goldenDir(core.Rules))))
+	a.Must(os.CopyFS(goldenDir(core.Rules), os.DirFS(a.Dir)))
+}
+
+func TestTheGoldenLedgerOfEveryRulesVersionContinues(t *testing.T) {
+	if *writeGolden {
+		writeGoldenLedger(t)
+	}
+	for rules := oldestGolden; rules <= core.Rules; rules++ {
+		t.Run(fmt.Sprint(rules), func(t *testing.T) {
+			a, m := goldenAgent(t)
+			a.Must(os.CopyFS(a.Dir, os.DirFS(goldenDir(rules))))
+			before, err := replay.Head(a.Dir)
+			a.Must(err)
+			a.Specs = &before.Boot.Specs
+			stop := *before.State.Stop()
+			m.Foreign -= fixed.One
+			m.SetPrice(100*fixed.One, 100*fixed.One)
+			m.Venue.Do(t.Context(), venue.OrderOf(&stop))
+			a.Clock.Advance(time.Minute)
+			a.Start()
+			a.Tick(20)
+
+			s := a.State()
+			got := fmt.Sprintf("tick %d, position %s for %s, cash %s, realized %s, peak %s, day's start %s, trades %d",
+				s.Tick, s.Position.Qty, s.Position.Cost, s.Cash, s.RealizedPnL, s.Peak, s.DayStart.Equity, s.Trades.Count)
+			if want := "tick 40, position 1 for 100.1, cash 898.701, realized -1.199, peak 1000.701, day's start 1000, trades 2"; got != want {
+				t.Fatalf("want %s\ngot  %s", want, got)
+			}
+			if !a.Protected() || s.Open.ID != stop.ID || len(m.Sent) > 0 || len(a.Anomalies(20)) > 0 {
+				t.Fatalf("want stop %s to rest, no order and no anomaly, got %+v, %+v and %v", stop.ID, s.Open, m.Sent, a.Anomalies(20))
+			}
+			a.Price = agenttest.At("96.9")
+			a.Until("the stop-loss", 2, a.Flat)
+			a.CheckReplay()
+			if result, err := replay.Ledger(a.Dir, nil); err != nil || (len(result.Followed) > 0) != (rules != core.Rules) {
+				t.Errorf("want the records of another version to be named, got %+v, %v", result, err)
+			}
+		})
+	}
+}
+
+// future appends a boot record of rules version 999 to a closed ledger. It has members that this
+// version does not know, and these books.
+func future(a *agenttest.Agent, books *core.Books) {
+	a.T.Helper()
+	last := a.Loop.Status().Boot
+	body, err := core.Encode(map[string]any{"rules": 999, "params": "another format", "config": last.Config, "specs": last.Specs})
+	a.Must(err)
+	body, err = core.AppendBooks(body, books)
+	a.Must(err)
+	body = append(body[:len(body)-2], `,"a_new_key":[1]}}`...)
+	led, found, err := ledger.Open(a.Dir, a.LedgerOptions)
+	a.Must(err)
+	_, err = led.Commit(ledger.KindBoot, a.Clock.Now().UnixMilli(), found.HighestEpoch+1, body)
+	a.Must(errors.Join(err, led.Close()))
+}
+
+func TestADowngradeKeepsAManualQuarantine(t *testing.T) {
+	t.Parallel()
+	a, m := goldenAgent(t)
+	a.Spec += "risk: {maxDrawdownBps: 25}\n"
+	tradeGolden(a)
+	a.Price = agenttest.At("99")
+	a.UntilAnomaly(core.RiskHalted, 2)
+	a.Crash()
+	future(a, a.State().Books())
+	orders := len(m.Sent)
+	a.Start()
+	a.Tick(20)
+	a.CheckQuarantine(core.RiskHalted)
+	if len(m.Sent) != orders {
+		t.Errorf("want no order, got %+v", m.Sent[orders:])
+	}
+	a.CheckReplay()
+}
+
+func TestAReplayRejectsAnotherVersionThatOpensWithOtherBooks(t *testing.T) {
+	t.Parallel()
+	for name, forge := range map[string]func(*core.Books){
+		"cash":     func(b *core.Books) { b.Cash += fixed.One },
+		"peak":     func(b *core.Books) { b.Peak = b.Cash },
+		"position": func(b *core.Books) { b.Position = core.Position{} },
+		"stop":     func(b *core.Books) { b.Open = nil },
+	} {
+		a, _ := goldenAgent(t)
+		tradeGolden(a)
+		a.Crash()
+		books := a.State().Books()
+		forge(books)
+		future(a, books)
+		_, err := replay.Ledger(a.Dir, nil)
+		if diverged, ok := errors.AsType[*replay.DivergedError](err); !ok || diverged.What != "opening books" {
+			t.Errorf("another %s: want the opening books to differ, got %v", name, err)
+		}
+	}
+}
+
+func TestALedgerWithoutBooksIsContinuedOnlyAfterAShutdown(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	led, _, err := ledger.Open(dir, ledger.Options{})
+	if err == nil {
+		_, err = led.Commit(ledger.KindBoot, 1, 1, []byte(`{"rules":4}`))
+	}
+	if err = errors.Join(err, led.Close()); err != nil {
+		t.Fatal(err)
+	}
+	_, errHead := replay.Head(dir)
+	_, _, errOpen := ledger.Open(dir, ledger.Options{Check: replay.CheckRules})
+	for _, err := range []error{errOpen, errHead} {
+		if other, ok := errors.AsType[*replay.RulesError](err); !ok || other.Found != 4 {
+			t.Errorf("want a RulesError for version 4, got %v", err)
+		}
+	}
+}
