@@ -32,12 +32,15 @@ func (a *Attestation) Text() string { return a.text() + "leaf " + a.Leaf.String(
 
 // Attest signs the state of the first size records, which must be durable. It also proves that they
 // extend the first from records; from is 0 to size. It reads O(log size) hashes and writes nothing.
+// It returns a [*PrunedError] if retention has deleted hashes that it needs.
 func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 	head, origin := l.durable()
 	if size == 0 || size > head.Size || from > size {
 		return nil, &RecordError{"size", fmt.Sprintf("1 to %d (the durable records), and at least %d", head.Size, from),
 			strconv.FormatUint(size, 10)}
 	}
+	l.treeFiles.RLock()
+	defer l.treeFiles.RUnlock()
 	h, err := l.tree(size)
 	if err != nil {
 		return nil, err
@@ -59,14 +62,14 @@ func (l *Ledger) Attest(size, from uint64) (*Attestation, error) {
 		}
 		a.Proof = toHashes(proof)
 	}
-	a.Signature, err = l.key.line(origin, a.Text())
+	a.Signature, err = l.key.line(origin, []byte(a.Text()))
 	return a, err
 }
 
 // line returns a note's signature line for text: the key's hash and the signature, in base64.
-func (k signingKey) line(origin, text string) (string, error) {
+func (k signingKey) line(origin string, text []byte) (string, error) {
 	s := k.signer(origin)
-	sig, err := s.Sign([]byte(text))
+	sig, err := s.Sign(text)
 	if err != nil {
 		return "", err
 	}

@@ -53,16 +53,12 @@ func copyFolder(dir, out string, m *meter) error {
 		return err
 	}
 	for _, e := range f.entries {
-		if !e.Pruned {
-			if err := copyFile(dir, out, packedName(e.First)); err != nil {
+		for _, name := range e.fileNames() {
+			if err := copyFile(dir, out, name); err != nil {
 				return err
 			}
-			m.add(e.Packed)
 		}
-		if err := copyFile(dir, out, treeName(e.First)); err != nil {
-			return err
-		}
-		m.add(treeFileSize(e.First, e.next()))
+		m.add(e.fileBytes())
 	}
 	for _, s := range f.tail {
 		// A segment is copied up to the length that was listed, because later records may need a later
@@ -81,7 +77,7 @@ func copyFolder(dir, out string, m *meter) error {
 	for _, file := range []struct {
 		name    string
 		content []byte
-	}{{publicName, []byte(f.public + "\n")}, {checkpointName, f.signed}, {manifestName, f.manifest}} {
+	}{{publicName, []byte(f.public + "\n")}, {checkpointName, f.signed}, {manifestName, f.manifest.file()}} {
 		if len(file.content) < 2 {
 			continue
 		}

@@ -52,6 +52,9 @@ type state struct {
 func (p *part) check() error {
 	p.tree = frontier{from: p.first, size: p.first}
 	p.byKind = map[Kind]uint64{}
+	if p.entry != nil && p.entry.collapsed() {
+		return p.checkCollapsed()
+	}
 	stored, err := p.openTree()
 	if err != nil {
 		return err
@@ -68,11 +71,6 @@ func (p *part) check() error {
 		file, err = openSegment(p.dir, *p.plain)
 	} else {
 		file, err = openPacked(filepath.Join(p.dir, p.name), sum)
-	}
-	if errors.Is(err, os.ErrNotExist) {
-		if gone, again := prunedSince(p.dir, p.first); again == nil && gone != nil {
-			return p.pruned(gone)
-		}
 	}
 	if err != nil {
 		return err
@@ -151,19 +149,27 @@ func (p *part) push(leaf Hash, stored *treeFile) error {
 	return nil
 }
 
-// pruned continues with a segment that the writer has pruned since the folder was listed.
-func (p *part) pruned(gone *entry) error {
-	p.entry, p.plain, p.name, p.last = gone, nil, packedName(gone.First), false
-	stored, err := p.openTree()
-	if err != nil {
-		return err
+// checkCollapsed takes the subtrees of a collapsed entry. They are checked when the parts are
+// joined, because they must lead to the root. A state inside the entry cannot be checked any more.
+func (p *part) checkCollapsed() error {
+	e := p.entry
+	for _, size := range append([]uint64{p.limit}, p.sizes...) {
+		if e.First < size && size < e.next() {
+			return errUncheckable(size, &PrunedError{From: e.First, To: e.next()})
+		}
 	}
-	defer stored.close()
-	return p.checkPruned(stored)
+	p.facts, p.founder = *e, e.Tree.FounderLeaf
+	p.tree, _ = e.frontier(e.First, e.next())
+	p.states = []state{{e.next(), e.Leaf, p.tree.clone()}}
+	return nil
 }
 
-// checkPruned reads the leaf hashes of a pruned segment from its tree file. They still lead to
-// the root.
+func errUncheckable(size uint64, gone *PrunedError) error {
+	return fmt.Errorf("the head at size %d cannot be checked: %w; use a head of at least %d records, or an older backup", size, gone, gone.To)
+}
+
+// checkPruned reads the leaf hashes of a pruned segment that still has its tree file. They still
+// lead to the root.
 func (p *part) checkPruned(stored *treeFile) error {
 	p.facts = *p.entry
 	for seq := p.first; seq < min(p.entry.next(), p.limit); seq++ {
@@ -301,7 +307,7 @@ func (j *joiner) join(p *part) error {
 		stored.sealed = []entry{*p.entry}
 	}
 	j.tally.tree.join(&p.tree, func(n node, start uint64) {
-		if p.entry == nil || bad != nil {
+		if p.entry == nil || p.entry.collapsed() || bad != nil {
 			return
 		}
 		// These subtrees begin before this part. Each is stored with the record that completes it.

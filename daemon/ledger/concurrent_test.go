@@ -120,6 +120,9 @@ type concurrentReaders struct {
 func (b *concurrentReaders) verify() error {
 	known := b.l.Head()
 	result, err := Verify(b.dir, VerifyOptions{Known: known})
+	if gone, pruned := errors.AsType[*PrunedError](err); pruned && known.Size < gone.To {
+		return nil // the writer has since pruned past this head
+	}
 	if err == nil && result.Head.Size < known.Size {
 		err = fmt.Errorf("expected %d records or more, found %d", known.Size, result.Head.Size)
 	}

@@ -11,7 +11,11 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-const tileWidth = 256
+// A tile has the hashes of every eighth level of the tree, 256 at most.
+const (
+	tileHeight = 8
+	tileWidth  = 1 << tileHeight
+)
 
 // Exported is the result of Export.
 type Exported struct {
@@ -23,34 +27,28 @@ type Exported struct {
 
 // Export writes the ledger in dir, up to its checkpoint, as C2SP tlog-tiles into the new directory
 // out. Any client of such logs can read it. Export checks that the tiles lead to the checkpoint's
-// root. It needs no lock and may run concurrently with the writer.
+// root. It omits the tiles that lie wholly in a pruned range. It needs no lock and may run
+// concurrently with the writer.
 func Export(dir, out string, progress Progress) (Exported, error) {
-	for range listAttempts {
-		x, err := export(dir, out, &meter{progress: progress})
-		var gone *PrunedError
-		if !errors.As(err, &gone) {
-			return x, err
+	created := false
+	return readFolder(dir, func(f *folder) (Exported, error) {
+		if f.checkpoint == nil {
+			return Exported{}, errNoCheckpoint("export")
 		}
-		// Records were pruned while they were exported. Listing the directory again finds the new
-		// state.
-		if err := os.RemoveAll(out); err != nil {
+		if created { // by an attempt that a Prune interrupted
+			if err := os.RemoveAll(out); err != nil {
+				return Exported{}, err
+			}
+		}
+		if err := os.Mkdir(out, 0o755); err != nil {
 			return Exported{}, err
 		}
-	}
-	return Exported{}, fmt.Errorf("export of %s: %w: the writer pruned segments in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
+		created = true
+		return f.export(out, &meter{progress: progress})
+	})
 }
 
-func export(dir, out string, progress *meter) (Exported, error) {
-	f, err := openFolder(dir)
-	if err != nil {
-		return Exported{}, err
-	}
-	if f.checkpoint == nil {
-		return Exported{}, errNoCheckpoint("export")
-	}
-	if err := os.Mkdir(out, 0o755); err != nil {
-		return Exported{}, err
-	}
+func (f *folder) export(out string, progress *meter) (Exported, error) {
 	progress.total = f.lines()
 	x := exporter{out: out, size: f.checkpoint.Size, meter: progress}
 	x.result.Checkpoint = *f.checkpoint
@@ -100,6 +98,10 @@ func (x *exporter) tiles(h *hashes) error {
 	for level := 0; x.size>>(8*level) > 0; level++ {
 		count := x.size >> (8 * level)
 		for n := uint64(0); n*tileWidth < count; n++ {
+			records := uint64(tileWidth) << (8 * level) // under a full tile
+			if h.collapsedAll(n*records, (n+1)*records) {
+				continue
+			}
 			width := min(count-n*tileWidth, tileWidth)
 			indexes := make([]int64, width)
 			for i := range indexes {

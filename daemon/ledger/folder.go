@@ -1,13 +1,12 @@
 package ledger
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/mod/sumdb/note"
@@ -24,7 +23,7 @@ type folder struct {
 	missing    []entry     // sealed segments whose tree file is missing
 	checkpoint *Checkpoint // nil if there is none
 	signed     []byte      // the checkpoint's file
-	manifest   []byte      // the manifest's file
+	manifest   *manifest   // nil if there is none
 }
 
 // sealedEnd returns the sequence number after the last sealed record.
@@ -44,9 +43,13 @@ const listAttempts = 100
 
 // openFolder reads the names in dir, the manifest and the checkpoint. Errors: *CorruptionError,
 // or those of the file system.
-func openFolder(dir string) (*folder, error) {
+func openFolder(dir string) (*folder, error) { return openFolderFrom(dir, 0) }
+
+// openFolderFrom is openFolder for a reader of the records from sequence number from on. It does not
+// examine the files of the sealed segments before them.
+func openFolderFrom(dir string, from uint64) (*folder, error) {
 	for try := range listAttempts {
-		f, err := tryFolder(dir)
+		f, err := tryFolder(dir, from)
 		if !errors.Is(err, errFolderChanged) {
 			return f, err
 		}
@@ -55,34 +58,68 @@ func openFolder(dir string) (*folder, error) {
 	return nil, fmt.Errorf("%s: %w: the writer changed the folder in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
 }
 
-func tryFolder(dir string) (*folder, error) {
+// readFolder calls read with the folder of a ledger whose writer may be running. If read fails and
+// the writer has pruned meanwhile, files may have disappeared under it, so it is called again.
+func readFolder[T any](dir string, read func(*folder) (T, error)) (none T, err error) {
+	for range listAttempts {
+		f, err := openFolder(dir)
+		if err != nil {
+			return none, err
+		}
+		result, err := read(f)
+		if err == nil {
+			return result, nil
+		}
+		now, again := currentManifest(dir, f.public)
+		if again != nil || now == nil || collapsedRecords(now.entries) == collapsedRecords(f.entries) {
+			return none, err
+		}
+	}
+	return none, fmt.Errorf("%s: %w: the writer pruned segments in each of %d attempts; try again", dir, errFolderChanged, listAttempts)
+}
+
+func collapsedRecords(entries []entry) (n uint64) {
+	for i := range entries {
+		if entries[i].collapsed() {
+			n += entries[i].Records
+		}
+	}
+	return n
+}
+
+func tryFolder(dir string, from uint64) (*folder, error) {
 	f := &folder{dir: dir}
 	// A writer writes the key, then the checkpoint, then the manifest, and then removes the sealed
 	// segment. This function reads them in the opposite order, so whatever one of them names is
 	// there.
-	manifest, err := readOptional(dir, manifestName)
+	manifest, err := openManifest(dir)
 	if err != nil {
 		return nil, err
+	}
+	if manifest != nil {
+		defer manifest.Close()
 	}
 	if f.signed, err = readOptional(dir, checkpointName); err != nil {
 		return nil, err
 	}
-	public, err := readOptional(dir, publicName)
-	if err != nil {
+	if f.public, err = FolderKey(dir); err != nil {
 		return nil, err
 	}
-	f.public = strings.TrimSuffix(string(public), "\n")
-	f.manifest = manifest
 	if err := f.checkSignatures(manifest); err != nil {
 		return nil, err
 	}
-	found, err := f.list()
+	examined := f.entries[entryOf(f.entries, from):]
+	from = f.sealedEnd()
+	if len(examined) > 0 {
+		from = examined[0].First
+	}
+	found, err := f.list(from)
 	if err == nil {
-		err = f.arrange(found)
+		err = f.arrange(found, examined)
 	}
 	if err != nil {
 		// The writer may have pruned a segment between the two reads.
-		if now, again := readOptional(dir, manifestName); again == nil && string(now) != string(manifest) {
+		if now, again := currentManifest(dir, f.public); again == nil && !now.same(f.manifest) {
 			return nil, errFolderChanged
 		}
 		return nil, err
@@ -98,12 +135,12 @@ func tryFolder(dir string) (*folder, error) {
 // segments, and openSegment finds them packed. Other plain segments are included up to the last one
 // of the first listing: all of these were there before the second listing and have stayed. So no
 // record is missing that was there before list began.
-func (f *folder) list() (files, error) {
-	first, err := listFiles(f.dir)
+func (f *folder) list(from uint64) (files, error) {
+	first, err := listFiles(f.dir, math.MaxUint64)
 	if err != nil {
 		return files{}, err
 	}
-	found, err := listFiles(f.dir)
+	found, err := listFiles(f.dir, from)
 	if err != nil {
 		return files{}, err
 	}
@@ -112,24 +149,19 @@ func (f *folder) list() (files, error) {
 		last = first.plain[n-1].first
 	}
 	found.plain = slices.DeleteFunc(found.plain, func(s segment) bool { return s.first > last })
-	now, err := readOptional(f.dir, manifestName)
-	if err != nil || string(now) == string(f.manifest) {
-		return found, err
-	}
-	verifier, err := note.NewVerifier(f.public)
-	if err != nil {
+	now, err := currentManifest(f.dir, f.public)
+	if err != nil && f.manifest == nil {
 		return files{}, errFolderChanged // the first manifest came with its key, after the key was read
 	}
-	entries, err := parseManifest(now, verifier)
-	if err != nil {
-		return files{}, err
+	if err != nil || now == nil {
+		return found, err
 	}
-	for _, e := range entries[min(len(f.entries), len(entries)):] {
+	for _, e := range now.entries[entryOf(now.entries, f.sealedEnd()):] {
 		if e.Pruned {
 			return files{}, errFolderChanged
 		}
 		s := segment{name: segmentName(e.First), first: e.First, size: e.Bytes}
-		if at, there := slices.BinarySearchFunc(found.plain, s, func(a, b segment) int { return cmp.Compare(a.first, b.first) }); there {
+		if at, there := findSegment(found.plain, s.first); there {
 			found.plain[at] = s
 		} else {
 			found.plain = slices.Insert(found.plain, at, s)
@@ -140,7 +172,7 @@ func (f *folder) list() (files, error) {
 	return found, nil
 }
 
-func (f *folder) checkSignatures(manifest []byte) error {
+func (f *folder) checkSignatures(manifest *os.File) error {
 	if manifest == nil && f.signed == nil {
 		return nil
 	}
@@ -150,14 +182,15 @@ func (f *folder) checkSignatures(manifest []byte) error {
 	if f.signed == nil {
 		return missingFile(checkpointName, "a checkpoint, because there is a manifest")
 	}
-	verifier, err := note.NewVerifier(f.public)
-	if err != nil {
+	if _, err := note.NewVerifier(f.public); err != nil {
 		return damagedFile(publicName, &SignatureError{publicName, "a note verifier key", quote([]byte(f.public))})
 	}
 	if manifest != nil {
-		if f.entries, err = parseManifest(manifest, verifier); err != nil {
+		m, err := readManifest(manifest, f.public)
+		if err != nil {
 			return damagedFile(manifestName, err)
 		}
+		f.manifest, f.entries = m, m.entries
 	}
 	c, err := ParseCheckpoint(f.signed, f.public)
 	if err != nil {
@@ -171,68 +204,78 @@ func (f *folder) checkSignatures(manifest []byte) error {
 	return nil
 }
 
-// arrange sorts the files into sealed segments, the tail and leftovers.
-func (f *folder) arrange(found files) error {
+// arrange sorts the files into sealed segments, the tail and leftovers. It checks that the examined
+// entries have their files.
+func (f *folder) arrange(found files, examined []entry) error {
 	f.spare = found.temps
-	plain := map[uint64]bool{}
 	for _, s := range found.plain {
-		plain[s.first] = true
 		if s.first < f.sealedEnd() {
 			f.spare = append(f.spare, s.name) // a crash came between writing the manifest and removing the segment
 		} else {
 			f.tail = append(f.tail, s)
 		}
 	}
-	trees := map[uint64]segment{}
-	for _, s := range found.trees {
-		trees[s.first] = s
-	}
-	packed := map[uint64]segment{}
-	for _, s := range found.packed {
-		packed[s.first] = s
-	}
-	for _, e := range f.entries {
-		s, there := packed[e.First]
-		switch {
-		case !there && !e.Pruned:
-			return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "sealed segment missing",
-				Expected: fmt.Sprintf("a file of %d bytes, as in the manifest", e.Packed), Found: "none"}
-		case there && e.Pruned:
-			f.spare = append(f.spare, s.name)
-		case there && s.size != e.Packed:
-			return &CorruptionError{Segment: s.name, Seq: e.First, Problem: "wrong length of sealed segment",
-				Expected: fmt.Sprintf("%d bytes, as in the manifest", e.Packed), Found: fmt.Sprint(s.size)}
+	for i := range examined {
+		if err := f.checkFiles(&examined[i], found); err != nil {
+			return err
 		}
-		delete(packed, e.First)
-		tree, there := trees[e.First]
-		want := treeFileSize(e.First, e.next())
-		switch {
-		case !there && e.Pruned:
-			return &CorruptionError{Segment: treeName(e.First), Seq: e.First, Problem: "tree file of a pruned segment missing",
-				Expected: fmt.Sprintf("a file of %d bytes", want), Found: "none"}
-		case !there:
-			f.missing = append(f.missing, e)
-		case tree.size != want:
-			return &CorruptionError{Segment: tree.name, Seq: e.First, Problem: "wrong length of tree file",
-				Expected: fmt.Sprintf("%d bytes, for %d records", want, e.Records), Found: fmt.Sprint(tree.size)}
-		}
-		delete(trees, e.First)
 	}
-	// The other files belong to a segment that was being sealed at a crash. Its plain file is still
-	// there and is authoritative.
 	for _, list := range [][]segment{found.packed, found.trees} {
 		for _, s := range list {
-			_, isPacked := packed[s.first]
-			_, isTree := trees[s.first]
-			if !(s.packed && isPacked || !s.packed && isTree) {
-				continue
-			}
-			if !plain[s.first] {
+			listed, pruned := f.lists(s)
+			_, beingSealed := findSegment(found.plain, s.first) // then the plain file is authoritative
+			switch {
+			case listed:
+			case pruned, beingSealed:
+				f.spare = append(f.spare, s.name)
+			default:
 				return &CorruptionError{Segment: s.name, Seq: s.first, Problem: "sealed segment not in the manifest",
 					Expected: "an entry in the manifest, or the segment's uncompressed file", Found: "neither"}
 			}
-			f.spare = append(f.spare, s.name)
 		}
+	}
+	return nil
+}
+
+// lists reports whether the manifest lists a compressed file or a tree file, and whether its first
+// record is pruned.
+func (f *folder) lists(s segment) (listed, pruned bool) {
+	i := entryOf(f.entries, s.first)
+	if i == len(f.entries) {
+		return false, false
+	}
+	e := &f.entries[i]
+	deleted := e.collapsed() || e.Pruned && s.packed
+	return e.First == s.first && !deleted, e.Pruned
+}
+
+// checkFiles checks that an entry's files are there, with the right lengths. It notes a missing tree
+// file that can be rebuilt.
+func (f *folder) checkFiles(e *entry, found files) error {
+	if e.collapsed() {
+		return nil
+	}
+	at, there := findSegment(found.packed, e.First)
+	switch {
+	case e.Pruned:
+	case !there:
+		return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "sealed segment missing",
+			Expected: fmt.Sprintf("a file of %d bytes, as in the manifest", e.Packed), Found: "none"}
+	case found.packed[at].size != e.Packed:
+		return &CorruptionError{Segment: packedName(e.First), Seq: e.First, Problem: "wrong length of sealed segment",
+			Expected: fmt.Sprintf("%d bytes, as in the manifest", e.Packed), Found: fmt.Sprint(found.packed[at].size)}
+	}
+	at, there = findSegment(found.trees, e.First)
+	want := treeFileSize(e.First, e.next())
+	switch {
+	case !there && e.Pruned:
+		return &CorruptionError{Segment: treeName(e.First), Seq: e.First, Problem: "tree file of a pruned segment missing",
+			Expected: fmt.Sprintf("a file of %d bytes", want), Found: "none"}
+	case !there:
+		f.missing = append(f.missing, *e)
+	case found.trees[at].size != want:
+		return &CorruptionError{Segment: treeName(e.First), Seq: e.First, Problem: "wrong length of tree file",
+			Expected: fmt.Sprintf("%d bytes, for %d records", want, e.Records), Found: fmt.Sprint(found.trees[at].size)}
 	}
 	return nil
 }
@@ -242,16 +285,24 @@ func (f *folder) hashes() *hashes { return &hashes{dir: f.dir, sealed: f.entries
 
 // readOptional returns a file's content, or nil if there is no such file.
 func readOptional(dir, name string) ([]byte, error) {
-	const most = 1 << 30 // a manifest of millions of segments
 	path := filepath.Join(dir, name)
-	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > most) {
-		return nil, fmt.Errorf("%s: expected a regular file of at most %d bytes, found %v with %d", path, most, info.Mode(), info.Size())
+	if err := checkReadable(path); err != nil {
+		return nil, err
 	}
 	b, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	return b, err
+}
+
+// checkReadable rejects a file that cannot be read whole, such as a pipe. The file need not exist.
+func checkReadable(path string) error {
+	const most = 1 << 30 // a manifest of millions of segments
+	if info, err := os.Stat(path); err == nil && (!info.Mode().IsRegular() || info.Size() > most) {
+		return fmt.Errorf("%s: expected a regular file of at most %d bytes, found %v with %d", path, most, info.Mode(), info.Size())
+	}
+	return nil
 }
 
 func missingFile(name, expected string) error {

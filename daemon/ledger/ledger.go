@@ -94,7 +94,11 @@ type Ledger struct {
 	hashes  []tlog.Hash // the tree's stored hashes of the records after these
 	waiting []segment   // full segments to be sealed, in order
 
-	pruning sync.Mutex // held while a segment is sealed or pruned, because both replace the manifest
+	pruning  sync.Mutex // held through a whole Prune; meanwhile entries are only appended
+	manifest sync.Mutex // held while sealing or pruning replaces the manifest
+	// treeFiles is read-locked while a proof reads tree files. Prune locks it to replace entries, so
+	// that no proof still needs the files that it then deletes.
+	treeFiles sync.RWMutex
 
 	sign   sync.Mutex // held while a checkpoint is written
 	signed Checkpoint // the newest checkpoint in the folder

@@ -2,8 +2,15 @@ package ledger
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"sort"
 	"strings"
+	"sync/atomic"
 
 	"golang.org/x/mod/sumdb/note"
 )
@@ -13,7 +20,8 @@ import (
 const manifestHeader = "ledger manifest v1"
 
 // entry is the manifest's description of one sealed segment. All of it follows from the segment's
-// records, and Verify checks that. Open relies on it for segments that it does not read.
+// records, and Verify checks that. Open relies on it for segments that it does not read. A collapsed
+// entry describes a run of pruned segments.
 type entry struct {
 	First    uint64  `json:"first"`              // sequence number of the first record
 	Records  uint64  `json:"records"`            // number of records, at least 1
@@ -25,12 +33,42 @@ type entry struct {
 	Snapshot *uint64 `json:"snapshot,omitempty"` // the newest snapshot record
 	Founder  *uint64 `json:"founder,omitempty"`  // the newest founding record (see Origin)
 	Bytes    int64   `json:"bytes"`              // length of the lines, LFs included
-	Packed   int64   `json:"packed"`             // length of the compressed file
-	SHA256   Hash    `json:"sha256"`             // of the compressed file
-	Pruned   bool    `json:"pruned,omitempty"`   // retention deleted the compressed file; the tree's hashes are kept
+	Packed   int64   `json:"packed,omitzero"`    // length of the compressed file
+	SHA256   Hash    `json:"sha256,omitzero"`    // of the compressed file
+	Pruned   bool    `json:"pruned,omitempty"`   // retention deleted the records
+	// Tree is set in a collapsed entry. A pruned entry without it was written by an earlier version:
+	// it is one segment, and still has its tree file.
+	Tree *prunedTree `json:"tree,omitempty"`
 }
 
 func (e *entry) next() uint64 { return e.First + e.Records }
+
+// fileNames returns the names of the entry's files.
+func (e *entry) fileNames() []string {
+	switch {
+	case e.collapsed():
+		return nil
+	case e.Pruned:
+		return []string{treeName(e.First)}
+	}
+	return []string{packedName(e.First), treeName(e.First)}
+}
+
+// fileBytes returns the total length of the entry's files.
+func (e *entry) fileBytes() int64 {
+	switch {
+	case e.collapsed():
+		return 0
+	case e.Pruned:
+		return treeFileSize(e.First, e.next())
+	}
+	return e.Packed + treeFileSize(e.First, e.next())
+}
+
+// entryOf returns the index of the entry that holds record seq, or len(entries) if none does.
+func entryOf(entries []entry, seq uint64) int {
+	return sort.Search(len(entries), func(i int) bool { return entries[i].next() > seq })
+}
 
 // note adds the next record of the segment.
 func (e *entry) note(r *Record) {
@@ -64,77 +102,204 @@ func (e *entry) line() []byte {
 	return b
 }
 
+// manifest is a manifest file whose signature was checked. It is never modified. It does not keep
+// the file's text, which is twice as large as the entries and follows from them.
+type manifest struct {
+	sum        Hash   // SHA-256 of the file
+	key        string // the verifier key that signed it
+	entries    []entry
+	signatures []byte // the end of the file, from the empty line on
+}
+
+// lastManifest is the manifest that this process read or wrote last. A daemon reads its own ledger
+// in several places, which thus share one list of entries and do not parse it again. It is used only
+// for a file with the same hash under the same key, so it cannot be stale.
+var lastManifest atomic.Pointer[manifest]
+
+// typicalLine is slightly more than the length of an entry's line in a large ledger.
+const typicalLine = 320
+
 // manifestText returns the text that is signed.
-func manifestText(origin string, entries []entry) string {
-	var b strings.Builder
-	b.WriteString(origin + "\n" + manifestHeader + "\n")
+func manifestText(origin string, entries []entry) []byte {
+	text := make([]byte, 0, (len(entries)+2)*typicalLine)
+	text = append(text, origin+"\n"+manifestHeader+"\n"...)
 	for i := range entries {
-		b.Write(entries[i].line())
-		b.WriteByte('\n')
+		text = append(text, entries[i].line()...)
+		text = append(text, '\n')
 	}
-	return b.String()
+	return text
 }
 
-func signManifest(origin string, entries []entry, k signingKey) ([]byte, error) {
-	return note.Sign(&note.Note{Text: manifestText(origin, entries)}, k.signer(origin))
+// file returns the content of the manifest's file, or nil for a nil manifest.
+func (m *manifest) file() []byte {
+	if m == nil {
+		return nil
+	}
+	origin, _, _ := strings.Cut(m.key, "+")
+	return append(manifestText(origin, m.entries), m.signatures...)
 }
 
-// parseManifest reads a signed manifest. Its entries follow each other without a gap from record
-// 0.
-func parseManifest(signed []byte, verifier note.Verifier) ([]entry, error) {
-	text, err := openNote(manifestName, signed, verifier)
+// writeManifest signs the entries and replaces the manifest. It appends the signature itself,
+// because note.Sign would copy the text twice.
+func (l *Ledger) writeManifest(entries []entry) error {
+	origin := l.Origin()
+	key, err := l.key.verifierKey(origin)
+	if err != nil {
+		return err
+	}
+	text := manifestText(origin, entries)
+	signature, err := l.key.line(origin, text)
+	if err != nil {
+		return err
+	}
+	signatures := []byte("\n— " + origin + " " + signature + "\n")
+	text = append(text, signatures...)
+	if err := replace(l.disk, l.dir, manifestName, text, filePerm); err != nil {
+		return err
+	}
+	lastManifest.Store(&manifest{sum: sha256.Sum256(text), key: key, entries: entries, signatures: signatures})
+	return nil
+}
+
+// openManifest opens the manifest in dir, and returns nil if there is none. The writer replaces a
+// manifest and never changes one, so the open file keeps the state of this moment.
+func openManifest(dir string) (*os.File, error) {
+	path := filepath.Join(dir, manifestName)
+	if err := checkReadable(path); err != nil {
+		return nil, err
+	}
+	file, err := os.Open(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return nil, nil
+	}
+	return file, err
+}
+
+// readManifest reads an open manifest, and checks its signature with a verifier key.
+func readManifest(file *os.File, key string) (*manifest, error) {
+	hash := sha256.New()
+	size, err := io.Copy(hash, file)
 	if err != nil {
 		return nil, err
 	}
-	return parseManifestText(text, verifier.Name())
+	if m := lastManifest.Load(); m != nil && m.key == key && m.sum == Hash(hash.Sum(nil)) {
+		return m, nil
+	}
+	signed := make([]byte, size)
+	if _, err := file.ReadAt(signed, 0); err != nil {
+		return nil, err
+	}
+	m, err := parseManifest(signed, key)
+	if err != nil {
+		return nil, err
+	}
+	lastManifest.Store(m)
+	return m, nil
 }
 
-func parseManifestText(text, origin string) ([]entry, error) {
-	bad := func(expected, found string) ([]entry, error) {
-		return nil, &SignatureError{manifestName, expected, quote([]byte(found))}
+// currentManifest reads the manifest in dir, and returns nil if there is none.
+func currentManifest(dir, key string) (*manifest, error) {
+	file, err := openManifest(dir)
+	if file == nil {
+		return nil, err
 	}
-	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if lines[0] != origin {
-		return bad("the origin "+origin, lines[0])
-	}
-	if len(lines) < 2 || lines[1] != manifestHeader {
-		return bad(manifestHeader+" in the second line", text)
-	}
-	var entries []entry
-	next := uint64(0)
-	for _, line := range lines[2:] {
-		var e entry
-		// Only the canonical encoding of an entry is accepted, because parsers could disagree about
-		// any other.
-		if json.Unmarshal([]byte(line), &e) != nil || !bytes.Equal(e.line(), []byte(line)) {
-			return bad("a segment entry in canonical form", line)
-		}
-		if e.First != next || e.Records == 0 || e.next() > maxNumber || e.Bytes < 0 || e.Packed < 0 {
-			return bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
-		}
-		next = e.next()
-		entries = append(entries, e)
-	}
-	if manifestText(origin, entries) != text {
-		return bad("a newline after the last entry", text)
-	}
-	return entries, nil
+	defer file.Close()
+	return readManifest(file, key)
 }
 
-// manifestEntry returns one segment's entry of a signed manifest.
-func manifestEntry(signed []byte, key string, first uint64) (*entry, error) {
+// same reports whether two manifests, either of which may be nil, are the same file.
+func (m *manifest) same(other *manifest) bool {
+	if m == nil || other == nil {
+		return m == other
+	}
+	return m.sum == other.sum
+}
+
+// detached verifies signatures over its own text. With it, note.Open checks a manifest's signature
+// lines without the text, which it would copy.
+type detached struct {
+	note.Verifier
+	text []byte
+}
+
+func (d detached) Verify(_, signature []byte) bool { return d.Verifier.Verify(d.text, signature) }
+
+// parseManifest reads a signed manifest. Its entries follow each other without a gap from record
+// 0.
+func parseManifest(signed []byte, key string) (*manifest, error) {
 	verifier, err := note.NewVerifier(key)
 	if err != nil {
 		return nil, err
 	}
-	entries, err := parseManifest(signed, verifier)
+	end := bytes.LastIndex(signed, []byte("\n\n")) + 1
+	if end == 0 {
+		return nil, &SignatureError{manifestName, "a signed note", "no empty line before a signature"}
+	}
+	text, signatures := signed[:end], bytes.Clone(signed[end:])
+	if _, err := openNote(manifestName, append([]byte("\n"), signatures...), detached{verifier, text}); err != nil {
+		return nil, err
+	}
+	sum := sha256.Sum256(signed)
+	entries, err := parseManifestText(text, verifier.Name())
 	if err != nil {
 		return nil, err
 	}
-	for i := range entries {
-		if entries[i].First == first {
-			return &entries[i], nil
+	return &manifest{sum: sum, key: key, entries: entries, signatures: signatures}, nil
+}
+
+func parseManifestText(text []byte, origin string) ([]entry, error) {
+	bad := func(expected string, found []byte) ([]entry, error) {
+		return nil, &SignatureError{manifestName, expected, quote(found)}
+	}
+	newline := []byte("\n")
+	if first, _, _ := bytes.Cut(text, newline); string(first) != origin {
+		return bad("the origin "+origin, first)
+	}
+	lines, ok := bytes.CutPrefix(text, []byte(origin+"\n"+manifestHeader+"\n"))
+	if !ok {
+		return bad(manifestHeader+" in the second line", text)
+	}
+	entries := make([]entry, 0, bytes.Count(lines, newline))
+	next := uint64(0)
+	for line := range bytes.Lines(lines) {
+		line, ended := bytes.CutSuffix(line, newline)
+		if !ended {
+			return bad("a newline after the last entry", line)
 		}
+		var e entry
+		// Only the canonical encoding of an entry is accepted, because parsers could disagree about
+		// any other.
+		if json.Unmarshal(line, &e) != nil || !bytes.Equal(e.line(), line) {
+			return bad("a segment entry in canonical form", line)
+		}
+		follows := e.First == next && e.Records > 0 && e.Records <= maxNumber-next
+		if !follows || e.Bytes < 0 || e.Packed < 0 {
+			return bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
+		}
+		if e.collapsed() && !e.treeFits() {
+			return bad("a pruned entry with the hashes that its range needs", line)
+		}
+		next = e.next()
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+// manifestEntry returns one segment's entry of the manifest in dir.
+func manifestEntry(dir string, first uint64) (*entry, error) {
+	key, err := FolderKey(dir)
+	if err != nil {
+		return nil, err
+	}
+	m, err := currentManifest(dir, key)
+	if err != nil {
+		return nil, err
+	}
+	if m == nil {
+		return nil, missingFile(manifestName, "the list of the sealed segments")
+	}
+	if i := entryOf(m.entries, first); i < len(m.entries) && m.entries[i].First == first {
+		return &m.entries[i], nil
 	}
 	return nil, &SignatureError{manifestName, "an entry of the segment that begins with record " + segmentName(first)[:nameDigits], "none"}
 }

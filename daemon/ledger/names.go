@@ -1,10 +1,13 @@
 package ledger
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -71,57 +74,87 @@ func parseName(name string) (first uint64, suffix string, ok bool) {
 	return first, name[nameDigits:], err == nil
 }
 
-// listFiles lists the segment files in dir. It rejects a name that resembles a segment's but is
-// invalid, because a copied or renamed segment must not be silently ignored.
-func listFiles(dir string) (files, error) {
-	entries, err := os.ReadDir(dir) // os.ReadDir sorts by name, and so by sequence number
+// listFiles lists the segment files in dir, without the files of sealed segments that begin before
+// record from. It rejects a name that resembles a segment's but is invalid, because a copied or
+// renamed segment must not be silently ignored.
+func listFiles(dir string, from uint64) (files, error) {
+	d, err := os.Open(dir)
 	if err != nil {
 		return files{}, err
 	}
+	defer d.Close()
 	var found files
-	for _, entry := range entries {
-		name := entry.Name()
-		first, suffix, numbered := parseName(name)
-		if !numbered {
-			switch base, isTemp := strings.CutSuffix(name, tempSuffix); {
-			case isTemp && slices.Contains(named, base):
-				found.temps = append(found.temps, name)
-			case strings.Contains(name, segmentSuffix), strings.Contains(name, treeSuffix):
-				return files{}, misnamed(name, 0)
-			}
-			continue
-		}
-		var list *[]segment
-		switch suffix {
-		case segmentSuffix:
-			list = &found.plain
-		case packedSuffix:
-			list = &found.packed
-		case treeSuffix:
-			list = &found.trees
-		case segmentSuffix + tempSuffix, packedSuffix + tempSuffix, treeSuffix + tempSuffix:
-			found.temps = append(found.temps, name)
-			continue
-		default:
-			if !strings.HasSuffix(suffix, brokenSuffix) {
-				return files{}, misnamed(name, first)
-			}
-			continue
-		}
-		info, err := entry.Info()
-		if errors.Is(err, fs.ErrNotExist) {
-			continue // the writer removed it since the names were read
+	for {
+		names, err := d.Readdirnames(1024) // in batches, because an old ledger has 100,000 files
+		if errors.Is(err, io.EOF) {
+			break
 		}
 		if err != nil {
 			return files{}, err
 		}
-		if !info.Mode().IsRegular() {
-			return files{}, &CorruptionError{Segment: name, Seq: first, Problem: "not a file",
-				Expected: "a regular file", Found: info.Mode().Type().String()}
+		for _, name := range names {
+			if err := found.add(dir, name, from); err != nil {
+				return files{}, err
+			}
 		}
-		*list = append(*list, segment{name, first, info.Size(), suffix == packedSuffix})
 	}
+	for _, list := range []*[]segment{&found.plain, &found.packed, &found.trees} {
+		slices.SortFunc(*list, func(a, b segment) int { return cmp.Compare(a.first, b.first) })
+	}
+	slices.Sort(found.temps)
 	return found, nil
+}
+
+// add adds one file of dir to its list.
+func (f *files) add(dir, name string, from uint64) error {
+	first, suffix, numbered := parseName(name)
+	if !numbered {
+		switch base, isTemp := strings.CutSuffix(name, tempSuffix); {
+		case isTemp && slices.Contains(named, base):
+			f.temps = append(f.temps, name)
+		case strings.Contains(name, segmentSuffix), strings.Contains(name, treeSuffix):
+			return misnamed(name, 0)
+		}
+		return nil
+	}
+	var list *[]segment
+	switch suffix {
+	case segmentSuffix:
+		list = &f.plain
+	case packedSuffix:
+		list = &f.packed
+	case treeSuffix:
+		list = &f.trees
+	case segmentSuffix + tempSuffix, packedSuffix + tempSuffix, treeSuffix + tempSuffix:
+		f.temps = append(f.temps, name)
+		return nil
+	default:
+		if !strings.HasSuffix(suffix, brokenSuffix) {
+			return misnamed(name, first)
+		}
+		return nil
+	}
+	if suffix != segmentSuffix && first < from {
+		return nil
+	}
+	info, err := os.Lstat(filepath.Join(dir, name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // the writer removed it since the names were read
+	}
+	if err != nil {
+		return err
+	}
+	if !info.Mode().IsRegular() {
+		return &CorruptionError{Segment: name, Seq: first, Problem: "not a file", Expected: "a regular file", Found: info.Mode().Type().String()}
+	}
+	*list = append(*list, segment{name, first, info.Size(), suffix == packedSuffix})
+	return nil
+}
+
+// findSegment returns where in a sorted list the segment that begins with record first is or
+// belongs, and whether it is there.
+func findSegment(list []segment, first uint64) (at int, there bool) {
+	return slices.BinarySearchFunc(list, first, func(s segment, first uint64) int { return cmp.Compare(s.first, first) })
 }
 
 func misnamed(name string, first uint64) error {

@@ -44,8 +44,8 @@ type TornTail struct {
 // are left to Scrub and Verify.
 //
 // Errors: [*LockedError] if another writer has the ledger. [*CorruptionError] for corruption, or
-// for a ledger that does not agree with Options.Known; then nothing was changed on disk. Anything
-// else is a file system error.
+// for a ledger that does not agree with Options.Known; then nothing was changed on disk.
+// [*PrunedError] if Options.Known lies inside a pruned range. Anything else is a file system error.
 func Open(dir string, o Options) (*Ledger, *Recovery, error) {
 	l := &Ledger{dir: dir, disk: o.disk, segmentBytes: o.SegmentBytes, durability: o.Durability, gathers: o.Plain && o.Durability == AtSeal}
 	if l.disk == nil {
@@ -100,6 +100,12 @@ func (l *Ledger) recover(o *Options) (*Recovery, error) {
 	}
 
 	// Everything is checked. Only from here on does Open change the folder.
+	if len(f.spare) > 0 {
+		// The manifest that makes these files spare may not be durable yet.
+		if err := l.disk.syncDir(l.dir); err != nil {
+			return nil, err
+		}
+	}
 	for _, name := range f.spare {
 		if err := l.disk.remove(filepath.Join(l.dir, name)); err != nil {
 			return nil, err

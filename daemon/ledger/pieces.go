@@ -19,8 +19,9 @@ func treeFileSize(first, next uint64) int64 {
 	return (storedIndex(next) - storedIndex(first)) * tlog.HashSize
 }
 
-// hashes reads the tree's stored hashes: those of sealed segments from their tree files, the
-// later ones from memory. It reads only what is asked for, so a proof takes O(log n) reads.
+// hashes reads the tree's stored hashes: those of sealed segments from their tree files or their
+// collapsed entry, the later ones from memory. It reads only what is asked for, so a proof takes
+// O(log n) reads.
 type hashes struct {
 	dir    string
 	sealed []entry
@@ -51,6 +52,14 @@ func (h *hashes) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 		}
 		at := sort.Search(len(h.sealed), func(k int) bool { return storedIndex(h.sealed[k].next()) > index })
 		e := &h.sealed[at]
+		if e.collapsed() {
+			hash, err := h.collapsedHash(e, index)
+			if err != nil {
+				return nil, err
+			}
+			out[i] = hash
+			continue
+		}
 		if open == nil || openFirst != e.First {
 			if open != nil {
 				_ = open.Close()

@@ -40,10 +40,7 @@ func (f *folder) lines() (n int64) {
 // files returns the number of bytes that a copy of the folder takes.
 func (f *folder) files() (n int64) {
 	for i := range f.entries {
-		e := &f.entries[i]
-		if n += treeFileSize(e.First, e.next()); !e.Pruned {
-			n += e.Packed
-		}
+		n += f.entries[i].fileBytes()
 	}
 	for _, s := range f.tail {
 		n += s.size

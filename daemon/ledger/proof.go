@@ -27,10 +27,10 @@ type Proof struct {
 // is newer than the checkpoint has no proof yet. Prove needs no lock and may run concurrently with
 // the writer.
 func Prove(dir string, seq uint64) (*Proof, error) {
-	f, err := openFolder(dir)
-	if err != nil {
-		return nil, err
-	}
+	return readFolder(dir, func(f *folder) (*Proof, error) { return f.prove(seq) })
+}
+
+func (f *folder) prove(seq uint64) (*Proof, error) {
 	if f.checkpoint == nil {
 		return nil, errNoCheckpoint("prove")
 	}

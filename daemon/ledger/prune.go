@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 )
 
@@ -27,8 +28,9 @@ type Pruned struct {
 	Bytes    int64  `json:"bytes"` // disk space that the files used
 }
 
-// Prune deletes the sealed segments that o permits. Their part of the tree stays, so roots and
-// proofs of the kept records still work. The signed manifest records which segments were deleted.
+// Prune deletes the sealed segments that o permits, with their tree files. Each run of deleted
+// segments becomes one entry of the signed manifest, which keeps the hashes that roots and proofs of
+// the other records need.
 //
 // Prune always keeps what startup needs: the segments from the newest sealed snapshot on, and those
 // of the boot records that belong to it. Without a sealed snapshot it keeps all. It checks each
@@ -39,12 +41,12 @@ type Pruned struct {
 // [*CorruptionError] for corruption, and ctx's error. After a file system error, files of deleted
 // segments may remain until the next Open.
 func (l *Ledger) Prune(ctx context.Context, o PruneOptions) (Pruned, error) {
+	l.pruning.Lock()
+	defer l.pruning.Unlock()
 	if err := l.anchored(o.Anchor); err != nil {
 		return Pruned{}, err
 	}
-	l.state.Lock()
-	f := &folder{dir: l.dir, entries: l.entries}
-	l.state.Unlock()
+	f := l.sealed()
 	gone := prunable(f.entries, o.Anchor.Size, o.BeforeMS)
 	slow := slowly(ctx, o.BytesPerSecond)
 	for _, i := range gone {
@@ -52,10 +54,10 @@ func (l *Ledger) Prune(ctx context.Context, o PruneOptions) (Pruned, error) {
 			return Pruned{}, err
 		}
 	}
-	if err := ctx.Err(); err != nil {
+	if err := ctx.Err(); err != nil || len(gone) == 0 {
 		return Pruned{}, err
 	}
-	return l.prune(gone)
+	return l.prune(gone, o.Anchor)
 }
 
 // anchored checks that the ledger is consistent with the anchor.
@@ -93,7 +95,9 @@ func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 	}
 	for i := range entries[:snapshot] {
 		e := &entries[i]
-		if !e.Pruned && i != boot && i != underSnapshot && e.next() <= before && e.ToMS < beforeMS {
+		needed := i == boot || i == underSnapshot
+		expired := e.next() <= before && e.ToMS < beforeMS
+		if expired && !needed && !e.collapsed() {
 			gone = append(gone, i)
 		}
 	}
@@ -102,37 +106,65 @@ func prunable(entries []entry, before uint64, beforeMS int64) (gone []int) {
 
 // prune deletes the segments at these indexes. The manifest is updated durably before any file is
 // removed.
-func (l *Ledger) prune(places []int) (done Pruned, err error) {
-	l.pruning.Lock()
-	defer l.pruning.Unlock()
-	l.state.Lock()
-	entries := append([]entry(nil), l.entries...) // a copy: l.entries may have grown, but the indexes are the same
-	l.state.Unlock()
-	var gone []uint64
-	for _, i := range places {
-		e := &entries[i]
-		if e.Pruned {
-			continue
-		}
-		e.Pruned = true
-		gone = append(gone, e.First)
-		done.Segments++
-		done.Records += e.Records
-		done.Bytes += e.Packed
+func (l *Ledger) prune(places []int, anchor Checkpoint) (done Pruned, err error) {
+	l.manifest.Lock()
+	defer l.manifest.Unlock()
+	h, err := l.tree(anchor.Size)
+	if err != nil {
+		return Pruned{}, err
 	}
-	if len(gone) == 0 {
-		return done, nil
+	entries, err := h.without(places, anchor)
+	if err != nil {
+		return Pruned{}, err
 	}
 	if err := l.writeManifest(entries); err != nil {
 		return Pruned{}, err
 	}
+	l.treeFiles.Lock()
 	l.state.Lock()
 	l.entries = entries
 	l.state.Unlock()
-	for _, first := range gone {
-		err = errors.Join(err, removeIfThere(l.disk, filepath.Join(l.dir, packedName(first))))
+	l.treeFiles.Unlock()
+	for _, i := range places {
+		e := &h.sealed[i]
+		done.Bytes += e.fileBytes()
+		if !e.Pruned {
+			done.Segments++
+			done.Records += e.Records
+		}
+		for _, name := range e.fileNames() {
+			err = errors.Join(err, removeIfThere(l.disk, filepath.Join(l.dir, name)))
+		}
 	}
 	return done, err
+}
+
+// without returns the entries that remain when the segments at these ascending indexes are deleted.
+// Deleted segments collapse with each other and with the collapsed entries next to them.
+func (h *hashes) without(places []int, anchor Checkpoint) ([]entry, error) {
+	gone := func(i int) bool {
+		_, now := slices.BinarySearch(places, i)
+		before := h.sealed[i].collapsed() && h.sealed[i].next() <= anchor.Size
+		return now || before
+	}
+	var entries []entry
+	for i := 0; i < len(h.sealed); {
+		if !gone(i) {
+			entries = append(entries, h.sealed[i])
+			i++
+			continue
+		}
+		first := i
+		for i < len(h.sealed) && gone(i) {
+			i++
+		}
+		e, err := h.collapse(h.sealed[first:i], anchor)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
 }
 
 // slowly returns a function that a reader calls with the number of bytes it has read. The function

@@ -79,6 +79,9 @@ func TestPrunedRecordsAreGoneAndProofsGoOn(t *testing.T) {
 func sealedOf(words string) (entries []entry) {
 	for i, word := range strings.Fields(words) {
 		e := entry{First: uint64(i) * 10, Records: 10, FromMS: int64(i) * 1000, ToMS: int64(i)*1000 + 999, Pruned: strings.Contains(word, "x")}
+		if e.Pruned {
+			e.Tree = &prunedTree{}
+		}
 		for at, kind := range word {
 			seq := e.First + uint64(at)
 			switch kind {

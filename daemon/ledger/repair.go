@@ -86,15 +86,7 @@ func (r *Repaired) remakeTree(dir string, first uint64, why error) error {
 
 func (r *Repaired) fetchSegment(dir, backup string, first uint64, why error) error {
 	name := packedName(first)
-	f, err := os.ReadFile(filepath.Join(dir, manifestName))
-	if err != nil {
-		return errors.Join(why, err)
-	}
-	public, err := FolderKey(dir)
-	if err != nil {
-		return err
-	}
-	e, err := manifestEntry(f, public, first)
+	e, err := manifestEntry(dir, first)
 	if err != nil {
 		return errors.Join(why, err)
 	}

@@ -61,7 +61,7 @@ func rotateKey(dir string, d disk) (before, after string, err error) {
 	}
 	steps := []replacement{{nextKeyName, next.text(), keyPerm}, {rotationName, rotation, filePerm}, {checkpointName, checkpoint, filePerm}}
 	if f.manifest != nil {
-		manifest, err := both(manifestText(origin, f.entries))
+		manifest, err := both(string(manifestText(origin, f.entries)))
 		if err != nil {
 			return "", "", err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"os"
 )
 
@@ -15,7 +16,7 @@ type PrunedError struct {
 
 // Error returns the range of the missing records.
 func (e *PrunedError) Error() string {
-	return fmt.Sprintf("records %d to %d were pruned: only their hashes remain", e.From, e.To-1)
+	return fmt.Sprintf("records %d to %d were pruned", e.From, e.To-1)
 }
 
 // Scan returns the records of the ledger in dir from sequence number from on, in order. It checks
@@ -27,7 +28,7 @@ func (e *PrunedError) Error() string {
 // records are copies and stay valid.
 func Scan(dir string, from uint64) iter.Seq2[*Record, error] {
 	return func(yield func(*Record, error) bool) {
-		f, err := openFolder(dir)
+		f, err := openFolderFrom(dir, from)
 		if err == nil {
 			err = f.scan(from, func(r *Record) error {
 				kept := *r
@@ -48,29 +49,28 @@ func Scan(dir string, from uint64) iter.Seq2[*Record, error] {
 // during the call.
 func (f *folder) scan(from uint64, visit func(*Record) error) error {
 	c := chain{}
-	var segments []segment
-	for i := range f.entries {
+	i := entryOf(f.entries, from)
+	if i > 0 {
+		before := &f.entries[i-1]
+		c = chain{next: before.next(), leaf: before.Leaf, epoch: before.Epoch}
+	}
+	for ; i < len(f.entries); i++ {
 		e := &f.entries[i]
-		switch {
-		case e.next() <= from:
-			c = chain{next: e.next(), leaf: e.Leaf, epoch: e.Epoch}
-		case e.Pruned:
-			if err := f.scanSegments(segments, &c, from, visit); err != nil {
-				return err
-			}
+		if e.Pruned {
 			return f.gap(i, from)
-		default:
-			segments = append(segments, segment{packedName(e.First), e.First, e.Packed, true})
+		}
+		if err := f.scanSegments([]segment{{packedName(e.First), e.First, e.Packed, true}}, &c, from, visit); err != nil {
+			return err
 		}
 	}
 	tail := f.tail
-	for len(tail) > 1 && len(segments) == 0 && tail[1].first <= from {
+	for len(tail) > 1 && tail[1].first <= from {
 		tail = tail[1:]
 	}
-	if len(segments) == 0 && len(tail) > 0 && tail[0].first != c.next && tail[0].first <= from && tail[0].first > f.sealedEnd() {
+	if len(tail) > 0 && tail[0].first != c.next && tail[0].first <= from && tail[0].first > f.sealedEnd() {
 		c = chain{next: tail[0].first, free: true}
 	}
-	return f.scanSegments(append(segments, tail...), &c, from, visit)
+	return f.scanSegments(tail, &c, from, visit)
 }
 
 // gap returns the error of a scan from sequence number from on that has reached the pruned
@@ -83,31 +83,6 @@ func (f *folder) gap(i int, from uint64) *PrunedError {
 	return gone
 }
 
-// prunedSince rechecks a segment whose file has disappeared. It returns the manifest's entry if the
-// segment was pruned, and nil if not.
-func prunedSince(dir string, first uint64) (*entry, error) {
-	f, err := openFolder(dir)
-	if err != nil {
-		return nil, err
-	}
-	i, pruned := f.pruned(first)
-	if !pruned {
-		return nil, nil
-	}
-	return &f.entries[i], nil
-}
-
-// pruned returns the index of the sealed segment that begins with record first, and whether it is
-// pruned.
-func (f *folder) pruned(first uint64) (at int, pruned bool) {
-	for i := range f.entries {
-		if f.entries[i].First == first {
-			return i, f.entries[i].Pruned
-		}
-	}
-	return 0, false
-}
-
 func (f *folder) scanSegments(segments []segment, c *chain, from uint64, visit func(*Record) error) error {
 	_, err := readAll(f.dir, segments, c, func(r *Record) error {
 		if r.Seq < from {
@@ -117,12 +92,12 @@ func (f *folder) scanSegments(segments []segment, c *chain, from uint64, visit f
 	})
 	if errors.Is(err, os.ErrNotExist) {
 		// The writer may have pruned the next segment since the folder was listed.
-		now, again := openFolder(f.dir)
+		now, again := openFolderFrom(f.dir, c.next)
 		if again != nil {
 			return errors.Join(err, again)
 		}
-		if i, pruned := now.pruned(c.next); pruned {
-			return now.gap(i, from)
+		if i := entryOf(now.entries, c.next); i < len(now.entries) && now.entries[i].Pruned {
+			return now.gap(i, max(from, c.next))
 		}
 	}
 	return err
@@ -159,7 +134,7 @@ func Bytes(dir string) (int64, error) {
 // LastSegment returns the sequence number of the first record in the newest segment of the ledger
 // in dir. A reader of the newest records begins there.
 func LastSegment(dir string) (uint64, error) {
-	f, err := openFolder(dir)
+	f, err := openFolderFrom(dir, math.MaxUint64)
 	if err != nil {
 		return 0, err
 	}

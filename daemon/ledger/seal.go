@@ -9,6 +9,7 @@ import (
 	"math/bits"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
@@ -157,10 +158,10 @@ func (l *Ledger) seal(s segment) error {
 	if err := replace(l.disk, l.dir, packedName(s.first), packed, sealedPerm); err != nil {
 		return err
 	}
-	l.pruning.Lock()
-	defer l.pruning.Unlock()
+	l.manifest.Lock()
+	defer l.manifest.Unlock()
 	l.state.Lock()
-	entries := append(l.entries[:len(l.entries):len(l.entries)], e)
+	entries := slices.Concat(l.entries, []entry{e})
 	l.state.Unlock()
 	if err := l.writeManifest(entries); err != nil {
 		return err
@@ -217,14 +218,6 @@ func hashBytes(hashes []tlog.Hash) []byte {
 		out = append(out, h[:]...)
 	}
 	return out
-}
-
-func (l *Ledger) writeManifest(entries []entry) error {
-	signed, err := signManifest(l.Origin(), entries, l.key)
-	if err != nil {
-		return err
-	}
-	return replace(l.disk, l.dir, manifestName, signed, filePerm)
 }
 
 // unpacksTo checks that a compressed segment gives the same lines, before the plain segment is

@@ -121,7 +121,7 @@ func TestAMissingTreeFileIsMadeAgain(t *testing.T) {
 
 func mustList(t testing.TB, dir string) files {
 	t.Helper()
-	found, err := listFiles(dir)
+	found, err := listFiles(dir, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

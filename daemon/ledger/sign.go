@@ -138,6 +138,8 @@ func (l *Ledger) makeKey() error {
 // ProveInclusion returns the RFC 6962 audit path of record seq in the tree of the first size
 // records.
 func (l *Ledger) ProveInclusion(seq, size uint64) ([]Hash, error) {
+	l.treeFiles.RLock()
+	defer l.treeFiles.RUnlock()
 	h, err := l.tree(size)
 	if err != nil {
 		return nil, err
@@ -152,6 +154,8 @@ func (l *Ledger) ProveInclusion(seq, size uint64) ([]Hash, error) {
 // ProveConsistency returns the RFC 6962 proof that the tree of the first size records extends the
 // tree of the first old ones. The proof is empty if old is 0 or equals size.
 func (l *Ledger) ProveConsistency(old, size uint64) ([]Hash, error) {
+	l.treeFiles.RLock()
+	defer l.treeFiles.RUnlock()
 	h, err := l.tree(size)
 	if err != nil || old == 0 || old == size {
 		return nil, err

@@ -124,10 +124,10 @@ func FuzzManifest(f *testing.F) {
 		f.Fatal(err)
 	}
 	origin := found.checkpoint.Origin
-	f.Add(manifestText(origin, found.entries))
+	f.Add(string(manifestText(origin, found.entries)))
 	f.Fuzz(func(t *testing.T, text string) {
-		entries, err := parseManifestText(text, origin)
-		if err == nil && manifestText(origin, entries) != text {
+		entries, err := parseManifestText([]byte(text), origin)
+		if err == nil && string(manifestText(origin, entries)) != text {
 			t.Fatalf("%q is read as %q", text, manifestText(origin, entries))
 		}
 	})

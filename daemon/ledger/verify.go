@@ -42,12 +42,12 @@ type VerifyResult struct {
 	Key        string          `json:"key,omitempty"`        // the verifier key that the signatures were checked with
 	Checkpoint *Checkpoint     `json:"checkpoint,omitempty"` // the folder's checkpoint, nil if it has none
 	Unsigned   uint64          `json:"unsigned"`             // number of records, at the end, that no verified signature covers
-	Segments   int             `json:"segments"`             // number of segments
+	Segments   int             `json:"segments"`             // number of segments; a pruned range counts as one
 	Sealed     int             `json:"sealed"`               // number of compressed segments
 	Bytes      int64           `json:"bytes"`                // bytes of the records that were read, LFs included
 	ByKind     map[Kind]uint64 `json:"byKind"`               // number of records that were read, by kind
 	From       uint64          `json:"from"`                 // the first record that was read; not 0 with SinceMS
-	Pruned     uint64          `json:"pruned"`               // records deleted by retention; their hashes are in the tree
+	Pruned     uint64          `json:"pruned"`               // records deleted by retention; the root still covers them
 	TornTail   *TornTail       `json:"tornTail,omitempty"`
 }
 
@@ -56,16 +56,13 @@ type VerifyResult struct {
 // the next Open truncates it; the result reports it, and the number of pruned records.
 //
 // Errors: [*CorruptionError] for corruption, [*SignatureError] for a given checkpoint or key that
-// does not match, otherwise a file system error.
+// does not match, [*PrunedError] for a given head or size inside a pruned range, otherwise a file
+// system error.
 func Verify(dir string, o VerifyOptions) (VerifyResult, error) {
 	if o.Size != 0 && o.Known.Size > o.Size {
 		return VerifyResult{}, fmt.Errorf("verify: Size: expected 0 or at least the known head's size %d, found %d", o.Known.Size, o.Size)
 	}
-	f, err := openFolder(dir)
-	if err != nil {
-		return VerifyResult{}, err
-	}
-	return f.verify(o)
+	return readFolder(dir, func(f *folder) (VerifyResult, error) { return f.verify(o) })
 }
 
 func (f *folder) verify(o VerifyOptions) (VerifyResult, error) {
@@ -195,7 +192,11 @@ func (f *folder) startAt(n int, j *joiner) error {
 	}
 	for i := range j.marks {
 		if m := &j.marks[i]; m.size > 0 && m.size <= last.next() {
-			if err := m.compareSealed(h, &j.tally.tree); err != nil {
+			err := m.compareSealed(h, &j.tally.tree)
+			if gone, pruned := errors.AsType[*PrunedError](err); pruned {
+				return errUncheckable(m.size, gone)
+			}
+			if err != nil {
 				return err
 			}
 		}
