@@ -11,12 +11,12 @@ have its origin and a checkpoint that it signed. Without KEY the folder's own le
 corruption but not substitution of the whole folder.
 
 The format is specified in daemon/ledger/doc.go. This script omits only the limits on a body: 256 members, 64 levels,
-names without escapes. For pruned records, only the hashes are checked; the signed manifest, or an export's first
-bundle, shows which were pruned. Sealed segments are decompressed with Python's zstd module (3.14 and later) or the
+names without escapes. For pruned records, only the remaining hashes are checked; the signed manifest, or an export's
+first bundle, shows which were pruned. Sealed segments are decompressed with Python's zstd module (3.14 and later) or the
 zstd program.
 Exit code: 0 verified, 1 verification failed, 2 inconclusive.
 """
-import base64, hashlib, json, os, re, subprocess, sys
+import base64, functools, hashlib, json, os, re, subprocess, sys
 
 HEADER = re.compile(
     rb'\{"v":1,"seq":(0|[1-9][0-9]*),"prev":"([0-9a-f]{64})","kind":"(boot|tick|step|outcome|command|snapshot|shutdown)",'
@@ -105,10 +105,10 @@ def check_record(line, seq, head, epoch, where):
 
 # ---- the tree ----
 
-def push(edge, leaf):
-    """Add a leaf to edge: the roots of the perfect subtrees so far, largest first, as (records, hash). Returns the hashes
-    that the leaf completes, itself first: what a tree file holds."""
-    edge.append((1, leaf))
+def push(edge, leaf, records=1):
+    """Add a leaf, or the root of a subtree of that many records, to edge: the roots of the perfect subtrees so far, largest
+    first, as (records, hash). Returns the hashes that it completes, itself first: what a tree file holds."""
+    edge.append((records, leaf))
     made = [leaf]
     while len(edge) > 1 and edge[-1][0] == edge[-2][0]:
         (n, right), (_, left) = edge.pop(), edge.pop()
@@ -247,9 +247,25 @@ def segments(folder, key, known):
             yield name[:20], lines_of(f), None
 
 
+def collapsed(e, edge, founder):
+    """Take the subtrees of a pruned range from its entry. Returns the leaf hashes of its last record and of the newest
+    founding record."""
+    seq, end = e["first"], e["first"] + e["records"]
+    for subtree in e["tree"]["subtrees"]:
+        records = 1
+        while seq % (256 * records) == 0 and seq + 256 * records <= end:
+            records *= 256
+        push(edge, bytes.fromhex(subtree), records)
+        seq += records
+    expect(seq == end, "manifest", "subtrees of a pruned range", f"records up to {end}", seq)
+    return bytes.fromhex(e["leaf"]), bytes.fromhex(e["tree"]["founder_leaf"]) if "founder" in e else founder
+
+
 def pruned(folder, e, edge, founder):
-    """Take the leaf hashes of a pruned segment from its tree file, which holds with each what it completes. Returns the last
-    one, and that of the newest founding record."""
+    """Take the hashes of pruned records from their entry, or else from the tree file, which holds with each leaf hash what it
+    completes. Returns the last leaf hash, and that of the newest founding record."""
+    if "tree" in e:
+        return collapsed(e, edge, founder)
     name = f"{e['first']:020d}.tree"
     stored, at = read(folder, name), 0
     leaf = b""
@@ -330,6 +346,7 @@ def verify_ledger(folder, key, trusted, size=None):
 
 # ---- an export: C2SP tlog-tiles ----
 
+@functools.lru_cache(maxsize=16)
 def tile(folder, level, n, width):
     """The content of a tile or a bundle of entries, None where there is none. Its number is in groups of three digits."""
     path = f"{n % 1000:03d}"
@@ -340,42 +357,45 @@ def tile(folder, level, n, width):
     return read(path) if os.path.exists(path) else None
 
 
+def tile_hash(folder, size, level, seq):
+    """The hash above record seq in the tiles of a level, None where there is no such tile."""
+    n, i = divmod(seq >> 8 * level, 256)
+    width = min(256, (size >> 8 * level) - 256 * n)
+    hashes = tile(folder, level, n, width)
+    expect(hashes is None or len(hashes) == 32 * width, f"tile {n} of level {level}", "hashes", width, hashes and len(hashes) / 32)
+    return hashes and hashes[32 * i:32 * i + 32]
+
+
 def verify_export(folder, key):
+    tile.cache_clear()
     size, known_root = checkpoint(folder, key)
     expect(size > 0, folder, "checkpoint", "one", "none")
-    head, epoch, edge, above, begun, gone = bytes(32), 0, [], [], False, 0
-    for n in range(0, size, 256):
-        width = min(256, size - n)
-        where = f"tile {n // 256}"
-        hashes, bundle, at, part = tile(folder, 0, n // 256, width), tile(folder, "entries", n // 256, width), 0, []
-        expect(hashes is not None and len(hashes) == 32 * width, where, "hashes", width, hashes and len(hashes) / 32)
-        expect(bundle is not None or not begun, where, "entries", "a bundle, as before it", "none")
-        begun, gone = bundle is not None, gone if bundle is not None else n + width
-        for i in range(width):
-            leaf = hashes[32 * i:32 * i + 32]
-            if begun:
-                line = bundle[at + 2:at + 2 + int.from_bytes(bundle[at:at + 2], "big")]
-                found, epoch = check_record(line, n + i, head, epoch, where)
-                expect(found == leaf, f"{where}, record {n + i}", "leaf hash", found.hex(), leaf.hex())
-                at += 2 + len(line)
-            head = leaf
-            push(edge, leaf)
-            push(part, leaf)
-        expect(not begun or at == len(bundle), where, "entries", f"{at} bytes", bundle and len(bundle))
-        above += [root(part)] if width == 256 else []
-    level = 1
-    while above:  # a level's hashes are the roots of the whole tiles below
-        part, tops = above, []
-        for n in range(0, len(part), 256):
-            group = part[n:n + 256]
-            expect(tile(folder, level, n // 256, len(group)) == b"".join(group), f"tile {n // 256} of level {level}", "hashes",
-                "the roots of the tiles below", "others")
-            if len(group) == 256:
-                top = []
-                for h in group:
-                    push(top, h)
-                tops.append(root(top))
-        above, level = tops, level + 1
+    seq, head, epoch, edge, bundle, at, gone = 0, bytes(32), 0, [], None, 0, 0
+    while seq < size:
+        where = f"tile {seq // 256}"
+        if seq % 256 == 0:
+            begun, bundle, at = bundle is not None, tile(folder, "entries", seq // 256, min(256, size - seq)), 0
+            expect(bundle is not None or not begun, where, "entries", "a bundle, as before it", "none")
+        level = 0
+        while not (subtree := tile_hash(folder, size, level, seq)):  # a pruned range has only the tiles further up
+            level += 1
+            expect(bundle is None and seq % 256**level == 0 and seq + 256**level <= size, where, "hashes", "a tile", "none")
+        if bundle is not None:
+            line = bundle[at + 2:at + 2 + int.from_bytes(bundle[at:at + 2], "big")]
+            header = HEADER.match(line)
+            if head is None and header:  # the leaf hash before it was pruned
+                head = bytes.fromhex(header[2].decode())
+            found, epoch = check_record(line, seq, head, epoch, where)
+            expect(found == subtree, f"{where}, record {seq}", "leaf hash", found.hex(), subtree.hex())
+            at += 2 + len(line)
+        for above, made in enumerate(push(edge, subtree, 256**level)[8::8], level + 1):  # the roots of the whole tiles below
+            expect(tile_hash(folder, size, above, seq) == made, f"{where}, level {above}", "hash", made.hex(), "another")
+        seq, head = seq + 256**level, subtree if level == 0 else None
+        if bundle is None:
+            gone = seq
+        elif seq % 256 == 0 or seq == size:
+            expect(at == len(bundle), where, "entries", f"{at} bytes", len(bundle))
+    expect(head, folder, "hashes", "the last record's leaf hash", "none")
     expect(root(edge) == known_root, "checkpoint", "root", root(edge).hex(), known_root.hex())
     if gone:
         print(f"pruned: records 0 to {gone - 1} are not in the export: their hashes are checked", file=sys.stderr)

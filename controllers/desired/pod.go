@@ -152,7 +152,7 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 			fieldEnv("NODE_NAME", "spec.nodeName"),
 			applycore.EnvVar().WithName("LEASE_NAME").WithValue(ChildName(td.Name))).
 		WithPorts(containerPort(portName, HTTPPort)).
-		WithResources(resources(&td.Spec)).
+		WithResources(requirements(resources(&td.Spec))).
 		WithSecurityContext(restricted()).
 		WithReadinessProbe(probe("/readyz", 2, 2)).
 		WithVolumeMounts(
@@ -162,6 +162,9 @@ func container(td *v1alpha1.TauDaemon, settings *Settings, secrets secretKeys, i
 	// /livez responds even while the daemon is halted or verifying a long ledger, so these probes fail
 	// only if the process hangs.
 	ac.WithStartupProbe(probe("/livez", 1, 120)).WithLivenessProbe(probe("/livez", 10, 6))
+	if limit := goMemoryLimit(&td.Spec); limit > 0 {
+		ac.WithEnv(applycore.EnvVar().WithName("GOMEMLIMIT").WithValue(strconv.FormatInt(limit>>20, 10) + "MiB"))
+	}
 	if hasInbox(td) {
 		ac.WithPorts(containerPort(inboxPortName, inboxPort))
 	}
@@ -255,7 +258,7 @@ const (
 
 // resources returns the spec's resources, or small defaults plus an allowance for the Tau binary.
 // There is no CPU limit, because throttling would stretch a tick past its deadline.
-func resources(s *v1alpha1.TauDaemonSpec) *applycore.ResourceRequirementsApplyConfiguration {
+func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
 	r := s.Pod.Resources
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {
 		request, limit := binaryMemory(s.Engine.Tau)
@@ -270,7 +273,18 @@ func resources(s *v1alpha1.TauDaemonSpec) *applycore.ResourceRequirementsApplyCo
 		}
 		r.Limits = corev1.ResourceList{corev1.ResourceMemory: *resource.NewQuantity(ownMemoryAtMost+limit, resource.BinarySI)}
 	}
-	return requirements(r)
+	return r
+}
+
+// goMemoryLimit returns the daemon's GOMEMLIMIT in bytes, or 0 if its container has no memory limit.
+// It is half of what the Tau binary's processes leave of that limit. The other half is for a command
+// that kubectl exec runs in the container, such as taud why, which inherits the variable. If the
+// user's limit is too low for the binary's allowance, taud still counts on its default.
+func goMemoryLimit(s *v1alpha1.TauDaemonSpec) int64 {
+	limits := resources(s).Limits
+	total := limits.Memory().Value()
+	_, binary := binaryMemory(s.Engine.Tau)
+	return max(total-binary, min(total, ownMemoryAtMost)) / 2
 }
 
 func requirements(r corev1.ResourceRequirements) *applycore.ResourceRequirementsApplyConfiguration {

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -9,13 +10,17 @@ import (
 )
 
 // Attest signs the ledger head in a report, and adds a consistency proof from ledger size from. It
-// adds no proof if from is 0 or exceeds the ledger's size. It never signs the head of a different
-// ledger. It is used as lease.Options.Attest.
+// adds no proof if from is 0, exceeds the ledger's size or lies in a pruned range, as the size of
+// another ledger may. It never signs the head of a different ledger. It is used as
+// lease.Options.Attest.
 func Attest(l *ledger.Ledger, r *v1alpha1.Report, from int64) error {
 	if from < 0 || from > r.Ledger.Size {
 		from = 0
 	}
 	a, err := l.Attest(uint64(max(r.Ledger.Size, 0)), uint64(from))
+	if errors.As(err, new(*ledger.PrunedError)) && from > 0 {
+		return Attest(l, r, 0)
+	}
 	if err != nil {
 		return err
 	}

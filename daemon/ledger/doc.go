@@ -60,7 +60,18 @@
 //	founder             the newest founding record, if there is one
 //	bytes               of the lines
 //	packed, sha256      length and hash of N.log.zst
-//	pruned              true if retention deleted N.log.zst; N.tree is kept
+//	pruned              true if retention deleted the records
+//	tree                what is kept of their hashes
+//
+// Consecutive pruned segments collapse into one line, and have no files. That line has no packed and
+// no sha256. Its tree has these members:
+//
+//	subtrees            the roots of the subtrees that cover the records, in order
+//	founder_leaf        leaf hash of the founder, if there is one
+//
+// Each subtree is the largest one of 256^k records that begins at a multiple of its size and does not
+// end after the range. A pruned line without tree is from an earlier version. It is one segment,
+// whose N.tree is kept until the next Prune collapses it.
 //
 // checkpoint is a signed note with the body of C2SP tlog-checkpoint: the origin, the size in
 // decimal, the root in base64. It covers only durable records. It is written after each snapshot
@@ -102,10 +113,17 @@
 // segment, and a ledger shorter than an externally known head.
 //
 // Retention. [Ledger.Prune] deletes sealed segments that an externally stored checkpoint covers,
-// and never those that startup needs. Their leaf hashes and their part of the tree stay. The roots
-// are therefore unchanged and every retained record can still be proven, but the content of the
-// deleted records is gone. The signed manifest attests that retention deleted them, not an
-// attacker.
+// and never those that startup needs. Of their hashes, only a number that is logarithmic in the
+// ledger's size stays. The root is unchanged, and every retained record can still be proven. So can
+// consistency with every head that does not end inside a pruned range, which includes that
+// checkpoint and all later ones. The signed manifest attests that retention deleted the records,
+// not an attacker.
+//
+// Two things can no longer be proven from the directory: that a pruned record was in the ledger,
+// and that the ledger extends a head that ends inside a pruned range. [Open] and [Verify] never
+// accept such a head unchecked; they return a [PrunedError]. Proofs and backups that were made
+// earlier stay valid. If the founding record is pruned, only the manifest's signature ties the
+// origin to the records.
 //
 // One writer. Open takes an exclusive flock on LOCK, and a second opener gets a [LockedError].
 // Readers need no lock and may run concurrently with the writer. They see a consistent prefix of

@@ -233,7 +233,7 @@ func parseManifest(signed []byte, key string) (*manifest, error) {
 	}
 	end := bytes.LastIndex(signed, []byte("\n\n")) + 1
 	if end == 0 {
-		return nil, &SignatureError{manifestName, "a signed note", "no empty line before a signature"}
+		return nil, &SignatureError{manifestName, "a signed note", "malformed note"}
 	}
 	text, signatures := signed[:end], bytes.Clone(signed[end:])
 	if _, err := openNote(manifestName, append([]byte("\n"), signatures...), detached{verifier, text}); err != nil {

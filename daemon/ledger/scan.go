@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"math"
 	"os"
 )
 
@@ -129,17 +128,4 @@ func Bytes(dir string) (int64, error) {
 		return 0, err
 	}
 	return f.lines(), nil
-}
-
-// LastSegment returns the sequence number of the first record in the newest segment of the ledger
-// in dir. A reader of the newest records begins there.
-func LastSegment(dir string) (uint64, error) {
-	f, err := openFolderFrom(dir, math.MaxUint64)
-	if err != nil {
-		return 0, err
-	}
-	if n := len(f.tail); n > 0 {
-		return f.tail[n-1].first, nil
-	}
-	return f.sealedEnd(), nil
 }

@@ -368,7 +368,7 @@ spec:
                   retention:
                     description: |-
                       retention is how long records are kept, by the daemon's clock, such as 2160h for 90 days. If
-                      absent, records are kept forever. The hashes of deleted records remain, so the rest of the
+                      absent, records are kept forever. Some hashes of deleted records remain, so the rest of the
                       ledger can still be verified and proven. Deleted records cannot be restored: take a backup
                       first. Changing it does not restart the pod.
                     maxLength: 20

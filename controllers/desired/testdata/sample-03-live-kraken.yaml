@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 4999bc9c3e1140ce7924cd1812c1646cef4743821dbcda45b8a39c0cb8123352
+    taudaemon.io/template-digest: 42c7c46de2b32b8c616bc50dd692ad39622fa472be8aa86a000f3b443548b066
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -36,6 +36,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usd-taud
+    - name: GOMEMLIMIT
+      value: 64MiB
     - name: TAUD_CONFIG
       value: /etc/taud/agent.yaml
     - name: TAUD_ADMITTED

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 25e724b51ad4d26f34a4e1d4065bb7f0bfe5d98adf99d85c43118dba95570a7e
+    taudaemon.io/template-digest: 046af43d6e59ab5413da0d4c26d0b1c0bdaec8ddb9e1abf672e17d235b12d6a8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -36,6 +36,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usdc-taud
+    - name: GOMEMLIMIT
+      value: 208MiB
     - name: TAUD_CONFIG
       value: /etc/taud/agent.yaml
     - name: TAUD_ADMITTED

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 5c1d1412820032d8db5f239b2f3b9fc4c01df09529cd92d1185e548d974386dd
+    taudaemon.io/template-digest: 17fbf08305c8bc026a5880952055972c45681036392ef6faffc079cd7b913056
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -37,6 +37,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-model-taud
+    - name: GOMEMLIMIT
+      value: 64MiB
     - name: TAUD_CONFIG
       value: /etc/taud/agent.yaml
     - name: TAUD_ADMITTED

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 7e8477880736a92676d8a488cce85cc2d76b9e33f4a455bae9bc38882c178bc8
+    taudaemon.io/template-digest: c7962525f41a968b7d4443a856a1b71a87f3c4ffc8dfe454ad746e1a41d696a8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -36,6 +36,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-alerts-taud
+    - name: GOMEMLIMIT
+      value: 64MiB
     - name: TAUD_CONFIG
       value: /etc/taud/agent.yaml
     - name: TAUD_ADMITTED

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: c348e7ed551899306205df161cefbfe71811fed046d0caf505c974348ea9340a
+    taudaemon.io/template-digest: 95a2f056c6c89177cd679c05ac1bfba3c42331a081c404946626595cb399ff8c
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -36,6 +36,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usd-taud
+    - name: GOMEMLIMIT
+      value: 64MiB
     - name: HTTPS_PROXY
       value: http://proxy.corp.example:3128
     - name: TAUD_CA_DIR

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 704f45f9204eac47e8b7ebcb9cc1bca1bbe4e4a788255b2b6b837b5b0135d141
+    taudaemon.io/template-digest: f1a022e6d607fcc95e0eaf06cda13b66f106af60a08a5f546245601493ae960a
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -36,6 +36,8 @@ spec:
           fieldPath: spec.nodeName
     - name: LEASE_NAME
       value: eth-usd-taud
+    - name: GOMEMLIMIT
+      value: 64MiB
     - name: TMPDIR
       value: /run/taud
     - name: TAUD_CONFIG

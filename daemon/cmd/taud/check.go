@@ -52,6 +52,10 @@ func checkCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			td, err := file.Unvalidated() // file.Config has validated it
+			if err != nil {
+				return err
+			}
 			for _, w := range warnings(c.Context(), s) {
 				fmt.Fprintln(c.ErrOrStderr(), "warning:", w)
 			}
@@ -60,6 +64,7 @@ func checkCommand() *cobra.Command {
 			for _, line := range meaning(c.Context(), s) {
 				p.line("%-15s %s", line[0], line[1])
 			}
+			p.line("%-15s %s", "ledger", ledgerGrowth(cfg, &td.Spec.Ledger))
 			if policy != nil {
 				p.line("%-15s %s", "risk policy", "valid, and not violated; it binds only agents in mode Live, and only in a cluster")
 			}

@@ -3,9 +3,11 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
+	"runtime/debug"
+	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -33,6 +35,8 @@ func whyCommand() *cobra.Command {
 				}
 				dir = m.LedgerDir
 			}
+			// In a pod this runs in the daemon's container, and garbage must not take the daemon's memory.
+			defer debug.SetGCPercent(debug.SetGCPercent(10))
 			rec, err := findTick(dir, tick)
 			if err != nil {
 				return err
@@ -73,48 +77,24 @@ func explainSteps(w io.Writer, dir string, from uint64) error {
 	return nil
 }
 
-// findTick returns the record of a tick, or of the last one if tick is 0.
+// findTick returns the record of a tick, or of the last one if tick is 0. Tick numbers ascend
+// through a ledger, so it does a binary search.
 func findTick(dir string, tick uint64) (*ledger.Record, error) {
-	from := uint64(0)
-	if tick == 0 {
-		var err error
-		if from, err = ledger.LastSegment(dir); err != nil {
-			return nil, err
-		}
-	}
-	for {
-		found, err := scanTick(dir, from, tick)
-		if gap := new(ledger.PrunedError); errors.As(err, &gap) {
-			from = gap.To
-			continue
-		}
-		if found != nil || err != nil {
-			return found, err
-		}
-		if from == 0 && tick == 0 {
-			return nil, fmt.Errorf("%s: expected a ledger with a tick, found none", dir)
-		}
-		if tick != 0 {
-			return nil, fmt.Errorf("--tick: expected a tick that the ledger %s has, found %d", dir, tick)
-		}
-		from = max(from, 10_000) - 10_000 // a new segment may have no tick yet
-	}
-}
-
-// scanTick looks for a tick, or for the last one if tick is 0, from record from on.
-func scanTick(dir string, from, tick uint64) (*ledger.Record, error) {
-	begins := fmt.Appendf(nil, `{"tick":%d,`, tick)
-	var found *ledger.Record
-	for rec, err := range ledger.Scan(dir, from) {
-		if err != nil {
-			return nil, err
-		}
-		if rec.Kind != ledger.KindTick || tick != 0 && !bytes.HasPrefix(rec.Body(), begins) {
-			continue
-		}
-		if found = rec; tick != 0 {
-			break
-		}
+	found, err := ledger.Newest(dir, ledger.KindTick, func(rec *ledger.Record) bool { return tick == 0 || tickNumber(rec) <= tick })
+	switch {
+	case err != nil:
+		return nil, err
+	case tick == 0 && found == nil:
+		return nil, fmt.Errorf("%s: expected a ledger with a tick, found none", dir)
+	case tick != 0 && (found == nil || tickNumber(found) != tick):
+		return nil, fmt.Errorf("--tick: expected a tick that the ledger %s has, found %d", dir, tick)
 	}
 	return found, nil
+}
+
+// tickNumber returns the number that the body of a tick record begins with, or 0 if there is none.
+func tickNumber(rec *ledger.Record) uint64 {
+	member, _, _ := bytes.Cut(rec.Body(), []byte(","))
+	n, _ := strconv.ParseUint(strings.TrimPrefix(string(member), `{"tick":`), 10, 64)
+	return n
 }

@@ -14,34 +14,20 @@ func Head(dir string) (*Replayer, error) {
 	if entries, err := os.ReadDir(dir); len(entries) == 0 && (err == nil || errors.Is(err, fs.ErrNotExist)) {
 		return &Replayer{}, nil
 	}
-	from, err := ledger.LastSegment(dir)
+	snapshot, err := ledger.Newest(dir, ledger.KindSnapshot, func(*ledger.Record) bool { return true })
 	if err != nil {
 		return nil, err
 	}
-	var found ledger.Recovery
-	if err := findSnapshot(dir, from, &found); err != nil {
-		return nil, err
+	found := ledger.Recovery{Snapshot: snapshot}
+	from := uint64(0)
+	if snapshot != nil {
+		from = snapshot.Seq
 	}
-	if found.Snapshot == nil && from > 0 {
-		if err := findSnapshot(dir, 0, &found); err != nil {
+	for rec, err := range ledger.Scan(dir, from) {
+		if err != nil {
 			return nil, err
 		}
+		found.Last = rec
 	}
 	return Recover(dir, &found)
-}
-
-// findSnapshot sets the Last and the Snapshot of found, reading from that sequence number.
-func findSnapshot(dir string, from uint64, found *ledger.Recovery) error {
-	for rec, err := range ledger.Scan(dir, from) {
-		if gap, ok := errors.AsType[*ledger.PrunedError](err); ok {
-			return findSnapshot(dir, gap.To, found)
-		}
-		if err != nil {
-			return err
-		}
-		if found.Last = rec; rec.Kind == ledger.KindSnapshot {
-			found.Snapshot = rec
-		}
-	}
-	return nil
 }
