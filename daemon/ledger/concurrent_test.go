@@ -32,7 +32,7 @@ func TestConcurrentReadersNeverRaiseAFalseAlarm(t *testing.T) {
 			}
 			b := &concurrentReaders{t: t, l: l, dir: dir, scratch: scratch}
 			readers := map[string]func() error{"verify": b.verify, "scan": b.scan, "prove": b.prove, "show": b.show, "export": b.export,
-				"backup": b.backup}
+				"backup": b.backup, "scrub": b.scrub}
 			done := make(chan struct{})
 			var running sync.WaitGroup
 			counts := map[string]*atomic.Int64{}
@@ -179,6 +179,11 @@ func (b *concurrentReaders) prove() error {
 		}
 	}
 	return nil
+}
+
+func (b *concurrentReaders) scrub() error {
+	time.Sleep(time.Millisecond) // without a sealed segment, Scrub returns at once
+	return b.l.Scrub(b.t.Context(), 1<<40)
 }
 
 func (b *concurrentReaders) show() error { return Show(io.Discard, b.dir, ShowFilter{JSON: true}) }
