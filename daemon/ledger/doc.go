@@ -113,8 +113,8 @@
 // segment, and a ledger shorter than an externally known head.
 //
 // Retention. [Ledger.Prune] deletes sealed segments that an externally stored checkpoint covers,
-// and never those that startup needs. Of their hashes, only a number that is logarithmic in the
-// ledger's size stays. The root is unchanged, and every retained record can still be proven. So can
+// and never those that startup needs. Of their hashes, only O(log n) stay, for a ledger of n
+// records. The root is unchanged, and every retained record can still be proven. So can
 // consistency with every head that does not end inside a pruned range, which includes that
 // checkpoint and all later ones. The signed manifest attests that retention deleted the records,
 // not an attacker.

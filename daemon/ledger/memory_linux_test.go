@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"strconv"
 	"testing"
 
@@ -106,6 +107,7 @@ func openAndSeal(t *testing.T, dir string) {
 
 // searchOldTick does what taud why --tick does.
 func searchOldTick(t *testing.T, dir string) {
+	debug.SetGCPercent(10)
 	const seq = 31_337
 	compared := 0
 	r, err := Newest(dir, KindTick, func(r *Record) bool {
