@@ -276,10 +276,10 @@ func resources(s *v1alpha1.TauDaemonSpec) corev1.ResourceRequirements {
 	return r
 }
 
-// goMemoryLimit returns the daemon's GOMEMLIMIT in bytes, or 0 if its container has no memory limit.
-// It is half of what the Tau binary's processes leave of that limit. The other half is for a command
-// that kubectl exec runs in the container, such as taud why, which inherits the variable. If the
-// user's limit is too low for the binary's allowance, taud still counts on its default.
+// goMemoryLimit returns the daemon's GOMEMLIMIT in bytes, or 0 if its container has no memory
+// limit. It is half of what the Tau binary's processes leave of that limit. The other half is for a
+// command that kubectl exec runs in the container, such as taud why, which inherits the variable.
+// If the user's limit is too low for the binary's allowance, taud still counts on its default.
 func goMemoryLimit(s *v1alpha1.TauDaemonSpec) int64 {
 	limits := resources(s).Limits
 	total := limits.Memory().Value()

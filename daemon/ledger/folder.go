@@ -45,8 +45,8 @@ const listAttempts = 100
 // or those of the file system.
 func openFolder(dir string) (*folder, error) { return openFolderFrom(dir, 0) }
 
-// openFolderFrom is openFolder for a reader of the records from sequence number from on. It does not
-// examine the files of the sealed segments before them.
+// openFolderFrom is openFolder for a reader of the records from sequence number from on. It does
+// not examine the files of the sealed segments before them.
 func openFolderFrom(dir string, from uint64) (*folder, error) {
 	for try := range listAttempts {
 		f, err := tryFolder(dir, from)
@@ -249,8 +249,8 @@ func (f *folder) lists(s segment) (listed, pruned bool) {
 	return e.First == s.first && !deleted, e.Pruned
 }
 
-// checkFiles checks that an entry's files are there, with the right lengths. It notes a missing tree
-// file that can be rebuilt.
+// checkFiles checks that an entry's files are there, with the right lengths. It notes a missing
+// tree file that can be rebuilt.
 func (f *folder) checkFiles(e *entry, found files) error {
 	if e.collapsed() {
 		return nil

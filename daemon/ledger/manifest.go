@@ -20,8 +20,8 @@ import (
 const manifestHeader = "ledger manifest v1"
 
 // entry is the manifest's description of one sealed segment. All of it follows from the segment's
-// records, and Verify checks that. Open relies on it for segments that it does not read. A collapsed
-// entry describes a run of pruned segments.
+// records, and Verify checks that. Open relies on it for segments that it does not read. A
+// collapsed entry describes a run of pruned segments.
 type entry struct {
 	First    uint64  `json:"first"`              // sequence number of the first record
 	Records  uint64  `json:"records"`            // number of records, at least 1
@@ -112,8 +112,8 @@ type manifest struct {
 }
 
 // lastManifest is the manifest that this process read or wrote last. A daemon reads its own ledger
-// in several places, which thus share one list of entries and do not parse it again. It is used only
-// for a file with the same hash under the same key, so it cannot be stale.
+// in several places, which thus share one list of entries and do not parse it again. It is used
+// only for a file with the same hash under the same key, so it cannot be stale.
 var lastManifest atomic.Pointer[manifest]
 
 // typicalLine is slightly more than the length of an entry's line in a large ledger.

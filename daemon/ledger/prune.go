@@ -29,8 +29,8 @@ type Pruned struct {
 }
 
 // Prune deletes the sealed segments that o permits, with their tree files. Each run of deleted
-// segments becomes one entry of the signed manifest, which keeps the hashes that roots and proofs of
-// the other records need.
+// segments becomes one entry of the signed manifest, which keeps the hashes that roots and proofs
+// of the other records need.
 //
 // Prune always keeps what startup needs: the segments from the newest sealed snapshot on, and those
 // of the boot records that belong to it. Without a sealed snapshot it keeps all. It checks each

@@ -10,8 +10,8 @@ import (
 // complete scrub, a [*CorruptionError] for the first corruption found, and ctx's error if ctx is
 // done. Call it regularly to detect bit rot in files that are otherwise never read.
 //
-// It begins at a segment that the ledger's root selects, and wraps around. So a daemon that restarts
-// more often than a scrub takes does not check the same segments each time.
+// It begins at a segment that the ledger's root selects, and wraps around. So a daemon that
+// restarts more often than a scrub takes does not check the same segments each time.
 func (l *Ledger) Scrub(ctx context.Context, bytesPerSecond int64) error {
 	f := l.sealed()
 	if len(f.entries) == 0 {

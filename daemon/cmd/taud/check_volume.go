@@ -27,8 +27,8 @@ func ledgerGrowth(c *config.Config, spec *v1alpha1.LedgerSpec) string {
 	return growth(c.Tick.Interval, spec.Retention.Value(), size.AsApproximateFloat64(), "a volume of "+size.String())
 }
 
-// growth describes how a ledger fills room bytes, which the text place names. A retention of 0 keeps
-// every record.
+// growth describes how a ledger fills room bytes, which the text place names. A retention of 0
+// keeps every record.
 func growth(interval, retention time.Duration, room float64, place string) string {
 	const day = 24 * time.Hour
 	perDay := bytesPerTick * float64(day) / float64(interval)
