@@ -248,36 +248,36 @@ func parseManifest(signed []byte, key string) (*manifest, error) {
 }
 
 func parseManifestText(text []byte, origin string) ([]entry, error) {
-	bad := func(expected string, found []byte) ([]entry, error) {
-		return nil, &SignatureError{manifestName, expected, quote(found)}
+	bad := func(expected string, found []byte) error {
+		return &SignatureError{manifestName, expected, quote(found)}
 	}
 	newline := []byte("\n")
 	if first, _, _ := bytes.Cut(text, newline); string(first) != origin {
-		return bad("the origin "+origin, first)
+		return nil, bad("the origin "+origin, first)
 	}
 	lines, ok := bytes.CutPrefix(text, []byte(origin+"\n"+manifestHeader+"\n"))
 	if !ok {
-		return bad(manifestHeader+" in the second line", text)
+		return nil, bad(manifestHeader+" in the second line", text)
 	}
 	entries := make([]entry, 0, bytes.Count(lines, newline))
 	next := uint64(0)
 	for line := range bytes.Lines(lines) {
 		line, ended := bytes.CutSuffix(line, newline)
 		if !ended {
-			return bad("a newline after the last entry", line)
+			return nil, bad("a newline after the last entry", line)
 		}
 		var e entry
 		// Only the canonical encoding of an entry is accepted, because parsers could disagree about
 		// any other.
 		if json.Unmarshal(line, &e) != nil || !bytes.Equal(e.line(), line) {
-			return bad("a segment entry in canonical form", line)
+			return nil, bad("a segment entry in canonical form", line)
 		}
 		follows := e.First == next && e.Records > 0 && e.Records <= maxNumber-next
 		if !follows || e.Bytes < 0 || e.Packed < 0 {
-			return bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
+			return nil, bad("the entry of the segment that begins with record "+segmentName(next)[:nameDigits], line)
 		}
 		if e.collapsed() && !e.treeFits() {
-			return bad("a pruned entry with the hashes that its range needs", line)
+			return nil, bad("a pruned entry with the hashes that its range needs", line)
 		}
 		next = e.next()
 		entries = append(entries, e)
