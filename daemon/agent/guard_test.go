@@ -126,7 +126,9 @@ func TestADaemonThatHaltedForItsDiskReopensItsLedgerAndSells(t *testing.T) {
 	}
 	o := localOptions(listeningOn(dir, "127.0.0.1:0"))
 	next := func(before *daemon) *daemon {
-		return &daemon{load: o.Load, level: first.level, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(), known: leaseHistory{report: before.retried}}
+		return &daemon{
+			load: o.Load, level: first.level, logQueue: logging.NewQueue(io.Discard), bootID: lease.NewBootID(), known: leaseHistory{report: before.retried},
+		}
 	}
 	path := filepath.Join(dir, "data", "ledger")
 	if err := errors.Join(os.Rename(path, path+".away"), os.WriteFile(path, nil, 0o600)); err != nil {
