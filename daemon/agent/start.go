@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -242,11 +241,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		return nil, err
 	}
 	d.keepEarlierSpecs(recovered)
-	// The engine starts before the Lease is taken, which would expire if that took long.
-	d.server.Waiting("starting the engine")
-	nine, err := engine.Start(ctx, c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
+	nine, err := engine.Start(c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {
-		return nil, cmp.Or[error](ctx.Err(), &loop.HaltError{Reason: loop.HaltEngineState, Err: err})
+		return nil, &loop.HaltError{Reason: loop.HaltEngineState, Err: err}
 	}
 	d.Specs = nine
 	// A wrong credential is detected before the wait for the Lease, which may last minutes. The

@@ -67,11 +67,7 @@ func (l *Loop) countsDown() bool {
 // candleBeat returns a channel that fires at NextTick, and one that fires when that may have
 // changed.
 func (l *Loop) candleBeat(live LiveCandles) (beat <-chan time.Time, changed <-chan struct{}) {
-	wait := l.NextTick() - l.Clock.Boot()
-	if l.waitsForEngine() {
-		wait = max(wait, time.Second)
-	}
-	return time.After(wait), live.Arrived()
+	return time.After(l.NextTick() - l.Clock.Boot()), live.Arrived()
 }
 
 // takeCandles passes the candles since the last tick to the strategy's bars, and records the new

@@ -1,7 +1,7 @@
 package loop_test
 
 import (
-	"context"
+	"cmp"
 	"log/slog"
 	"os"
 	"runtime"
@@ -9,13 +9,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/tau/process/double"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -25,9 +29,50 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// withDouble runs the agent's specs in the double of the Tau binary. orders tells the double what
-// to do, in pairs of name and value.
+// withDouble runs the agent's specs in the double of the Tau binary, from its first tick. orders
+// tells the double what to do, in pairs of name and value.
 func withDouble(r *agenttest.Agent, e config.Engine, deadline time.Duration, orders ...string) {
+	withStartingDouble(r, e, deadline, orders...)
+	start := r.Engines
+	r.Engines = func(c *config.Config, set [contract.Count]core.Spec, recovered *core.State) (*engine.Set, error) {
+		specs, err := start(c, set, recovered)
+		r.Must(err)
+		await(r, "the binary's start", specs.Adopt)
+		return specs, nil
+	}
+}
+
+// await waits for something that happens on the real clock.
+func await(r *agenttest.Agent, what string, done func() bool) {
+	r.T.Helper()
+	for begun := time.Now(); !done(); time.Sleep(10 * time.Millisecond) {
+		if time.Since(begun) > time.Minute {
+			r.T.Fatalf("not within a minute: %s; the binary's failure: %v", what, r.Loop.Specs.Failure())
+		}
+	}
+}
+
+// tickUntil is await with a tick before each look.
+func tickUntil(r *agenttest.Agent, what string, done func() bool) {
+	r.T.Helper()
+	await(r, what, func() bool {
+		r.Tick(1)
+		return done()
+	})
+}
+
+// absence returns the detail of the last tick's block EngineUnavailable, or "".
+func absence(r *agenttest.Agent) string {
+	for _, b := range r.LastTick().Obs.Blocks {
+		if b.Code == reason.EngineUnavailable {
+			return b.Detail
+		}
+	}
+	return ""
+}
+
+// withStartingDouble is withDouble as taud does it: the agent does not wait for the binary.
+func withStartingDouble(r *agenttest.Agent, e config.Engine, deadline time.Duration, orders ...string) {
 	if runtime.GOOS != "linux" {
 		r.T.Skip("the Tau binary is supported only on Linux")
 	}
@@ -37,10 +82,10 @@ func withDouble(r *agenttest.Agent, e config.Engine, deadline time.Duration, ord
 	for i := 0; i < len(orders); i += 2 {
 		r.T.Setenv(orders[i], orders[i+1])
 	}
-	e.StartDeadline, r.Time.Within = 20*time.Second, nil
+	e.StartDeadline, r.Time.Within = cmp.Or(e.StartDeadline, 20*time.Second), nil
 	r.Engines = func(c *config.Config, set [contract.Count]core.Spec, recovered *core.State) (*engine.Set, error) {
 		c.Engine, c.Paths.TauBin, c.Tick.Deadline = e, path, deadline
-		return engine.Start(context.Background(), c, set, recovered, r.T.TempDir(), slog.New(slog.DiscardHandler))
+		return engine.Start(c, set, recovered, r.T.TempDir(), slog.New(slog.DiscardHandler))
 	}
 }
 
@@ -96,9 +141,9 @@ func TestTheBinaryAndTheEmbeddedEngineGiveTheSameTicks(t *testing.T) {
 	}
 }
 
-// TestEveryTrapOfTheBinaryIsNoVerdict lets the binary fail at a tick that holds a position. The
-// tick has no verdict, the position is sold, and a quarantine begins. The agent trades again when
-// the binary is back.
+// TestEveryTrapOfTheBinaryIsNoVerdict lets the binary fail at a tick that holds a position. With
+// type Tau the position is sold, and a quarantine begins. The agent trades again when the binary is
+// back.
 func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 	faults := double.TickFaults
 	if testing.Short() {
@@ -120,14 +165,13 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 			}
 			r.Tick(1)
 			tick := lastTick(r)
-			if tick.NoVerdict == "" || len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != core.NoVerdict || !tick.Quarantine.Active {
+			if absence(r) == "" || len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != core.NoVerdict || !tick.Quarantine.Active {
 				t.Fatalf("expected a tick without verdict, found %+v", tick)
 			}
-			t.Log(tick.NoVerdict)
 			if tick.Act == nil || tick.Act.Side != core.Sell || !tick.Act.Forced || r.State().Position.Qty != 0 {
 				t.Fatalf("the position was not sold: %+v %+v", tick.Act, r.State().Position)
 			}
-			r.Until("another trade", 30, r.Holding)
+			tickUntil(r, "another trade", r.Holding)
 			r.Crash()
 			r.CheckReplay()
 		})
@@ -143,10 +187,105 @@ func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 	if q := r.State().Quarantine; q.Reason != core.EngineDisagreement || !q.Manual || r.State().Position.Qty != 0 {
 		t.Fatalf("%+v %+v", q, r.LastTick().Anomalies)
 	}
-	t.Log(r.LastTick().NoVerdict)
 	r.Tick(20)
 	if !r.State().Quarantine.Active {
 		t.Fatal("released without an acknowledgement")
+	}
+	r.Crash()
+	r.CheckReplay()
+}
+
+// The binary is wrong in its first tick, which passes while it starts.
+func TestADisagreementWhileTheBinaryCatchesUpIsManual(t *testing.T) {
+	tier.Long(t)
+	r := agenttest.New(t)
+	withStartingDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
+		"TAU_DOUBLE_START", "1s", "TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@0", "TAU_DOUBLE_ONCE", "../once")
+	r.Start()
+	tickUntil(r, "the binary's return", func() bool { return absence(r) == "" })
+	if q := r.State().Quarantine; q.Reason != core.EngineDisagreement || !q.Manual {
+		t.Errorf("want a manual quarantine for the disagreement, got %+v", q)
+	}
+	r.Crash()
+	r.CheckReplay()
+}
+
+// The position's ticks move the specs' state. A binary that had missed one would record other words
+// than the replay computes.
+func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
+	tier.Long(t)
+	r := agenttest.New(t)
+	r.Strategy = &alwaysLong{}
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	r.Crash()
+	withStartingDouble(r, config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_START", "200ms")
+	r.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionTicks = 1000 }
+	r.Start()
+	r.Tick(1)
+	if got := absence(r); got != "the Tau binary is starting" || !r.Report(v1alpha1.PhaseRunning).Healthy {
+		t.Errorf("want a healthy agent whose binary is starting, got %q", got)
+	}
+	tickUntil(r, "the binary's start", func() bool { return absence(r) == "" })
+	r.Tick(12) // beyond a snapshot
+	if got := r.Anomalies(0); len(got) > 0 || len(r.Outcomes()) != 1 || r.Loop.Status().Boot.Binary == "" {
+		t.Errorf("want one buy, no anomaly and the binary's boot record, got %d outcomes and %v", len(r.Outcomes()), got)
+	}
+	r.Crash()
+	r.CheckReplay()
+}
+
+// The double fails in the tick that would buy, or in one that holds the position.
+func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
+	tier.Long(t)
+	for order, held := range map[string]bool{"die@0": false, "hang@0": false, "die@2": true, "hang@2": true} {
+		t.Run(order, func(t *testing.T) {
+			r := agenttest.New(t)
+			r.Strategy = &alwaysLong{}
+			r.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionTicks = 1000 }
+			withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, 2*time.Second, "TAU_DOUBLE_FAULT", order)
+			r.Start()
+			t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
+			if held {
+				r.Tick(2)
+			}
+			for range 5 {
+				r.Tick(1)
+				if tick := r.LastTick(); absence(r) == "" || tick.Act != nil || r.Holding() != held {
+					t.Fatalf("want a block and no order, got %s", explain.Tick(tick))
+				}
+			}
+			report := r.Report(v1alpha1.PhaseRunning)
+			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" || !strings.Contains(report.Decision, "is not running: v35") {
+				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
+			}
+
+			t.Setenv("TAU_DOUBLE_FAULT", "")
+			tickUntil(r, "the binary's return", func() bool { return absence(r) == "" })
+			r.Tick(2)
+			if got := r.Anomalies(0); len(got) > 0 || len(r.Outcomes()) != 1 || !r.Report(v1alpha1.PhaseRunning).Healthy {
+				t.Errorf("want one buy and no anomaly, got %d outcomes and %v", len(r.Outcomes()), got)
+			}
+			r.Crash()
+			r.CheckReplay()
+		})
+	}
+}
+
+func TestWithTauAFailedStartSellsAndIsTheFirstAnomaly(t *testing.T) {
+	r := agenttest.New(t)
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	r.Crash()
+	withStartingDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute, "TAU_DOUBLE_FAULT", string(double.Crash))
+	r.Start()
+	await(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
+	for range 3 {
+		r.Tick(1)
+		got := r.Report(v1alpha1.PhaseRunning).Anomaly
+		if r.Holding() || got.Code != "NoVerdict" || !strings.Contains(got.Detail, "the binary died") || r.State().Kernel.Holding {
+			t.Fatalf("want a sale that the kernel knows of, and NoVerdict with its cause, got %s", explain.Tick(r.LastTick()))
+		}
 	}
 	r.Crash()
 	r.CheckReplay()

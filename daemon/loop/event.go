@@ -26,6 +26,8 @@ type Status struct {
 	DiskLow bool
 	// Blocks are those of the last tick.
 	Blocks []core.Block
+	// EngineFailure is why the Tau binary is not running; nil if it runs, or during its first start.
+	EngineFailure error
 	// Policy is nil without Parts.Policy.
 	Policy *PolicyStatus
 }
@@ -60,6 +62,7 @@ type Observer struct {
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
+	s.EngineFailure = l.Specs.Failure()
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}

@@ -17,7 +17,7 @@ import (
 func (l *Loop) unlock(ctx context.Context) error {
 	sale := core.Reading{MS: l.Clock.Wall().UnixMilli(), Quotes: l.due.sale}
 	l.due.sale = nil
-	if fresh, _ := core.Check(&l.boot.Params, &l.state, sale); !fresh.OK || l.Specs.Restarting() {
+	if fresh, _ := core.Check(&l.boot.Params, &l.state, sale); !fresh.OK {
 		return nil
 	}
 	return l.tick(ctx, sale)

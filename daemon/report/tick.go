@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -211,6 +212,9 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	if len(r.last.record.Anomalies) > 0 {
 		a := &r.last.record.Anomalies[0]
 		out.Anomaly = &v1alpha1.AnomalyReport{Code: string(a.Code), Detail: clip(explain.Anomaly(a))}
+	}
+	if err := status.EngineFailure; err != nil && out.Healthy { // with type Both, it is no anomaly of the tick
+		out.Healthy, out.Anomaly = false, &v1alpha1.AnomalyReport{Code: string(reason.EngineUnavailable), Detail: clip(err.Error())}
 	}
 	if n := s.Strategy.Silent; n >= strategyDownAfter && status.Boot.Params.Strategy.Kind != "inbox" { // an inbox is not polled
 		out.StrategyDown = clip(strings.TrimSuffix(fmt.Sprintf("missed %d responses in a row: %s", n, r.missed), ": "))

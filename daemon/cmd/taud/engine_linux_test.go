@@ -10,9 +10,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -30,6 +33,7 @@ type binaryAgent struct {
 	dir string
 	// flags are those of taud run and taud check.
 	flags []string
+	price atomic.Int64
 }
 
 // newBinaryAgent configures an agent whose tick deadline equals its interval. more is merged into
@@ -44,6 +48,11 @@ func newBinaryAgent(t *testing.T, runs string, intervalMS int, more string) *bin
 		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, q.Tick)
 	}))
 	t.Cleanup(long.Close)
+	a.price.Store(2000)
+	feed := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"p":"%d"}`, a.price.Load())
+	}))
+	t.Cleanup(feed.Close)
 	put(t, a.dir, "agent.yaml", configtest.Admitted(fmt.Sprintf(`engine: {type: Both, tau: {image: tau, runs: %s, path: /bin/sh}}
 tick: {interval: %dms, deadline: %[2]dms}
 economics: {tradeQuantity: "1"}
@@ -52,7 +61,7 @@ oracle: {maxAge: 1.5s, sources: [{name: feed, http: {url: %q, price: $.p}}]}
 risk: {cooldownTicks: 0}
 quarantine: {clearTicks: 2}
 logLevel: debug
-`, runs, intervalMS, long.URL, prices(t)), more))
+`, runs, intervalMS, long.URL, feed.URL), more))
 	a.install()
 	return a
 }
@@ -125,10 +134,76 @@ func atLeast(n int) func([]core.Tick) bool {
 	return func(ticks []core.Tick) bool { return len(ticks) >= n }
 }
 
+// onlyTau makes the binary's failure an anomaly.
+const onlyTau = "engine: {type: Tau}\n"
+
+// anomalous reports whether the tick's first anomaly is NoVerdict, with this cause.
+func anomalous(k core.Tick, cause string) bool {
+	return len(k.Anomalies) > 0 && k.Anomalies[0].Code == core.NoVerdict && strings.Contains(k.Anomalies[0].Detail, cause)
+}
+
+func flat(ticks []core.Tick) bool { return len(ticks) > 0 && ticks[len(ticks)-1].Position == 0 }
+
+// starting reports whether the binary's first start was still under way at this tick.
+func starting(k core.Tick) bool {
+	return slices.Contains(k.Obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: "the Tau binary is starting"})
+}
+
+// The binary may take two minutes to start, and no tick has seen that start fail.
+func TestExitsDoNotWaitForABinaryThatIsFrozenAtItsStart(t *testing.T) {
+	tier.Long(t)
+	for name, exit := range map[string]func(*binaryAgent){
+		"flatten": func(a *binaryAgent) {
+			if code, out, stderr := exited(a.t, taud(a.t, "flatten", "--data-dir", a.path("data"))); code != 0 {
+				a.t.Errorf("flatten: exit %d: %s %s", code, out, stderr)
+			}
+		},
+		"stop-loss": func(a *binaryAgent) { a.price.Store(1960) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			a := newBinaryAgent(t, "Kernel", 1000, "risk: {stopLossBps: 100}")
+			a.run("a position", holding)
+			a.flags = append(a.flags, "--tau-start-deadline", "2m")
+			once := sync.OnceFunc(func() { exit(a) })
+			ticks, log := a.run("a sale", func(ticks []core.Tick) bool {
+				if len(ticks) > 0 {
+					once()
+				}
+				return flat(ticks)
+			}, "TAU_DOUBLE_FAULT=never-start")
+			if !holding(ticks[:1]) || !starting(ticks[0]) || !starting(ticks[len(ticks)-1]) {
+				t.Errorf("want a position that is kept and then sold, all while the binary starts, got\n%s", log)
+			}
+			a.replays()
+		})
+	}
+}
+
+// On the real clock, a hung binary must not make the tick miss its deadline, which would sell.
+func TestWithBothAKilledOrHungBinaryKeepsThePosition(t *testing.T) {
+	tier.Long(t)
+	for _, fault := range []double.Fault{double.Die, double.Hang} {
+		t.Run(string(fault), func(t *testing.T) {
+			t.Parallel()
+			a := newBinaryAgent(t, "Kernel", 2000, "")
+			a.run("a position", holding)
+			failed := func(k core.Tick) bool { return len(k.Obs.Blocks) > 0 && !starting(k) }
+			ticks, log := a.run("the binary's return", func(ticks []core.Tick) bool {
+				return slices.ContainsFunc(ticks, failed) && len(ticks[len(ticks)-1].Obs.Blocks) == 0
+			}, "TAU_DOUBLE_FAULT="+string(fault)+"@2") // each process fails in its third tick
+			if slices.ContainsFunc(ticks, func(k core.Tick) bool { return !k.Healthy || k.Act != nil || k.Position == 0 }) {
+				t.Errorf("want no anomaly and no sell, got\n%s", log)
+			}
+			a.replays()
+		})
+	}
+}
+
 func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 	tier.Long(t)
 	for name, agent := range map[string]func(*testing.T) *binaryAgent{
-		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "Kernel", 1000, "") },
+		"paper": func(t *testing.T) *binaryAgent { return newBinaryAgent(t, "Kernel", 1000, onlyTau) },
 		"kraken": func(t *testing.T) *binaryAgent {
 			value := fixed.MustParse
 			exchange := krakentest.New(krakentest.Options{
@@ -139,7 +214,7 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 				[]krakentest.Level{{Price: value("2001"), Qty: value("50")}})
 			server := httptest.NewServer(exchange)
 			t.Cleanup(server.Close)
-			a := newBinaryAgent(t, "Kernel", 5000, fmt.Sprintf(krakenVenue, server.URL))
+			a := newBinaryAgent(t, "Kernel", 5000, onlyTau+fmt.Sprintf(krakenVenue, server.URL))
 			put(t, secretOf(a.dir), credential.APIKey, apiKey)
 			put(t, secretOf(a.dir), credential.PrivateKey, apiSecret)
 			put(t, secretOf(a.dir), credential.AllowedHosts, "127.0.0.1")
@@ -150,9 +225,9 @@ func TestABinaryThatAlwaysHangsTrapsNoPosition(t *testing.T) {
 			t.Parallel()
 			a := agent(t)
 			a.run("a position", holding)
-			ticks, log := a.run("three ticks", atLeast(3), "TAU_DOUBLE_FAULT=hang@0")
-			if ticks[0].Position == 0 || ticks[0].NoVerdict == "" || ticks[2].Position != 0 {
-				t.Errorf("want a position that is sold within two ticks without a verdict, got\n%s", log)
+			ticks, log := a.run("a sale", flat, "TAU_DOUBLE_FAULT=hang@0")
+			if ticks[0].Position == 0 || !anomalous(ticks[len(ticks)-1], "found none") {
+				t.Errorf("want a position that is sold for lack of a verdict, got\n%s", log)
 			}
 			a.replays()
 		})
@@ -164,7 +239,9 @@ func TestTenRestartsKeepThePosition(t *testing.T) {
 	a := newBinaryAgent(t, "Kernel", 1000, "")
 	a.run("a position", holding)
 	for restart := range 10 {
-		ticks, log := a.run("a tick", atLeast(1), "TAU_DOUBLE_START=1400ms")
+		ticks, log := a.run("a tick of the binary", func(ticks []core.Tick) bool {
+			return len(ticks) > 0 && !starting(ticks[len(ticks)-1])
+		}, "TAU_DOUBLE_START=300ms")
 		if slices.ContainsFunc(ticks, func(k core.Tick) bool { return k.Quarantine.Active || k.Act != nil || k.Position == 0 }) {
 			t.Fatalf("restart %d: want no quarantine and no sell, got\n%s", restart, log)
 		}
@@ -177,16 +254,17 @@ func TestTenRestartsKeepThePosition(t *testing.T) {
 func TestAnAgentWhoseEngineDoesNotStartSellsAndBuysNothing(t *testing.T) {
 	tier.Long(t)
 	for fault, cause := range map[double.Fault]string{
-		double.Crash: "the binary died", double.NeverStart: "not started", double.NoVersion: "not started",
+		double.Crash: "the binary died", double.NeverStart: "initial row 0", double.NoVersion: "--version",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
-			a := newBinaryAgent(t, "Kernel", 1000, "")
+			t.Parallel()
+			a := newBinaryAgent(t, "Kernel", 1000, onlyTau)
 			a.run("a position", holding)
 			if fault != double.Crash {
 				a.flags = append(a.flags, "--tau-start-deadline", "1s")
 			}
-			ticks, log := a.run("three ticks", atLeast(3), "TAU_DOUBLE_FAULT="+string(fault))
-			if ticks[0].Position == 0 || ticks[2].Position != 0 || ticks[2].Act != nil || !strings.Contains(ticks[0].NoVerdict, cause) {
+			ticks, log := a.run("a sale", flat, "TAU_DOUBLE_FAULT="+string(fault))
+			if last := ticks[len(ticks)-1]; ticks[0].Position == 0 || last.Act != nil || !anomalous(last, cause) {
 				t.Errorf("want a sell, no buy, and the cause %q, got\n%s", cause, log)
 			}
 			a.replays()
@@ -204,44 +282,33 @@ func TestAnAgentTradesOnceItsMissingBinaryIsInstalled(t *testing.T) {
 	}
 	installed := false
 	ticks, _ := a.run("a position", func(ticks []core.Tick) bool {
-		if len(ticks) > 0 && !installed {
+		if len(ticks) > 1 && !installed {
 			installed = true
 			a.install()
 		}
 		return holding(ticks)
 	})
-	if why := explain.Tick(&ticks[0]); strings.Count(why, a.path("tau")) != 1 || !ticks[0].Quarantine.Active {
-		t.Errorf("want a quarantine, and the binary named once, got %s", why)
+	if b := ticks[1].Obs.Blocks; len(b) != 1 || strings.Count(b[0].Detail, a.path("tau")) != 1 || ticks[1].Quarantine.Active {
+		t.Errorf("want no quarantine, and a block that names the binary once, got %+v", b)
 	}
 	boots := recordsOf[core.Boot](a, ledger.KindBoot)
 	if len(boots) != 2 {
 		t.Fatalf("want a second boot record when the binary runs, got %d", len(boots))
 	}
-	if before, after := boots[0], boots[1]; before.Engine != "none" || before.Binary != "" ||
+	if before, after := boots[0], boots[1]; !strings.HasPrefix(before.Engine, "embedded") || before.Binary != "" ||
 		!strings.Contains(after.Engine, double.Version) || after.Binary == "" {
-		t.Errorf("want no engine and then the binary, got %q %q and %q %q", before.Engine, before.Binary, after.Engine, after.Binary)
+		t.Errorf("want the embedded engine and then the binary, got %q %q and %q %q", before.Engine, before.Binary, after.Engine, after.Binary)
 	}
 	a.replays()
 }
 
-// The process needs longer to start than a tick may take.
-func TestOneFailedTickDoesNotFailTheNext(t *testing.T) {
-	tier.Long(t)
-	a := newBinaryAgent(t, "Kernel", 1000, "")
-	a.run("a position", holding)
-	ticks, log := a.run("two ticks", atLeast(2), "TAU_DOUBLE_START=3s", "TAU_DOUBLE_FAULT=die@0", "TAU_DOUBLE_ONCE=../once")
-	if ticks[0].NoVerdict == "" || ticks[1].NoVerdict != "" {
-		t.Errorf("want only the first tick without a verdict, got %q and %q\n%s", ticks[0].NoVerdict, ticks[1].NoVerdict, log)
-	}
-}
-
 func TestABinaryMissingFromItsImageIsReportedByTheResourcesFields(t *testing.T) {
 	tier.Long(t)
-	a := newBinaryAgent(t, "All", 1000, "")
+	a := newBinaryAgent(t, "All", 1000, onlyTau)
 	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}
-	ticks, _ := a.run("a tick", atLeast(1))
+	ticks, _ := a.run("two ticks", atLeast(2))
 	want := "spec.engine.tau.path: /bin/sh in spec.engine.tau.image: no such file"
-	if why := explain.Tick(&ticks[0]); strings.Count(why, want) != 1 {
+	if why := explain.Tick(&ticks[1]); strings.Count(why, want) != 1 {
 		t.Errorf("want %q once, got %s", want, why)
 	}
 }

@@ -4,7 +4,7 @@
 // A tick is atomic: if any verdict is missing, the engines that already stepped are rolled back. A
 // Set is not safe for concurrent use.
 //
-// A Tau binary that fails to start is not an error. The Set returns no verdicts and keeps retrying.
+// While the Tau binary is away, the embedded engine runs the specs: see launch.go.
 package engine
 
 import (
@@ -12,17 +12,17 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/tau"
-	"github.com/taudaemon/taudaemon/daemon/tau/process"
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
 // Set holds the specs of a tick in their engines, in contract order. It implements core.Specs.
 type Set struct {
-	engines  [contract.Count]tau.Engine
+	engines  engines
 	initial  core.Words
 	words    int // the number of words in all engines' snapshots
 	monitors [contract.Supporting]*contract.Binding
@@ -33,10 +33,13 @@ type Set struct {
 	ctx      context.Context
 	buffer   core.InputBuffer
 
-	// launch is set until the Tau binary has started. Meanwhile engines only hold the state.
-	launch   *launch
-	sessions []*process.Session // the processes behind engines
+	binary   *binary // nil if the specs run only in the embedded engine
+	launch   *launch // set while the binary is away
+	failures int     // of the binary, since its last verdict
 }
+
+// engines holds an engine for each spec.
+type engines = [contract.Count]tau.Engine
 
 // New returns a Set of engines given in contract order. It fails if a spec lacks a required stream.
 // The Set owns the engines, and they are closed on error too.
@@ -102,26 +105,20 @@ func Embedded(set [contract.Count]core.Spec) (*Set, error) {
 	return New(engines)
 }
 
-// Info describes the kernel's engine. Until the Tau binary has started, the engine is "none".
-func (s *Set) Info() tau.Info {
-	info := s.engines[contract.Kernel].Info()
-	if s.launch != nil {
-		info.Engine, info.Version = "none", ""
-	}
-	return info
-}
+// Info describes the engine that runs the kernel now.
+func (s *Set) Info() tau.Info { return s.engines[contract.Kernel].Info() }
 
 // Close closes all engines.
 func (s *Set) Close() error {
 	if s.launch != nil {
-		return s.launch.abandon() // s.engines are embedded, and hold nothing
+		s.launch.abandon()
 	}
 	return closeAll(s.engines)
 }
 
-func closeAll(engines [contract.Count]tau.Engine) error {
+func closeAll(all engines) error {
 	var errs []error
-	for _, e := range engines {
+	for _, e := range all {
 		if e != nil {
 			errs = append(errs, e.Close())
 		}
@@ -130,8 +127,22 @@ func closeAll(engines [contract.Count]tau.Engine) error {
 }
 
 // Restore sets the engines to the words of a state. A spec without words there starts from its
-// initial state.
+// initial state. A Set with a Tau binary accepts only the state that it already has.
 func (s *Set) Restore(words core.Words) error {
+	if s.binary == nil {
+		return s.restoreAll(words)
+	}
+	before := s.Words()
+	if err := s.restoreAll(words); err != nil {
+		return err
+	}
+	if after := s.Words(); !slices.EqualFunc(before[:], after[:], slices.Equal) {
+		return fmt.Errorf("the specs' state: expected %v, from which the Tau binary continues, found %v", before, after)
+	}
+	return nil
+}
+
+func (s *Set) restoreAll(words core.Words) error {
 	var errs []error
 	for i := range s.engines {
 		errs = append(errs, s.restore(i, words))
@@ -150,16 +161,18 @@ func (s *Set) restore(i int, words core.Words) error {
 	return s.engines[i].Restore(w)
 }
 
-// Consult runs the specs for one tick within ctx's deadline. If a verdict is missing, it rolls back
-// the engines that stepped. A rollback restarts their processes, so no spec is stepped unless all
-// are ready.
+// Consult runs the specs for one tick within ctx's deadline. If a verdict is missing, the state is
+// that of st again. If the Tau binary was running, it is then away: see [Set.Away].
 func (s *Set) Consult(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
-	if err := s.ready(ctx); err != nil {
-		return core.Verdicts{Err: err.Error()}
+	if s.binary != nil && !s.Away() {
+		return s.consultBinary(ctx, p, st, o, f)
 	}
 	s.ctx, s.stepped = ctx, [contract.Count]bool{}
 	v := core.Consult(p, st, o, f, s)
 	if v.Err == "" {
+		if s.Away() {
+			s.launch.record(&s.in, v.Words)
+		}
 		return v
 	}
 	for i, stepped := range s.stepped {

@@ -32,8 +32,8 @@
 //
 // Everything else is an error, which means no verdict. Examples are a process that exits or prints
 // "Error", a late or malformed output, and a mirror that differs. Exit codes are ignored, because
-// the binary exits with 0 after most errors. After an error the state is unchanged. The process is
-// killed, and a new one starts from that state immediately. Failed starts are retried with backoff.
+// the binary exits with 0 after most errors. After an error the state is unchanged. Nothing is
+// retried here: package engine starts the binary again.
 //
 // No error quotes what the binary prints or writes. Known messages are reported in our own words
 // (diagnose.go). An error may show a number that was valid for its stream.

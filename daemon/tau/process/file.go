@@ -26,22 +26,10 @@ var _ tau.Engine = (*File)(nil)
 
 func newFile(ctx context.Context, e *engine) (*File, error) {
 	f := &File{e}
-	var err error
-	for try := 1; try <= e.Tries; try++ {
-		if _, err = f.run(ctx, make([]uint64, len(e.info.Inputs)), time.Now().Add(e.StartDeadline)); err == nil {
-			return f, nil
-		}
-		err = fmt.Errorf("%s: start %d of %d: %w", e.info.SpecName, try, e.Tries, err)
-		e.Log.Warn("tau: start failed", "spec", e.info.SpecName, "error", err)
-		if try < e.Tries {
-			select {
-			case <-time.After(Backoff(try)):
-			case <-ctx.Done():
-				return nil, err
-			}
-		}
+	if _, err := f.run(ctx, make([]uint64, len(e.info.Inputs)), time.Now().Add(e.StartDeadline)); err != nil {
+		return nil, err
 	}
-	return nil, err
+	return f, nil
 }
 
 // Step implements tau.Engine. Options.StepDeadline covers the whole life of the process.
@@ -51,7 +39,6 @@ func (f *File) Step(ctx context.Context, in, out []uint64) error {
 	}
 	row, err := f.run(ctx, in, time.Now().Add(f.StepDeadline))
 	if err != nil {
-		f.Log.Warn("tau: no verdict", "spec", f.info.SpecName, "error", err)
 		return f.noVerdict(err)
 	}
 	copy(out, row)

@@ -21,7 +21,7 @@ func TestFileDoesNotTrustTheBinarysOutputFiles(t *testing.T) {
 		"huge file":  {"truncate -s 64M out/ostate", "expected at most"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: ProtocolFile, RunDir: t.TempDir(), Tries: 1, Guard: true}
+			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: ProtocolFile, RunDir: t.TempDir(), Guard: true}
 			script := "#!/bin/sh\n[ \"$1\" = --version ] && exec echo 1\n" + c.attack + "\n"
 			if err := os.WriteFile(o.Binary, []byte(script), 0o700); err != nil {
 				t.Fatal(err)
@@ -58,7 +58,7 @@ func TestNoErrorQuotesWhatTheBinaryPrints(t *testing.T) {
 		versioned + "echo '(Error) SECRET specification is unsat'":            "unsatisfiable",
 	} {
 		for _, protocol := range []Protocol{ProtocolSession, ProtocolFile} {
-			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: protocol, RunDir: t.TempDir(), Tries: 1, StartDeadline: time.Minute}
+			o := Options{Binary: filepath.Join(t.TempDir(), "tau"), Protocol: protocol, RunDir: t.TempDir(), StartDeadline: time.Minute}
 			if err := os.WriteFile(o.Binary, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 				t.Fatal(err)
 			}

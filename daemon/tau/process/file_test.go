@@ -83,7 +83,7 @@ func TestFileReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 
 func TestFileReportsWhyItCannotStart(t *testing.T) {
 	for fault, want := range map[double.Fault]string{
-		double.NeverStart:   "start 1 of 1: the process did not exit by",
+		double.NeverStart:   "start: the process did not exit by",
 		double.Unsat:        "the spec is unsatisfiable",
 		double.WrongInitial: "initial row 0, output ostate: expected 0, the state it was started with, found 1",
 		double.NoInitial:    "expected 2 rows, 1 initial ones and the tick's, found 1",
@@ -114,4 +114,14 @@ func TestTheContextEndsAStepOfFile(t *testing.T) {
 		t.Errorf("expected %v, found %v", context.DeadlineExceeded, err)
 	}
 	requireEmpty(t, o.RunDir)
+}
+
+func TestRelativePathsAreRelativeToTheDaemonsFolder(t *testing.T) {
+	o, src := useDouble(t, ProtocolFile), spec(t, specs.EntryAdapter)
+	dir, name := filepath.Split(o.Binary)
+	t.Chdir(dir)
+	o.Binary = name
+	start(t, specs.EntryAdapter, src, o)
+	o.Root, o.Binary = ".", "/"+name
+	start(t, specs.EntryAdapter, src, o)
 }

@@ -43,8 +43,7 @@ func useDouble(t testing.TB, protocol Protocol, orders ...string) Options {
 		name, value, _ := strings.Cut(o, "=")
 		t.Setenv(name, value)
 	}
-	return Options{Binary: path, Protocol: protocol, RunDir: t.TempDir(), StepDeadline: 20 * time.Second, StartDeadline: 20 * time.Second,
-		Tries: 1}
+	return Options{Binary: path, Protocol: protocol, RunDir: t.TempDir(), StepDeadline: 20 * time.Second, StartDeadline: 20 * time.Second}
 }
 
 func spec(t testing.TB, name string) []byte {
@@ -100,12 +99,17 @@ func start(t testing.TB, name string, src []byte, o Options) tau.Engine {
 	return e
 }
 
-// linkOf returns the process of a Session, or nil while one is starting.
-func linkOf(e tau.Engine) *link {
-	s := e.(*Session)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.link
+// linkOf returns the process of a Session.
+func linkOf(e tau.Engine) *link { return e.(*Session).link }
+
+// resume closes e, and starts another engine from its state.
+func resume(t testing.TB, e tau.Engine, src []byte, o Options) tau.Engine {
+	t.Helper()
+	o.State = e.Snapshot()
+	if err := e.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return start(t, e.Info().SpecName, src, o)
 }
 
 // randomInputs returns a row of inputs. Bits are 1 more often than 0, so that the kernel trades.

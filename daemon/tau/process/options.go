@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -27,7 +28,7 @@ const (
 // Options are the settings of the binary.
 type Options struct {
 	Binary        string        // the path of the Tau binary; inside Root, if that is set
-	Root          string        // the absolute path of a mounted image with the binary, its loader and its libraries; empty for the host's
+	Root          string        // the path of a mounted image with the binary, its loader and its libraries; empty for the host's
 	BinaryField   string        // what errors call Binary; "binary" by default
 	RootField     string        // what errors call Root; "root" by default
 	Protocol      Protocol      // ProtocolSession by default
@@ -35,8 +36,7 @@ type Options struct {
 	StepDeadline  time.Duration // from the first input of a tick to its last output; 1 s by default
 	StartDeadline time.Duration // from the start of a process to its initial rows; 10 s by default; also for --version, but at least 5 s
 	Guard         bool          // refuse to run the binary where the kernel cannot confine it
-	Tries         int           // how often New tries to start the binary; 3 by default
-	Log           *slog.Logger  // gets starts, deaths and failures; nil for none
+	Log           *slog.Logger  // nil for none
 	State         []uint64      // the snapshot to start from; the spec's initial state by default
 }
 
@@ -54,9 +54,8 @@ func (o Options) withDefaults() (Options, error) {
 	if o.RunDir == "" {
 		o.RunDir = os.TempDir()
 	}
-	if o.StepDeadline < 0 || o.StartDeadline < 0 || o.Tries < 0 {
-		return o, fmt.Errorf("step deadline, start deadline and tries must not be negative, got %v, %v and %d", o.StepDeadline,
-			o.StartDeadline, o.Tries)
+	if o.StepDeadline < 0 || o.StartDeadline < 0 {
+		return o, fmt.Errorf("step deadline and start deadline must not be negative, got %v and %v", o.StepDeadline, o.StartDeadline)
 	}
 	if o.StepDeadline == 0 {
 		o.StepDeadline = time.Second
@@ -64,16 +63,21 @@ func (o Options) withDefaults() (Options, error) {
 	if o.StartDeadline == 0 {
 		o.StartDeadline = 10 * time.Second
 	}
-	if o.Tries == 0 {
-		o.Tries = 3
-	}
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}
-	return o, nil
+	// The processes have other working directories.
+	var err error
+	if o.Root != "" {
+		o.Root, err = filepath.Abs(o.Root)
+	} else {
+		o.Binary, err = filepath.Abs(o.Binary)
+	}
+	return o, err
 }
 
-// New starts the binary on a spec. It returns when the binary is confirmed to be running.
+// New starts the binary on a spec. It makes one attempt, and returns when the binary is confirmed to
+// be running.
 //
 // For a Session that means that the initial rows are the expected ones. For a File, and for a spec
 // without initial rows, the binary must complete a first tick. That tick has only zeros as inputs
@@ -100,13 +104,13 @@ func New(ctx context.Context, name string, src []byte, o Options) (tau.Engine, e
 	if o.Protocol == ProtocolFile {
 		f, err := newFile(ctx, e)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("%s: start: %w", name, err)
 		}
 		return f, nil
 	}
 	s, err := newSession(ctx, e)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: start: %w", name, err)
 	}
 	return s, nil
 }

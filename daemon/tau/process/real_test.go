@@ -16,7 +16,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/taudaemon/taudaemon/daemon/tau"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang"
 	"github.com/taudaemon/taudaemon/daemon/tau/lang/langtest"
 	"github.com/taudaemon/taudaemon/specs"
@@ -43,7 +42,7 @@ func realBinary(t testing.TB) string {
 func useReal(t testing.TB, protocol Protocol) Options {
 	t.Helper()
 	return Options{Binary: realBinary(t), Protocol: protocol, RunDir: t.TempDir(), StepDeadline: 5 * time.Minute,
-		StartDeadline: 5 * time.Minute, Tries: 1}
+		StartDeadline: 5 * time.Minute}
 }
 
 func rounds(t testing.TB) int {
@@ -75,7 +74,7 @@ func TestRealBinaryEqualsTheEmbeddedEngineOnTheShippedSpecs(t *testing.T) {
 			t.Logf("%d ticks equal; processor time: %v to start, %v a tick, at most %v; %d MB", n, started.Round(time.Millisecond),
 				median(ticks).Round(10*time.Microsecond), slices.Max(ticks).Round(10*time.Microsecond),
 				residentBytes(t, e.link.pid)/1_000_000)
-			requireResumed(t, e, model, rng, 5)
+			sameTicks(t, resume(t, e, src, o), model, rng, 5)
 		})
 	}
 }
@@ -123,13 +122,6 @@ func residentBytes(t testing.TB, pid int) int {
 		t.Fatal(err)
 	}
 	return pages * os.Getpagesize()
-}
-
-// requireResumed ends the session's process, so that the next one starts from the saved state.
-func requireResumed(t testing.TB, e *Session, model *tau.Embedded, rng *rand.Rand, n int) {
-	t.Helper()
-	linkOf(e).fail(errStopped)
-	sameTicks(t, e, model, rng, n)
 }
 
 func TestRealBinaryGivesTheRecordedRows(t *testing.T) {
@@ -208,7 +200,15 @@ func compareRandom(t *testing.T, text string, seed uint64, o Options) (outcome s
 	got, want := make([]uint64, len(info.Outputs)), make([]uint64, len(info.Outputs))
 	for tick := range 30 {
 		if tick == 20 {
-			linkOf(e).fail(errStopped)
+			o.State = e.Snapshot()
+			later, err := New(context.Background(), "random.tau", []byte(text), o)
+			if err != nil {
+				return why(err)
+			}
+			if err := e.Close(); err != nil {
+				t.Error(err)
+			}
+			e = later
 		}
 		in := randomInputs(rng, info)
 		if err := model.Step(context.Background(), in, want); err != nil {
@@ -247,6 +247,7 @@ func TestRealBinaryThatIsKilledIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		<-l.done
+		e = resume(t, e, src, o)
 		sameTicks(t, e, model, rng, 20)
 	}
 }

@@ -1,6 +1,7 @@
 package process
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,55 +14,40 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/tau"
 )
 
-// Session keeps one process of the binary for each spec. Each tick writes a line to every input and
+// Session keeps one process of the binary for a spec. Each tick writes a line to every input and
 // reads one from every output. Session implements tau.Engine.
 //
-// A supervisor goroutine replaces the process as soon as it fails or dies, also between ticks. The
-// new one starts from the saved state. So a start may take longer than a tick, and neither Step nor
-// Restore waits for a process to end.
+// A Session does not replace a process that has failed: every later Step fails too. The caller
+// closes it, and starts another one from the state that it wants. Only Close waits for the process
+// to end.
 type Session struct {
 	*engine
-	stop    context.CancelFunc // ends the supervisor
-	stopped chan error         // the supervisor's result
-
-	mu          sync.Mutex    // guards the fields below and writes to engine.state
-	link        *link         // nil while a process is starting
-	shown       *rendering    // what the process of link got
-	changed     chan struct{} // closed and replaced when a start has ended
-	cancelStart func()        // abandons the start that is under way
-	failures    int           // failed starts and lost processes since the last verdict
-	failure     error         // why no process is running; nil during the first attempt to replace one
-	row         []uint64
+	link  *link
+	shown *rendering // what the process got
+	row   []uint64
+	end   func() error // link.end, once
 }
 
 var _ tau.Engine = (*Session)(nil)
 
 func newSession(ctx context.Context, e *engine) (*Session, error) {
-	l, shown, err := e.startTries(ctx, e.state)
+	shown, err := render(e.spec, e.info, e.state)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", e.info.SpecName, err)
+		return nil, err
 	}
-	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
-	s := &Session{
-		engine: e, stop: stop, stopped: make(chan error, 1), link: l, shown: shown, changed: make(chan struct{}), cancelStart: func() {},
-		row: make([]uint64, len(shown.outputs)),
+	l, err := e.start(ctx, shown)
+	if err != nil {
+		return nil, err
 	}
-	go func() { s.stopped <- s.supervise(ctx, l) }()
-	return s, nil
+	return &Session{engine: e, link: l, shown: shown, row: make([]uint64, len(shown.outputs)), end: sync.OnceValue(l.end)}, nil
 }
 
-// Step implements tau.Engine. Options.StepDeadline begins when the process is ready. An earlier
-// deadline of ctx takes precedence.
+// Step implements tau.Engine. It ends at Options.StepDeadline, or at an earlier deadline of ctx.
 func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 	if err := s.checkArguments(in, out); err != nil {
 		return s.noVerdict(err)
 	}
-	if err := ctx.Err(); err != nil {
-		return s.noVerdict(err)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.await(ctx); err != nil {
+	if err := cmp.Or(ctx.Err(), s.link.err()); err != nil {
 		return s.noVerdict(err)
 	}
 	if err := s.ask(ctx, in); err != nil {
@@ -70,7 +56,6 @@ func (s *Session) Step(ctx context.Context, in, out []uint64) error {
 	}
 	copy(out, s.row)
 	s.advance(out)
-	s.failures = 0
 	return nil
 }
 
@@ -111,129 +96,6 @@ func explain(l *link, err error, deadline time.Time) error {
 	return err
 }
 
-// Ready returns nil if a process waits for the next inputs. It waits for the first attempt to
-// replace a process, until ctx is done. After a failed attempt it returns that failure immediately.
-func (s *Session) Ready(ctx context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if err := s.await(ctx); err != nil {
-		return s.noVerdict(err)
-	}
-	return nil
-}
-
-// Restarting reports whether Ready would wait.
-func (s *Session) Restarting() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return !s.usable() && s.failure == nil
-}
-
-func (s *Session) usable() bool { return s.link != nil && s.link.err() == nil }
-
-// await implements Ready. The caller holds s.mu, which await releases while it waits.
-func (s *Session) await(ctx context.Context) error {
-	for !s.usable() {
-		if s.failure != nil {
-			return s.failure
-		}
-		if err := ctx.Err(); err != nil {
-			return fmt.Errorf("the process is still starting: %w", err)
-		}
-		changed := s.changed
-		s.mu.Unlock()
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-		s.mu.Lock()
-	}
-	return nil
-}
-
-// supervise keeps a process running until ctx ends, beginning with l. It returns the error of
-// ending the last one.
-func (s *Session) supervise(ctx context.Context, l *link) error {
-	for l != nil {
-		select {
-		case <-ctx.Done():
-			return l.end()
-		case <-l.failed:
-		}
-		s.mu.Lock() // waits for a Step that still uses the pipes
-		s.link = nil
-		if cause := l.err(); !errors.Is(cause, errStopped) {
-			s.Log.Warn("tau: process lost", "spec", s.info.SpecName, "pid", l.pid, "error", cause)
-			if s.failures++; s.failures > 1 { // a crash loop
-				s.setFailure(cause)
-			}
-		}
-		s.mu.Unlock()
-		if err := l.end(); err != nil {
-			s.Log.Error("tau: stopping a process", "spec", s.info.SpecName, "error", err)
-		}
-		for l = nil; l == nil && s.pause(ctx); {
-			l = s.restart(ctx)
-		}
-	}
-	return nil
-}
-
-// setFailure stores the result of a start and wakes await. The caller holds s.mu.
-func (s *Session) setFailure(err error) {
-	s.failure = err
-	close(s.changed)
-	s.changed = make(chan struct{})
-}
-
-// pause backs off unless the next start is the first attempt. It returns false if ctx has ended.
-func (s *Session) pause(ctx context.Context) bool {
-	s.mu.Lock()
-	failed, failures := s.failure != nil, s.failures
-	s.mu.Unlock()
-	if failed {
-		select {
-		case <-time.After(Backoff(failures)):
-		case <-ctx.Done():
-		}
-	}
-	return ctx.Err() == nil
-}
-
-// restart makes one attempt to start a process from the saved state. It returns nil if that fails,
-// or if Restore changed the state meanwhile.
-func (s *Session) restart(ctx context.Context) *link {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	s.mu.Lock()
-	state := s.Snapshot()
-	s.cancelStart = cancel
-	s.mu.Unlock()
-
-	var l *link
-	shown, err := render(s.spec, s.info, state)
-	if err == nil {
-		l, err = s.startOnce(ctx, shown, state)
-	}
-
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	switch {
-	case ctx.Err() != nil:
-		if l != nil {
-			l.fail(errStopped) // it has an old state, so the supervisor ends it
-		}
-	case err != nil:
-		s.Log.Warn("tau: start failed", "spec", s.info.SpecName, "error", err)
-		s.failures++
-		s.setFailure(fmt.Errorf("restart: %w", err))
-	default:
-		s.link, s.shown = l, shown
-		s.setFailure(nil)
-	}
-	return l
-}
-
 // end stops the process and closes its pipes.
 func (l *link) end() error {
 	err := l.stop()
@@ -241,20 +103,14 @@ func (l *link) end() error {
 	return err
 }
 
-// Restore implements tau.Engine. If the process has another state, it is replaced in the
-// background.
+// Restore implements tau.Engine. A process cannot change its state, so after a Restore to another
+// state every Step fails.
 func (s *Session) Restore(state []uint64) error {
 	if err := s.checkState(state); err != nil {
 		return fmt.Errorf("%s: restore: %w", s.info.SpecName, err)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if slices.Equal(s.state, state) {
-		return nil
-	}
-	copy(s.state, state)
-	s.cancelStart()
-	if s.link != nil {
+	if !slices.Equal(s.state, state) {
+		copy(s.state, state)
 		s.link.fail(errStopped)
 	}
 	return nil
@@ -263,48 +119,15 @@ func (s *Session) Restore(state []uint64) error {
 // Close implements tau.Engine. If it returns nil, the session has left no process, pipe, folder or
 // goroutine.
 func (s *Session) Close() error {
-	s.stop()
-	err := <-s.stopped
-	s.stopped <- nil // for a second Close
-	if err != nil {
+	if err := s.end(); err != nil {
 		return fmt.Errorf("%s: close: %w", s.info.SpecName, err)
 	}
 	return nil
 }
 
-// startTries starts a process that continues from state. It makes at most Tries attempts, with
-// exponential backoff.
-func (e *engine) startTries(ctx context.Context, state []uint64) (*link, *rendering, error) {
-	r, err := render(e.spec, e.info, state)
-	if err != nil {
-		return nil, nil, err
-	}
-	for try := 1; ; try++ {
-		l, err := e.startOnce(ctx, r, state)
-		if err == nil {
-			return l, r, nil
-		}
-		err = fmt.Errorf("start %d of %d: %w", try, e.Tries, err)
-		e.Log.Warn("tau: start failed", "spec", e.info.SpecName, "error", err)
-		if try == e.Tries {
-			return nil, nil, err
-		}
-		select {
-		case <-time.After(Backoff(try)):
-		case <-ctx.Done():
-			return nil, nil, err
-		}
-	}
-}
-
-// Backoff returns the delay after a failed start: 50 ms, doubling each time, up to 30 s.
-func Backoff(try int) time.Duration {
-	return min(50*time.Millisecond<<min(try-1, 10), 30*time.Second)
-}
-
-// startOnce starts a process in a folder of its own. It returns when the process waits for the
-// first inputs.
-func (e *engine) startOnce(ctx context.Context, r *rendering, state []uint64) (*link, error) {
+// start starts a process in a folder of its own. It returns when the process waits for the first
+// inputs.
+func (e *engine) start(ctx context.Context, r *rendering) (*link, error) {
 	if err := e.binary.unchanged(); err != nil {
 		return nil, err
 	}
@@ -331,7 +154,7 @@ func (e *engine) startOnce(ctx context.Context, r *rendering, state []uint64) (*
 	stop := context.AfterFunc(ctx, func() { l.fail(ctx.Err()) })
 	deadline := time.Now().Add(e.StartDeadline)
 	l.arm(deadline)
-	err = explain(l, e.firstRows(l, r, state), deadline)
+	err = explain(l, e.firstRows(l, r, e.state), deadline)
 	if !stop() && err == nil {
 		err = ctx.Err()
 	}

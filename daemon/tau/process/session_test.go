@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -127,7 +126,7 @@ var traps = map[double.Fault]string{
 	double.CutLine:      "the binary died: exit status 0",
 }
 
-func TestSessionReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
+func TestSessionReportsEveryFaultOfATick(t *testing.T) {
 	if len(traps) != len(double.TickFaults) {
 		t.Errorf("expected an error for each of %d faults, found %d", len(double.TickFaults), len(traps))
 	}
@@ -158,8 +157,10 @@ func TestSessionReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 			if !slices.Equal(e.Snapshot(), before) {
 				t.Errorf("expected the state %v unchanged, found %v", before, e.Snapshot())
 			}
-			e.(*Session).StepDeadline = 20 * time.Second
-			sameTicks(t, e, model, rng, 30)
+			if again := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18)); again == nil {
+				t.Error("expected no verdict from a process that has failed")
+			}
+			sameTicks(t, resume(t, e, src, o), model, rng, 30)
 		})
 	}
 }
@@ -167,17 +168,17 @@ func TestSessionReportsAndSurvivesEveryFaultOfATick(t *testing.T) {
 func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 	tier.Long(t)
 	for fault, want := range map[double.Fault]string{
-		double.NeverStart:   "start 2 of 2: initial row 0: output ostate: expected a line, found none",
-		double.Unsat:        "start 2 of 2: the binary reported an error: the spec is unsatisfiable",
-		double.Crash:        "start 2 of 2: the binary died: exit status 134, having reported: an uncaught exception",
-		double.WrongInitial: "start 2 of 2: initial row 0, output ostate: expected 0, the state it was started with, found 1",
-		double.NoInitial:    "start 2 of 2: initial row 0: output ostate: expected a line, found none",
+		double.NeverStart:   "start: initial row 0: output ostate: expected a line, found none",
+		double.Unsat:        "start: the binary reported an error: the spec is unsatisfiable",
+		double.Crash:        "start: the binary died: exit status 134, having reported: an uncaught exception",
+		double.WrongInitial: "start: initial row 0, output ostate: expected 0, the state it was started with, found 1",
+		double.NoInitial:    "start: initial row 0: output ostate: expected a line, found none",
 		double.NoVersion:    "--version: no output within 5s",
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			watchLeftovers(t)
 			o := useDouble(t, ProtocolSession, "TAU_DOUBLE_FAULT="+string(fault))
-			o.StartDeadline, o.Tries = 300*time.Millisecond, 2
+			o.StartDeadline = 300 * time.Millisecond
 			if fault == double.WrongInitial || fault == double.Crash || fault == double.Unsat {
 				o.StartDeadline = 20 * time.Second
 			}
@@ -193,20 +194,7 @@ func TestSessionReportsEveryFaultOfAStart(t *testing.T) {
 	}
 }
 
-func TestAStartThatFailsOnceIsTriedAgain(t *testing.T) {
-	tier.Long(t)
-	for _, fault := range double.StartFaults {
-		t.Run(string(fault), func(t *testing.T) {
-			watchLeftovers(t)
-			o := useDouble(t, ProtocolSession, "TAU_DOUBLE_FAULT="+string(fault), "TAU_DOUBLE_ONCE=../once")
-			o.StartDeadline, o.Tries = 3*time.Second, 3
-			src := spec(t, specs.KernelV35)
-			sameTicks(t, start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(5, 6)), 10)
-		})
-	}
-}
-
-func TestAProcessThatDiesBetweenTicksIsReplacedBeforeTheNext(t *testing.T) {
+func TestAProcessThatDiesBetweenTicksFailsTheNext(t *testing.T) {
 	for _, how := range []string{"killed", "ended by itself after a row"} {
 		t.Run(how, func(t *testing.T) {
 			watchLeftovers(t)
@@ -226,9 +214,9 @@ func TestAProcessThatDiesBetweenTicksIsReplacedBeforeTheNext(t *testing.T) {
 				}
 			}
 			<-l.done
-			sameTicks(t, e, model, rng, 20)
-			if linkOf(e) == l {
-				t.Error("expected another process")
+			err := e.Step(context.Background(), make([]uint64, 5), make([]uint64, 18))
+			if err == nil || !strings.Contains(err.Error(), "the binary died") {
+				t.Errorf("expected the death, found %v", err)
 			}
 		})
 	}
@@ -248,7 +236,6 @@ func TestAnExtraLineIsNotReadByTheNextTick(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "output om_ifailure_echo: found an extra or late line before this tick's inputs") {
 		t.Errorf("expected the line too many to be named, found %v", err)
 	}
-	sameTicks(t, e, model, rng, 20)
 }
 
 func TestAMegabyteOfTextIsIgnored(t *testing.T) {
@@ -286,48 +273,20 @@ func TestTheContextEndsAStepOfSession(t *testing.T) {
 			if err := e.Step(ctx, make([]uint64, 5), make([]uint64, 18)); err == nil {
 				t.Error("expected an error")
 			}
-			sameTicks(t, e, embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(13, 14)), 10)
 		})
 	}
 	t.Run("done before the tick: nothing is written and the process stays", func(t *testing.T) {
 		e := start(t, specs.KernelV35, src, useDouble(t, ProtocolSession))
-		l := linkOf(e)
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		if err := e.Step(ctx, make([]uint64, 5), make([]uint64, 18)); !errors.Is(err, context.Canceled) {
 			t.Errorf("expected %v, found %v", context.Canceled, err)
 		}
 		sameTicks(t, e, embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(15, 16)), 10)
-		if linkOf(e) != l {
-			t.Error("expected the same process")
-		}
 	})
 }
 
-// A start may take longer than a tick. It must still end, or the engine would never work again.
-func TestAStartMayTakeLongerThanATick(t *testing.T) {
-	watchLeftovers(t)
-	o := useDouble(t, ProtocolSession)
-	src := spec(t, specs.KernelV35)
-	e, model := start(t, specs.KernelV35, src, o), embedded(t, specs.KernelV35, src)
-	t.Setenv("TAU_DOUBLE_START", "500ms")
-	l := linkOf(e)
-	if err := syscall.Kill(l.pid, syscall.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
-	<-l.done
-	short := func() error {
-		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
-		defer cancel()
-		return e.Step(ctx, []uint64{0, 1, 1, 0, 0}, make([]uint64, 18))
-	}
-	if err := short(); err == nil || !strings.Contains(err.Error(), "still starting") {
-		t.Fatalf("expected a start that goes on, found %v", err)
-	}
-	sameTicks(t, e, model, rand.New(rand.NewPCG(17, 18)), 10)
-}
-
-func TestARestoredSessionContinuesFromTheState(t *testing.T) {
+func TestASessionStartsFromAStateAndCannotChangeIt(t *testing.T) {
 	watchLeftovers(t)
 	o := useDouble(t, ProtocolSession)
 	for _, name := range []string{specs.KernelV35, specs.CooldownLimiter} {
@@ -339,11 +298,21 @@ func TestARestoredSessionContinuesFromTheState(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		o.State = model.Snapshot()
 		e := start(t, name, src, o)
-		if err := e.Restore(model.Snapshot()); err != nil {
+		if err := e.Restore(o.State); err != nil {
 			t.Fatal(err)
 		}
 		sameTicks(t, e, model, rng, 50)
+
+		other := e.Snapshot()
+		other[0] ^= 1
+		if err := e.Restore(other); err != nil {
+			t.Fatal(err)
+		}
+		if err := e.Step(context.Background(), randomInputs(rng, model.Info()), out); !errors.Is(err, errStopped) {
+			t.Errorf("expected no verdict from a process with another state, found %v", err)
+		}
 	}
 }
 
@@ -417,11 +386,11 @@ func TestABinaryThatWasReplacedIsRefused(t *testing.T) {
 func TestNewRefuses(t *testing.T) {
 	good := useDouble(t, ProtocolSession)
 	for want, change := range map[string]func(*Options){
-		"binary: expected the path of a Tau binary, found none":        func(o *Options) { o.Binary = "" },
-		"binary: open /nowhere/tau: no such file or directory":         func(o *Options) { o.Binary = "/nowhere/tau" },
-		"expected an executable file, found mode drwx":                 func(o *Options) { o.Binary = t.TempDir() },
-		`protocol: expected Session or File, found "Telepathy"`:        func(o *Options) { o.Protocol = "Telepathy" },
-		"step deadline, start deadline and tries must not be negative": func(o *Options) { o.Tries = -1 },
+		"binary: expected the path of a Tau binary, found none": func(o *Options) { o.Binary = "" },
+		"binary: open /nowhere/tau: no such file or directory":  func(o *Options) { o.Binary = "/nowhere/tau" },
+		"expected an executable file, found mode drwx":          func(o *Options) { o.Binary = t.TempDir() },
+		`protocol: expected Session or File, found "Telepathy"`: func(o *Options) { o.Protocol = "Telepathy" },
+		"step deadline and start deadline must not be negative": func(o *Options) { o.StepDeadline = -1 },
 		"/nowhere/run": func(o *Options) { o.RunDir = "/nowhere/run" },
 	} {
 		o := good
@@ -434,39 +403,4 @@ func TestNewRefuses(t *testing.T) {
 	if _, err := New(context.Background(), "bad.tau", []byte("always"), good); len(lang.Findings(err)) == 0 {
 		t.Errorf("expected the checker's findings, found %v", err)
 	}
-}
-
-func TestADeadProcessIsRestartedWithoutAStep(t *testing.T) {
-	watchLeftovers(t)
-	start(t, specs.KernelV35, spec(t, specs.KernelV35), useDouble(t, ProtocolSession))
-	dead := descendants(t)[0]
-	pid, err := strconv.Atoi(dead)
-	if err = errors.Join(err, syscall.Kill(pid, syscall.SIGKILL)); err != nil {
-		t.Fatal(err)
-	}
-	for begun := time.Now(); !slices.ContainsFunc(descendants(t), func(p string) bool { return p != dead }); time.Sleep(time.Millisecond) {
-		if time.Since(begun) > 20*time.Second {
-			t.Fatal("want a new process, got none")
-		}
-	}
-}
-
-func TestAFailedRestartIsReportedAtOnceAndRetriedWithoutAStep(t *testing.T) {
-	watchLeftovers(t)
-	src := spec(t, specs.KernelV35)
-	s := start(t, specs.KernelV35, src, useDouble(t, ProtocolSession)).(*Session)
-	model, rng := embedded(t, specs.KernelV35, src), rand.New(rand.NewPCG(23, 24))
-	sameTicks(t, s, model, rng, 20)
-	t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
-	linkOf(s).fail(errStopped)
-	if err := s.Ready(t.Context()); err == nil || !strings.Contains(err.Error(), "exit status 134") || s.Restarting() {
-		t.Fatalf("want the crash, and nothing to wait for, got %v", err)
-	}
-	t.Setenv("TAU_DOUBLE_FAULT", "")
-	for begun := time.Now(); s.Ready(t.Context()) != nil; time.Sleep(time.Millisecond) {
-		if time.Since(begun) > time.Minute {
-			t.Fatal("want a new process, got none")
-		}
-	}
-	sameTicks(t, s, model, rng, 20)
 }

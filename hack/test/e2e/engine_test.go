@@ -52,7 +52,12 @@ func TestTheBinarysDoubleInAnImageVolume(t *testing.T) {
 		t.Fatal(err)
 	}
 	sum := sha256.Sum256(program)
-	boot := body[core.Boot](t, records(t, "binary")[0])
+	var boot core.Boot // the last one: the first was written while the binary started
+	for _, rec := range records(t, "binary") {
+		if rec.Kind == ledger.KindBoot {
+			boot = body[core.Boot](t, rec)
+		}
+	}
 	if want := "sha256:" + hex.EncodeToString(sum[:]); boot.Binary != want {
 		t.Fatalf("expected binary %s in the boot record, found %s", want, boot.Binary)
 	}

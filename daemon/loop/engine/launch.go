@@ -1,0 +1,289 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
+)
+
+// This file holds the rule for a Tau binary that is away: starting, dead, hung or wrong. The embedded
+// engine then runs the specs, and buys are blocked. Nothing waits for the binary.
+//
+// Each attempt to start it begins at the specs' current state. The binary then catches up on the
+// ticks that have passed meanwhile, and takes over between two ticks. A failed attempt's state and
+// inputs are dropped, because they may be what made it fail.
+
+// maxBacklog is how many ticks the binary may be behind. The longest start deadline is 600 of the
+// shortest ticks.
+const maxBacklog = 2000
+
+var errBehind = fmt.Errorf("it is more than %d ticks behind", maxBacklog)
+
+// Away reports whether the embedded engine stands in for the Tau binary.
+func (s *Set) Away() bool { return s.launch != nil }
+
+// Failure returns why the Tau binary is away. It is nil if it is not, or if nothing has failed yet.
+func (s *Set) Failure() error {
+	if !s.Away() {
+		return nil
+	}
+	s.launch.mu.Lock()
+	defer s.launch.mu.Unlock()
+	if s.launch.failure == nil {
+		return nil
+	}
+	return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure)
+}
+
+// Absence returns what a tick must record while the binary is away: the block, and its anomalies.
+// A disagreement is returned once. Any other failure is an anomaly only with type Tau, whose user
+// wants no verdict but the binary's.
+func (s *Set) Absence() (block core.Block, anomalies []core.Anomaly) {
+	if err := s.launch.takeDisagreement(); err != nil {
+		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
+	}
+	failure := s.Failure()
+	if failure == nil {
+		return core.Block{Code: reason.EngineUnavailable, Detail: "the Tau binary is starting"}, anomalies
+	}
+	if !s.binary.both {
+		anomalies = append(anomalies, core.Anomaly{Code: core.NoVerdict, Detail: failure.Error()})
+	}
+	return core.Block{Code: reason.EngineUnavailable, Detail: failure.Error()}, anomalies
+}
+
+// Adopt switches to the Tau binary if it has caught up, and reports whether it did. Info changes
+// then, and the caller must record that before the next Consult.
+func (s *Set) Adopt() bool {
+	if !s.Away() {
+		return false
+	}
+	started, ok := s.launch.take()
+	if ok {
+		s.engines, s.launch = started, nil
+	}
+	return ok
+}
+
+// consultBinary is Consult while the binary runs. It leaves a quarter of the remaining time for the
+// rest of a tick in which the binary hangs, unless the binary needs it.
+func (s *Set) consultBinary(ctx context.Context, p *core.Params, st *core.State, o *core.Observation, f *core.Facts) core.Verdicts {
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, max(time.Until(deadline)*3/4, s.binary.specsTime))
+		defer cancel()
+	}
+	s.ctx = ctx
+	v := core.Consult(p, st, o, f, s)
+	if v.Err == "" {
+		s.failures = 0
+		return v
+	}
+	failed := s.engines
+	s.engines = s.binary.embedded
+	if err := s.restoreAll(st.Words); err != nil {
+		v.Err += fmt.Sprintf("; and the embedded engine could not take over: %v", err)
+	}
+	s.failures++
+	s.launch = newLaunch(s.binary, s.Words())
+	s.launch.failures = s.failures
+	s.launch.fail(errors.New(v.Err), v.Disagreement)
+	s.launch.begin(failed) //nolint:contextcheck // it outlives the tick
+	return v
+}
+
+// inputs holds a tick's row of inputs for each spec.
+type inputs = [contract.Count][]uint64
+
+// launch starts the Tau binary in the background, and retries with backoff until the Set takes it.
+type launch struct {
+	binary   *binary
+	failures int // sets the backoff; after begin, only run uses it
+	cancel   context.CancelFunc
+	done     chan struct{} // closed when run has returned
+	recorded chan struct{} // wakes an attempt that has caught up
+
+	mu           sync.Mutex
+	words        core.Words              // the specs' current state
+	backlog      []inputs                // the ticks that the current attempt has yet to finish
+	abort        context.CancelCauseFunc // ends the current attempt; nil between attempts
+	started      *running                // the current attempt's engines; nil until they have started
+	taken        bool                    // the Set owns those engines
+	failure      error                   // the last one
+	disagreement error                   // that no tick has recorded yet
+}
+
+func newLaunch(b *binary, words core.Words) *launch {
+	return &launch{binary: b, words: words, done: make(chan struct{}), recorded: make(chan struct{}, 1)}
+}
+
+// begin closes the engines of a binary that has failed and starts the next, in the background.
+func (l *launch) begin(failed engines) {
+	ctx, cancel := context.WithCancel(context.Background())
+	l.cancel = cancel
+	go func() {
+		defer close(l.done)
+		l.stop(failed)
+		l.run(ctx)
+	}()
+}
+
+func (l *launch) run(ctx context.Context) {
+	for ; ; l.failures++ {
+		select {
+		case <-time.After(backoff(l.failures)):
+		case <-ctx.Done():
+			return
+		}
+		err := l.attempt(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		l.fail(err, errors.As(err, new(*shadow.DisagreementError)))
+	}
+}
+
+// backoff returns the delay of an attempt: 50 ms after one failure, doubling up to 30 s.
+func backoff(failures int) time.Duration {
+	if failures == 0 {
+		return 0
+	}
+	return min(50*time.Millisecond<<min(failures-1, 10), 30*time.Second)
+}
+
+// attempt starts the binary from the current state and keeps it up to date, until that fails or ctx
+// is done.
+func (l *launch) attempt(ctx context.Context) error {
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	l.mu.Lock()
+	words := l.words
+	l.abort = abort
+	l.mu.Unlock()
+
+	started, err := l.binary.startAll(ctx, words)
+	if err == nil {
+		err = l.follow(ctx, &started)
+	}
+
+	l.mu.Lock()
+	taken := l.taken
+	l.abort, l.started, l.backlog = nil, nil, nil
+	l.mu.Unlock()
+	if !taken {
+		l.stop(started.deciding)
+	}
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// follow runs each tick of the backlog in the binary, until that fails or ctx is done. A tick leaves
+// the backlog only after it has succeeded, so an empty backlog means that the engines are idle and
+// have the current state.
+func (l *launch) follow(ctx context.Context, started *running) error {
+	l.mu.Lock()
+	l.started = started
+	l.mu.Unlock()
+	for {
+		tick, ok := l.oldest()
+		if !ok {
+			select {
+			case <-l.recorded:
+				continue
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		for i, e := range started.shadowed {
+			if err := e.Step(ctx, tick[i], make([]uint64, len(e.Info().Outputs))); err != nil {
+				return err
+			}
+		}
+		l.mu.Lock()
+		l.backlog = l.backlog[1:]
+		l.mu.Unlock()
+	}
+}
+
+func (l *launch) oldest() (tick inputs, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.backlog) == 0 {
+		return tick, false
+	}
+	return l.backlog[0], true
+}
+
+// record notes a tick that the embedded engine has run, and the state after it.
+func (l *launch) record(in *inputs, after core.Words) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.words = after
+	if l.abort == nil {
+		return
+	}
+	var tick inputs
+	for i := range in {
+		tick[i] = slices.Clone(in[i])
+	}
+	l.backlog = append(l.backlog, tick)
+	if len(l.backlog) > maxBacklog {
+		l.abort(errBehind) // the attempt drops its backlog as it ends
+	}
+	select {
+	case l.recorded <- struct{}{}:
+	default:
+	}
+}
+
+// take returns the binary's engines and ends the launch, if they have the current state and no
+// disagreement is waiting for its tick.
+func (l *launch) take() (started engines, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.started == nil || len(l.backlog) > 0 || l.disagreement != nil {
+		return started, false
+	}
+	l.taken = true
+	l.cancel()
+	return l.started.deciding, true
+}
+
+func (l *launch) fail(err error, disagreement bool) {
+	l.binary.options.Log.Warn("the Tau binary has failed: the embedded engine runs the specs until it is back, and buys are denied", "error", err)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.failure = err
+	if disagreement {
+		l.disagreement = err
+	}
+}
+
+func (l *launch) takeDisagreement() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	err := l.disagreement
+	l.disagreement = nil
+	return err
+}
+
+// stop ends the processes of engines that nothing uses any more.
+func (l *launch) stop(unused engines) {
+	if err := closeAll(unused); err != nil {
+		l.binary.options.Log.Error("stopping the Tau binary failed", "error", err)
+	}
+}
+
+// abandon cancels the attempts, and waits until their processes have ended.
+func (l *launch) abandon() {
+	l.cancel()
+	<-l.done
+}

@@ -1,0 +1,51 @@
+package loop
+
+import (
+	"context"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// This file holds the loop's part of the rule for a Tau binary that is away: see engine/launch.go.
+
+// chooseEngine lets the Tau binary run this tick if it is ready, and else records its absence.
+func (l *Loop) chooseEngine(obs *core.Observation) error {
+	if l.Specs.Adopt() {
+		return l.engineStarted(obs)
+	}
+	if l.Specs.Away() {
+		l.noteAbsence(obs)
+	}
+	return nil
+}
+
+// engineStarted commits another boot record, unless the last one names this binary.
+func (l *Loop) engineStarted(obs *core.Observation) error {
+	info := l.Specs.Info()
+	l.Log.Info("the Tau binary has started", "version", info.Version)
+	if info.BinaryDigest == l.boot.Binary {
+		return nil
+	}
+	l.boot.Baseline, l.boot.Torn, l.boot.Kept = obs.Account, 0, ""
+	return l.commitBoot(obs.MS)
+}
+
+// noteAbsence blocks the tick's buy. The anomalies come first, because the report names the first.
+func (l *Loop) noteAbsence(obs *core.Observation) {
+	block, anomalies := l.Specs.Absence()
+	obs.Blocks, obs.Events = append(obs.Blocks, block), append(anomalies, obs.Events...)
+	obs.Clip()
+}
+
+// consult returns the specs' verdicts. If the Tau binary fails now, the tick is assessed again as one
+// without it.
+func (l *Loop) consult(ctx context.Context, obs *core.Observation, facts *core.Facts) core.Verdicts {
+	wasAway := l.Specs.Away()
+	verdicts := l.Specs.Consult(ctx, &l.boot.Params, &l.state, obs, facts)
+	if wasAway || !l.Specs.Away() {
+		return verdicts
+	}
+	l.noteAbsence(obs)
+	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	return l.Specs.Consult(context.WithoutCancel(ctx), &l.boot.Params, &l.state, obs, facts)
+}
