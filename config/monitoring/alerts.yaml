@@ -124,7 +124,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no clean tick for 5 minutes'
-        description: 'Each tick had an anomaly, unknown balances, a stall or a broken invariant.'
+        description: 'Each tick had an anomaly, unknown balances, a stall or a broken invariant, or the Tau binary is down.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonUnhealthy.md
     - alert: TauDaemonAnomalies
       # Half an hour has too few ticks if they are five minutes apart, or more.

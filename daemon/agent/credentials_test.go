@@ -89,6 +89,12 @@ func (s *shown) Write(b []byte) (int, error) {
 	return s.text.Write(b)
 }
 
+func (s *shown) count(text string) int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return strings.Count(s.text.String(), text)
+}
+
 func (s *shown) holdsNone(t *testing.T, secrets []string) {
 	t.Helper()
 	s.mu.Lock()
@@ -145,6 +151,9 @@ func showAll(t *testing.T, dir string, ticks int) *shown {
 	defer cancel()
 	l, err := d.start(ctx)
 	if err == nil {
+		for d.Specs.Away() && out.count("the Tau binary is ready") == 0 && ctx.Err() == nil { // the ticks must not depend on when a Tau binary starts
+			time.Sleep(10 * time.Millisecond)
+		}
 		err = l.Drive(ctx, func() bool {
 			look()
 			ticks--

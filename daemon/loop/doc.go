@@ -17,7 +17,7 @@
 // path.
 //
 // Exits do not depend on the engine. An order's time to live starts after the specs have run, and
-// an engine that is down yields a tick without a verdict, which sells.
+// the embedded engine stands in for a Tau binary that is away: see engines.go.
 //
 // A failed ledger write halts the daemon, after at most one pre-authorized exit. The Lease is
 // renewed only while the loop's goroutine makes progress.

@@ -22,7 +22,7 @@ func (l *Loop) chooseEngine(obs *core.Observation) error {
 // engineStarted commits another boot record, unless the last one names this binary.
 func (l *Loop) engineStarted(obs *core.Observation) error {
 	info := l.Specs.Info()
-	l.Log.Info("the Tau binary has started", "version", info.Version)
+	l.Log.Info("the Tau binary has taken over", "version", info.Version)
 	if info.BinaryDigest == l.boot.Binary {
 		return nil
 	}

@@ -157,8 +157,9 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 				order += "=3s"
 			}
 			withDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, 1500*time.Millisecond,
-				"TAU_DOUBLE_FAULT", order, "TAU_DOUBLE_ONCE", "../once")
+				"TAU_DOUBLE_FAULT", order)
 			r.Start()
+			t.Setenv("TAU_DOUBLE_FAULT", "") // for the next process
 			r.Tick(3)
 			if r.State().Position.Qty == 0 {
 				t.Fatal("no position to begin with")
@@ -181,7 +182,7 @@ func TestEveryTrapOfTheBinaryIsNoVerdict(t *testing.T) {
 func TestADisagreementOfTheEnginesIsManual(t *testing.T) {
 	r := agenttest.New(t)
 	withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
-		"TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3", "TAU_DOUBLE_ONCE", "../once")
+		"TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@3")
 	r.Start()
 	r.Tick(4)
 	if q := r.State().Quarantine; q.Reason != core.EngineDisagreement || !q.Manual || r.State().Position.Qty != 0 {
@@ -200,9 +201,14 @@ func TestADisagreementWhileTheBinaryCatchesUpIsManual(t *testing.T) {
 	tier.Long(t)
 	r := agenttest.New(t)
 	withStartingDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, time.Minute,
-		"TAU_DOUBLE_START", "1s", "TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@0", "TAU_DOUBLE_ONCE", "../once")
+		"TAU_DOUBLE_START", "1s", "TAU_DOUBLE_FAULT", string(double.WrongOutput)+"@0")
 	r.Start()
-	tickUntil(r, "the binary's return", func() bool { return absence(r) == "" })
+	tickUntil(r, "a quarantine", func() bool {
+		if absence(r) == "" {
+			t.Fatal("the binary took over")
+		}
+		return r.State().Quarantine.Active
+	})
 	if q := r.State().Quarantine; q.Reason != core.EngineDisagreement || !q.Manual {
 		t.Errorf("want a manual quarantine for the disagreement, got %+v", q)
 	}
@@ -210,17 +216,22 @@ func TestADisagreementWhileTheBinaryCatchesUpIsManual(t *testing.T) {
 	r.CheckReplay()
 }
 
+// longAgent returns an agent that buys at its first tick, and keeps the position.
+func longAgent(t *testing.T) *agenttest.Agent {
+	r := agenttest.New(t, withStrategy, "risk: {maxPositionTicks: 1000}")
+	r.Strategy = &alwaysLong{}
+	return r
+}
+
 // The position's ticks move the specs' state. A binary that had missed one would record other words
 // than the replay computes.
 func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
 	tier.Long(t)
-	r := agenttest.New(t)
-	r.Strategy = &alwaysLong{}
+	r := longAgent(t)
 	r.Start()
 	r.Until("a position", 10, r.Holding)
-	r.Crash()
+	r.Stop()
 	withStartingDouble(r, config.Engine{Type: config.EngineTau}, time.Minute, "TAU_DOUBLE_START", "200ms")
-	r.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionTicks = 1000 }
 	r.Start()
 	r.Tick(1)
 	if got := absence(r); got != "the Tau binary is starting" || !r.Report(v1alpha1.PhaseRunning).Healthy {
@@ -240,9 +251,7 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 	tier.Long(t)
 	for order, held := range map[string]bool{"die@0": false, "hang@0": false, "die@2": true, "hang@2": true} {
 		t.Run(order, func(t *testing.T) {
-			r := agenttest.New(t)
-			r.Strategy = &alwaysLong{}
-			r.Edit = func(c *config.Config) { c.Params.Risk.MaxPositionTicks = 1000 }
+			r := longAgent(t)
 			withDouble(r, config.Engine{Type: config.EngineBoth, KernelOnly: true}, 2*time.Second, "TAU_DOUBLE_FAULT", order)
 			r.Start()
 			t.Setenv("TAU_DOUBLE_FAULT", string(double.Crash))
@@ -256,7 +265,7 @@ func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 				}
 			}
 			report := r.Report(v1alpha1.PhaseRunning)
-			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" || !strings.Contains(report.Decision, "is not running: v35") {
+			if report.Healthy || report.Anomaly.Code != "EngineUnavailable" || !strings.Contains(report.Decision, "is not running: kernel") {
 				t.Errorf("want a report that names the binary, got %+v and %q", report.Anomaly, report.Decision)
 			}
 
@@ -276,7 +285,7 @@ func TestWithTauAFailedStartSellsAndIsTheFirstAnomaly(t *testing.T) {
 	r := agenttest.New(t)
 	r.Start()
 	r.Until("a position", 10, r.Holding)
-	r.Crash()
+	r.Stop()
 	withStartingDouble(r, config.Engine{Type: config.EngineTau, KernelOnly: true}, time.Minute, "TAU_DOUBLE_FAULT", string(double.Crash))
 	r.Start()
 	await(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })

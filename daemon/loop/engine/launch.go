@@ -192,6 +192,7 @@ func (l *launch) follow(ctx context.Context, started *running) error {
 	l.mu.Lock()
 	l.started = started
 	l.mu.Unlock()
+	l.binary.options.Log.Info("the Tau binary is ready: it takes over at the first tick after it has caught up")
 	for {
 		tick, ok := l.oldest()
 		if !ok {

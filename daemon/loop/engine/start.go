@@ -19,7 +19,7 @@ import (
 
 // Start returns a Set that runs the specs in the configured engines, starting from the recovered
 // state. With engine type "auto", the Tau binary is used if it exists. Its processes run until
-// Close, in folders under runDir, which Start empties first.
+// Close, in folders under runDir, which is emptied before each start of the binary.
 //
 // Start does not wait for the binary, which starts in the background: see launch.go.
 func Start(c *config.Config, set [contract.Count]core.Spec, recovered *core.State, runDir string, log *slog.Logger) (*Set, error) {
