@@ -246,6 +246,25 @@ func TestTheBinaryTakesOverAPositionThatWasCarriedWhileItStarted(t *testing.T) {
 	r.CheckReplay()
 }
 
+// The first start times out while ticks pass. A retry from its state, or with its backlog, would
+// leave the binary with other words than the replay computes.
+func TestAStartThatTimedOutIsRetriedFromTheCurrentState(t *testing.T) {
+	tier.Long(t)
+	r := longAgent(t)
+	r.Start()
+	r.Until("a position", 10, r.Holding)
+	r.Stop()
+	withStartingDouble(r, config.Engine{Type: config.EngineBoth, StartDeadline: 2 * time.Second}, time.Minute,
+		"TAU_DOUBLE_FAULT", string(double.NeverStart))
+	r.Start()
+	tickUntil(r, "a failed start", func() bool { return r.Loop.Specs.Failure() != nil })
+	t.Setenv("TAU_DOUBLE_FAULT", "")
+	tickUntil(r, "the binary's start", func() bool { return absence(r) == "" })
+	r.Tick(12) // beyond a snapshot
+	r.Crash()
+	r.CheckReplay()
+}
+
 // The double fails in the tick that would buy, or in one that holds the position.
 func TestWithBothAFailedBinarySellsNothingAndBuysNothing(t *testing.T) {
 	tier.Long(t)
