@@ -220,6 +220,7 @@ func TestADisagreementWhileTheBinaryCatchesUpIsManual(t *testing.T) {
 func longAgent(t *testing.T) *agenttest.Agent {
 	r := agenttest.New(t, withStrategy, "risk: {maxPositionTicks: 1000}")
 	r.Strategy = &alwaysLong{}
+	r.Edit = func(c *config.Config) { c.Params.HoldIsProgress = false } // so 05 counts every tick of the position
 	return r
 }
 

@@ -16,7 +16,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
-	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
@@ -308,7 +307,7 @@ func TestABinaryMissingFromItsImageIsReportedByTheResourcesFields(t *testing.T) 
 	a.flags = []string{"--admitted", "--config", a.path("agent.yaml"), "--tau-root", a.dir}
 	ticks, _ := a.run("two ticks", atLeast(2))
 	want := "spec.engine.tau.path: /bin/sh in spec.engine.tau.image: no such file"
-	if why := explain.Tick(&ticks[1]); strings.Count(why, want) != 1 {
-		t.Errorf("want %q once, got %s", want, why)
+	if !anomalous(ticks[1], want) {
+		t.Errorf("want %q, got %+v", want, ticks[1].Anomalies)
 	}
 }
