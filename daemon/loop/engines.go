@@ -2,8 +2,10 @@ package loop
 
 import (
 	"context"
+	"slices"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // This file holds the loop's part of the rule for a Tau binary that is away: see engine/launch.go.
@@ -32,8 +34,9 @@ func (l *Loop) engineStarted(obs *core.Observation) error {
 
 // noteAbsence blocks the tick's buy. The anomalies come first, because the report names the first.
 func (l *Loop) noteAbsence(obs *core.Observation) {
-	block, anomalies := l.Specs.Absence()
-	obs.Blocks, obs.Events = append(obs.Blocks, block), append(anomalies, obs.Events...)
+	cause, anomalies := l.Specs.Absence()
+	obs.Blocks = append(obs.Blocks, core.Block{Code: reason.EngineUnavailable, Detail: cause})
+	obs.Events = slices.Concat(anomalies, obs.Events)
 	obs.Clip()
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/tau/shadow"
 )
 
@@ -44,21 +43,21 @@ func (s *Set) Failure() error {
 	return fmt.Errorf("the Tau binary is not running: %w", s.launch.failure)
 }
 
-// Absence returns what a tick must record while the binary is away: the block, and its anomalies.
+// Absence returns what a tick must record while the binary is away: the cause, and its anomalies.
 // A disagreement is returned once. Any other failure is an anomaly only with type Tau, whose user
 // wants no verdict but the binary's.
-func (s *Set) Absence() (block core.Block, anomalies []core.Anomaly) {
+func (s *Set) Absence() (cause string, anomalies []core.Anomaly) {
 	if err := s.launch.takeDisagreement(); err != nil {
 		anomalies = append(anomalies, core.Anomaly{Code: core.EngineDisagreement, Detail: err.Error()})
 	}
 	failure := s.Failure()
 	if failure == nil {
-		return core.Block{Code: reason.EngineUnavailable, Detail: "the Tau binary is starting"}, anomalies
+		return "the Tau binary is starting", anomalies
 	}
 	if !s.binary.both {
 		anomalies = append(anomalies, core.Anomaly{Code: core.NoVerdict, Detail: failure.Error()})
 	}
-	return core.Block{Code: reason.EngineUnavailable, Detail: failure.Error()}, anomalies
+	return failure.Error(), anomalies
 }
 
 // Adopt switches to the Tau binary if it has caught up, and reports whether it did. Info changes
