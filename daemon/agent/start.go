@@ -241,6 +241,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		return nil, err
 	}
 	d.keepEarlierSpecs(recovered)
+	//nolint:contextcheck // the binary runs until Close
 	nine, err := engine.Start(c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltEngineState, Err: err}
