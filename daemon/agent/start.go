@@ -313,12 +313,12 @@ func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quot
 }
 
 // checker returns loop.Parts.Check for the sources.
-func (d *daemon) checker() func(context.Context, int64, []bool) []guard.Quote {
+func (d *daemon) checker() func(context.Context, int64) []guard.Quote {
 	if slices.ContainsFunc(d.Sources, oracle.SteppedByTick) {
 		return nil
 	}
-	return func(ctx context.Context, ms int64, resting []bool) []guard.Quote {
-		return oracle.Check(ctx, d.Sources, resting, ms)
+	return func(ctx context.Context, ms int64) []guard.Quote {
+		return oracle.Check(ctx, d.Sources, ms)
 	}
 }
 

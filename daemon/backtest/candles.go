@@ -77,7 +77,7 @@ func (f *candleFeed) play(ctx context.Context, l *loop.Loop, c *candle.Candle, s
 	}
 	if s.Protected() && c.Low <= s.Open.Trigger { // no stop check came before the exchange stop
 		f.price = min(s.Open.Trigger, c.Open)
-		l.Executor.SetPrice(&guard.FreshnessResult{OK: true, Median: f.price})
+		l.Executor.SetPrice(f.price, 0)
 		_ = l.Executor.Poll(ctx) // a failed ledger fails the next tick too
 	}
 }
@@ -116,7 +116,7 @@ func (f *candleFeed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote
 	return f.quote(row.Price, row.Volume, ms, ms)
 }
 
-func (f *candleFeed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
+func (f *candleFeed) check(_ context.Context, ms int64) []guard.Quote {
 	return f.quote(f.price, 0, ms, ms)
 }
 

@@ -23,7 +23,7 @@ type feed interface {
 	beat(ctx context.Context, l *loop.Loop) bool
 	// gather and check are loop.Parts.Gather and Check, and market is paper.Config.Market.
 	gather(ctx context.Context, tick uint64, ms int64) []guard.Quote
-	check(ctx context.Context, ms int64, resting []bool) []guard.Quote
+	check(ctx context.Context, ms int64) []guard.Quote
 	market(left, arrives int64) (price fixed.Value, known int64)
 	clock() loop.Clock
 }
@@ -134,7 +134,7 @@ func (f *tradeFeed) gather(_ context.Context, _ uint64, ms int64) []guard.Quote 
 	return f.quote(known.Price, volume, known.MS, ms)
 }
 
-func (f *tradeFeed) check(_ context.Context, ms int64, _ []bool) []guard.Quote {
+func (f *tradeFeed) check(_ context.Context, ms int64) []guard.Quote {
 	known := &f.rows[f.unknown()-1]
 	return f.quote(known.Price, 0, known.MS, ms)
 }

@@ -36,10 +36,10 @@ func TestStopsActOnTheRowsBetweenTicks(t *testing.T) {
 		t.Fatal(err)
 	}
 	for risk, want := range map[string]string{
-		"stopCheckInterval: 0s":                    "stop-loss at 85",
-		"stopCheckInterval: 10s":                   "stop-loss at 96.4",
-		"stopCheckInterval: 10s, exchangeStop: {}": "stop-loss at 96.4",
-		"stopCheckInterval: 2m, exchangeStop: {}":  "exchange stop at 93.9",
+		"stopCheckInterval: 0s":                      "stop-loss at 85",
+		"stopCheckInterval: 10s":                     "stop-loss at 96.4",
+		"stopCheckInterval: 10s, exchangeStop: true": "stop-loss at 96.4",
+		"stopCheckInterval: 2m, exchangeStop: true":  "exchange stop at 93.9",
 	} {
 		t.Run(risk, func(t *testing.T) {
 			c := configtest.New(t, config.Machine{}, configtest.Simulated, "tick: {interval: 5m}", "oracle: {maxAge: 5s}",

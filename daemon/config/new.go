@@ -45,7 +45,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Mode:     Mode(strings.ToLower(string(s.Mode))),
 		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline), StopCheck: duration(s.Risk.StopCheckInterval)},
 		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir, SecretsDir: m.SecretsDir},
-		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld)},
+		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld), VenueSource: venueSource(s)},
 		Strategy: newStrategy(td, agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
 		Hours:    hours,
 		Venue:    newVenue(s, &m),

@@ -19,6 +19,8 @@ type Oracle struct {
 	// MaxAge is that of a source that sets none. While a position is held, MaxAgeHeld applies if it
 	// is longer than a source's own.
 	MaxAge, MaxAgeHeld time.Duration
+	// VenueSource names the source that is the live venue's own ticker; empty if none is.
+	VenueSource string
 	// Sources of the price, 1 to 16, in the configured order, with unique names.
 	Sources []Source
 }
@@ -145,6 +147,21 @@ func newSources(s *v1alpha1.TauDaemonSpec, m *Machine) (all []Source) {
 		all = append(all, source)
 	}
 	return all
+}
+
+// venueSource returns Oracle.VenueSource. Only an entry of oracle.exchanges counts, whose URL an editor
+// cannot choose, and only if the orders go to that exchange's own host.
+func venueSource(s *v1alpha1.TauDaemonSpec) string {
+	account := s.Venue.Exchange()
+	if s.Mode != v1alpha1.ModeLive || account == nil || account.Testnet || account.URL != "https://"+account.Host {
+		return ""
+	}
+	for _, exchange := range s.Oracle.Exchanges {
+		if strings.EqualFold(string(exchange), account.Field) {
+			return account.Field
+		}
+	}
+	return ""
 }
 
 func newSource(s *v1alpha1.OracleSource, m *Machine) Source {

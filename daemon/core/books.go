@@ -27,7 +27,7 @@ type Books struct {
 	Policy   *Policy       `json:"policy,omitempty"`
 	// OutcomeAnomalies lack their Detail.
 	OutcomeAnomalies []Anomaly `json:"pending,omitempty"`
-	// Strategy has only Stopped and Exiting.
+	// Strategy has only Stopped, Exiting and the levels.
 	Strategy StrategyState `json:"strategy,omitzero"`
 
 	// These move at every tick, which alone is no change of money. So the specs, the failure echo
@@ -75,6 +75,10 @@ func (s *State) accounts() Accounts {
 	}
 }
 
+func (s *StrategyState) inBooks() StrategyState {
+	return StrategyState{Stopped: s.Stopped, Exiting: s.Exiting, Stop: s.Stop, Target: s.Target}
+}
+
 // Books returns the state's books.
 func (s *State) Books() *Books {
 	pending := slices.Clone(s.OutcomeAnomalies)
@@ -83,7 +87,7 @@ func (s *State) Books() *Books {
 	}
 	return &Books{
 		Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Policy: s.Policy, OutcomeAnomalies: pending,
-		Strategy: StrategyState{Stopped: s.Strategy.Stopped, Exiting: s.Strategy.Exiting},
+		Strategy: s.Strategy.inBooks(),
 		Tick:     s.Tick, LastPrice: s.LastPrice, Kernel: s.Kernel, Words: s.Words, Echo: s.Echo, Cooldown: s.Cooldown, LateAnomaly: s.LateAnomaly,
 	}
 }
@@ -96,7 +100,7 @@ func (b *Books) State() State {
 		CapitalLowered: b.CapitalLowered, Peak: b.Peak, DayStart: b.DayStart, Trades: b.Trades, Quarantine: b.Quarantine,
 		FirstShortfall: b.FirstShortfall, Released: b.Released, Halted: b.Halted, Selling: b.Selling,
 		Open: b.Open, Fallback: b.Fallback, Policy: b.Policy, OutcomeAnomalies: b.OutcomeAnomalies,
-		Strategy: StrategyState{Stopped: b.Strategy.Stopped, Exiting: b.Strategy.Exiting},
+		Strategy: b.Strategy.inBooks(),
 		Tick:     b.Tick, LastPrice: b.LastPrice, Kernel: b.Kernel, Words: b.Words, Echo: b.Echo, Cooldown: b.Cooldown, LateAnomaly: b.LateAnomaly,
 	}
 }
@@ -108,13 +112,14 @@ type money struct {
 	fallbackID                string
 	policy                    *Policy // it is never modified, so another policy is another pointer
 	pending                   int
+	stop, target              fixed.Value
 	holding, stopped, exiting bool
 }
 
 func (s *State) money() money {
 	m := money{
 		Accounts: s.accounts(), policy: s.Policy, pending: len(s.OutcomeAnomalies),
-		holding: s.Kernel.Holding, stopped: s.Strategy.Stopped, exiting: s.Strategy.Exiting,
+		holding: s.Kernel.Holding, stopped: s.Strategy.Stopped, exiting: s.Strategy.Exiting, stop: s.Strategy.Stop, target: s.Strategy.Target,
 	}
 	m.DayStart.Last, m.DayStart.ExitCost, m.Quarantine.Clean = 0, 0, 0
 	if s.Open != nil {

@@ -15,12 +15,12 @@ import (
 // notInTheBooks are the fields of State that start again under another rules version, or that follow
 // from the boot record. docs/running.md names what a user can notice.
 var notInTheBooks = []string{
-	"EverFresh", "LastMedian", "BalancesUnknownSince", "SellsWithoutQuorum", "Resolved", "Signal", "Config", "Specs",
+	"SellTried", "Resolved", "Signal", "Config", "Specs",
 }
 
 func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {
 	s := inflate[core.State]("")
-	s.Strategy = core.StrategyState{Stopped: true, Exiting: true}
+	s.Strategy = core.StrategyState{Stopped: true, Exiting: true, Stop: 1, Target: 2}
 	after := reflect.ValueOf(s.Books().State())
 	for field, value := range reflect.ValueOf(*s).Fields() {
 		kept := reflect.DeepEqual(value.Interface(), after.FieldByName(field.Name).Interface())

@@ -17,6 +17,7 @@
 // # One rule, one file
 //
 //	buy.go         what can block a buy
+//	mark.go        the prices of a position: mark, stop price and floor
 //	sell.go        when an exit becomes pending, and what can block it
 //	execute.go     what may happen between ticks
 //	stop.go        when the exchange stop is placed and cancelled
@@ -44,6 +45,9 @@
 // to differ from the position, unless that order is a working exchange stop.
 //
 // # Anomalies and the failure echo
+//
+// A fault is an anomaly if the decision or the books can't be trusted, or if a position has no price.
+// Any other is a warning, which only blocks buys: see Code.Warning.
 //
 // The failure echo is the kernel input that signals a recent anomaly. An anomaly detected before
 // the kernel runs sets the echo in the same tick. One detected later denies that tick's buy and

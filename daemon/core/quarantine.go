@@ -22,8 +22,8 @@ import (
 // A second quarantine with BalanceLow is manual too, unless the user has released one in between.
 // Coins that go missing twice suggest that something else trades on the account.
 //
-// A quarantine survives a restart. However, for a daemon that starts flat, stale prices are not an
-// anomaly until it has seen fresh ones, so those ticks count as clean.
+// A quarantine survives a restart. A tick with only warnings, or with stale prices and no position,
+// counts as clean.
 //
 // The failure echo may still block buys for some ticks after a quarantine ends: see guard.Echo.
 // Nothing else starts or ends a quarantine.

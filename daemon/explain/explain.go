@@ -104,12 +104,13 @@ type values struct {
 	stale, risk            reason.Code
 	echoLeft, cooldownLeft uint64
 	equity, buyQty         fixed.Value
+	widestStopBps          int64
 }
 
 func tickValues(f *core.Facts, o *core.Observation, q *core.Quarantine) values {
 	return values{
 		obs: o, quarantine: q, stale: f.Fresh.Reason, risk: f.Risk.Reason, echoLeft: f.EchoLeft, cooldownLeft: f.CooldownLeft,
-		equity: f.Equity, buyQty: f.BuyQty,
+		equity: f.Equity, buyQty: f.BuyQty, widestStopBps: f.WidestStopBps,
 	}
 }
 
@@ -206,6 +207,8 @@ func (v *values) lookupInTick(name string) string {
 		return amount(v.obs.Account.Quote)
 	case name == "equity":
 		return amount(v.equity)
+	case name == "widest stop":
+		return fmt.Sprint(v.widestStopBps, " bps")
 	case name == "size":
 		return amount(v.buyQty)
 	case name == "minimum":

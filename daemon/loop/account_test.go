@@ -163,7 +163,7 @@ func TestAShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 
 // The venue takes 0.00123 of the coins as its fee, keeps 4 decimals, and trades in steps of 0.01.
 func TestAFeeInCoinsLeavesARightStopAndNoRemainder(t *testing.T) {
-	l := newLab(t, "risk: {stopLossBps: 500, exchangeStop: {}}")
+	l := newLab(t, "risk: {stopLossBps: 500, exchangeStop: true}")
 	step, credited := fixed.MustParse("0.01"), fixed.MustParse("0.9987")
 	l.account = func(a *core.Account) {
 		a.Base, a.BaseUnit, a.Lot.Step = min(a.Base, credited), fixed.MustParse("0.0001"), step

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -24,12 +25,29 @@ type Status struct {
 	Reconciling bool
 	// DiskLow is set if free space was unknown or below the warning threshold at the last tick.
 	DiskLow bool
+	// Mark is zero without a position, and until a reading has shown one.
+	Mark Mark
 	// Blocks are those of the last tick.
 	Blocks []core.Block
 	// EngineFailure is why the Tau binary is not running; nil if it runs, or during its first start.
 	EngineFailure error
 	// Policy is nil without Parts.Policy.
 	Policy *PolicyStatus
+}
+
+// Mark is the latest price of the position, from a tick or a stop check: see core/mark.go.
+type Mark struct {
+	// Price is the mark, and Bid the venue's own bid in the same reading, or 0.
+	Price, Bid fixed.Value
+	// MS is the reading's Unix time in milliseconds.
+	MS int64
+}
+
+// noteMark remembers the mark of a reading, which may be 0 for none.
+func (l *Loop) noteMark(r core.Reading, mark fixed.Value) {
+	if mark > 0 {
+		l.mark = Mark{Price: mark, Bid: r.Bid, MS: r.MS}
+	}
 }
 
 // TickEvent describes a completed tick. An observer must not modify it. The next tick overwrites
@@ -63,6 +81,9 @@ type Observer struct {
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
 	s.EngineFailure = l.Specs.Failure()
+	if l.state.Position.Qty > 0 {
+		s.Mark = l.mark
+	}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}

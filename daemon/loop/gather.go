@@ -1,11 +1,14 @@
 package loop
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/execution"
 )
 
@@ -20,25 +23,23 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	*obs = core.Observation{MS: wall.UnixMilli()}
 	queryCtx, cancel := l.Clock.WithTimeout(ctx, l.InputTime()*6/7)
 	defer cancel()
-	var pending <-chan execution.Reply
-	if l.Clock.Within == nil { // on a simulated clock, concurrency gains nothing
-		pending = l.observeVenue(queryCtx)
-	}
+	venueReply := async(l.Clock, func() execution.Reply {
+		reply := l.Executor.Observe(queryCtx)
+		reply.Account.Bid = l.askBid(queryCtx)
+		return reply
+	})
 	if sale.IsZero() {
 		obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
 	} else {
 		obs.MS, obs.Quotes, obs.Unlock = sale.MS, sale.Quotes, true
 	}
-	var reply execution.Reply
-	if pending != nil {
-		reply = <-pending
-	} else {
-		reply = l.Executor.Observe(queryCtx)
-	}
+	reply := venueReply()
 	if err := l.Executor.Apply(&reply); err != nil {
 		return asHalt(err)
 	}
 	obs.Account, obs.Lease = reply.Account, l.leaseState()
+	obs.Account.Bid = cmp.Or(obs.Account.Bid, l.quotedBid(obs.Reading()))
+	l.carryQuorum(obs)
 	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err
 	}
@@ -62,11 +63,48 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	return nil
 }
 
-// observeVenue queries the venue in a goroutine.
-func (l *Loop) observeVenue(ctx context.Context) <-chan execution.Reply {
-	reply := make(chan execution.Reply, 1)
-	go func() { reply <- l.Executor.Observe(ctx) }()
-	return reply
+// async runs f in a goroutine, and returns a function that waits for its result. On a simulated clock
+// concurrency gains nothing, so that function calls f itself.
+func async[T any](clock Clock, f func() T) func() T {
+	if clock.Within != nil {
+		return f
+	}
+	result := make(chan T, 1)
+	go func() { result <- f() }()
+	return func() T { return <-result }
+}
+
+// askBid asks the venue for its bid, unless one of the sources is its ticker.
+func (l *Loop) askBid(ctx context.Context) fixed.Value {
+	if l.Config.Oracle.VenueSource != "" {
+		return 0
+	}
+	return l.Executor.Bid(ctx)
+}
+
+// quotedBid returns the fresh bid of the source that is the venue's ticker, or 0. Only a position
+// needs it.
+func (l *Loop) quotedBid(r core.Reading) fixed.Value {
+	name := l.Config.Oracle.VenueSource
+	if name == "" || l.state.Position.Qty == 0 {
+		return 0
+	}
+	for i := range r.Quotes {
+		if q := &r.Quotes[i]; q.Source == name && l.boot.Params.Freshness.WhyStale(i, q, r.MS) == "" {
+			return q.Price
+		}
+	}
+	return 0
+}
+
+// simulate gives a simulated venue the market of a reading.
+func (l *Loop) simulate(r core.Reading) {
+	limits := l.boot.Params.FreshnessAt(&l.state)
+	if fresh, _ := guard.Freshness(limits, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+		l.Executor.SetPrice(fresh.Median, fresh.Spread)
+		return
+	}
+	l.Executor.SetPrice(guard.Majority(l.boot.Params.Freshness, r.Quotes, r.MS), 0)
 }
 
 // maxClockStep is how far the wall clock may drift from the boot clock between two ticks. A clock

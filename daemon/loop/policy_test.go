@@ -103,7 +103,7 @@ func TestAKillSwitchOrAViolationSellsWithoutATickAndBlocksBuys(t *testing.T) {
 		reason.KillSwitch:     func(d *desk) { d.setSwitch("Flatten") },
 		reason.PolicyViolated: func(d *desk) { d.stored.Generation, d.stored.Spec.Limits.MaxDailyLossBps = 2, new(int32(200)) },
 	} {
-		for _, risk := range []string{"{stopCheckInterval: 0s}", "{stopLossBps: 300, exchangeStop: {}}"} {
+		for _, risk := range []string{"{stopCheckInterval: 0s}", "{stopLossBps: 300, exchangeStop: true}"} {
 			t.Run(string(code)+" "+risk, func(t *testing.T) {
 				d := newDesk(t, false, "risk: "+risk)
 				d.Start()
@@ -148,7 +148,7 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "99", "97.02"},
 	} {
 		for when, run := range map[string]func(*desk){"at a tick": func(d *desk) { d.Tick(1) }, "between ticks": func(d *desk) { d.poll(); d.Idle(0) }} {
-			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: {}}"} {
+			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: true}"} {
 				t.Run(fmt.Sprint(c, when, risk), func(t *testing.T) {
 					d := newDesk(t, false, "risk: "+risk)
 					d.UseVenue(realMarket{d.Market, fixed.MustParse(c.bid)})

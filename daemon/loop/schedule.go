@@ -18,6 +18,7 @@ const (
 	RecordPolicy Work = "record the policy"
 	Unlock       Work = "unlock"
 	Retry        Work = "retry"
+	ExpireQuorum Work = "tick for the expired quorum"
 	CheckStops   Work = "check the stops"
 )
 
@@ -37,6 +38,8 @@ type situation struct {
 	due    *schedule
 
 	now, lastTick, nextTick time.Duration
+	// quorumExpires is Never while the latest reading has a quorum.
+	quorumExpires time.Duration
 	// checksStops is true if prices are read between ticks.
 	checksStops bool
 	// resolved is true if every order has a final status, other than a working exchange stop.
@@ -53,6 +56,7 @@ func (s *situation) next() Task {
 		Task{RecordPolicy, when(s.newPolicy, s.lastTick)},
 		Task{Unlock, when(s.unlocks(), s.lastTick)},
 		Task{Retry, when(s.retries(), s.due.retryAt)},
+		Task{ExpireQuorum, when(s.guards(), s.quorumExpires)},
 		Task{CheckStops, when(s.checks(), s.due.checkAt)},
 	)
 }
@@ -74,11 +78,13 @@ func (s *situation) retries() bool {
 	return s.state.Open == nil && s.state.NeedsStep(s.params)
 }
 
+// guards reports whether a position is held that need not be sold yet.
+func (s *situation) guards() bool { return s.state.Position.Qty > 0 && s.state.Exit == "" }
+
 // checks reports whether a stop check is scheduled. None begins just before a tick, which would act
 // no later than the check's second reading.
 func (s *situation) checks() bool {
-	guards := s.checksStops && s.state.Position.Qty > 0 && s.state.Exit == ""
-	return guards && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
+	return s.checksStops && s.guards() && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
 }
 
 // first returns the task that is due first, counting none as due before now.

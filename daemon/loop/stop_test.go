@@ -20,7 +20,7 @@ import (
 )
 
 // withStop adds an exchange stop at 96.03 to a guarded agent.
-const withStop = "risk: {exchangeStop: {}}"
+const withStop = "risk: {exchangeStop: true}"
 
 var (
 	noResponse = venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}

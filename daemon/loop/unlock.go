@@ -8,7 +8,8 @@ import (
 
 // This file holds the rule for the unlock tick. The kernel cannot buy in the tick after its sale. If
 // a tick is a candle, that would drop an entry on the next candle, although no cooldown is set. So an
-// agent on candles runs that tick as soon as it is flat: see core.State.Locked.
+// agent on candles runs that tick as soon as it is flat: see core.State.Locked. After an exit between
+// ticks it runs two, because the kernel must sell first.
 //
 // The tick reuses the sale's quotes, takes no candle, asks no strategy and never buys. If the quotes
 // have gone stale it is left out, and the next request's may.why names the lock.
@@ -17,7 +18,7 @@ import (
 func (l *Loop) unlock(ctx context.Context) error {
 	sale := core.Reading{MS: l.Clock.Wall().UnixMilli(), Quotes: l.due.sale}
 	l.due.sale = nil
-	if fresh, _ := core.Check(&l.boot.Params, &l.state, sale); !fresh.OK {
+	if !core.Check(&l.boot.Params, &l.state, sale).Fresh.OK {
 		return nil
 	}
 	return l.tick(ctx, sale)

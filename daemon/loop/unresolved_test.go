@@ -207,7 +207,7 @@ const withStrategy = "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'
 
 func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 	begin := func(t *testing.T) (*denyingAgent, string) {
-		a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: {}}")
+		a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: true}")
 		a.Strategy = &alwaysLong{}
 		a.Start()
 		a.Until("a working stop", 10, a.State().Protected)

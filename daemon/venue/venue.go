@@ -83,16 +83,16 @@ type StopOrders interface {
 	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
-// Bidder is a venue that reports its own best bid. It is asked only while a position is held and
-// core.State.NeedsBid is true, once before each sell, so it needs no cache.
+// Bidder is a venue that reports its own best bid. It is asked at each reading while a position is
+// held, unless a price source is its ticker.
 type Bidder interface {
 	// Bid returns the price at which a sell of qty would begin to fill now, rounded down. For a
 	// pool, it is the average price of the whole swap. An error never blocks the exit.
 	Bid(ctx context.Context, qty fixed.Value) (fixed.Value, error)
 }
 
-// Simulator is a venue without a market of its own. The loop gives it every price that a quorum
-// agrees on, at ticks and between them, so that it can trigger its stop orders.
+// Simulator is a venue without a market of its own. The loop gives it the market's price
+// at ticks and between them, so that it can trigger its stop orders.
 type Simulator interface {
 	// SetPrice sets the market's best bid and ask.
 	SetPrice(bid, ask fixed.Value)

@@ -8,6 +8,6 @@ spec:
   tick: {interval: 5m}
   oracle: {exchanges: [Binance, Kraken, Coinbase]}
   economics: {capital: "1000", tradeQuantity: "0.1", feeBpsBuy: 10, feeBpsSell: 10, slippageBpsLimit: 20}
-  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300, exchangeStop: {}}
+  risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000, stopLossBps: 300, exchangeStop: true}
   strategy: {signal: {targetBps: 200}}
   venue: {binance: {testnet: true, secretRef: {name: binance-testnet}}}

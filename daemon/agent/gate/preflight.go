@@ -93,7 +93,7 @@ func (p *Preflight) Prepare(ctx context.Context, s loop.Status) {
 	}
 	agent := preflight.Agent{Params: &s.Boot.Params, State: s.State, MS: parts.Clock.Wall().UnixMilli()}
 	priceCtx, cancel := parts.Clock.WithTimeout(ctx, parts.InputTime())
-	agent.Quotes = parts.Check(priceCtx, agent.MS, make([]bool, len(parts.Config.Oracle.Sources)))
+	agent.Quotes = parts.Check(priceCtx, agent.MS)
 	cancel()
 	parts.Leadership.Progress()
 	venueCtx, cancel := parts.Clock.WithTimeout(ctx, parts.Config.Tick.Deadline)

@@ -8,21 +8,20 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// bidTime is the longest that an exit waits for the venue's bid.
+// bidTime is the longest that a reading waits for the venue's bid.
 const bidTime = time.Second
 
-// Bid returns the venue's own bid, or 0 if it is unknown. The venue is asked only if the position
-// could be sold now.
-func (e *Executor) Bid() fixed.Value {
+// Bid returns the venue's own bid for the position, or 0 if there is none or it is unknown.
+func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	v, ok := e.Venue.(venue.Bidder)
-	if !ok || e.State.Position.Qty == 0 || e.State.Open != nil {
+	if !ok || e.State.Position.Qty == 0 {
 		return 0
 	}
-	ctx, cancel := e.Clock.WithTimeout(context.Background(), min(bidTime, e.orderTime()/4))
+	ctx, cancel := e.Clock.WithTimeout(ctx, min(bidTime, e.orderTime()/4))
 	defer cancel()
 	bid, err := v.Bid(ctx, e.State.Position.Qty)
 	if err != nil {
-		e.Log.Info("the venue's bid is unknown, so the exit's limit falls step by step", "error", err.Error())
+		e.Log.V(1).Info("the venue's bid is unknown", "error", err.Error())
 		return 0
 	}
 	return max(bid, 0)

@@ -54,6 +54,7 @@ type Executor struct {
 	lastOpen, lastFallback lastResponse
 	verifyAt               time.Duration // the Boot time from which verify may query again
 	verifications          int
+	balancesFailed         bool // at the last tick
 }
 
 // New returns an Executor. Call Reconcile before any other method that contacts the venue.

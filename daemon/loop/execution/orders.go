@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -16,8 +15,8 @@ import (
 
 // This file holds the complete rule for an order whose response was lost:
 //
-//  1. The order is recorded as Ambiguous and stays open. The agent is quarantined until the status
-//     is known.
+//  1. The order is recorded as Ambiguous and stays open. If the status is still unknown when a held
+//     position's price would be stale, that is an anomaly: see Explain.
 //  2. No other order is submitted. If an exit is pending, each tick cancels an open buy or an
 //     expired sell, if the venue supports that.
 //  3. The order is polled at every tick, and between ticks with exponential backoff. If a Uniswap
@@ -29,7 +28,6 @@ import (
 //
 // If the process dies meanwhile, the next one finds the open order in the ledger and resumes at
 // step 2. It also reconciles orders that the ledger may be missing: see Reconcile.
-// If the process died before step 1 and the venue now reports a status, no quarantine starts.
 //
 // A manual release does not resolve the order. If the venue never responds, the agent cannot sell
 // until the user states the outcome: see unresolved.go.
@@ -145,6 +143,7 @@ func (e *Executor) query(ctx context.Context) (r Reply) {
 func (e *Executor) Observe(ctx context.Context) Reply {
 	r := e.query(ctx)
 	r.Account = e.readAccount(ctx)
+	e.balancesFailed = r.Account.Err != ""
 	if e.State.Stop() != nil && r.open.Result == core.Pending && r.Account.Err == "" && r.Account.Base < e.State.Position.Qty {
 		r.open = new(e.queryOpen(ctx)) // the stop may have filled between the two requests
 	}
@@ -152,10 +151,11 @@ func (e *Executor) Observe(ctx context.Context) Reply {
 	return r
 }
 
-// SetPrice gives a simulated venue the price that a quorum agrees on, if there is one.
-func (e *Executor) SetPrice(fresh *guard.FreshnessResult) {
-	if v, ok := e.Venue.(venue.Simulator); ok && fresh.OK {
-		v.SetPrice(fresh.Median, fresh.Median+fresh.Spread)
+// SetPrice gives a simulated venue the market's bid, and how far the ask is above it. A bid of 0 is
+// unknown.
+func (e *Executor) SetPrice(bid, spread fixed.Value) {
+	if v, ok := e.Venue.(venue.Simulator); ok && bid > 0 {
+		v.SetPrice(bid, bid+spread)
 	}
 }
 

@@ -21,7 +21,7 @@ const (
 // readAccount returns the balances for a tick.
 func (e *Executor) readAccount(ctx context.Context) core.Account {
 	a := e.Venue.Account(ctx)
-	for try := 0; a.Err != "" && e.State.BalancesUnknownSince == 0 && e.mayRetry(ctx, try); try++ {
+	for try := 0; a.Err != "" && !e.balancesFailed && e.mayRetry(ctx, try); try++ {
 		if again := e.Venue.Account(ctx); again.Err == "" { // the first error names the cause
 			return again
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
 // Execute runs execution steps until one does nothing or leaves an order open: see core.Execute.
@@ -28,9 +27,13 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 		switch {
 		case step.Act != nil:
 			o.NoStop, o.NoSell = o.NoStop || step.Act.Trigger > 0, o.NoSell || step.Act.Trigger == 0
+			o.Account = nil
 			err = e.Submit(e.Clock.Boot())
 		case step.Cancel != "":
-			o.Unforced = step.Began && step.Exit == reason.TakeProfit
+			o.Account = nil
+			if e.State.Stop() != nil { // nothing is read between the cancel of a stop and the next order
+				o.Account, o.Reading = step.Obs.Account, step.Obs.Reading
+			}
 			err = e.Cancel()
 		}
 		if err != nil || e.State.Open != nil {
@@ -39,8 +42,9 @@ func (e *Executor) Execute(o core.StepObservation) (acted bool, err error) {
 	}
 }
 
-// decide completes the observation and returns core's decision. It requests the balances only for
-// an order of an exit, which needs them as they are after the previous order.
+// decide completes the observation and returns core's decision. It reads the account and the bid
+// only before an order of an exit, which needs the balances as they are after the previous order, and
+// before it gives up an exchange stop.
 func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 	if e.State.Exit == "" && e.State.PolicyExit() == "" && o.First.IsZero() {
 		o.Reading = core.Reading{} // it decides nothing, so it is not recorded
@@ -49,14 +53,15 @@ func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 		o.Lease, o.Reconciling, o.Expires = e.Lease(), e.Reconciling(), e.Expires(e.OrderLife()+e.CommitTook())
 		o.Clip()
 		next, step := core.Execute(e.Params, *e.State, &o)
-		if step.Act == nil || step.Exit == "" || o.Account != nil {
+		exits, cancelsStop := step.Act != nil && step.Exit != "", step.Cancel != "" && e.State.Stop() != nil
+		if o.Account != nil || !exits && !cancelsStop {
 			return next, step
 		}
 		ctx, cancel := e.Clock.WithTimeout(context.Background(), min(e.orderTime(), e.Margin()/2))
 		o.Account = new(e.Venue.Account(ctx))
 		cancel()
-		if fresh, _ := core.Check(e.Params, e.State, o.Reading); e.State.NeedsBid(fresh.OK) && step.Act.Trigger == 0 {
-			o.Account.Bid = e.Bid()
+		if step.Exit != "" && o.Reading.Bid == 0 {
+			o.Reading.Bid = e.Bid(context.Background())
 		}
 	}
 }

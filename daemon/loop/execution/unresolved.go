@@ -97,15 +97,15 @@ func (e *Executor) awaited() (*core.Intent, *lastResponse) {
 // Explain adds to a tick's observation what is known about unresolved and manually resolved orders.
 // r is the tick's reply, which must have been applied.
 //
-// OrderAmbiguous is raised for as long as the status is unknown, so the quarantine cannot end
-// before the order is settled, and ends automatically afterwards. A failed query about a resting
-// stop is no anomaly: it would sell a position that is protected.
+// An unknown status only blocks buys at first. OrderAmbiguous is raised once it has lasted, beyond the
+// order's expiry, for as long as a held position's price may be old. The quarantine then ends
+// automatically after the order is settled. A failed query about a resting stop is no anomaly: it
+// would sell a position that is protected.
 func (e *Executor) Explain(obs *core.Observation, r *Reply) {
 	if u := e.Unresolved(); u != nil && u.Err != "" {
 		obs.Unresolved = u
 	}
-	queued := slices.ContainsFunc(e.State.OutcomeAnomalies, func(a core.Anomaly) bool { return a.Code == core.OrderAmbiguous })
-	if open := e.State.Open; open != nil && open.Ambiguous && open.Trigger == 0 && !queued {
+	if open := e.State.Open; open != nil && open.Ambiguous && open.Trigger == 0 && -e.inFlightFor(open) > e.patience() {
 		obs.Events = append(obs.Events,
 			core.Anomaly{Code: core.OrderAmbiguous, Args: core.Args{Side: open.Side, Qty: open.Qty}, Detail: e.lastOpen.err})
 	}
@@ -115,6 +115,12 @@ func (e *Executor) Explain(obs *core.Observation, r *Reply) {
 			obs.Events = append(obs.Events, core.Anomaly{Code: core.ResolutionContradicted, Detail: why})
 		}
 	}
+}
+
+// patience returns the longest that a held position's price may be old.
+func (e *Executor) patience() time.Duration {
+	ages := slices.Concat(e.Params.Freshness.MaxAgeMS, e.Params.HeldMaxAgeMS)
+	return time.Duration(slices.Max(ages)) * time.Millisecond
 }
 
 // Resolve records the outcome that the user states for the unresolved order. It returns a message

@@ -237,6 +237,9 @@ func (r *Replayer) tick(rec *ledger.Record) error {
 	if got, want := len(t.Obs.Quotes), len(r.Boot.Params.Freshness.MaxAgeMS); got != want {
 		return &DivergedError{rec.Seq, "obs.quotes", strconv.Itoa(want), strconv.Itoa(got)}
 	}
+	if got, want := len(t.Obs.LastQuorum), len(t.Obs.Quotes); got != 0 && got != want {
+		return &DivergedError{rec.Seq, "obs.last_quorum", strconv.Itoa(want), strconv.Itoa(got)}
+	}
 	t.Obs.MS = rec.UnixMilli
 	p := &r.Boot.Params
 	facts := core.Assess(p, &r.State, t.Obs)

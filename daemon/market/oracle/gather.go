@@ -60,26 +60,16 @@ func poll(ctx context.Context, source Source, tick uint64, nowMS int64) (q Quote
 	return q
 }
 
-// Check is Gather for a stop check between ticks. It does not poll the sources that resting marks,
-// and leaves the volume of a recording to the next tick.
-func Check(ctx context.Context, sources []Source, resting []bool, nowMS int64) []Quote {
+// Check is Gather for a stop check between ticks. It leaves the volume of a recording to the next
+// tick.
+func Check(ctx context.Context, sources []Source, nowMS int64) []Quote {
 	sources = slices.Clone(sources)
 	for i, source := range sources {
 		if r, ok := source.(*recorded); ok {
 			sources[i] = &recorded{name: r.name, series: r.series, shiftMS: r.shiftMS, last: unplayed}
 		}
-		if resting[i] {
-			sources[i] = rester{source}
-		}
 	}
 	return Gather(ctx, sources, 0, nowMS)
-}
-
-// rester stands in for a source that is not polled.
-type rester struct{ Source }
-
-func (rester) Poll(context.Context, uint64, int64) Quote {
-	return Quote{Err: string(remote.Breaker) + ": not polled so soon after a failure"}
 }
 
 // SteppedByTick reports whether a source's price depends on the tick's number. Such a source has no

@@ -108,7 +108,7 @@ func TestDefaultFeesCauseNoAnomaly(t *testing.T) {
 				m := newMarket(t)
 				v := m.agent()
 				m.With(fees)
-				v.Spec += "economics: {tradeQuantity: '0.02'}\nrisk: {stopLossBps: 300, exchangeStop: {}}\n"
+				v.Spec += "economics: {tradeQuantity: '0.02'}\nrisk: {stopLossBps: 300, exchangeStop: true}\n"
 				v.Start()
 				v.Until("a working stop", 30, v.Protected)
 				if stop {

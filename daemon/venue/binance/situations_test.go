@@ -95,7 +95,7 @@ func TestPreflightWarnsOfDustThatCostsMoreThanTheFee(t *testing.T) {
 func TestBookFallsWhileNobodyTrades(t *testing.T) {
 	m := newMarket(t)
 	v := m.agent()
-	v.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}\n"
+	v.Spec += "risk: {stopLossBps: 300, exchangeStop: true}\n"
 	m.With(func(s *state) { s.Last = val("2000") })
 	v.Start()
 	v.Until("a working stop", 30, v.Protected)

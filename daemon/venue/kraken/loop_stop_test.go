@@ -15,7 +15,7 @@ import (
 // foreign coins. It returns once the first stop is working.
 func startProtected(t *testing.T) *trader {
 	d := newTrader(t, func(o *krakentest.Options) { o.Foreign, o.Balances["XETH"] = val("1"), 0 })
-	d.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}"
+	d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
 	d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
 	d.PodUID = "first"
 	d.Start()

@@ -25,7 +25,7 @@ func TestTwoAgentsShareAnAccountThroughACrash(t *testing.T) {
 	})
 	btc.Clock, btc.Spec = eth.Clock, btc.Spec+"market: BTC/USD\n"
 	for _, d := range []*trader{eth, btc} {
-		d.Spec += "risk: {stopLossBps: 300, exchangeStop: {}}"
+		d.Spec += "risk: {stopLossBps: 300, exchangeStop: true}"
 		d.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote { return d.quote(val("2000"), val("5"), ms) }
 	}
 	btc.Start()

@@ -44,7 +44,7 @@ func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
 		h.foreign = o.Foreign
 	})
 	h.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n" +
-		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: {}}\n"
+		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: true}\n"
 	h.Strategy, h.PodUID, h.Wait = h, "first", func() {}
 	h.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		quotes := h.quote(h.price, h.depth, ms)

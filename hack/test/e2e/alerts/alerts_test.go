@@ -153,7 +153,7 @@ func troubles(o *outside) []trouble {
 			agent: "unprotected", cause: "the exchange accepts no stop order",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: RESTRICTED, secretRef: {name: restricted}}},
 			  strategy: {http: {url: FEED/long}}, economics: {capital: "100000"},
-			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300, exchangeStop: {}},
+			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300, exchangeStop: true},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonExchangeStopMissing"},
 		},

@@ -268,15 +268,9 @@ func (a *Agent) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote
 }
 
 // check reads the sources between ticks, as of the last tick's number.
-func (a *Agent) check(ctx context.Context, ms int64, resting []bool) []guard.Quote {
+func (a *Agent) check(ctx context.Context, ms int64) []guard.Quote {
 	a.Readings++
-	quotes := a.gather(ctx, a.State().Tick, ms)
-	for i := range quotes {
-		if resting[i] {
-			quotes[i] = guard.Quote{Source: quotes[i].Source, Err: "resting"}
-		}
-	}
-	return quotes
+	return a.gather(ctx, a.State().Tick, ms)
 }
 
 // Idle advances Clock by d without a tick, and runs what falls due between ticks.

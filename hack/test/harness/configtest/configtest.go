@@ -40,11 +40,11 @@ risk: {cooldownTicks: 0, maxDrawdownBps: 9000}
 `
 
 // Live selects mode Live, with the limits that it requires: a capital of 1000, and a daily loss limit
-// that is never reached.
+// that is never reached. It turns the exchange stop off, so a test of that must ask for it.
 const Live = `
 mode: Live
 economics: {capital: "1000"}
-risk: {maxDailyLossBps: 10000}
+risk: {maxDailyLossBps: 10000, exchangeStop: false}
 `
 
 // New returns the configuration of a spec on machine m, whose default folders are under /agent.

@@ -19,7 +19,7 @@ const stopSpec = `
 strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}
 tick: {interval: 20s}
 economics: {burnShareBps: 0}
-risk: {trailingStopBps: 300, exchangeStop: {}, stopCheckInterval: 5s, cooldownTicks: 5}
+risk: {trailingStopBps: 300, exchangeStop: true, stopCheckInterval: 5s, cooldownTicks: 5}
 `
 
 // buysOnce is a strategy that wants a position at its first tick.
