@@ -28,7 +28,7 @@ const maxSources, maxWindow = 4 + 16, 256
 // input, so a new field fails the test until it is clipped or listed here.
 var ownLengths = map[string]int{
 	"Quote.Source": 32, "Observation.Quotes": maxSources, "Observation.LastQuorum": maxSources, "RiskLimits.ProfitByAge": 16,
-	"Reading.Quotes":           maxSources,
+	"Reading.Quotes": maxSources, "Facts.Warnings": 0, // largestRecords counts the warnings among the anomalies
 	"FreshnessLimits.MaxAgeMS": maxSources, "Params.HeldMaxAgeMS": maxSources, "StrategyParams.Kind": 5,
 	"Observation.Pushed": core.MaxPushed, "Proposal.ID": 6 * core.MaxProposalID, "Facts.Counted": 6 * core.MaxProposalID,
 	"Candles.Missed": core.MaxMissedCandles, "WarmUp.Digest": 71,

@@ -209,7 +209,7 @@ func TestAFreshnessDropSellsAtTheSameTickWithoutAPrice(t *testing.T) {
 	w.enter()
 	d := w.tick(w.observe(""))
 	wantAction(t, d, core.Sell, true, reason.StalePrices)
-	if want := fixed.MustParse("98"); d.Action.Limit != want { // emergency slippage of 2% below the last good price
+	if want := fixed.MustParse("85"); d.Action.Limit != want { // without any price, the floor: 15 % below the last mark
 		t.Fatalf("expected limit %s, found %s", want, d.Action.Limit)
 	}
 	if q := w.state.Quarantine; !q.Active || q.Reason != core.OracleStale || q.Manual {
@@ -221,23 +221,17 @@ func TestAFreshnessDropSellsAtTheSameTickWithoutAPrice(t *testing.T) {
 // The sources then differ by more than the tolerance.
 func TestAnExitsLimitFollowsAMarketThatFallsWithoutAQuorum(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit   func(*core.Params)
-		quotes [3]string
-		from   string // the price that the limit is counted from
+		quotes      [3]string
+		limit, best string
 	}{
-		"a crash":                        {nil, [3]string{"95", "91", "93"}, "93"},
-		"two of three are enough":        {nil, [3]string{"", "91", "93"}, "93"},
-		"one source alone is not enough": {nil, [3]string{"", "", "93"}, "100"},
-		"a source that lies alone":       {nil, [3]string{"", "100", "0.01"}, "100"},
-		"prices that rise":               {nil, [3]string{"105", "107", "109"}, "100"},
-		"a limit of a tick's move":       {func(p *core.Params) { p.MaxMoveBps = 500 }, [3]string{"95", "91", "93"}, "95"},
+		"a crash":                        {[3]string{"95", "91", "93"}, "91.14", "110"},
+		"two of three are enough":        {[3]string{"", "91", "93"}, "91.14", "110"},
+		"one source alone is not enough": {[3]string{"", "", "93"}, "85", "110"},
+		"a source that lies alone":       {[3]string{"", "100", "0.01"}, "98", "110"},
+		"prices that rise":               {[3]string{"105", "107", "109"}, "104.86", "117.7"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := testParams()
-			if c.edit != nil {
-				c.edit(&p)
-			}
-			w := newWorld(t, p)
+			w := newWorld(t, testParams())
 			w.enter()
 			o := w.observe("")
 			for i, price := range c.quotes {
@@ -247,12 +241,8 @@ func TestAnExitsLimitFollowsAMarketThatFallsWithoutAQuorum(t *testing.T) {
 			}
 			d := w.tick(o)
 			wantAction(t, d, core.Sell, true, reason.StalePrices)
-			from := fixed.MustParse(c.from)
-			if limit := from / 100 * 98; d.Action.Reference != from || d.Action.Limit != limit {
-				t.Errorf("expected a limit of %s, counted from %s, found %s, counted from %s", limit, from, d.Action.Limit, d.Action.Reference)
-			}
-			if best := fixed.MustParse("110"); d.Action.Best != best { // some exchange may still pay the last good price
-				t.Errorf("expected fills to be booked up to %s, found %s", best, d.Action.Best)
+			if d.Action.Limit != fixed.MustParse(c.limit) || d.Action.Best != fixed.MustParse(c.best) {
+				t.Errorf("expected a limit of %s and fills booked up to %s, found %+v", c.limit, c.best, d.Action)
 			}
 		})
 	}
@@ -275,7 +265,7 @@ func TestAnEchoIsHeldForTwoTicksAfterAnAnomalyAndQuarantineForClearTicks(t *test
 		w.tick(w.observe("100"))
 	}
 	o := w.observe("100")
-	o.Events = []core.Anomaly{{Code: core.ClockStep}}
+	o.Events = []core.Anomaly{{Code: core.ReplayAlert}}
 	if d := w.tick(o); d.Action != nil || !w.verdicts.In.FailureEcho {
 		t.Fatalf("a buy or no echo at the anomaly's tick: %+v", d)
 	}
@@ -296,7 +286,9 @@ func TestAManualQuarantineEndsOnlyByTheReleaseOfItsIncident(t *testing.T) {
 	p.ManualRelease = true
 	w := newWorld(t, p)
 	w.tick(w.observe("100"))
-	w.tick(w.observe(""))
+	faulty := w.observe("100")
+	faulty.Events = []core.Anomaly{{Code: core.ReplayAlert}}
+	w.tick(faulty)
 	for range 20 {
 		w.tick(w.observe("100"))
 	}
@@ -460,7 +452,7 @@ func TestNothingIsSubmittedWithoutALease(t *testing.T) {
 	if d := w.tick(o); d.Action != nil || d.Denied != reason.LeaseLost {
 		t.Fatalf("%+v %q", d.Action, d.Denied)
 	}
-	wantAction(t, w.tick(w.observe("110")), core.Sell, true, reason.PriceTarget)
+	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 }
 
 func TestAThinLeaseExitsWhileItStillMay(t *testing.T) {

@@ -27,7 +27,8 @@ func TestBreachesAgreesWithCheck(t *testing.T) {
 		price := near(s.Position.Entry, "price")
 		o := w.observe(price.String())
 		r := core.Reading{MS: o.MS, Quotes: o.Quotes, Overnight: rapid.Bool().Draw(t, "overnight")}
-		fresh, want := core.Check(&p, &s, r)
+		found := core.Check(&p, &s, r)
+		fresh, want := found.Fresh, found.Breach
 		if got := s.Breaches(&p, price, r.MS, r.Overnight); got != want || !fresh.OK {
 			t.Fatalf("at %s: expected %t, found %t; fresh: %t", price, want, got, fresh.OK)
 		}

@@ -60,7 +60,7 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 		"holding time":  {"100", reason.MaxHoldingTime, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionTicks = 1 }},
 		"position size": {"100", reason.MaxPositionSize, func(p *core.Params, _ *core.Observation) { p.Risk.MaxPositionQty = one / 2 }},
 		"stale prices":  {"", reason.StalePrices, func(*core.Params, *core.Observation) {}},
-		"an anomaly":    {"100", reason.FailureEcho, func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.DiskLow}} }},
+		"an anomaly":    {"100", reason.FailureEcho, func(_ *core.Params, o *core.Observation) { o.Events = []core.Anomaly{{Code: core.ReplayAlert}} }},
 		"flatten":       {"100", reason.Flatten, func(_ *core.Params, o *core.Observation) { o.Flatten = true }},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -73,7 +73,8 @@ func TestNoSpecSwitchesOffARequiredExit(t *testing.T) {
 			if w.verdicts.Err != "" || w.verdicts.Out.Sell {
 				t.Fatalf("expected the edited kernel to hold on, found %+v", w.verdicts)
 			}
-			wantAction(t, d, core.Sell, true, c.reason)
+			orderly := slices.Contains([]reason.Code{reason.TakeProfit, reason.MaxHoldingTime, reason.Flatten}, c.reason)
+			wantAction(t, d, core.Sell, !orderly, c.reason)
 			if d.Action.Qty != one {
 				t.Errorf("expected the whole position to be sold, found %s", d.Action.Qty)
 			}

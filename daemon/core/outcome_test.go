@@ -159,8 +159,6 @@ func TestAnIntentWithoutAFinalOutcomeStaysOpenForTheRest(t *testing.T) {
 }
 
 func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
-	again := open(core.Buy, "1", "100")
-	again.Open.Ambiguous = true
 	for _, c := range []struct {
 		name    string
 		state   core.State
@@ -169,8 +167,7 @@ func TestWhatMustNotBeInAnOutcomeIsTakenUpAndNoted(t *testing.T) {
 	}{
 		{"a rejection", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Rejected, "0"), "OrderRejected "},
 		{"an order that the venue never got", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.NotFound, "0"), "OrderRejected "},
-		{"an ambiguity", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Ambiguous, "0"), "OrderAmbiguous "},
-		{"the same ambiguity again is not raised twice", again, outcomeOf(core.Buy, core.Ambiguous, "0"), ""},
+		{"an ambiguity, which a tick raises only if it lasts", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Ambiguous, "0"), ""},
 		{"a buy above its limit", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100.000000001", "0")),
 			"SlippageExceeded "},
 		{"a buy at its limit is none", open(core.Buy, "1", "100"), outcomeOf(core.Buy, core.Filled, "0", fill("1", "100", "0")), ""},

@@ -10,11 +10,15 @@ import (
 // This file holds the terms of a manual resolution: the user states the outcome of an order whose
 // status the venue does not report. loop/execution/unresolved.go decides which order may be resolved.
 //
-//  1. The statement is validated against the order, and recorded as its final outcome, with the
-//     user's name. Nothing is burned for a trade whose proceeds only the user has stated.
-//  2. The state remembers the statement, and the venue is queried until it reports a final status.
-//  3. If that status differs, ResolutionContradicted starts a manual quarantine. The difference is
-//     not booked: other orders may have followed, so only the user can settle it at the exchange.
+// The venue's record outranks the statement:
+//
+//  1. The statement must fit the order, and the coins that the account holds. So it neither hides
+//     coins that were bought, nor sells coins that are not the agent's.
+//  2. It is recorded as the order's final outcome, with the user's name. Its price is booked at best as
+//     the order's reference price, and nothing is burned for that trade.
+//  3. The state remembers it, and the venue is queried until it reports a final status. Its figures
+//     then replace the statement's in cash, and so in the day's loss.
+//  4. If they differ by more than a user's rounding, ResolutionContradicted starts a manual quarantine.
 
 // UnresolvedOrder is an order that has no final status, other than a stop that is known to rest.
 type UnresolvedOrder struct {
@@ -43,6 +47,8 @@ type ResolvedOrder struct {
 	Resolution
 	// Action has the order's whole quantity.
 	Action Action `json:"action"`
+	// Booked is what the books hold for the order.
+	Booked Booked `json:"booked,omitzero"`
 	// Verified is true once the venue has reported a final status, whether or not it agrees.
 	Verified bool `json:"verified,omitempty"`
 }
@@ -76,7 +82,12 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 	if total.Fee < booked.Fee || total.Fee > stated.Notional {
 		return "", nil, fmt.Errorf("fee must be %s to %s in quote units, got %s", booked.Fee, stated.Notional, total.Fee)
 	}
-	result, rest := Partial, Fill{Qty: total.Qty - booked.Qty, Price: total.Price, Fee: total.Fee - booked.Fee}
+	rest := Fill{Qty: total.Qty - booked.Qty, Price: total.Price, Fee: total.Fee - booked.Fee, BaseFee: total.BaseFee - booked.BaseFee}
+	if rest.BaseFee < 0 || rest.BaseFee >= max(rest.Qty, 1) {
+		return "", nil, fmt.Errorf("the fee in coins must be at least the %s already booked, and less than the quantity, got %s",
+			booked.BaseFee, total.BaseFee)
+	}
+	result := Partial
 	if total.Qty == whole {
 		result = Filled
 	}
@@ -89,11 +100,41 @@ func (r *Resolution) Outcome(order *Intent) (Result, []Fill, error) {
 				booked.Qty, booked.Notional, total.Price)
 		}
 	}
+	if order.Side == Buy {
+		rest.Price = max(rest.Price, order.Reference)
+	} else {
+		rest.Price = min(rest.Price, order.Reference)
+	}
 	return result, []Fill{rest}, nil
 }
 
+// CheckBalance returns an error unless the position that the stated fills of an order leave is the one
+// that the account shows. If coins were moved meanwhile, that is the nearest position that the order
+// can have left. So one statement always fits.
+func (s *State) CheckBalance(order *Intent, fills []Fill, account *Account) error {
+	if order.Side == Burn || !s.Foreign.Known {
+		return nil
+	}
+	if account.Err != "" {
+		return fmt.Errorf("the statement is checked against the balances, which are unknown: %s", Clip(account.Err))
+	}
+	stated, _ := Booked{}.with(order.Side, fills) // Outcome has checked it for overflow
+	held := s.Position.Qty
+	least, most, left := held, held+order.Qty, held+stated.Qty-stated.BaseFee
+	if order.Side == Sell {
+		least, most, left = max(held-order.Qty, 0), held, max(held-stated.Qty-stated.BaseFee, 0)
+	}
+	shown := min(max(account.Base-s.Foreign.Qty, least), most)
+	// An unknown fee in coins may take a hundredth of the order.
+	if left > shown+account.BaseUnit || left < shown-order.Qty/100 {
+		return fmt.Errorf("the account holds %s, of which %s were not the agent's before the order; expected a statement that leaves "+
+			"a position of %s, found one that leaves %s", account.Base, s.Foreign.Qty, shown, left)
+	}
+	return nil
+}
+
 // priceRange returns the lowest and the highest price at which a fill of the order is plausible. A
-// stop has no limit, and does not sell for twice its trigger.
+// stop of an earlier version has no limit. None sells for twice its trigger.
 func (a *Action) priceRange() (low, high fixed.Value) {
 	switch {
 	case a.Side == Buy:
@@ -128,14 +169,61 @@ func (s *State) rememberResolution(order *Intent, out *Outcome) {
 	}
 	r := ResolvedOrder{Resolution: *out.Resolution, Action: order.Action}
 	r.Action.Qty += order.Booked.Qty
+	r.Booked, _ = order.Booked.with(order.Side, out.Fills) // the caller reports an overflow
 	s.Resolved = append(slices.Clone(s.Resolved[max(0, len(s.Resolved)+1-maxResolved):]), r)
 	s.BurnArmed = s.BurnArmed && len(out.Fills) == 0
 }
 
-// markVerified notes that the venue has reported the final status of a manually resolved order.
-func (s *State) markVerified(id string) {
-	if i := slices.IndexFunc(s.Resolved, func(r ResolvedOrder) bool { return r.ID == id }); i >= 0 {
-		s.Resolved = slices.Clone(s.Resolved) // do not mutate the previous state
-		s.Resolved[i].Verified = true
+// Reported returns the totals that replace the statement, given the venue's final report of the whole
+// order. They are nil if the report has none: a venue also does not find an order that it has archived.
+func (r *ResolvedOrder) Reported(result Result, fills []Fill, gas fixed.Value) *Booked {
+	if result == NotFound || r.Action.Side == Burn || slices.ContainsFunc(fills, Fill.invalid) {
+		return nil
 	}
+	fills = slices.Clone(fills)
+	for i := range fills {
+		if r.Action.outsidePriceBand(fills[i]) {
+			fills[i].Price = r.Action.Best
+		}
+	}
+	total, err := Booked{OtherFee: max(gas, 0)}.with(r.Action.Side, fills)
+	if err != nil {
+		return nil
+	}
+	return &total
+}
+
+// markVerified notes that the venue has reported the final status of a manually resolved order, and
+// books the difference in cash. A gain is booked only if the quantity was right: otherwise the books
+// have counted coins that were moved by hand.
+func (s *State) markVerified(id string, reported *Booked) error {
+	i := slices.IndexFunc(s.Resolved, func(r ResolvedOrder) bool { return r.ID == id && !r.Verified })
+	if i < 0 {
+		return nil
+	}
+	s.Resolved = slices.Clone(s.Resolved) // do not mutate the previous state
+	r := &s.Resolved[i]
+	r.Verified = true
+	if reported == nil {
+		return nil
+	}
+	var m math
+	gain := m.sub(m.cashFlow(r.Action.Side, reported), m.cashFlow(r.Action.Side, &r.Booked))
+	if reported.Qty != r.Booked.Qty {
+		gain = min(gain, 0)
+	}
+	cash, realized := m.add(s.Cash, gain), m.add(s.RealizedPnL, gain)
+	if m.err == nil {
+		s.Cash, s.RealizedPnL = cash, realized
+	}
+	return m.err
+}
+
+// cashFlow returns what an order with these totals adds to cash.
+func (m *math) cashFlow(side Side, t *Booked) fixed.Value {
+	fees := m.add(t.Fee, t.OtherFee)
+	if side == Buy {
+		return m.sub(-t.Notional, fees)
+	}
+	return m.sub(t.Notional, fees)
 }

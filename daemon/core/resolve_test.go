@@ -11,9 +11,9 @@ import (
 
 func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 	n := fixed.MustParse
-	buy := core.Intent{Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Best: n("90")}}
-	sell := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("99"), Best: n("110")}}
-	stop := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Trigger: n("97")}}
+	buy := core.Intent{Action: core.Action{Side: core.Buy, Qty: n("2"), Limit: n("101"), Reference: n("100"), Best: n("90")}}
+	sell := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("99"), Reference: n("100"), Best: n("110")}}
+	stop := core.Intent{Action: core.Action{Side: core.Sell, Qty: n("2"), Limit: n("95"), Reference: n("97"), Trigger: n("97")}}
 	burn := core.Intent{Action: core.Action{Side: core.Burn, Qty: n("2")}}
 	half := buy
 	half.Qty, half.Booked = n("1"), core.Booked{Qty: n("1"), Notional: n("99"), Fee: n("0.1")}
@@ -30,6 +30,8 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		{buy, "2", "10", "0", "price must be 90 to 101"},
 		{buy, "2", "100", "-1", "fee must be 0 to 200"},
 		{buy, "2", "100", "201", "fee must be 0 to 200"},
+		{buy, "2", "91", "0", "filled [{2 100 0 0 0}]"}, // a stated gain is not booked
+		{sell, "2", "109", "0", "filled [{2 100 0 0 0}]"},
 		{sell, "2", "98", "0", "price must be 99 to 110"},
 		{sell, "2", "1000", "0", "price must be 99 to 110"},
 		{stop, "2", "60", "0", "filled [{2 60 0 0 0}]"},
@@ -48,6 +50,41 @@ func TestAResolutionIsValidatedAgainstItsOrder(t *testing.T) {
 		}
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s stated as %+v: want %q, got %q", c.order.Side, r.Total, c.want, got)
+		}
+	}
+}
+
+// The account held 50 foreign coins before an order for 2. Before the sell, the position was 2.
+func TestAResolutionMustFitTheBalance(t *testing.T) {
+	n := fixed.MustParse
+	for _, c := range []struct {
+		side                  core.Side
+		balance, qty, baseFee string
+		fits                  bool
+	}{
+		{core.Buy, "52", "2", "0", true},
+		{core.Buy, "50", "2", "0", false}, // it would sell foreign coins
+		{core.Buy, "52", "0", "0", false}, // it would buy again
+		{core.Buy, "51", "1", "0", true},
+		{core.Buy, "51.998", "2", "0", false},
+		{core.Buy, "51.998", "2", "0.002", true},
+		{core.Buy, "90", "2", "0.002", true}, // after a deposit
+		{core.Buy, "10", "0", "0", true},     // after a withdrawal
+		{core.Sell, "50", "2", "0", true},
+		{core.Sell, "50", "0", "0", false},
+		{core.Sell, "52", "2", "0", false},
+		{core.Sell, "52", "0", "0", true},
+	} {
+		s := core.State{Foreign: core.Foreign{Qty: n("50"), Known: true}}
+		if c.side == core.Sell {
+			s.Position.Qty = n("2")
+		}
+		order, fills := &core.Intent{Action: core.Action{Side: c.side, Qty: n("2")}}, []core.Fill{{Qty: n(c.qty), BaseFee: n(c.baseFee)}}
+		if err := s.CheckBalance(order, fills, &core.Account{Base: n(c.balance)}); (err == nil) != c.fits {
+			t.Errorf("%+v: got %v", c, err)
+		}
+		if err := s.CheckBalance(order, fills, &core.Account{Base: n(c.balance), Err: "down"}); err == nil {
+			t.Errorf("%+v: want an error while the balances are unknown", c)
 		}
 	}
 }

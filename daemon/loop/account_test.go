@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -79,35 +78,6 @@ func TestAFailedQueryOfALiveOrderIsRepeated(t *testing.T) {
 	}
 }
 
-func TestUnknownBalancesSellOnlyAfterTheirTimeout(t *testing.T) {
-	l := holding(t, "risk: {balanceTimeout: 10s}")
-	l.account = noBalances
-	l.calm(9)
-	l.account = nil // a tick that reads them starts the time again
-	l.calm(1)
-	l.account = noBalances
-	tick := l.calm(10)
-	if text := explain.Tick(&tick); tick.Healthy || l.State().Position.Qty == 0 || !strings.Contains(text, "the balances are unknown: status 502") {
-		t.Fatalf("expected a held position and a tick that is not healthy, found %q, healthy: %t", text, tick.Healthy)
-	}
-	if tick = l.step(); !sold(tick) || !tick.Facts.Echo || tick.Quarantine.Reason != core.VenueUnreachable {
-		t.Fatalf("expected the failure echo and a sell after 10 s, found %s", explain.Tick(&tick))
-	}
-	l.CheckReplay()
-}
-
-func TestARestartDoesNotExtendTheBalanceTimeout(t *testing.T) {
-	l := holding(t, "risk: {balanceTimeout: 10s}")
-	l.account = noBalances
-	l.calm(2)
-	l.Clock.Advance(10 * time.Second)
-	l.Must(l.Ledger.Close())
-	l.start()
-	if tick := l.step(); tick.Quarantine.Reason != core.VenueUnreachable {
-		t.Fatalf("expected %s, found %s", core.VenueUnreachable, explain.Tick(&tick))
-	}
-}
-
 func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 	l := holding(t)
 	l.account, l.quotes = noBalances, func(quotes []guard.Quote) {
@@ -115,6 +85,7 @@ func TestStalePricesSellWhileTheBalancesAreUnknown(t *testing.T) {
 			quotes[i].Err = "down"
 		}
 	}
+	l.calm(7) // maxAgeHeld is 7.5 s
 	if tick := l.step(); !sold(tick) || tick.Act.Reason != reason.StalePrices {
 		t.Fatalf("expected a sell for stale prices, found %s", explain.Tick(&tick))
 	}

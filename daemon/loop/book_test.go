@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -103,13 +104,14 @@ func TestAPriceThatBecomesTooSmallIsStillSold(t *testing.T) {
 func TestWithoutAQuorumAnExitFollowsTheVenuesBid(t *testing.T) {
 	g := startGuarded(t)
 	g.showsBid = true
-	g.expectRequests("balance", g.tick) // with a quorum, the venue is not asked
+	g.expectRequests("balance, bid", g.tick)
 	g.Price = agenttest.At("")
 	g.trade("80")
+	g.Clock.Advance(time.Minute)
 	g.expectRequests("balance, bid, sell", g.tick)
 	g.expect(g.Holding() && g.LastTick().Act.Limit == 85*fixed.One, "a sell at the floor of 85, which misses")
 	g.trade("88")
-	g.expectRequests("balance, bid, sell", func() { g.Idle(time.Second) })
+	g.expectRequests("bid, balance, sell", func() { g.Idle(time.Second) })
 	g.expect(g.Sent[len(g.Sent)-1].Limit == fixed.MustParse("86.24"), "a limit 2 % below the bid")
 	g.expectSold()
 }
@@ -120,8 +122,41 @@ func TestAnAbsurdBidDoesNotTurnAPositionIntoDust(t *testing.T) {
 	g.showsBid = true
 	g.Price = agenttest.At("")
 	g.trade("0.01")
+	g.Clock.Advance(time.Minute)
 	g.tick()
 	if sell := g.LastTick().Act; sell == nil || sell.Reference != 85*fixed.One || sell.Limit != 85*fixed.One {
 		t.Fatalf("want a sell that is valued and limited at the floor of 85, got %+v", sell)
 	}
+}
+
+func TestAWickOnTheVenueIsReportedAndNotSold(t *testing.T) {
+	g := startGuarded(t)
+	g.showsBid = true
+	g.trade("13")
+	g.Idle(time.Minute)
+	g.trade("100")
+	g.tick()
+	warnings := g.LastTick().Facts.Warnings
+	g.expect(len(g.Sent) == 1 && len(warnings) == 1 && warnings[0].Code == core.BidBelowFloor, "no sell, and a warning at the next tick")
+	g.CheckReplay()
+}
+
+func TestASlideOnTheVenueAloneIsSoldAtTheStop(t *testing.T) {
+	g := startGuarded(t)
+	g.showsBid = true
+	g.trade("96.9")
+	g.Idle(11 * time.Second)
+	g.expectSold()
+}
+
+// The agent ticks every five minutes, and checks its stops every 10 s.
+func TestWhenTheLastQuorumExpiresATickRunsAtOnce(t *testing.T) {
+	g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
+	g.Idle(20 * time.Second)
+	g.Price = agenttest.At("")
+	g.Idle(45 * time.Second)
+	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
+	g.Idle(10 * time.Millisecond)
+	g.expect(g.Ticks()[1].Exit == reason.StalePrices, "a tick that sells")
+	g.expectSold()
 }

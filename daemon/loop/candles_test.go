@@ -255,8 +255,8 @@ func TestStopChecksResumeAfterSourcesFailedInALongInterval(t *testing.T) {
 	g := startGuarded(t, "tick: {interval: 24h}")
 	defer g.Stop()
 	check, failed := g.Loop.Check, false
-	g.Loop.Check = func(ctx context.Context, ms int64, resting []bool) []guard.Quote {
-		quotes := check(ctx, ms, resting)
+	g.Loop.Check = func(ctx context.Context, ms int64) []guard.Quote {
+		quotes := check(ctx, ms)
 		if !failed {
 			for i := range quotes {
 				quotes[i] = guard.Quote{Source: quotes[i].Source, Err: "timeout"}

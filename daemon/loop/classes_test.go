@@ -125,7 +125,7 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		stays  bool      // no acknowledgement ends it: 04 has seen a buy and never the sell
 	}{
 		{
-			name: "1 oracle stale, while a position is held", prices: []string{"100"},
+			name: "1 oracle stale, while a position is held: tick 4 carries a quorum that is 1 s old", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
 				if tick == 4 {
 					l.quotes = func(q []guard.Quote) {
@@ -135,12 +135,12 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					}
 				}
 			},
-			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
+			story:  bought + "; 05 OracleStale; 05 sell StalePrices; outcome sell filled",
 			reason: core.OracleStale,
 		},
 		{
 			name: "1 oracle missing, while a position is held", prices: []string{"100", "100", "100", ""},
-			story:  bought + "; 04 OracleStale; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 06 OracleStale; 07 OracleStale",
+			story:  bought + "; 05 OracleStale; 05 sell StalePrices; outcome sell filled",
 			reason: core.OracleStale,
 		},
 		{
@@ -157,9 +157,8 @@ func TestTheFiveFaultClasses(t *testing.T) {
 					l.says("state.out", 1)
 				}
 			},
-			story: bought + "; 04 OracleStale; 04 InvariantBroken; 04 sell StalePrices; outcome sell filled; 05 OracleStale; 05 PositionMismatch; 05 " +
-				"InvariantBroken; " +
-				"06 OracleStale; 06 PositionMismatch; 06 InvariantBroken; 07 OracleStale; 07 PositionMismatch; 07 InvariantBroken",
+			story: bought + "; 05 OracleStale; 05 InvariantBroken; 05 sell StalePrices; outcome sell filled; " +
+				"06 PositionMismatch; 06 InvariantBroken; 07 PositionMismatch; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
 		{
@@ -209,25 +208,25 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "3 failure echo while a position is held: it leaves", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.skew = 0; tick >= 4 {
-					l.skew = time.Minute
+				if l.Lease.TimeLeft = time.Hour; tick == 4 {
+					l.Lease.TimeLeft = 3 * time.Second
 				}
 			},
-			story:  bought + "; 04 ClockStep; 04 sell FailureEcho; outcome sell filled",
-			reason: core.ClockStep,
+			story:  bought + "; 04 LeaseThin; 04 sell FailureEcho; outcome sell filled",
+			reason: core.LeaseThin,
 		},
 		{
 			name: "3 a kernel that buys under a failure echo", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				l.engines[contract.Kernel].change = nil
+				l.engines[contract.Kernel].change, l.Lease.TimeLeft = nil, time.Hour
 				switch tick {
 				case 2:
-					l.skew = time.Minute
+					l.Lease.TimeLeft = 3 * time.Second
 				case 3:
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: "02 ClockStep; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
+			story: "02 LeaseThin; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
 				"04 InvariantBroken; 05 InvariantBroken; 06 InvariantBroken; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},
@@ -269,13 +268,14 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		},
 		{
 			name: "5 timeout of an order: it is asked for, never sent again, and blocks the next", prices: []string{"100"},
+			edit: []string{"oracle: {maxAge: 500ms}"},
 			inject: func(l *lab, tick int) {
 				if l.do = nil; tick == 3 {
 					l.answers(venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"})
 					l.silent = true
 				}
 			},
-			story:  "03 buy Kernel; outcome buy ambiguous; 04 OrderAmbiguous; 05 OrderAmbiguous; 06 OrderAmbiguous; 07 OrderAmbiguous",
+			story:  "03 buy Kernel; outcome buy ambiguous; 07 OrderAmbiguous",
 			reason: core.OrderAmbiguous,
 		},
 	} {

@@ -162,7 +162,7 @@ type fault struct {
 	name   string
 	code   core.Code
 	inject func(*lab)
-	// late: the anomaly is found after the tick, and the next tick takes it up.
+	// late: the fault is found after the tick, and the next tick takes it up.
 	late bool
 	// held: the fault needs a position.
 	held bool
@@ -170,19 +170,14 @@ type fault struct {
 	edit []string
 }
 
+// impatient makes a quorum expire before the next tick.
+var impatient = []string{"oracle: {maxAge: 500ms}"}
+
 // faults happen at a tick.
 var faults = []fault{
-	{name: "no price", code: core.OracleStale, inject: func(l *lab) { l.Price = agenttest.At("") }},
-	{name: "two of three sources away from each other", code: core.OracleStale, inject: func(l *lab) {
+	{name: "no price", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) { l.Price = agenttest.At("") }},
+	{name: "two of three sources away from each other", code: core.OracleStale, held: true, edit: impatient, inject: func(l *lab) {
 		l.quotes = func(q []guard.Quote) { q[0].Price, q[1].Price = fixed.MustParse("90"), fixed.MustParse("110") }
-	}},
-	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.Price = agenttest.At("104") },
-		edit: []string{"oracle: {maxMoveBps: 300}"}},
-	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
-		l.account = func(a *core.Account) {
-			a.Asked = l.Time.Wall().UnixMilli()
-			a.Received, a.Server = a.Asked, a.Asked+60_000
-		}
 	}},
 	{name: "an amount beyond what a Value holds", code: core.GuardError, inject: func(l *lab) { l.Price = agenttest.At("9223372036.5") }},
 	{name: "an engine that is gone", code: core.NoVerdict, inject: func(l *lab) { l.engines[contract.Kernel].fails = errors.New("gone") }},
@@ -195,40 +190,52 @@ var faults = []fault{
 	{name: "a stall", code: core.Stalled, inject: func(l *lab) { l.flip(contract.LivenessMonitor) }},
 	{name: "half of the position is gone", code: core.BalanceLow, held: true,
 		inject: func(l *lab) { l.account = func(a *core.Account) { a.Base /= 2 } }},
-	{name: "no balances", code: core.VenueUnreachable, edit: []string{"risk: {balanceTimeout: 0s}"},
-		inject: func(l *lab) { l.account = func(a *core.Account) { *a = core.Account{Err: "no route"} } }},
-	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
-	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
 	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.Lease.TimeLeft = 3 * time.Second }},
-	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.Disk.Full = true }},
 	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.Loop.Damage() <- errors.New("a bit is another") }},
 	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.Price = agenttest.At("90") },
 		edit: []string{"risk: {maxDrawdownBps: 50}"}},
+}
+
+// warnings are faults that are no anomalies.
+var warnings = []fault{
+	{name: "a move beyond the limit", code: core.PriceMove, inject: func(l *lab) { l.Price = agenttest.At("104") },
+		edit: []string{"oracle: {maxMoveBps: 300}"}},
+	{name: "the venue's clock", code: core.ClockSkew, edit: []string{"oracle: {maxSkew: 2s}"}, inject: func(l *lab) {
+		l.account = func(a *core.Account) {
+			a.Asked = l.Time.Wall().UnixMilli()
+			a.Received, a.Server = a.Asked, a.Asked+60_000
+		}
+	}},
+	{name: "no balances", code: core.VenueUnreachable,
+		inject: func(l *lab) { l.account = func(a *core.Account) { *a = core.Account{Err: "no route"} } }},
+	{name: "a clock that was set", code: core.ClockStep, inject: func(l *lab) { l.skew = time.Minute }},
+	{name: "slow sources", code: core.TickOverrun, late: true, inject: func(l *lab) { l.slow = 5 * time.Second }},
+	{name: "a full disk", code: core.DiskLow, inject: func(l *lab) { l.Disk.Full = true }},
 }
 
 // orderFaults happen to the buy at the third tick.
 var orderFaults = []fault{
 	{name: "refused", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Rejected, Reason: "no"}) }},
 	{name: "too small for the venue", code: core.OrderRejected, inject: func(l *lab) { l.answers(venue.OrderStatus{Result: core.Dust}) }},
-	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, inject: func(l *lab) {
+	{name: "a venue that does not find what it was just given", code: core.OrderAmbiguous, edit: impatient, inject: func(l *lab) {
 		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
 			return venue.OrderStatus{Result: core.NotFound}
 		}
 		l.silent = true
 	}},
-	{name: "no reply, and it was executed", code: core.OrderAmbiguous, inject: func(l *lab) {
+	{name: "no reply, and it was executed", code: core.OrderAmbiguous, edit: impatient, inject: func(l *lab) {
 		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
 			m.Do(context.Background(), o)
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"}
 		}
 		l.silent = true
 	}},
-	{name: "no reply, and it never came", code: core.OrderAmbiguous, inject: func(l *lab) {
+	{name: "no reply, and it never came", code: core.OrderAmbiguous, edit: impatient, inject: func(l *lab) {
 		l.answers(venue.OrderStatus{Result: core.Ambiguous, Reason: "no reply"})
 		l.silent = true
 	}},
-	{name: "an answer that there is none of", code: core.OrderAmbiguous,
+	{name: "an answer that there is none of", code: core.OrderAmbiguous, edit: impatient,
 		inject: func(l *lab) { l.answers(venue.OrderStatus{Result: "maybe"}); l.silent = true }},
 	{name: "beyond its limit", code: core.SlippageExceeded, inject: func(l *lab) {
 		l.do = func(m *agenttest.Market, o venue.Order) venue.OrderStatus {
@@ -257,8 +264,9 @@ func (l *lab) answers(a venue.OrderStatus) {
 func TestEveryCodeHasItsFault(t *testing.T) {
 	known := map[core.Code]bool{core.PreTradeDenied: true, core.PositionGone: true, core.StopRejected: true} // in tests of their own
 	known[core.OrderUnrecorded], known[core.ResolutionContradicted] = true, true
+	known[core.BidBelowFloor] = true    // TestAWickOnTheVenueIsReportedAndNotSold
 	known[core.PositionMismatch] = true // TestAMissedSellIsAnAnomaly
-	for _, f := range slices.Concat(faults, orderFaults) {
+	for _, f := range slices.Concat(faults, warnings, orderFaults) {
 		known[f.code] = true
 	}
 	for _, c := range core.Codes() {
@@ -283,11 +291,7 @@ func TestAnAnomalyAtATickThatHoldsAPosition(t *testing.T) {
 			l.heal()
 			n1 := l.step()
 			n2 := l.step()
-			found := n
-			if f.late {
-				found = n1
-			}
-			l.check(f.code, found, n, n1, n2)
+			l.check(f.code, n, n1, n2)
 			if !sold(n) && !sold(n1) {
 				t.Errorf("no exit by n+1: %+v %+v", n.Act, n1.Act)
 			}
@@ -313,12 +317,35 @@ func TestAnAnomalyAtATickThatWouldBuy(t *testing.T) {
 			l.heal()
 			n1 := l.step()
 			n2 := l.step()
-			found := n
-			if f.late { // what was decided before it was late is in the record, and has not left
-				found, n.Act = n1, nil
-			}
-			l.check(f.code, found, n, n1, n2)
+			l.check(f.code, n, n1, n2)
 			l.recovers(f.code)
+		})
+	}
+}
+
+func TestAWarningBlocksOneBuyAndSellsNothing(t *testing.T) {
+	for _, f := range warnings {
+		t.Run(string(f.code), func(t *testing.T) {
+			l := newLab(t, f.edit...)
+			l.Tick(2)
+			f.inject(l)
+			n := l.calm(1)
+			if len(l.Market.Sent) != 0 {
+				t.Fatalf("%+v left", l.Market.Sent)
+			}
+			if l.heal(); f.late {
+				n = l.step()
+			}
+			if w := n.Facts.Warnings; len(w) != 1 || w[0].Code != f.code {
+				t.Fatalf("expected the warning, found %v", w)
+			}
+
+			l = holding(t, f.edit...)
+			f.inject(l)
+			if tick := l.calm(20); tick.Position != fixed.One || len(l.Market.Sent) != 1 {
+				t.Fatalf("expected the position to be kept, found the orders %+v", l.Market.Sent)
+			}
+			l.CheckReplay()
 		})
 	}
 }
@@ -333,10 +360,13 @@ func TestAnOrderThatFails(t *testing.T) {
 			if buy := l.step(); !bought(buy) {
 				t.Fatalf("no buy: %+v", buy)
 			}
+			if f.code == core.OrderAmbiguous {
+				l.calm(3) // until the order has expired, and a quorum would have
+			}
 			n := l.step()
 			n1 := l.step()
 			n2 := l.step()
-			l.check(f.code, n, n, n1, n2)
+			l.check(f.code, n, n1, n2)
 			if f.code == core.OrderAmbiguous {
 				if l.State().Open == nil || len(l.Market.Sent) > 1 {
 					t.Fatalf("open %+v, sent %+v", l.State().Open, l.Market.Sent)
@@ -386,7 +416,7 @@ func TestWhatThePreTradeCheckDenies(t *testing.T) {
 	n := l.step()
 	n1 := l.step()
 	n2 := l.step()
-	l.check(core.PreTradeDenied, n, n, n1, n2)
+	l.check(core.PreTradeDenied, n, n1, n2)
 	if len(l.Market.Sent) != 0 || n.Denied != reason.OrderTooLarge {
 		t.Fatalf("%q %+v", n.Denied, l.Market.Sent)
 	}
@@ -397,15 +427,14 @@ func TestWhatThePreTradeCheckDenies(t *testing.T) {
 	l.recovers(core.PreTradeDenied)
 }
 
-// check checks what must hold at ticks n, n+1 and n+2 of every anomaly. found is the tick that took
-// it up.
-func (l *lab) check(c core.Code, found, n, n1, n2 core.Tick) {
+// check checks what must hold at ticks n, n+1 and n+2 of every anomaly.
+func (l *lab) check(c core.Code, n, n1, n2 core.Tick) {
 	l.T.Helper()
 	q := l.State().Quarantine
-	if !has(found, c) || !found.Quarantine.Active || found.Quarantine.Reason != c || found.Quarantine.Manual != c.AlwaysManual() ||
+	if !has(n, c) || !n.Quarantine.Active || n.Quarantine.Reason != c || n.Quarantine.Manual != c.AlwaysManual() ||
 		!q.Active || q.Reason != c {
-		l.T.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v", c, c.AlwaysManual(), found.Quarantine, q,
-			found.Anomalies)
+		l.T.Fatalf("expected a quarantine for %s (manual %t), found %+v, then %+v, anomalies %v", c, c.AlwaysManual(), n.Quarantine, q,
+			n.Anomalies)
 	}
 	if bought(n) || bought(n1) || bought(n2) {
 		l.T.Fatalf("a buy: %+v %+v %+v", n.Act, n1.Act, n2.Act)

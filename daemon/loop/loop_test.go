@@ -297,28 +297,6 @@ func TestAnOrderedHaltSellsNothingAlsoIfTheLedgerFailsAtIt(t *testing.T) {
 	}
 }
 
-func TestAClockStepAndAnOverrunAreAnomaliesOfTheNextTick(t *testing.T) {
-	r := agenttest.New(t)
-	r.Start()
-	r.Tick(2)
-	r.Loop.Clock.Wall = func() time.Time { return r.Clock.Now().Add(time.Minute) }
-	r.Tick(1)
-	if a := r.LastTick().Anomalies; len(a) != 1 || a[0].Code != core.ClockStep {
-		t.Fatalf("%+v", a)
-	}
-	gather := r.Loop.Gather
-	r.Loop.Gather = func(ctx context.Context, tick uint64, ms int64) []guard.Quote {
-		r.Clock.Advance(5 * time.Second)
-		return gather(ctx, tick, ms)
-	}
-	r.Tick(1)
-	r.Loop.Gather = gather
-	r.Tick(1)
-	if a := r.LastTick().Anomalies; len(a) != 1 || a[0].Code != core.TickOverrun {
-		t.Fatalf("%+v", a)
-	}
-}
-
 // noOrders fails the test when an order is submitted.
 type noOrders struct {
 	venue.Venue
@@ -377,7 +355,7 @@ func TestAFullDiskTakesOnNoNewRisk(t *testing.T) {
 			r.Tick(20)
 			low, bought := 0, false
 			for _, tick := range r.Ticks() {
-				for _, a := range tick.Anomalies {
+				for _, a := range tick.Facts.Warnings {
 					if a.Code == core.DiskLow {
 						low++
 					}

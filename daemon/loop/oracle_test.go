@@ -124,7 +124,7 @@ func enter(r *agenttest.Agent) {
 }
 
 // TestEachFaultOfTheOracle breaks real sources behind a running loop. While a position is held, the
-// exit is ordered and the quarantine has the right reason. While nothing is held, the entry is
+// exit is ordered once the last quorum has expired. While nothing is held, the entry is only
 // blocked. When the sources are well again, the agent trades again.
 func TestEachFaultOfTheOracle(t *testing.T) {
 	all := func(change func(*feedState)) func(*[3]feedState, int64) {
@@ -138,48 +138,35 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 		name   string
 		oracle string // table of the configuration
 		fault  func(s *[3]feedState, nowMS int64)
-		after  int // ticks until it shows
-		code   core.Code
-		detail string // of the first anomaly
-		exit   reason.Code
+		detail string    // of the anomaly
 		why    [3]string // of each source, as /statusz says it; empty for one that counts
-		// recover repairs the sources; nil restores all of them.
-		recover func(s *[3]feedState)
 	}{
 		{
-			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }), after: 1,
-			code: core.OracleStale, detail: "no fresh source: 0 of 3 sources agree, 2 needed", exit: reason.StalePrices,
+			name: "all sources are stale", oracle: "minQuorum: 2", fault: all(func(f *feedState) { f.oldMS = 1501 }),
+			detail: "no fresh source: 0 of 3 sources agree, 2 needed",
 			why: [3]string{"published 1501 ms ago, at most 1500 expected", "published 1501 ms ago, at most 1500 expected",
 				"published 1501 ms ago, at most 1500 expected"},
 		},
 		{
 			name: "the quorum is lost", oracle: "minQuorum: 2", fault: func(s *[3]feedState, _ int64) { s[0].status, s[2].status = 500, 404 },
-			after: 1,
-			code:  core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
-			why: [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
+			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
+			why:    [3]string{"status: expected 200, found 500", "", "status: expected 200, found 404"},
 		},
 		{
 			name: "an outlier breaks a quorum of all", oracle: "minQuorum: 3", fault: func(s *[3]feedState, _ int64) { s[1].price = "105" },
-			after: 1,
-			code:  core.OracleStale, detail: "quorum too small: 2 of 3 sources agree, 3 needed", exit: reason.StalePrices,
+			detail: "quorum too small: 2 of 3 sources agree, 3 needed",
 		},
 		{
 			name: "the publish times of two sources are frozen", oracle: "minQuorum: 2",
-			fault: func(s *[3]feedState, nowMS int64) { s[0].frozenMS, s[1].frozenMS = nowMS, nowMS }, after: 2,
-			code: core.OracleStale, detail: "quorum too small: 1 of 3 sources agree, 2 needed", exit: reason.StalePrices,
-			why: [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
+			fault:  func(s *[3]feedState, nowMS int64) { s[0].frozenMS, s[1].frozenMS = nowMS, nowMS },
+			detail: "quorum too small: 1 of 3 sources agree, 2 needed",
+			why:    [3]string{"published 2000 ms ago, at most 1500 expected", "published 2000 ms ago, at most 1500 expected", ""},
 		},
 		{
 			name: "our clock is behind that of every source", oracle: "minQuorum: 2, maxSkew: 2s",
-			fault: all(func(f *feedState) { f.aheadMS = 60_000 }), after: 1,
-			code: core.ClockSkew, detail: "the clocks of most sources differ: 3 of 3 clocks by more than 2000 ms, the worst by ", exit: reason.StalePrices,
-			why: [3]string{"its clock is ", "its clock is ", "its clock is "},
-		},
-		{
-			name: "the price jumps in all sources", oracle: "minQuorum: 2, maxMoveBps: 500",
-			fault: all(func(f *feedState) { f.price = "110" }), after: 1,
-			code: core.PriceMove, detail: "from 100 to 110: 10 % in one tick, limit 5 %", exit: reason.FailureEcho,
-			recover: func(*[3]feedState) {}, // it stays there, and is accepted from the next tick on
+			fault:  all(func(f *feedState) { f.aheadMS = 60_000 }),
+			detail: "no fresh source: 0 of 3 sources agree, 2 needed",
+			why:    [3]string{"its clock is ", "its clock is ", "its clock is "},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -188,20 +175,20 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 				if held {
 					enter(r)
 				} else {
-					r.Tick(3 - c.after) // it would buy at the third tick, when its windows are full
+					r.Tick(1) // it would buy at the third tick, when its windows are full
 				}
 				well := *state
 				c.fault(state, r.Time.Wall().UnixMilli())
-				r.Tick(c.after)
+				r.Tick(2) // the last quorum is then more than 1500 ms old
 				tick := lastTick(r)
-				if len(tick.Anomalies) == 0 || tick.Anomalies[0].Code != c.code || !strings.HasPrefix(explain.Anomaly(&tick.Anomalies[0]), c.detail) {
-					t.Fatalf("held %t: expected %s: %s, found %v", held, c.code, c.detail, tick.Anomalies)
+				if held && (!has(tick, core.OracleStale) || explain.Anomaly(&tick.Anomalies[0]) != c.detail) {
+					t.Fatalf("expected OracleStale: %s, found %v", c.detail, tick.Anomalies)
 				}
-				if q := tick.Quarantine; !q.Active || q.Reason != c.code || q.Manual {
-					t.Fatalf("held %t: expected an Auto quarantine for %s, found %+v", held, c.code, q)
+				if q := tick.Quarantine; q.Active != held || q.Manual {
+					t.Fatalf("held %t: expected an Auto quarantine only with a position, found %+v", held, q)
 				}
-				if ordered := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced; ordered != held || held && tick.Exit != c.exit {
-					t.Fatalf("held %t: expected a forced exit (%s) if anything is held, found %+v, exit %q", held, c.exit, tick.Act, tick.Exit)
+				if (tick.Act != nil) != held || held && (!tick.Act.Forced || tick.Exit != reason.StalePrices) {
+					t.Fatalf("held %t: expected a forced exit if anything is held, and no other order, found %+v, exit %q", held, tick.Act, tick.Exit)
 				}
 				for i, s := range sourceStatus(r) {
 					if s.OK != (c.why[i] == "") || !strings.HasPrefix(s.Why, c.why[i]) {
@@ -209,14 +196,10 @@ func TestEachFaultOfTheOracle(t *testing.T) {
 					}
 				}
 				r.Tick(1) // the fault goes on
-				if tick := lastTick(r); tick.Act != nil || !tick.Quarantine.Active || tick.Position != 0 {
-					t.Fatalf("held %t: expected to be flat and quarantined, found %+v", held, tick)
+				if tick := lastTick(r); tick.Act != nil || tick.Position != 0 {
+					t.Fatalf("held %t: expected to be flat, found %+v", held, tick)
 				}
-				if c.recover == nil {
-					*state = well
-				} else {
-					c.recover(state)
-				}
+				*state = well
 				enter(r)
 				if tick := lastTick(r); tick.Quarantine.Active || !tick.Healthy {
 					t.Fatalf("held %t: expected to be well again, found %+v", held, tick)

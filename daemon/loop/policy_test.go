@@ -144,8 +144,9 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 	}{
 		{[]v1alpha1.Exchange{"Binance"}, "50", "50", "49"},
 		{[]v1alpha1.Exchange{"Binance"}, "200", "200", "196"},
-		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "98"}, // the bid is unknown, so the entry counts
-		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "99", "97.02"},
+		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "85"}, // the bid is unknown, so the floor counts from the entry
+		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "0", "99", "97.02"},
+		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "84.15", "84.15"}, // a bid below the floor
 	} {
 		for when, run := range map[string]func(*desk){"at a tick": func(d *desk) { d.Tick(1) }, "between ticks": func(d *desk) { d.poll(); d.Idle(0) }} {
 			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: true}"} {
@@ -171,8 +172,8 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 	}
 }
 
-func TestWithoutTrustedPricesOrABidTheLimitFallsFromTheEntry(t *testing.T) {
-	d := newDesk(t, false, "risk: {exitFloorBps: 0}")
+func TestWithoutTrustedPricesOrABidTheLimitStaysAtTheFloor(t *testing.T) {
+	d := newDesk(t, false)
 	d.UseVenue(unfilled{realMarket{Market: d.Market}})
 	d.Start()
 	d.Until("a position", 10, d.Holding)
@@ -183,7 +184,7 @@ func TestWithoutTrustedPricesOrABidTheLimitFallsFromTheEntry(t *testing.T) {
 	for _, o := range d.Market.Sent[1:] {
 		limits = append(limits, o.Limit.String())
 	}
-	if got, want := fmt.Sprint(slices.Compact(limits)), "[98 96 94 92 90 88 86 85]"; got != want {
+	if got, want := fmt.Sprint(slices.Compact(limits)), "[85]"; got != want {
 		t.Errorf("expected the limits %s, found %s", want, got)
 	}
 	d.Stop()

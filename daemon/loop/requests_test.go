@@ -275,13 +275,10 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 // released the incident.
 func TestAReleaseThatAHaltOvertakesSaysThatItDidNothing(t *testing.T) {
 	r, data := ordering(t)
-	r.Spec += "quarantine: {release: Manual}\n"
 	r.Start()
 	r.Tick(2)
-	r.Price = agenttest.At("")
-	r.Tick(1)
-	r.Price = agenttest.At("100")
-	r.Tick(1)
+	r.Loop.Damage() <- errors.New("a flipped bit")
+	r.Tick(2)
 	incident := r.State().Quarantine.Incident
 	release := request(r, data, command.Request{Release: true})
 	halt := request(r, data, command.Request{Halt: "stop"})

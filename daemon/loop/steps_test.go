@@ -71,7 +71,7 @@ func TestEachStepIsProgress(t *testing.T) {
 		return pass()
 	}
 	g.move("96.5")
-	g.expectRequests("cancel, balance, sell", g.idle(11*time.Second))
+	g.expectRequests("balance, cancel, sell", g.idle(11*time.Second))
 }
 
 // TestAStopForMoreThanThePositionIsReplaced: a fallback exit is the only order that can reduce the

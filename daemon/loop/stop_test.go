@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop"
@@ -83,17 +84,17 @@ func TestAStopIsRecordedBeforeItIsSentAndCoversOnlyThePosition(t *testing.T) {
 	g.expect(len(g.Records()) == records+1 && g.LastTick().Healthy, "only a healthy tick")
 }
 
-func TestCancelBalanceAndSellFollowEachOtherWithoutATick(t *testing.T) {
+func TestNothingIsAskedBetweenTheCancelAndTheSell(t *testing.T) {
 	t.Run("at a tick", func(t *testing.T) {
 		g := startProtected(t)
-		g.Price = agenttest.At("")
-		g.expectRequests("query, balance, cancel, balance, sell", g.tick)
+		g.move("96.5")
+		g.expectRequests("query, balance, cancel, sell", g.tick)
 		g.expectSold()
 	})
 	t.Run("at a stop check", func(t *testing.T) {
 		g := startProtected(t)
 		g.move("96.5")
-		g.expectRequests("cancel, balance, sell", g.idle(11*time.Second))
+		g.expectRequests("balance, cancel, sell", g.idle(11*time.Second))
 		g.expectSold()
 	})
 }
@@ -103,7 +104,7 @@ func TestACancelIsRecordedAndRepeatedAndNothingIsSoldBeforeItIsFinal(t *testing.
 		g := startProtected(t)
 		g.respondWith(status, "cancel")
 		g.move("96.5")
-		g.expectRequests("cancel, cancel, cancel", g.idle(14*time.Second))
+		g.expectRequests("balance, cancel, cancel, cancel", g.idle(14*time.Second))
 		g.expectRequests("cancel, balance", g.tick)
 		g.Restart()
 		g.expect(g.stopState() == v1alpha1.ExchangeStopPendingCancel, "PendingCancel after a restart")
@@ -255,11 +256,10 @@ func TestAStopTrailsByCancelAndReplaceUnderANewID(t *testing.T) {
 
 func TestAChangedSettingReplacesOrRemovesTheStop(t *testing.T) {
 	for spec, want := range map[string]string{
-		"risk: {cooldownTicks: 1}":              "",
-		"risk: {stopLossBps: 310}":              ", cancel, stop 95.931",
-		"risk: {exchangeStop: {offsetBps: 90}}": ", cancel, stop 96.127",
-		"risk: {exchangeStop: null}":            ", cancel",
-		"risk: {emergencySlippageBps: 300}":     ", cancel, stop 96.03",
+		"risk: {cooldownTicks: 1}":          "",
+		"risk: {stopLossBps: 310}":          ", cancel, stop 95.931",
+		"risk: {emergencySlippageBps: 400}": ", cancel, stop 95.06",
+		"risk: {exchangeStop: null}":        ", cancel",
 	} {
 		t.Run(spec, func(t *testing.T) {
 			g := startProtected(t)
@@ -317,12 +317,12 @@ func TestARejectedStopSellsThePositionUnlessAnOutageCausedIt(t *testing.T) {
 }
 
 func TestAfterASellThatMissesTheStopIsPlacedBeforeTheNextTry(t *testing.T) {
-	const try = "cancel, balance, sell, balance, stop 96.03"
+	const try = "balance, cancel, sell, balance, stop 96.03"
 	t.Run("at once", func(t *testing.T) {
 		g := startProtected(t)
 		g.respondWith(venue.OrderStatus{Result: core.Cancelled}, "sell")
 		g.Lease.Command.Flatten = true
-		g.expectRequests("query, balance, "+try, g.tick)
+		g.expectRequests("query, "+try, g.tick)
 		g.expectRequests(try+", "+try, g.idle(3*time.Second))
 		g.trade("90")
 		g.Idle(3 * time.Second)
@@ -519,4 +519,16 @@ func haltReason(err error) loop.HaltReason {
 		return halt.Reason
 	}
 	return ""
+}
+
+func TestTheStopIsKeptWhileTheMarketRejectsSells(t *testing.T) {
+	g := startProtected(t)
+	g.sellsRejected = true
+	g.Lease.Command.Flatten = true
+	g.tick()
+	g.Idle(time.Minute)
+	g.expect(g.Protected() && g.LastTick().Denied == reason.SellsRejected && len(g.Sent) == 2, "the first stop, and no sell")
+	g.sellsRejected = false
+	g.Idle(time.Minute)
+	g.expectSold()
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -28,6 +29,8 @@ type denyingVenue struct {
 	// loses is the side of the next order whose response is lost. executes is whether it arrives.
 	loses            core.Side
 	executes, denies bool
+	// pending is true if every query finds the order open.
+	pending bool
 }
 
 func (v *denyingVenue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
@@ -41,6 +44,9 @@ func (v *denyingVenue) Do(ctx context.Context, o venue.Order) venue.OrderStatus 
 }
 
 func (v *denyingVenue) Query(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if v.pending {
+		return venue.OrderStatus{Result: core.Pending}
+	}
 	if v.denies {
 		return venue.OrderStatus{Result: core.Ambiguous, Reason: "Permission\ndenied\x1b" + strings.Repeat("x", 1000)}
 	}
@@ -175,7 +181,7 @@ func TestResolvingALostSellAndTheFallbackExitUnblocksTheExit(t *testing.T) {
 func TestAVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
 	a, id := loseOrder(t, core.Buy, true)
 	a.Lease.Command.ReduceOnly = true
-	a.request(stated(id, "0", "0"), true, "not executed")
+	a.request(stated(id, "1", "95"), true, "is resolved")
 	a.Tick(10)
 	a.Restart()
 	a.venue.denies = false
@@ -191,6 +197,39 @@ func TestAVenueThatContradictsTheUserNeedsAManualRelease(t *testing.T) {
 		t.Errorf("want a healthy report after the release, got %+v", r)
 	}
 	a.CheckReplay()
+}
+
+func TestAnOrderThatTheVenueReportsCannotBeResolved(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, false)
+	a.venue.pending = true
+	a.request(stated(id, "0", "0"), false, "the venue reports the order as pending")
+}
+
+// The account holds foreign coins, which a false buy would sell.
+func TestAStatementNeitherInventsNorHidesCoins(t *testing.T) {
+	a, id := loseOrder(t, core.Buy, false)
+	a.request(stated(id, "1", "100"), false, "leaves a position of 0")
+	a, id = loseOrder(t, core.Buy, true)
+	a.request(stated(id, "0", "0"), false, "leaves a position of 1")
+}
+
+// The sell was filled at 100.
+func TestTheVenuesReportReplacesAStatementInTheBooks(t *testing.T) {
+	for price, booked := range map[string]string{"109": "1000", "99.9": "999.9"} {
+		a, id := loseOrder(t, core.Sell, true)
+		a.Lease.Command.ReduceOnly = true
+		a.request(stated(id, "1", price), true, "is resolved")
+		if cash := a.State().Cash; cash.String() != booked {
+			t.Errorf("stated at %s: want cash of %s, got %s", price, booked, cash)
+		}
+		a.venue.denies = false
+		a.Until("the venue's report", 70, func() bool { return a.State().Resolved[0].Verified })
+		a.Tick(70)
+		if s := a.State(); s.Cash != 1000*fixed.One || s.RealizedPnL != 0 {
+			t.Errorf("stated at %s: want the venue's cash of 1000 and no PnL, got %s and %s", price, s.Cash, s.RealizedPnL)
+		}
+		a.CheckReplay()
+	}
 }
 
 // alwaysLong is a strategy that remembers the tick of its last request.
@@ -227,12 +266,12 @@ func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 	}
 	t.Run("filled", func(t *testing.T) {
 		a, id := begin(t)
-		a.request(stated(id, "1", "80"), true, "the position is 0")
+		a.request(stated(id, "1", "97"), false, "expected a statement that leaves a position of 1")
+		a.Market.SetPrice(97*fixed.One, 97*fixed.One)
+		a.request(stated(id, "1", "97"), true, "the position is 0")
 		a.venue.denies = false
-		a.UntilAnomaly(core.ResolutionContradicted, 70)
-		if got := a.Market.Query(t.Context(), a.Market.Sent[1]); got.Result != core.Cancelled {
-			t.Errorf("want the stop, which still rested, to be cancelled, got %+v", got)
-		}
+		a.Until("the venue's report", 70, func() bool { return a.State().Resolved[0].Verified })
+		a.Market.CheckBooks()
 		a.CheckReplay()
 	})
 	t.Run("cancelled at the exchange", func(t *testing.T) {
@@ -248,8 +287,8 @@ func TestAUserResolvesAStopWhoseStatusCannotBeRead(t *testing.T) {
 func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	for name, cause := range map[string]func(*agenttest.Agent){
 		"a stop":       func(a *agenttest.Agent) { a.Price = agenttest.At("97") },
-		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At("") },
-		"an anomaly":   func(a *agenttest.Agent) { a.Disk.Full = true },
+		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At(""); a.Clock.Advance(time.Minute) },
+		"an anomaly":   func(a *agenttest.Agent) { a.Lease.TimeLeft = 3 * time.Second },
 		"a flatten":    func(a *agenttest.Agent) { a.Lease.Command.Flatten = true },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -21,7 +21,7 @@ func resolveCommand(p *plugin) *cobra.Command {
 			}
 			// The daemon looks for requests at least six times per lease duration, which may be minutes.
 			request := []string{"resolve", "--wait=2m", "--by=" + review.Status.UserInfo.Username}
-			for _, name := range []string{"not-executed", "quantity", "price", "fee"} {
+			for _, name := range []string{"not-executed", "quantity", "price", "fee", "base-fee"} {
 				if f := c.Flags().Lookup(name); f.Changed {
 					request = append(request, "--"+name+"="+f.Value.String())
 				}
@@ -32,7 +32,8 @@ func resolveCommand(p *plugin) *cobra.Command {
 	c.Flags().Bool("not-executed", false, "nothing was filled, and the order is not open")
 	c.Flags().String("quantity", "", "the order's total filled quantity, in base units")
 	c.Flags().String("price", "", "the average price of its fills")
-	c.Flags().String("fee", "", "its total fees and gas, in quote units")
+	c.Flags().String("fee", "", "its total fees and gas, in quote units, apart from --base-fee")
+	c.Flags().String("base-fee", "", "the fee that the venue took in coins, in base units")
 	c.MarkFlagsOneRequired("not-executed", "quantity")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
 	c.MarkFlagsRequiredTogether("quantity", "price", "fee")

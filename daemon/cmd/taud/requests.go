@@ -72,12 +72,13 @@ func resolveCommand() *cobra.Command {
 	var notExecuted bool
 	var by string
 	var total core.Fill
-	amounts := map[string]*fixed.Value{"quantity": &total.Qty, "price": &total.Price, "fee": &total.Fee}
+	amounts := map[string]*fixed.Value{"quantity": &total.Qty, "price": &total.Price, "fee": &total.Fee, "base-fee": &total.BaseFee}
 	c := &cobra.Command{
 		Use: "resolve ORDER-ID", Short: "State the outcome of an order whose status the venue does not report", Args: cobra.ExactArgs(1),
 		Long: "State the outcome of the order that taud status shows as unresolved. Look it up at the exchange first, and cancel it\n" +
-			"there if it is still open. The ledger records the statement, and trading continues from it. If the venue later reports\n" +
-			"another outcome, the agent is quarantined until you release it." + fmt.Sprintf(requestHelp, "resolve ORDER-ID --not-executed"),
+			"there if it is still open. The statement must fit the account's balance. The ledger records it, and trading continues.\n" +
+			"What the venue reports later replaces it. If that differs, the agent is quarantined until you release it." +
+			fmt.Sprintf(requestHelp, "resolve ORDER-ID --not-executed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if notExecuted == (total.Qty > 0) {
 				return fmt.Errorf("expected --not-executed or a --quantity above 0, found the quantity %s", total.Qty)
@@ -88,7 +89,7 @@ func resolveCommand() *cobra.Command {
 	f.flags(c)
 	for name, usage := range map[string]string{
 		"quantity": "the order's total filled quantity, in base units", "price": "the average price of its fills",
-		"fee": "its total fees and gas, in quote units",
+		"fee": "its total fees and gas, in quote units, apart from --base-fee", "base-fee": "the fee that the venue took in coins, in base units",
 	} {
 		c.Flags().Func(name, usage, func(text string) (err error) {
 			*amounts[name], err = fixed.Parse(text)
@@ -99,6 +100,7 @@ func resolveCommand() *cobra.Command {
 	c.Flags().StringVar(&by, "by", cmp.Or(os.Getenv("USER"), fmt.Sprint("uid ", os.Getuid())), "who states it, for the ledger")
 	c.MarkFlagsRequiredTogether("quantity", "price", "fee")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
+	c.MarkFlagsMutuallyExclusive("not-executed", "base-fee")
 	return c
 }
 

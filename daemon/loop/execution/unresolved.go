@@ -110,7 +110,7 @@ func (e *Executor) Explain(obs *core.Observation, r *Reply) {
 			core.Anomaly{Code: core.OrderAmbiguous, Args: core.Args{Side: open.Side, Qty: open.Qty}, Detail: e.lastOpen.err})
 	}
 	if v := r.verification; v != nil && v.status.Result.Final() {
-		obs.Verified = v.order.ID
+		obs.Verified, obs.Reported = v.order.ID, v.order.Reported(v.status.Result, v.status.Fills, v.status.Gas)
 		if why := v.order.Contradiction(v.status.Result, v.status.Fills); why != "" {
 			obs.Events = append(obs.Events, core.Anomaly{Code: core.ResolutionContradicted, Detail: why})
 		}
@@ -143,6 +143,9 @@ func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error
 			e.Clock.Wall().Add(e.inFlightFor(order)).UTC().Format(time.RFC3339)), false, nil
 	}
 	result, fills, invalid := r.Outcome(order)
+	if invalid == nil {
+		invalid = e.askVenueFirst(order, fills)
+	}
 	if invalid != nil {
 		return "nothing resolved: " + invalid.Error(), false, nil
 	}
@@ -166,11 +169,34 @@ func (e *Executor) Resolve(r core.Resolution) (text string, done bool, err error
 	return fmt.Sprintf("order %s is resolved: %s; the position is %s", r.ID, describe(r.Total), e.State.Position.Qty), err == nil, err
 }
 
+// askVenueFirst returns an error if the venue reports the order, or if the account contradicts the
+// stated fills.
+func (e *Executor) askVenueFirst(order *core.Intent, fills []core.Fill) error {
+	ctx, cancel := e.Clock.WithTimeout(context.Background(), e.orderTime())
+	defer cancel()
+	sent := venue.OrderOf(order)
+	if status := e.Venue.Query(ctx, sent); status.Result != core.Ambiguous && status.Result != core.NotFound {
+		out := core.Outcome{Intent: order.Seq, ID: order.ID, Side: order.Side}
+		if _, unusable := e.complete(&out, sent, status); unusable == nil {
+			return fmt.Errorf("the venue reports the order as %s, and its report counts", status.Result)
+		}
+	}
+	if order == e.State.Open && e.startup.fallback != "" {
+		return nil // the fallback exit may explain the balance, and its statement is checked against that
+	}
+	account := e.Venue.Account(ctx)
+	return e.State.CheckBalance(order, fills, &account)
+}
+
 func describe(total core.Fill) string {
 	if total.Qty == 0 {
 		return "not executed"
 	}
-	return fmt.Sprintf("filled %s at %s, fee %s", total.Qty, total.Price, total.Fee)
+	text := fmt.Sprintf("filled %s at %s, fee %s", total.Qty, total.Price, total.Fee)
+	if total.BaseFee != 0 {
+		text += fmt.Sprintf(" and %s in coins", total.BaseFee)
+	}
+	return text
 }
 
 // verification is the venue's response about a manually resolved order.

@@ -11,7 +11,7 @@
 // reveals nothing of that service's responses except the number at the price path.
 //
 // The kinds are http, pyth, chainlink, uniswapV2, replay and simulated. Network sources are
-// wrapped by package remote, which adds retries with backoff, a circuit breaker and Retry-After
+// wrapped by package remote, which adds retries with backoff and Retry-After
 // handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a
 // case in New. Its credentials are credential.Files.
 //

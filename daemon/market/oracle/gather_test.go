@@ -150,14 +150,14 @@ func TestABadSourceStopsTheStart(t *testing.T) {
 	}
 }
 
-func TestACheckSkipsRestingSourcesAndLeavesTheVolumeToTheTick(t *testing.T) {
+func TestACheckLeavesTheVolumeToTheTick(t *testing.T) {
 	rows := &series.Series{Rows: []series.Row{{MS: 1, Price: 1, Volume: 1}, {MS: 2, Price: 2, Volume: 10}, {MS: 3, Price: 3, Volume: 100}}}
-	sources := []Source{&recorded{name: "recording", series: rows, last: unplayed}, fake{name: "failed", panic: true}}
-	Gather(t.Context(), sources[:1], 1, 1)
-	if q := Check(t.Context(), sources, []bool{false, true}, 2); q[0].Price != 2 || !strings.Contains(q[1].Err, "not polled") {
-		t.Errorf("expected the second row and a source that is not polled, found %+v", q)
+	sources := []Source{&recorded{name: "recording", series: rows, last: unplayed}}
+	Gather(t.Context(), sources, 1, 1)
+	if q := Check(t.Context(), sources, 2); q[0].Price != 2 {
+		t.Errorf("expected the second row, found %+v", q)
 	}
-	if q := Gather(t.Context(), sources[:1], 2, 3); q[0].Volume != 110 {
+	if q := Gather(t.Context(), sources, 2, 3); q[0].Volume != 110 {
 		t.Errorf("expected the volume of both rows since the last tick, found %+v", q)
 	}
 	if SteppedByTick(sources[0]) || !SteppedByTick(stepped{}) || !SteppedByTick(&simulated{}) {

@@ -30,8 +30,6 @@ const (
 	Confidence Code = "confidence"
 	// Credentials means that the file with the credentials cannot be used.
 	Credentials Code = "credentials"
-	// Breaker means that no request was made, because the circuit breaker is open.
-	Breaker Code = "breaker"
 	// Node means that a blockchain node returned an error, or belongs to another chain.
 	Node Code = "node"
 	// Internal means a bug in the source.
@@ -47,8 +45,7 @@ type Failure struct { //nolint:errname // callers read remote.Failure
 	Passing bool
 	// After is the delay that the server requested, or 0 if it gave none.
 	After time.Duration
-	// Responded means that the source is healthy, but its response is unusable. The breaker does not
-	// count it.
+	// Responded means that the source is healthy, but its response is unusable.
 	Responded bool
 }
 

@@ -8,17 +8,12 @@ import (
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
-	"github.com/sony/gobreaker/v2"
 
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// The settings of the breaker and of the retries within a tick.
+// The settings of the retries within a tick.
 const (
-	// TripAfter is the number of consecutive failed polls that opens the breaker.
-	TripAfter = 3
-	// OpenFor is how long the breaker stays open.
-	OpenFor = 5 * time.Second
 	// MaxTries is the maximum number of attempts in one poll.
 	MaxTries = 3
 
@@ -37,11 +32,9 @@ type Fetcher interface {
 	Fetch(ctx context.Context, nowMS int64) (guard.Quote, *Failure)
 }
 
-// Source adds retries, a circuit breaker and Retry-After handling to a Fetcher. It is safe for
-// concurrent use.
+// Source adds retries and Retry-After handling to a Fetcher. It is safe for concurrent use.
 type Source struct {
 	fetcher Fetcher
-	breaker *gobreaker.CircuitBreaker[guard.Quote]
 	jitter  float64
 
 	mu        sync.Mutex
@@ -50,18 +43,7 @@ type Source struct {
 }
 
 // New returns a source that uses a.
-func New(a Fetcher) *Source {
-	return &Source{fetcher: a, jitter: jitter, breaker: gobreaker.NewCircuitBreaker[guard.Quote](gobreaker.Settings{
-		Name:        a.Name(),
-		MaxRequests: 1,
-		Timeout:     OpenFor,
-		ReadyToTrip: func(c gobreaker.Counts) bool { return c.ConsecutiveFailures >= TripAfter },
-		IsSuccessful: func(err error) bool {
-			var f *Failure
-			return err == nil || errors.As(err, &f) && f.Responded
-		},
-	})}
-}
+func New(a Fetcher) *Source { return &Source{fetcher: a, jitter: jitter} }
 
 // Name returns the name of the Fetcher.
 func (s *Source) Name() string { return s.fetcher.Name() }
@@ -69,25 +51,16 @@ func (s *Source) Name() string { return s.fetcher.Name() }
 // Poll fetches a quote, or returns immediately with the reason if requests are suspended.
 func (s *Source) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	began := time.Now()
-	not := func(code Code, detail string) guard.Quote {
-		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: code, Detail: detail}).Error()}
-	}
 	if wait, why := s.waiting(began); wait > 0 {
-		return not(RateLimit, fmt.Sprintf("backing off for another %v, as the source requested (%s)", wait.Round(time.Millisecond), why))
+		detail := fmt.Sprintf("backing off for another %v, as the source requested (%s)", wait.Round(time.Millisecond), why)
+		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: RateLimit, Detail: detail}).Error()}
 	}
-	q, err := s.breaker.Execute(func() (guard.Quote, error) { return s.try(ctx, began, nowMS) })
+	q, err := s.try(ctx, began, nowMS)
 	q.Source = s.Name()
-	switch {
-	case err == nil:
-		return q
-	case errors.Is(err, gobreaker.ErrOpenState):
-		return not(Breaker,
-			fmt.Sprintf("open after %d consecutive failures, next attempt within %v; last failure: %s", TripAfter, OpenFor, s.reason()))
-	case errors.Is(err, gobreaker.ErrTooManyRequests):
-		return not(Breaker, "a trial request is in flight; last failure: "+s.reason())
+	if err != nil {
+		s.failed(err)
+		q.Err = err.Error()
 	}
-	s.failed(err)
-	q.Err = err.Error()
 	return q
 }
 
@@ -134,10 +107,4 @@ func (s *Source) waiting(now time.Time) (left time.Duration, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.notBefore.Sub(now), s.last
-}
-
-func (s *Source) reason() string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.last
 }

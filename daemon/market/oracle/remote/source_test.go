@@ -3,7 +3,6 @@ package remote
 import (
 	"context"
 	"fmt"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -122,67 +121,6 @@ func TestWhatAFailedAnswerSaidOfTheServersClockIsKept(t *testing.T) {
 	})
 }
 
-// TestAnOpenBreakerAnswersAtOnceWithTheReason polls every second. The source hangs, and later works
-// again.
-func TestAnOpenBreakerAnswersAtOnceWithTheReason(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := &script{lines: []line{forever, forever, forever, forever, {}, {}}}
-		s := exact(a)
-		const open = "breaker: open after 3 consecutive failures, next attempt within 5s; last failure: deadline"
-		for i, want := range []struct {
-			err  string
-			took time.Duration
-		}{
-			{"deadline", 500 * time.Millisecond}, {"deadline", 500 * time.Millisecond}, {"deadline", 500 * time.Millisecond},
-			{open, 0}, {open, 0}, {open, 0}, {open, 0}, {open, 0}, // the breaker has been open for 5.5 seconds at the next poll
-			{"deadline", 500 * time.Millisecond}, // the trial fails, because the source still hangs
-			{open, 0}, {open, 0}, {open, 0}, {open, 0}, {open, 0},
-			{"", 0}, {"", 0}, // the source works again
-		} {
-			q, took := poll(s, 500*time.Millisecond)
-			if q.Err != want.err || took != want.took {
-				t.Fatalf("second %d: expected %q after %v, found %q after %v", i, want.err, want.took, q.Err, took)
-			}
-			time.Sleep(time.Second - took)
-		}
-		if len(a.asked) != 6 {
-			t.Fatalf("expected 6 questions, found %d", len(a.asked))
-		}
-	})
-}
-
-func TestWhatIsNoUseIsNoFailureOfTheSource(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := &script{lines: []line{{failure: down}, {failure: down}, {failure: unsure}, {failure: down}, {failure: down},
-			{failure: unsure}, {failure: unsure}, {failure: unsure}, {}}}
-		s := exact(a)
-		for i := range len(a.lines) {
-			if q, _ := poll(s, time.Second); strings.HasPrefix(q.Err, "breaker") {
-				t.Fatalf("poll %d: a source that answers was cut off: %q", i, q.Err)
-			}
-		}
-	})
-}
-
-func TestASecondQuestionDuringATrialIsAnsweredAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := exact(&script{lines: []line{{failure: down}, {failure: down}, {failure: down}, {takes: time.Second}}})
-		for range 3 {
-			poll(s, time.Second)
-		}
-		time.Sleep(OpenFor + time.Millisecond)
-		trial := make(chan guard.Quote)
-		go func() { q, _ := poll(s, 2*time.Second); trial <- q }()
-		synctest.Wait()
-		if q, took := poll(s, time.Second); q.Err != "breaker: a trial request is in flight; last failure: "+down.Error() || took != 0 {
-			t.Fatalf("%+v after %v", q, took)
-		}
-		if q := <-trial; q.Err != "" {
-			t.Fatalf("the trial: %+v", q)
-		}
-	})
-}
-
 func TestNoRequestIsSentBeforeTheServersRetryTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := &script{lines: []line{{failure: later}, {}}}
@@ -202,26 +140,14 @@ func TestNoRequestIsSentBeforeTheServersRetryTime(t *testing.T) {
 	})
 }
 
-func TestABugInAnAskerIsCountedAndHandedOn(t *testing.T) {
+func TestOnlyARateLimitRestsASource(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := exact(bug{})
-		for i := range TripAfter {
-			func() {
-				defer func() {
-					if recover() == nil {
-						t.Fatalf("poll %d: expected the panic, which the gatherer keeps", i)
-					}
-				}()
-				poll(s, time.Second)
-			}()
+		s := exact(&script{lines: []line{forever, forever, forever, forever, {}}})
+		for range 4 {
+			poll(s, time.Second)
 		}
-		if q, _ := poll(s, time.Second); !strings.HasPrefix(q.Err, "breaker: open") {
-			t.Fatalf("%+v", q)
+		if q, _ := poll(s, time.Second); q.Err != "" {
+			t.Fatalf("expected a price at the first poll after the outage, found %q", q.Err)
 		}
 	})
 }
-
-type bug struct{}
-
-func (bug) Name() string                                         { return "bug" }
-func (bug) Fetch(context.Context, int64) (guard.Quote, *Failure) { panic("a bug") }

@@ -29,8 +29,7 @@ type Listener interface {
 // Stream is a source that returns the last quote of a Listener. It is safe for concurrent use.
 //
 // The stream connects at the first poll. If the connection ends, it reconnects with backoff, or
-// after the delay that the server requests. Only the very first poll waits for a quote. So the
-// stream needs no circuit breaker.
+// after the delay that the server requests. Only the very first poll waits for a quote.
 //
 // During a reconnect the last price is kept and ages. It is dropped if the connection fails, or if
 // anything other than a price arrives.
