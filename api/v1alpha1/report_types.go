@@ -10,6 +10,9 @@ import (
 // MaxReportBytes bounds the encoded Report.
 const MaxReportBytes = 4096
 
+// MaxBooksBytes bounds Report.Books.
+const MaxBooksBytes = 2048
+
 // Phase is the daemon's lifecycle phase.
 type Phase string
 
@@ -69,6 +72,9 @@ type Report struct {
 	// proof that this head extends an earlier one. It is omitted if the report would exceed
 	// MaxReportBytes.
 	Proof *ConsistencyProof `json:"proof,omitempty"`
+	// books of a Live daemon, with which a new or restored ledger opens. Only a daemon reads this text.
+	// It is omitted if the report has no room for both it and the proof.
+	Books string `json:"books,omitempty"`
 	// decision summarizes the last tick in one sentence: the signal and its outcome.
 	Decision string `json:"decision,omitempty"`
 	// anomaly is the first one of the last tick. It is absent after a healthy tick.
@@ -99,6 +105,17 @@ type Report struct {
 	Draining bool `json:"draining,omitempty"`
 	// acknowledged: the incident that was last released by an acknowledgement.
 	Acknowledged string `json:"acknowledged,omitempty"`
+}
+
+// BooksCopy is the operator's copy of the books that a Live daemon reported last. If the volume is
+// lost, a new or restored ledger opens with them, and halts until a manual release.
+type BooksCopy struct {
+	// ledger is the name of the ledger's folder, such as live-ETH-USD.
+	Ledger string `json:"ledger"`
+	// text of the books: position, open order, cash, peak, the day's baseline, PnL and quarantine. Its
+	// format is the daemon's own.
+	// +kubebuilder:validation:MaxLength=2048
+	Text string `json:"text"`
 }
 
 // UnresolvedOrder is an order without a final status. It blocks all other orders, including exits.
@@ -357,6 +374,9 @@ type Commands struct {
 	// clearedLease is the UID of this Lease, once the operator has found no other agent with the API
 	// key. Until then a starting daemon makes no call to its exchange.
 	ClearedLease string `json:"clearedLease,omitempty"`
+	// books is the text of the operator's BooksCopy. It is present only while the report on the Lease
+	// has no books, or has a rejected head.
+	Books string `json:"books,omitempty"`
 	// logLevel of the daemon, if it is not info.
 	LogLevel string `json:"logLevel,omitempty"`
 	// retention permits deleting old ledger segments. If absent, none may be deleted.

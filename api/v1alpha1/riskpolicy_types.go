@@ -241,6 +241,10 @@ type PolicyAgent struct {
 	// reportTime is when the daemon reported the figures, on its clock.
 	// +optional
 	ReportTime *metav1.Time `json:"reportTime,omitempty"`
+	// books of the allocation's ledger. They outlive the TauDaemon and its volume, so deleting both
+	// resets no loss.
+	// +optional
+	Books *BooksCopy `json:"books,omitempty"`
 }
 
 // PolicyVerdict is what a Live daemon concluded from its last read of the RiskPolicy.

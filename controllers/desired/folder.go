@@ -27,6 +27,11 @@ func LedgerFolder(td *v1alpha1.TauDaemon) string {
 	return folder
 }
 
+// LiveFolder returns the LedgerFolder of an agent that trades a market with real money.
+func LiveFolder(market v1alpha1.Market) string {
+	return LedgerFolder(&v1alpha1.TauDaemon{Spec: v1alpha1.TauDaemonSpec{Mode: v1alpha1.ModeLive, Market: market}})
+}
+
 // Testnet is status.environment of an agent that trades on an exchange's testnet.
 const Testnet = "Testnet"
 

@@ -157,6 +157,9 @@ func decodeReport(encoded string) (*v1alpha1.Report, error) {
 		return nil, errors.New("report on the Lease: anomaly.code: expected a code, found none")
 	}
 	// If a single value violates the schema, the API server rejects the whole status.
+	if len(r.Books) > v1alpha1.MaxBooksBytes {
+		return nil, fmt.Errorf("report on the Lease: books: expected at most %d bytes, found %d", v1alpha1.MaxBooksBytes, len(r.Books))
+	}
 	if l := r.Ledger; l != nil && l.Size < 0 {
 		return nil, fmt.Errorf("report on the Lease: ledger.size: expected 0 or more, found %d", l.Size)
 	}

@@ -1,11 +1,13 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,8 +84,9 @@ func readLease(l *coordinationv1.Lease) (k leaseHistory, err error) {
 	if k.halt = c.Halt; k.halt != "" {
 		// The operator may have rejected the very head that was reported last. So no ledger is
 		// compared with that head, and it is not reported again.
-		k.report.Ledger, k.report.Proof = nil, nil
+		k.report.Ledger, k.report.Proof, k.report.Books = nil, nil, ""
 	}
+	k.report.Books = cmp.Or(k.report.Books, c.Books)
 	return k, nil
 }
 
@@ -159,8 +162,8 @@ func pause(ctx context.Context) bool {
 }
 
 // openLedger opens the ledger. The ledger must be consistent with the externally known head. There
-// is one exception: the user has accepted another origin, and the folder has the ledger of that
-// origin.
+// are two exceptions. The user has accepted another origin, and the folder has the ledger of that
+// origin. Or the ledger is lost, and there are books for a new one, which halts at once.
 func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	dir := d.Config.Paths.LedgerDir
 	if err := os.MkdirAll(dir, 0o750); err != nil {
@@ -182,6 +185,10 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 		d.known.report.Ledger, d.known.report.Proof = nil, nil
 		d.log.Info("opening a ledger of another origin, which the user has accepted", "known", origin, "origin", name)
 	}
+	if known.Size > 0 && name == "" && d.known.report.Books != "" && hasNoRecords(dir) {
+		known = ledger.Head{}
+		d.log.Info("the ledger is lost: a new one opens with the books of the last report", "lost", origin)
+	}
 	opened, recovery, err := ledger.Open(dir, ledger.Options{
 		SegmentBytes: d.Config.Ledger.SegmentBytes, Known: known, Check: replay.CheckRules, Space: diskThresholds(d.Config),
 	})
@@ -201,6 +208,12 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 			Err: fmt.Errorf("the ledger's origin: expected %s, as in its ledger.pub, found %s", name, opened.Origin())}
 	}
 	return recovery, nil
+}
+
+// hasNoRecords reports whether a ledger's folder can be read, and has no segment.
+func hasNoRecords(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	return err == nil && !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.Contains(e.Name(), ".log") })
 }
 
 // accepted reports whether the Lease records that the user has accepted the ledger in the folder.

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -281,11 +282,12 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
 	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
+	d.reporter.Books = cmp.Or(d.known.report.Books, d.leadership.Commands().Books) // the operator's may have come meanwhile
 	d.notifier.Resume(&recovered.State)
 	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,
 		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.Report.LeaseDuration / 2},
-		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy,
+		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy, ReportedBooks: d.reporter.Books,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer(), d.startOverWhenFlat()},
 		NewVenue: func(s *core.State) (venue.Venue, error) {

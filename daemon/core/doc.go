@@ -25,6 +25,7 @@
 //	capital.go     what a change of capital does, and the most that a day can cost
 //	size.go        how much is bought
 //	books.go       what survives a change of the rules
+//	opening.go     what survives the loss of the volume
 //	bounds.go      why no input can overflow a record
 //	strategy.go    what a strategy's proposal can do
 //	outcome.go     how fills and other order outcomes are booked

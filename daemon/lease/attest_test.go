@@ -278,6 +278,32 @@ func TestTheLongestProofFitsWithHalfAKilobyteOfMessage(t *testing.T) {
 	}
 }
 
+func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
+	long := strings.Repeat("t", 256)
+	for _, c := range []struct {
+		hashes, books int
+		kept          bool
+		decision      string
+	}{
+		{10, 1000, true, long},
+		{22, 1300, true, long[:textWithBooks] + "…"},
+		{41, v1alpha1.MaxBooksBytes, false, long},
+	} {
+		r := longest()
+		r.Proof.Hashes, r.Books = r.Proof.Hashes[:c.hashes], strings.Repeat("b", c.books)
+		r.Decision, r.FreshSources = long, long
+		s, err := encode(r)
+		var got v1alpha1.Report
+		if err == nil {
+			err = json.Unmarshal([]byte(s), &got)
+		}
+		if err != nil || len(s) > v1alpha1.MaxReportBytes || got.Proof == nil || (got.Books != "") != c.kept || got.Decision != c.decision {
+			t.Errorf("%d hashes and %d bytes of books: want the proof, books %t and a decision of %d bytes, got %v and %s",
+				c.hashes, c.books, c.kept, len(c.decision), err, s)
+		}
+	}
+}
+
 func TestWhereAProofDoesNotFitItIsLeftOutWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		in := longest()

@@ -14,10 +14,22 @@ import (
 // reportWithoutProof is how many bytes of the message take priority over the proof.
 const reportWithoutProof = 512
 
-// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the end of
-// the message, then the other free-text fields, then the proof, then the rest of the message. The
-// operator waits for a proof that was dropped. encode fails if the report is still too long.
+// textWithBooks is how many bytes of each other free-text field take priority over the books.
+const textWithBooks = 64
+
+// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the ends of
+// the free-text fields, then the books, then the free-text fields other than the message, then the
+// proof, then the rest of the message. The operator keeps its copy of books that were dropped, and
+// waits for a proof. encode fails if the report is still too long.
 func encode(r v1alpha1.Report) (string, error) {
+	if r.Books != "" {
+		for _, withBooks := range []v1alpha1.Report{r, shortened(r)} {
+			if s, _, err := fit(withBooks, reportWithoutProof); s != "" || err != nil {
+				return s, err
+			}
+		}
+		r.Books = ""
+	}
 	if r.Proof != nil {
 		if s, _, err := fit(r, reportWithoutProof); s != "" || err != nil {
 			return s, err
@@ -38,6 +50,21 @@ func encode(r v1alpha1.Report) (string, error) {
 		err = fmt.Errorf("report: expected at most %d bytes, found %d without its message", v1alpha1.MaxReportBytes, length)
 	}
 	return s, err
+}
+
+// shortened returns the report with its longest free-text fields cut to textWithBooks.
+func shortened(r v1alpha1.Report) v1alpha1.Report {
+	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening}
+	if r.Anomaly != nil {
+		r.Anomaly = new(*r.Anomaly)
+		texts = append(texts, &r.Anomaly.Detail)
+	}
+	for _, text := range texts {
+		if len(*text) > textWithBooks {
+			*text = strings.ToValidUTF8((*text)[:textWithBooks], "") + "…"
+		}
+	}
+	return r
 }
 
 // fit returns the report as JSON, truncating the message if needed, but never to fewer than least

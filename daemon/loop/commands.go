@@ -89,9 +89,11 @@ func (l *Loop) takeRequests(ms int64) error {
 		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
 		if request.Release {
 			c.Incident = request.Incident
-			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone { // a write-off needs an explicit incident
+			// A write-off needs an explicit incident. So does a quarantine that came with reported books.
+			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone && !l.unconfirmed {
 				c.Incident = l.state.Quarantine.Incident
 			}
+			l.unconfirmed = false
 		}
 		before := l.state
 		l.Log.Info("manual request", "halt", c.Halt, "flatten", c.Sell, "release", c.Release, "incident", c.Incident)

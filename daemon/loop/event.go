@@ -66,6 +66,7 @@ func (l *Loop) Status() Status {
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
 	}
+	s.Reconciling = s.Reconciling || l.unconfirmed // reported books must not prove that the agent is flat
 	return s
 }
 

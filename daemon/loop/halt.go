@@ -99,9 +99,9 @@ func (l *Loop) exitIfLedgerFailed(err error) error {
 
 // checkSecret returns a *HaltError if the position or an open order may be on another account. last
 // is the previous boot record, or nil.
-func (l *Loop) checkSecret(last *core.Boot) error {
+func (l *Loop) checkSecret(last *core.Boot, s *core.State) error {
 	secret := l.Config.Venue.Secret
-	if last == nil || last.Secret == "" || last.Secret == secret || l.state.Position.Qty == 0 && l.state.Open == nil {
+	if last == nil || last.Secret == "" || last.Secret == secret || s.Position.Qty == 0 && s.Open == nil {
 		return nil
 	}
 	return &HaltError{HaltAnotherSecret, fmt.Errorf("spec.venue.%s.secretRef.name: expected %s, whose account has the ledger's position or "+

@@ -34,6 +34,9 @@ type Ledger interface {
 type Reporter struct {
 	// Preflight is gate.Preflight.Result. Set it before the loop is created.
 	Preflight func() (checks preflight.Result, due bool)
+	// Books is Report.Books. Set it to those of the previous report: they stay until this process has
+	// ticked, and has found every order that an earlier one may have submitted.
+	Books string
 
 	server     *Server
 	leadership lease.Leadership
@@ -198,6 +201,8 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		}
 	}
 	out.Preflight, out.PreflightFindings = preflightReport(r.Preflight())
+	r.noteBooks(status, out.UnixMilli)
+	out.Books = r.Books
 	if r.last.record == nil { // no tick yet in this process
 		return out
 	}
@@ -221,6 +226,17 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	}
 	out.FreshSources = clip(freshSources(r.last.sources))
 	return out
+}
+
+// noteBooks brings r.Books up to date. Paper has none, because there is no exchange to compare them with.
+func (r *Reporter) noteBooks(status loop.Status, ms int64) {
+	if status.Boot.Mode != "live" || r.last.record == nil || status.Reconciling {
+		return
+	}
+	text, err := core.Encode(status.State.Opening(status.Boot, ms))
+	if err == nil && len(text) <= v1alpha1.MaxBooksBytes {
+		r.Books = string(text)
+	}
 }
 
 // preflightReport returns the state of the preflight and its findings, or nothing on paper.

@@ -255,6 +255,25 @@ spec:
                 items:
                   description: PolicyAgent is one agent in the status of a RiskPolicy.
                   properties:
+                    books:
+                      description: |-
+                        books of the allocation's ledger. They outlive the TauDaemon and its volume, so deleting both
+                        resets no loss.
+                      properties:
+                        ledger:
+                          description: ledger is the name of the ledger's folder,
+                            such as live-ETH-USD.
+                          type: string
+                        text:
+                          description: |-
+                            text of the books: position, open order, cash, peak, the day's baseline, PnL and quarantine. Its
+                            format is the daemon's own.
+                          maxLength: 2048
+                          type: string
+                      required:
+                      - ledger
+                      - text
+                      type: object
                     exposure:
                       description: exposure is the value of what is held, at the last
                         good price.

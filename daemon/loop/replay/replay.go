@@ -60,6 +60,8 @@ type Replayer struct {
 	// Incomplete is true if the ledger may lack orders, and startup reconciliation is not known to
 	// have ended since. It was restored from a backup, or a boot found it so: see MayLackOrders.
 	Incomplete bool
+	// Restored is true from a restore until the next tick, and Opened from a [core.Opening] until then.
+	Restored, Opened bool
 
 	// FollowAll treats every rules version as another one. Tests use it to see what such a version
 	// would find.
@@ -112,6 +114,8 @@ func (r *Replayer) track(rec *ledger.Record) error {
 	}
 	r.Stopped = false
 	switch rec.Kind {
+	case ledger.KindTick:
+		r.Restored, r.Opened = false, false
 	case ledger.KindOutcome:
 		if !r.Incomplete {
 			r.SettledMS = rec.UnixMilli
@@ -129,6 +133,7 @@ func (r *Replayer) track(rec *ledger.Record) error {
 		var c struct {
 			Unrecorded bool
 			Restore    json.RawMessage // see ledger.Restored
+			Opening    *struct{ MS int64 }
 		}
 		if err := decode(rec, &c); err != nil {
 			return err
@@ -136,6 +141,10 @@ func (r *Replayer) track(rec *ledger.Record) error {
 		r.Incomplete = r.Incomplete && !c.Unrecorded || c.Restore != nil
 		if c.Unrecorded { // the halt covers every order until now
 			r.SettledMS = rec.UnixMilli
+		}
+		r.Restored = r.Restored || c.Restore != nil
+		if c.Opening != nil { // its books have every order up to their report
+			r.Opened, r.Incomplete, r.SettledMS = true, true, c.Opening.MS
 		}
 	}
 	return nil

@@ -96,6 +96,8 @@ type Agent struct {
 	Observers  []loop.Observer
 	// Local delivers manual requests.
 	Local *command.Inbox
+	// ReportedBooks is loop.Parts.ReportedBooks of the next process.
+	ReportedBooks string
 
 	// NewVenue creates a process's venue. The default is a paper venue with the ledger's balances,
 	// which forgets its orders with the process. See also UseVenue.
@@ -217,7 +219,7 @@ func (a *Agent) TryStart() error {
 	a.reporter = report.NewReporter(a.Server, leadership, led, &recovered.State, a.Log)
 	parts := loop.Parts{
 		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local, Policy: a.Policy,
-		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot,
+		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot, ReportedBooks: a.ReportedBooks,
 		NewVenue:  func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
 		Observers: append([]loop.Observer{{Tick: func(e *loop.TickEvent) { a.event = e }}, a.reporter.Observer()}, a.Observers...),
 	}

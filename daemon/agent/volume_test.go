@@ -1,0 +1,77 @@
+package agent
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+func TestALostLedgerOpensWithTheBooksOnTheLease(t *testing.T) {
+	t.Parallel()
+	h := newHolder(t)
+	// start runs a daemon for at most one tick, and returns its last report and the error of its start.
+	start := func(report v1alpha1.Report, commands v1alpha1.Commands) (v1alpha1.Report, error) {
+		t.Helper()
+		commands.ClearedLease = "lease"
+		annotations := map[string]string{}
+		for key, value := range map[string]any{v1alpha1.AnnotationReport: report, v1alpha1.AnnotationCommands: commands} {
+			text, err := json.Marshal(value)
+			if err != nil {
+				t.Fatal(err)
+			}
+			annotations[key] = string(text)
+		}
+		api := newLease(annotations)
+		api.lease.UID = "lease"
+		d := podDaemon(t, h.dir, api)
+		defer d.stopServer()
+		l, err := d.start(t.Context())
+		d.stopPolicy()
+		if err == nil {
+			ticks := 1
+			err = l.Drive(t.Context(), func() bool { ticks--; return ticks >= 0 }, func() string { return "end" })
+		}
+		err = errors.Join(err, d.end(t.Context(), l, nil))
+		return api.report(t), err
+	}
+	lose := func() {
+		t.Helper()
+		if err := os.RemoveAll(filepath.Join(h.dir, "data")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	opens := func(when string, last, next v1alpha1.Report, err error) {
+		t.Helper()
+		if err == nil || !strings.Contains(err.Error(), "a position of "+last.Position.Quantity+" that cost "+last.Position.Cost) {
+			t.Fatalf("%s: want a halt that names the position %+v, got %v", when, last.Position, err)
+		}
+		if next.Books != last.Books || next.Tick != last.Tick || next.Ledger.Origin == last.Ledger.Origin {
+			t.Fatalf("%s: want the same books in a new ledger, got %+v after %+v", when, next, last)
+		}
+	}
+	last, err := start(v1alpha1.Report{}, v1alpha1.Commands{})
+	if err != nil || last.Books == "" {
+		t.Fatalf("want a report with books, got %+v and %v", last, err)
+	}
+	whole, _ := json.Marshal(last)
+	t.Logf("the books have %d bytes, and the report %d: %s", len(last.Books), len(whole), last.Books)
+
+	lose()
+	withoutBooks := last
+	withoutBooks.Books = ""
+	_, err = start(withoutBooks, v1alpha1.Commands{})
+	if halt, ok := errors.AsType[*loop.HaltError](err); !ok || halt.Reason != loop.HaltLedgerDamaged {
+		t.Fatalf("without books: want LedgerDamaged, got %v", err)
+	}
+	next, err := start(last, v1alpha1.Commands{})
+	opens("from the report", last, next, err)
+	lose()
+	next, err = start(v1alpha1.Report{}, v1alpha1.Commands{Books: last.Books})
+	opens("from the operator", last, next, err)
+}

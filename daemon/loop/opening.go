@@ -1,0 +1,98 @@
+package loop
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+// This file holds the rule for a lost volume. A ledger that has not ticked since it was created or
+// restored opens with the books of the last report, if those are from a later tick. No other ledger
+// ever does. Tick numbers continue from the books, so the same books never apply twice.
+//
+// A report lags and is not signed. So the record of the opening is also a halt, which only a manual
+// release ends. The process that gets the release runs startup reconciliation as after a restore. It
+// finds what became of the open order, the exchange stop and the fallback exit, and any order since
+// the report.
+
+// maxReportedBooks is more than a report holds, and little enough for a record however it is escaped.
+const maxReportedBooks = 4096
+
+// opening returns the books that the ledger must open with, or nil. Books that can't be used halt the
+// daemon: if it ignored them, its own report would replace them, and so reset every loss.
+func (l *Loop) opening(recovered *replay.Replayer) (*core.Opening, error) {
+	text := l.ReportedBooks
+	if text == "" || l.state.Tick > 0 && !recovered.Restored {
+		return nil, nil
+	}
+	if len(text) > maxReportedBooks {
+		return nil, &HaltError{HaltUndecodableReport,
+			fmt.Errorf("the reported books: expected at most %d bytes, found %d", maxReportedBooks, len(text))}
+	}
+	o := &core.Opening{}
+	if err := json.Unmarshal([]byte(text), o); err != nil {
+		return nil, &HaltError{HaltUndecodableReport, fmt.Errorf("the reported books: %w", err)}
+	}
+	if o.Tick <= l.state.Tick {
+		return nil, nil
+	}
+	if o.Market != l.boot.Market {
+		return nil, &HaltError{HaltAnotherMarket, fmt.Errorf("the lost ledger's books are of %.200q, and the configuration names %q; "+
+			"set the venue back, or give the agent another name", o.Market, l.boot.Market)}
+	}
+	return o, l.checkSecret(&core.Boot{Secret: o.Secret}, &core.State{Position: o.Position, Open: o.Open})
+}
+
+// open records a boot and the opening, and returns what New returns for a manual halt. It does not
+// contact the venue.
+func (l *Loop) open(o *core.Opening) (*Loop, error) {
+	if err := l.refuseReleases(); err != nil {
+		return nil, &HaltError{HaltCommandsUnreadable, err}
+	}
+	ms := l.Clock.Wall().UnixMilli()
+	l.boot.Baseline.Err = "not read before an opening"
+	if err := l.commitBoot(ms); err != nil {
+		return nil, err
+	}
+	if err := l.command(ms, &core.Command{Opening: o, Halt: whatToCompare(o)}); err != nil {
+		return nil, err
+	}
+	l.unconfirmed = true
+	return l, manualHaltError(l.state.Halted)
+}
+
+// refuseReleases responds to the releases that are pending, because their user has not seen the books.
+func (l *Loop) refuseReleases() error {
+	if l.Local == nil {
+		return nil
+	}
+	pending, err := l.Local.Pending()
+	if err != nil {
+		return err
+	}
+	for _, request := range pending {
+		if !request.Release {
+			continue
+		}
+		refusal := command.Response{Text: "nothing released: the ledger now opens with reported books, and halts again; see its status"}
+		if err := l.Local.Done(request, refusal); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// whatToCompare returns the reason of the opening's halt.
+func whatToCompare(o *core.Opening) string {
+	order := "no open order"
+	if o.Open != nil {
+		order = fmt.Sprintf("the open order %.32s", o.Open.ID)
+	}
+	return fmt.Sprintf("the ledger opened with the books reported at %s: a position of %s that cost %s, %s, cash of %s out of a capital of %s, "+
+		"and a realized PnL of %s. Compare them with the balances, open orders and trades at the exchange. After the release, the position is sold",
+		time.UnixMilli(o.MS).UTC().Format(time.RFC3339), o.Position.Qty, o.Position.Cost, order, o.Cash, o.Capital, o.RealizedPnL)
+}
