@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -45,7 +46,7 @@ func TestRewordingEveryExplanationKeepsTheLedgerReplayable(t *testing.T) {
 
 	shown, reworded := map[string]bool{}, regexp.MustCompile(`reworded \w+`)
 	for _, tick := range ticks {
-		for _, text := range append(Anomalies(tick.Anomalies), Tick(tick)) {
+		for _, text := range append(Anomalies(slices.Concat(tick.Anomalies, tick.Facts.Warnings)), Tick(tick)) {
 			for _, code := range reworded.FindAllString(text, -1) {
 				shown[code] = true
 			}
@@ -112,7 +113,8 @@ func record(t *testing.T) {
 		func() { r.tick(core.Keep, 104, nil) },
 		func() { r.tick(core.Keep, 100, nil); r.tick(core.Keep, 100, nil); r.tick(core.Keep, 100, nil) },
 		func() { r.tick(core.Keep, 0, nil); r.tick(core.Long, 100, nil) },
-		func() { r.tick(core.Keep, 150, nil) },
+		func() { r.tick(core.Keep, 150, nil); r.tick(core.Keep, 100, nil) },
+		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Bid = fixed.One }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Lease = core.LeaseMarginThin }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Err = "timeout" }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Base = 0 }) },
