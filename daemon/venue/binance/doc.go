@@ -8,8 +8,8 @@
 // order. Quantities and a buy's limit are rounded down to the symbol's filters, and a sell's limit
 // up. The filters are read hourly, and after every rejection.
 //
-// A sell with a trigger is a STOP_LOSS order, or a STOP_LOSS_LIMIT order where the symbol has no
-// other. No order of another client is ever cancelled.
+// A sell with a trigger is a good-till-cancelled STOP_LOSS_LIMIT order. Where a filter requires it,
+// its limit is raised, at most to the trigger. No order of another client is ever cancelled.
 //
 // An order counts as rejected only if the exchange states that it did nothing. A 5xx status, a
 // timeout and an undocumented code are ambiguous. An order that the exchange does not list counts

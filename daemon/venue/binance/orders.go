@@ -133,9 +133,7 @@ func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderSer
 	}
 	// The trigger is rounded down, so that the exchange never sells above the price in the ledger.
 	trigger := floorTo(o.Trigger, s.tick)
-	if r.StopPrice(trigger.String()); s.marketStops {
-		return r.Type(sdk.OrderTypeStopLoss), nil
-	}
+	r.StopPrice(trigger.String())
 	return r.Type(sdk.OrderTypeStopLossLimit).TimeInForce(sdk.TimeInForceTypeGTC).Price(min(limit, trigger).String()), nil
 }
 
@@ -198,7 +196,7 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.Ord
 	if dust, ok := v.dust(ctx, o); ok {
 		return dust
 	}
-	if s := &v.symbol; s.status != trading || s.tick != before.tick || s.lot != before.lot || s.marketStops != before.marketStops {
+	if s := &v.symbol; s.status != trading || s.tick != before.tick || s.lot != before.lot || s.stops != before.stops {
 		status.Transient = true
 	} else if o.Trigger > 0 && f.code == codeOrderRejected {
 		bid, err := v.Bid(ctx, o.Qty) // the exchange compares with its last trade, which may be lower

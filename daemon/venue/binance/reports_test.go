@@ -73,7 +73,7 @@ func TestPublicBugReports(t *testing.T) {
 			m.expect(m.Cancel(m.t.Context(), o), core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
 		},
 		"symbol without STOP_LOSS": func(m *market) {
-			m.With(func(s *state) { s.MarketStops = false })
+			m.With(func(s *state) { s.NoStops = false })
 			o := m.stop()
 			m.do(o, core.Pending)
 			m.With(func(s *state) { s.Bid = val("1890") })

@@ -35,7 +35,7 @@ type symbol struct {
 	tick, minPrice      fixed.Value
 	maxQty, maxNotional fixed.Value
 	sellFloor           fixed.Value // a sell's lowest limit, as a share of the average price
-	marketStops         bool        // whether it accepts STOP_LOSS orders
+	stops               bool        // whether it accepts STOP_LOSS_LIMIT orders
 	weightPerMinute     int64
 }
 
@@ -100,7 +100,7 @@ func (v *Venue) readSymbol(ctx context.Context) error {
 }
 
 func parseSymbol(x *sdk.Symbol) (symbol, error) {
-	s := symbol{status: x.Status, marketStops: slices.Contains(x.OrderTypes, string(sdk.OrderTypeStopLoss))}
+	s := symbol{status: x.Status, stops: slices.Contains(x.OrderTypes, string(sdk.OrderTypeStopLossLimit))}
 	if !venue.Quotable(s.status) || s.status == trading && !x.IsSpotTradingAllowed {
 		s.status = "NO_SPOT_TRADING"
 	}

@@ -7,9 +7,9 @@
 // deadline that is no later than Order.Expires. Quantities are rounded down to the pair's
 // precision. A buy's limit is rounded down to the pair's tick size, and a sell's up.
 //
-// A sell with a trigger is a good-till-cancelled stop-loss order on the last trade, or a
-// stop-loss-limit order while the pair's status is limit_only. Its trigger is rounded down. The
-// exchange executes it at once if the market is below the trigger already. It is cancelled by its
+// A sell with a trigger is a good-till-cancelled stop-loss-limit order on the last trade. Its
+// trigger is rounded down. It triggers at once if the market is below the trigger already, and then
+// rests as a limit order while the bid is below its limit. It is cancelled by its
 // client order ID, which is never reused, and no other order of the account is ever cancelled.
 //
 // An order counts as rejected only if the exchange states definitively that it did nothing (see

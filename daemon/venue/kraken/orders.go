@@ -57,9 +57,6 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.O
 	unsent := func(err error, transient bool) (url.Values, venue.OrderStatus) {
 		return nil, venue.OrderStatus{Result: core.Rejected, Reason: "not sent: " + err.Error(), Transient: transient}
 	}
-	if o.Trigger > 0 && v.pair != nil && v.pair.Status != online {
-		_ = v.fetchPair(ctx) // the restriction may have ended; otherwise the last known status applies
-	}
 	if err := v.learnPair(ctx); err != nil {
 		return unsent(err, true)
 	}

@@ -53,9 +53,9 @@ var soldAt1900 = core.Fill{Qty: val("1"), Price: val("1900"), Fee: val("4.94")}
 func TestStopIsRoundedDownToThePairsTickAndLot(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.TickSize = val("0.05") })
 	m.expect("placing", m.do(m.stop("0.250000009", "1920.699")), core.Pending)
-	for _, want := range []string{"ordertype=stop-loss&", "price=1920.65&", "timeinforce=GTC", "trigger=last", "type=sell", "volume=0.25"} {
-		if sent := m.server.Log()[0]; !strings.Contains(sent, want) || strings.Contains(sent, "price2") {
-			t.Errorf("expected %s and no limit, found %s", want, sent)
+	for _, want := range []string{"ordertype=stop-loss-limit&", "price=1920.65&", "price2=1880.05&", "timeinforce=GTC", "trigger=last", "type=sell", "volume=0.25"} {
+		if sent := m.server.Log()[0]; !strings.Contains(sent, want) {
+			t.Errorf("expected %s, found %s", want, sent)
 		}
 	}
 }
@@ -176,13 +176,9 @@ func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {
 	m.expect("listed again", m.venue.Query(m.ctx(), o), core.Filled, soldAt1900)
 }
 
-func TestLimitOnlyMarketGetsAStopLimitWhileItLasts(t *testing.T) {
+func TestTriggeredStopRestsAtItsLimit(t *testing.T) {
 	m := newMarket(t, nil)
-	m.venue.Account(m.ctx())
 	m.server.SetStatus("limit_only")
-	if got := m.do(m.stop("1", "1920")); got.Result != core.Rejected || !got.Transient {
-		t.Fatalf("expected a transient rejection, found %+v", got)
-	}
 	o := m.rest()
 	if got := m.server.Stops()[0]; got.Type != "stop-loss-limit" || got.Trigger != val("1920") || got.Limit != val("1880.01") {
 		t.Fatalf("expected a stop at 1920 with a limit of 1880.01, found %+v", got)
@@ -194,19 +190,12 @@ func TestLimitOnlyMarketGetsAStopLimitWhileItLasts(t *testing.T) {
 	m.bid("1800", "10")
 	m.expect("below the limit", query(), core.Pending)
 	m.bid("1900", "0.25")
-	m.expect("a partial fill", query(), core.Pending, core.Fill{Qty: val("0.25"), Price: val("1900"), Fee: val("1.235")})
+	m.expect("a partial fill", query(), core.Pending, core.Fill{Qty: val("0.25"), Price: val("1880.01"), Fee: val("1.22201")})
 	m.expectBase("after it", "0.75", "0")
-	o.Booked = core.Booked{Qty: val("0.25"), Notional: val("475"), Fee: val("1.235")}
+	o.Booked = core.Booked{Qty: val("0.25"), Notional: val("470.0025"), Fee: val("1.22201")}
 	m.expect("once that is booked", query(), core.Pending)
 	m.bid("1890", "0.25")
-	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Partial, core.Fill{Qty: val("0.25"), Price: val("1890"), Fee: val("1.2285")})
-
-	m.server.SetStatus("online")
-	m.bid("2000", "10")
-	m.do(m.stop("0.5", "1920"))
-	if got := m.server.Stops()[0]; got.Type != "stop-loss" {
-		t.Fatalf("expected a stop-market order again, found %+v", got)
-	}
+	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Partial, core.Fill{Qty: val("0.25"), Price: val("1880.01"), Fee: val("1.22201")})
 }
 
 func TestRejectedStopIsTransientOnlyForAnOutage(t *testing.T) {

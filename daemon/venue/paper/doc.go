@@ -7,8 +7,9 @@
 // after the order arrived. If that price is beyond the limit, the order is cancelled.
 //
 // A stop order rests and locks its coins until the loop reports a bid at or below its trigger. It
-// is then filled like any other order, at that price and without a limit. One that would trigger on
-// arrival is rejected.
+// is then filled like any other order, but never below its limit. While the bid is below that, it
+// keeps resting, and it fills at its limit when the bid returns. One that would trigger on arrival
+// is rejected.
 //
 // # Fault injection
 //
@@ -23,5 +24,6 @@
 //
 // The balances and the stop order are rebuilt from the ledger at every boot. An order that the
 // venue does not know was never executed: only this process could have executed it. So a stop order
-// does not fill while no daemon runs, and it sees only the prices that the daemon reads.
+// does not fill while no daemon runs, and it sees only the prices that the daemon reads. One that
+// has triggered waits for its trigger again after a restart.
 package paper

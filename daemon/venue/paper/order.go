@@ -33,7 +33,10 @@ type order struct {
 // never is the due time of a resting stop order.
 const never = math.MaxInt64
 
-// resting reports whether o is a stop order that the venue has accepted and not yet triggered.
+// rest lets a stop order wait for a price.
+func (o *order) rest() { o.due, o.known = never, never }
+
+// resting reports whether o is a stop order that waits for its trigger or, after that, for its limit.
 func (o *order) resting() bool { return o.due == never }
 
 // orderStatus returns the state of the order, with the fills that the daemon has not booked yet.

@@ -20,7 +20,7 @@ func (v *Venue) acceptStop(o *order) {
 		o.wouldTrigger = true
 		v.reject(o, fmt.Sprintf("the price %s has reached the trigger %s already", v.bid, o.Trigger))
 	default:
-		o.due, o.known = never, never
+		o.rest()
 	}
 }
 
@@ -35,7 +35,7 @@ func (v *Venue) locked() (sum fixed.Value) {
 }
 
 // SetPrice implements venue.Simulator. A stop order whose trigger is at or above the bid becomes
-// a market order at that price, however far it is below the trigger.
+// a limit order. If the bid is below the limit, it rests, and fills at its limit once the bid returns.
 func (v *Venue) SetPrice(bid, ask fixed.Value) {
 	if bid <= 0 {
 		return
@@ -43,9 +43,13 @@ func (v *Venue) SetPrice(bid, ask fixed.Value) {
 	now := v.advance()
 	v.bid, v.ask = bid, ask
 	for _, o := range v.live {
-		if o.resting() && bid <= o.Trigger {
+		switch {
+		case !o.resting():
+		case !o.triggered && bid <= o.Trigger:
 			o.triggered, o.Reference = true, bid
 			v.schedule(o, now, now)
+		case o.triggered && bid >= o.Limit:
+			o.Reference, o.due, o.known = o.Limit, now, now
 		}
 	}
 	v.advance()

@@ -12,7 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 )
 
-// stop sells 10 at 95, with a limit that a paper stop ignores. Its request expires after a second.
+// stop sells 10 at 95, and not below 94. Its request expires after a second.
 var stop = venue.Order{ID: "stop", Action: core.Action{
 	Side: core.Sell, Qty: val("10"), Trigger: val("95"), Limit: val("94"), Reference: val("95"), Expires: 1000,
 }}
@@ -24,10 +24,11 @@ func expectStatus(t *testing.T, what string, got venue.OrderStatus, result core.
 	}
 }
 
-func TestStopRestsAndThenFillsAtTheMarket(t *testing.T) {
+func TestStopRestsAndThenFillsAtItsLimitOrBetter(t *testing.T) {
 	for price, fill := range map[string]core.Fill{
 		"95": {Qty: val("10"), Price: val("94.905"), Fee: val("1.8981")},
-		"80": {Qty: val("10"), Price: val("79.92"), Fee: val("1.5984")},
+		"94": {Qty: val("10"), Price: val("94"), Fee: val("1.88")},
+		"80": {Qty: val("10"), Price: val("94"), Fee: val("1.88")},
 	} {
 		now, c := time.UnixMilli(0), costs
 		c.Now = func() time.Time { return now }
@@ -81,6 +82,6 @@ func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
 	if got, want := v.Query(t.Context(), o), (venue.OrderStatus{Result: core.Pending}); !reflect.DeepEqual(got, want) {
 		t.Fatalf("expected %+v, found %+v", want, got)
 	}
-	v.SetPrice(val("90"), val("90"))
-	expectStatus(t, "below the trigger", v.Query(t.Context(), o), core.Filled, core.Fill{Qty: val("6"), Price: val("90")})
+	v.SetPrice(val("94.5"), val("94.5"))
+	expectStatus(t, "below the trigger", v.Query(t.Context(), o), core.Filled, core.Fill{Qty: val("6"), Price: val("94.5")})
 }

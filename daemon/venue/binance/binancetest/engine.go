@@ -21,6 +21,8 @@ type Order struct {
 	Trades                          []Trade
 	// Time is in Unix milliseconds.
 	Time int64
+
+	inBook bool // it has triggered, and did not fill completely
 }
 
 // Trade is one execution of an order.
@@ -65,18 +67,20 @@ func (s *State) parse(p url.Values) (*Order, any) {
 		}
 		*into, _ = fixed.Parse(p.Get(name)) // 0 if it is absent
 	}
-	limited, price := o.Type != "STOP_LOSS", cmp.Or(o.Price, s.average())
+	lowest := min(o.Price, cmp.Or(o.Trigger, o.Price))
 	var filter string
 	switch {
-	case limited != p.Has("price") || limited != p.Has("timeInForce") || (o.Type == "LIMIT") == p.Has("stopPrice"):
+	case o.Type != "LIMIT" && o.Type != "STOP_LOSS_LIMIT":
+		return nil, apiError{-1116, "Invalid orderType."}
+	case !p.Has("price") || !p.Has("timeInForce") || (o.Type == "LIMIT") == p.Has("stopPrice"):
 		return nil, apiError{-1128, "Combination of optional parameters invalid."}
-	case o.Price%s.Tick != 0 || o.Trigger%s.Tick != 0 || limited && o.Price == 0:
+	case o.Price%s.Tick != 0 || o.Trigger%s.Tick != 0 || o.Price == 0:
 		filter = "PRICE_FILTER"
 	case o.Qty%s.Step != 0 || o.Qty < s.MinQty || o.Qty > s.MaxQty:
 		filter = "LOT_SIZE"
-	case o.Side == "SELL" && price < times(cmp.Or(s.Reference, s.average()), s.SellFloor) || price > 5*s.average():
+	case o.Side == "SELL" && lowest < times(cmp.Or(s.Reference, s.average()), s.SellFloor) || o.Price > 5*s.average():
 		filter = "PERCENT_PRICE_BY_SIDE"
-	case times(o.Qty, price) < s.MinNotional:
+	case times(o.Qty, o.Price) < s.MinNotional:
 		filter = "NOTIONAL"
 	default:
 		return o, nil
@@ -98,8 +102,8 @@ func (s *State) place(p url.Values) any {
 		return failed
 	case s.Status != "TRADING":
 		return apiError{-2010, "Market is closed."}
-	case o.Type == "STOP_LOSS" && !s.MarketStops:
-		return apiError{-2010, "Stop loss orders are not supported for this symbol."}
+	case o.Trigger > 0 && s.NoStops:
+		return apiError{-2010, "Stop loss limit orders are not supported for this symbol."}
 	case slices.ContainsFunc(s.Orders, func(x *Order) bool { return x.Open() && x.ClientID == o.ClientID }):
 		return apiError{-2010, "Duplicate order sent."}
 	case o.Trigger >= cmp.Or(s.Last, s.Bid) && o.Trigger > 0:
@@ -117,10 +121,11 @@ func (s *State) place(p url.Values) any {
 	return s.describe(o, object{"transactTime": o.Time, "workingTime": o.Time, "fills": fills})
 }
 
-// trigger executes the stop orders that the last trade has reached.
+// trigger executes the stop orders that the last trade has reached, now or earlier.
 func (s *State) trigger() {
 	for _, o := range s.Orders {
-		if o.Open() && o.Trigger >= cmp.Or(s.Last, s.Bid) && s.Status == "TRADING" {
+		triggered := o.inBook || o.Trigger >= cmp.Or(s.Last, s.Bid)
+		if o.Open() && triggered && s.Status == "TRADING" {
 			s.match(o)
 		}
 	}
@@ -134,6 +139,10 @@ func (s *State) match(o *Order) {
 	if o.Side == "BUY" && price > o.Price || o.Side == "SELL" && price < o.Price {
 		left = 0
 	}
+	if o.inBook {
+		price = o.Price
+	}
+	o.inBook = o.TimeInForce == "GTC"
 	for left > 0 {
 		qty := min(left, cmp.Or(s.Slice, left))
 		left -= qty
@@ -190,7 +199,7 @@ func (s *State) list(match func(*Order) bool) []object {
 	for _, o := range s.Orders {
 		if s.visible(o.Time) && match(o) {
 			all = append(all, s.describe(o, object{"stopPrice": text(o.Trigger), "icebergQty": text(0), "time": o.Time, "updateTime": o.Time,
-				"isWorking": o.Trigger == 0 || o.Executed > 0, "workingTime": o.Time}))
+				"isWorking": o.Trigger == 0 || o.inBook, "workingTime": o.Time}))
 		}
 	}
 	return all

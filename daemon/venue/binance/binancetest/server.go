@@ -36,12 +36,13 @@ type State struct {
 	// Status is the symbol's. With "" the exchange does not know the symbol.
 	Status                                  string
 	Tick, Step, MinQty, MaxQty, MinNotional fixed.Value
-	// SellFloor is askMultiplierDown. It refers to the first of Reference, Average and Bid that is set.
+	// SellFloor is askMultiplierDown, which bounds a sell's price and stopPrice. It refers to the
+	// first of Reference, Average and Bid that is set.
 	SellFloor, Reference, Average fixed.Value
 	// Last is the price of the last trade, which triggers stop orders. With 0 it is Bid.
 	Last fixed.Value
-	// MarketStops allows STOP_LOSS orders.
-	MarketStops bool
+	// NoStops rules out STOP_LOSS_LIMIT orders.
+	NoStops bool
 	// The book has Depth at Bid and at Ask. An order is filled in trades of at most Slice, if set.
 	Bid, Ask, Depth, Slice fixed.Value
 	// SelfTrade makes an order meet one of the same account after Depth.
@@ -98,7 +99,7 @@ type Server struct {
 func New(key, secret string, now func() time.Time) *Server {
 	val := fixed.MustParse
 	return &Server{state: State{
-		Key: key, Secret: secret, Base: "ETH", Quote: "USDT", Now: now, MayTrade: true, Status: "TRADING", MarketStops: true,
+		Key: key, Secret: secret, Base: "ETH", Quote: "USDT", Now: now, MayTrade: true, Status: "TRADING",
 		Tick: val("0.01"), Step: val("0.0001"), MinQty: val("0.0001"), MaxQty: val("9000"), MinNotional: val("5"), SellFloor: val("0.2"),
 		Bid: val("1999.5"), Ask: val("2000.5"), Depth: val("5"), FeeBps: 10, WeightLimit: 6000,
 		Balances: map[string]fixed.Value{"USDT": val("1000")},
@@ -233,9 +234,9 @@ func text(v fixed.Value) string {
 }
 
 func (s *State) exchangeInfo(url.Values) any {
-	types := []string{"LIMIT", "LIMIT_MAKER", "MARKET", "STOP_LOSS_LIMIT", "TAKE_PROFIT_LIMIT"}
-	if s.MarketStops {
-		types = append(types, "STOP_LOSS")
+	types := []string{"LIMIT", "LIMIT_MAKER", "MARKET", "TAKE_PROFIT_LIMIT"}
+	if !s.NoStops {
+		types = append(types, "STOP_LOSS_LIMIT")
 	}
 	return object{
 		"timezone": "UTC", "serverTime": s.ms(), "exchangeFilters": []object{},

@@ -25,7 +25,7 @@ func (s *Server) held(asset string) (sum fixed.Value) {
 	return sum
 }
 
-// addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop order to sell.
+// addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop-limit order to sell.
 func (s *Server) addOrder(form url.Values) (any, []string) {
 	invalid := func(what string) (any, []string) { return nil, []string{"EGeneral:Invalid arguments:" + what} }
 	volume, err := fixed.Parse(form.Get("volume"))
@@ -41,15 +41,13 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 	switch kind + " " + cmp.Or(form.Get("timeinforce"), "GTC") {
 	case "limit IOC":
 		limit = price
-	case "stop-loss GTC":
-		trigger = price
 	case "stop-loss-limit GTC":
 		trigger = price
 		if limit, err = fixed.Parse(form.Get("price2")); err != nil || limit <= 0 {
 			return nil, []string{"EOrder:Invalid price:Invalid secondary price argument"}
 		}
 	default:
-		return invalid("ordertype: this server takes IOC limit orders and GTC stop orders")
+		return invalid("ordertype: this server takes IOC limit orders and GTC stop-limit orders")
 	}
 	id, side, now := form.Get("cl_ord_id"), form.Get("type"), s.now()
 	switch {
@@ -57,7 +55,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return nil, []string{"EQuery:Unknown asset pair"}
 	case side != "sell" && (side != "buy" || trigger > 0):
 		return invalid("type")
-	case s.rules.Status != "online" && (s.rules.Status != "limit_only" || limit == 0):
+	case s.rules.Status != "online" && s.rules.Status != "limit_only":
 		return nil, []string{"EService:Market in " + s.rules.Status + " mode"}
 	case form.Has("userref"):
 		return invalid("userref and cl_ord_id")
@@ -67,7 +65,7 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		return invalid("cl_ord_id")
 	case volume < s.rules.OrderMinimum:
 		return nil, []string{"EGeneral:Invalid arguments:volume minimum not met"}
-	case cost(volume, price) < s.options.CostMinimum:
+	case cost(volume, limit) < s.options.CostMinimum:
 		return nil, []string{"EOrder:Cost minimum not met"}
 	}
 	if text := form.Get("deadline"); text != "" {
@@ -117,7 +115,7 @@ func (s *Server) end(o *Order, status, reason string) {
 // match triggers the stop orders that the market has reached, and executes the orders that are due.
 // The best bid stands for the last trade.
 func (s *Server) match() {
-	if s.hold {
+	if s.hold || s.rules.Status == "cancel_only" || s.rules.Status == "post_only" {
 		return
 	}
 	for _, o := range s.orders {
@@ -143,7 +141,7 @@ func (s *Server) need(o *Order) (fixed.Value, string) {
 }
 
 // execute fills the order against the book as far as its limit allows. The rest of a stop-limit
-// order stays open, and that of any other is cancelled.
+// order stays in the book, where it fills at its limit. That of any other is cancelled.
 func (s *Server) execute(o *Order) {
 	levels, crosses := &s.asks, func(p fixed.Value) bool { return p <= o.Limit }
 	if o.Side == "sell" {
@@ -157,6 +155,9 @@ func (s *Server) execute(o *Order) {
 		}
 		l.Qty -= qty
 		paid := cost(qty, l.Price)
+		if o.inBook {
+			paid = cost(qty, o.Limit)
+		}
 		fee := s.fee(paid)
 		o.Executed, o.Cost, o.Fee = o.Executed+qty, o.Cost+paid, o.Fee+fee
 		if o.Side == "buy" {
@@ -178,8 +179,8 @@ func (s *Server) execute(o *Order) {
 		s.end(o, "closed", "")
 	case o.Type == "limit":
 		s.end(o, "canceled", "IOC order canceled")
-	case o.Type == "stop-loss":
-		s.end(o, "canceled", "")
+	default:
+		o.inBook = true
 	}
 }
 

@@ -83,7 +83,7 @@ type Level struct{ Price, Qty fixed.Value }
 // Order is an order that the exchange accepted.
 type Order struct {
 	TxID, ClientID, Pair, Side, Type, Status, Reason, Flags string
-	// Trigger is above 0 for a stop order. Limit is 0 for a stop-market order.
+	// Trigger is above 0 for a stop order.
 	Volume, Limit, Trigger, Executed, Cost, Fee fixed.Value
 	// Closed is zero while the order is open.
 	Opened, Closed time.Time
@@ -91,6 +91,8 @@ type Order struct {
 	Triggered bool
 	// Foreign is set for an order of another client. See Place.
 	Foreign bool
+
+	inBook bool // it has triggered, and did not fill completely
 }
 
 // Fault is a failure to inject into calls.

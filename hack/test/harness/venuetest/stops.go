@@ -46,6 +46,8 @@ func runStops(t *testing.T, open func(*testing.T) *Venue) {
 		return v
 	}
 	t.Run("filled while no daemon runs", func(t *testing.T) { start(t).fillWhileDown() })
+	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
+	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
 	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
 	for _, end := range endings {
 		for _, fault := range interruptions {
@@ -154,7 +156,7 @@ func (v *Venue) recover(ended, gap bool) {
 func (v *Venue) fillWhileDown() {
 	v.Until("a working stop", 1, v.Protected)
 	v.Crash()
-	v.Move(9500)
+	v.Move(9550)
 	v.Wait()
 	v.checkExecuted(0, 2)
 	v.Start()
@@ -162,6 +164,33 @@ func (v *Venue) fillWhileDown() {
 	if s, found := v.State(), v.Anomalies(0); !v.Flat() || len(found) > 0 || s.Quarantine.Active || s.Cooldown.Left != 5 {
 		v.T.Fatalf("want a flat position, no anomaly and a cooldown of 5 ticks, got %v and %+v", found, s)
 	}
+	v.Books().Check(v.Agent)
+}
+
+// wickWhileDown: the stop does not sell the wick's bottom, and fills at its limit afterwards.
+func (v *Venue) wickWhileDown() {
+	v.Until("a working stop", 1, v.Protected)
+	limit := v.State().Stop().Limit
+	v.Crash()
+	v.Move(1300)
+	v.Wait()
+	v.checkExecuted(0, 1)
+	v.Move(10_000)
+	v.Start()
+	v.Until("a flat position", 1, v.Flat)
+	outcomes := v.Outcomes()
+	if last := outcomes[len(outcomes)-1]; !last.Stop || len(last.Fills) != 1 || last.Fills[0].Price < limit || last.Fills[0].Price > limit+limit/1000 {
+		v.T.Fatalf("want the stop filled at its limit of %s, got %+v", limit, last)
+	}
+	v.Books().Check(v.Agent)
+}
+
+// gapThroughLimit: the daemon cancels a stop that has triggered and not filled, and sells.
+func (v *Venue) gapThroughLimit() {
+	v.Until("a working stop", 1, v.Protected)
+	v.Move(9000)
+	v.checkExecuted(0, 1)
+	v.Until("a flat position", 1, v.Flat)
 	v.Books().Check(v.Agent)
 }
 
