@@ -1,6 +1,9 @@
 package venue
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Clock is the time of the machine. Its wall clock may be set forward or back at any moment, so
 // every wait and every age is measured on Boot.
@@ -16,3 +19,12 @@ func (c Clock) Monotonic() time.Time { return time.Unix(0, 0).Add(c.Boot()) }
 
 // Until returns the time left until a Unix time in milliseconds, by the wall clock as it is set now.
 func (c Clock) Until(ms int64) time.Duration { return time.UnixMilli(ms).Sub(c.Wall()) }
+
+// Briefly returns the context of optional requests. They get at most longest, and leave three
+// quarters of the time to what follows.
+func Briefly(ctx context.Context, longest time.Duration) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		longest = min(longest, time.Until(deadline)/4)
+	}
+	return context.WithTimeout(ctx, longest)
+}

@@ -16,6 +16,13 @@ type Inspector interface {
 	Inspect(ctx context.Context, probe Order) Facts
 }
 
+// StopValidator is a venue that can validate an exchange stop before the account has its coins.
+type StopValidator interface {
+	// ValidateStop returns why the venue would reject the stop, or "". It places no order, and is
+	// called after Inspect.
+	ValidateStop(ctx context.Context, stop Order) Fact[string]
+}
+
 // Fact is something that a venue may know. The zero value means that the venue cannot tell, and
 // that a retry will not help.
 type Fact[T any] struct {

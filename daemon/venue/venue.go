@@ -26,6 +26,14 @@ type OrderStatus struct {
 	Transient bool
 }
 
+// NotCancelled adds to a status why its order was not cancelled, unless the status is final.
+func (s OrderStatus) NotCancelled(why string) OrderStatus {
+	if !s.Result.Final() {
+		s.Reason = "cancel: " + why + "; " + s.Reason
+	}
+	return s
+}
+
 // Order is an action to submit, or an open intent whose status is queried.
 type Order struct {
 	// ID is our client order ID.
@@ -77,6 +85,10 @@ type OpenOrder struct {
 // afterwards. Pending therefore confirms the order: a status that the venue could not read is
 // Ambiguous. Cancel returns the status after the cancellation. The base balance of Account includes
 // the coins that our stop locks, once this process has submitted or queried that stop.
+//
+// Before Cancel gives up a stop, it reads the market's status and all else that the next sell needs,
+// so that Do can submit that sell at once. If the sell would be rejected, it only queries the stop:
+// the status in Account may be a minute old.
 type StopOrders interface {
 	// OpenOrders returns the account's open orders in the agent's market, including those that
 	// other clients placed, in any order.

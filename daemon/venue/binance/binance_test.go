@@ -88,7 +88,7 @@ func TestRateLimitSuspendsEveryRequest(t *testing.T) {
 		m.mentions(m.Account(t.Context()).Err, fmt.Sprint(status))
 		before := m.requests("")
 		m.clock.Advance(119 * time.Second)
-		if got := m.do(m.sell(), core.Rejected); !got.Transient || m.Account(t.Context()).Err == "" || m.requests("") != before {
+		if got := m.do(m.sell(), core.Rejected); !got.Transient || !m.Account(t.Context()).SellsRejected || m.requests("") != before {
 			t.Errorf("status %d: want a transient rejection and no request, got %+v and %d", status, got, m.requests("")-before)
 		}
 		m.clock.Advance(time.Second)
@@ -103,20 +103,23 @@ func TestRequestWeightIsKeptForAnExit(t *testing.T) {
 	m.do(m.sell(), core.Filled)
 	m.mentions(m.Account(t.Context()).Err, "kept for exits")
 	m.mentions(m.do(m.buy(), core.Rejected).Reason, "kept for exits")
+	if _, err := m.Bid(t.Context(), val("1")); err == nil || m.Account(t.Context()).SellsRejected {
+		t.Errorf("want no bid, and sells allowed, got the error %v", err)
+	}
 	m.do(m.sell(), core.Filled)
 	m.clock.Advance(time.Minute)
 	m.do(m.buy(), core.Filled)
 }
 
-func TestFiltersAreReadHourlyAndAfterARejection(t *testing.T) {
+func TestFiltersAreReadEveryMinuteAndAfterARejection(t *testing.T) {
 	m := newMarket(t)
 	m.Account(t.Context())
 	m.With(func(s *state) { s.Tick = val("7") })
 	m.mentions(m.do(m.sell(), core.Rejected).Reason, "PRICE_FILTER")
 	m.do(m.sell(), core.Filled)
 	m.With(func(s *state) { s.Status = "BREAK" })
-	m.clock.Advance(time.Hour)
-	if a := m.Account(t.Context()); a.MarketStatus != "break" || a.Err != "" {
+	m.clock.Advance(time.Minute)
+	if a := m.Account(t.Context()); a.MarketStatus != "break" || !a.SellsRejected || a.Err != "" {
 		t.Errorf("want the status break, got %+v", a)
 	}
 }

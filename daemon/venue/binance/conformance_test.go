@@ -78,9 +78,14 @@ func (m *market) agent() *venuetest.Venue {
 			venuetest.FailedBalanceRead: fail(fault{Request: getAccount, Status: 502}),
 			venuetest.FailedClockRead:   fail(fault{Request: "GET /api/v3/time", Status: 502, Lasting: true}),
 			venuetest.Throttled:         fail(fault{Request: getAccount, Status: 429, RetryAfter: 10}),
-			venuetest.UnknownError:      fail(fault{Request: newOrder, Status: 400, Body: apiError(-7777, venuetest.UnknownWords)}),
-			venuetest.FeeInCoins:        set(func(s *state) { s.FeeInQuote = false }),
-			venuetest.HigherFee:         set(func(s *state) { s.FeeBps *= 2 }),
+			venuetest.ThrottledAfterCancel: set(func(s *state) {
+				for _, path := range []string{"account", "time", "exchangeInfo", "referencePrice", "avgPrice", "ticker/bookTicker"} {
+					s.AfterCancel = append(s.AfterCancel, fault{Request: "GET /api/v3/" + path, Status: 429, RetryAfter: 40, Lasting: true})
+				}
+			}),
+			venuetest.UnknownError: fail(fault{Request: newOrder, Status: 400, Body: apiError(-7777, venuetest.UnknownWords)}),
+			venuetest.FeeInCoins:   set(func(s *state) { s.FeeInQuote = false }),
+			venuetest.HigherFee:    set(func(s *state) { s.FeeBps *= 2 }),
 			venuetest.HugeBalance: set(func(s *state) {
 				lasting = func(free map[string]string) { free["ETH"] = "930000000" + free["ETH"] }
 				s.Listed = lasting

@@ -6,10 +6,13 @@
 // our client order ID. Its timestamp is on the exchange's clock, and its recvWindow ends no later
 // than Order.Expires. The exchange checks that window again before the matching engine gets the
 // order. Quantities and a buy's limit are rounded down to the symbol's filters, and a sell's limit
-// up. The filters are read hourly, and after every rejection.
+// up. The filters are read every minute, and after every rejection.
 //
 // A sell with a trigger is a good-till-cancelled STOP_LOSS_LIMIT order. Where a filter requires it,
 // its limit is raised, at most to the trigger. No order of another client is ever cancelled.
+//
+// Before a stop is cancelled, the symbol's status, the clock and the price band are read. The stop
+// is kept if a sell would be rejected. Otherwise that sell is the next request after the cancel.
 //
 // An order counts as rejected only if the exchange states that it did nothing. A 5xx status, a
 // timeout and an undocumented code are ambiguous. An order that the exchange does not list counts
@@ -35,7 +38,8 @@
 //
 // The exchange requires client order IDs to be unique among open orders only. It would execute a
 // closed order's ID again. Only the ledger prevents that. The exchange cannot burn. Only HMAC keys
-// are supported.
+// are supported. In a fast fall, the price band may allow no limit as low as the bid. Sells then
+// expire until the average price has followed, because no market order is ever sent.
 //
 // The package was tested against a local server (binancetest), never against the exchange.
 package binance

@@ -63,9 +63,16 @@ func (v *Venue) fee(ctx context.Context) (fee venue.Fee, err error) {
 	return fee, m.err
 }
 
-// validate returns why the exchange would reject a buy, or "". The matching engine never gets it.
-func (v *Venue) validate(ctx context.Context, probe venue.Order) venue.Fact[string] {
-	request, err := v.request(ctx, probe)
+// ValidateStop implements venue.StopValidator. A test order is checked against the filters, and not
+// against the balances.
+func (v *Venue) ValidateStop(ctx context.Context, stop venue.Order) venue.Fact[string] {
+	v.average = v.readAverage(ctx)
+	return v.validate(ctx, stop)
+}
+
+// validate returns why the exchange would reject o, or "". The matching engine never gets it.
+func (v *Venue) validate(ctx context.Context, o venue.Order) venue.Fact[string] {
+	request, err := v.request(o)
 	if err != nil {
 		return venue.Known(err.Error())
 	}

@@ -67,7 +67,42 @@ func (v *Venue) Do(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if x.ClientOrderID != o.ID {
 		return v.track(o, nil, errMalformed.orderStatus())
 	}
-	return v.track(o, x, v.settle(ctx, o, x, placed.Fills))
+	status = v.settle(ctx, o, x, placed.Fills)
+	if floor, _ := v.symbol.bandFloor(v.average); o.Side == core.Sell && x.Status == sdk.OrderStatusTypeExpired && floor > o.Limit {
+		status.Reason += fmt.Sprintf("; the exchange's price band allows no limit below %s", floorTo(floor, v.symbol.tick))
+	}
+	return v.track(o, x, status)
+}
+
+// prepareExit makes every read that the sell after the cancel of a stop needs. It returns why that
+// sell would be rejected, or "". If a read fails, the sell does without it.
+func (v *Venue) prepareExit(ctx context.Context) string {
+	ctx, cancel := briefly(ctx)
+	defer cancel()
+	_ = v.fetchSymbol(ctx) // it has the exchange's time too
+	v.average, v.preparedAt = v.readAverage(ctx), v.now()
+	return v.rejectsSells()
+}
+
+// refresh makes the reads that an order needs, unless prepareExit has just made them.
+func (v *Venue) refresh(ctx context.Context, side core.Side) error {
+	prepared := side == core.Sell && v.symbol.status != "" && v.within(v.preparedAt, preparedAge)
+	v.preparedAt = time.Time{}
+	if prepared {
+		return nil
+	}
+	if err := v.learn(ctx); err != nil {
+		return err
+	}
+	if side == core.Sell {
+		ctx, cancel := briefly(ctx)
+		defer cancel()
+		v.average = v.readAverage(ctx)
+	}
+	if !v.within(v.syncedAt, fresh) {
+		_, _ = v.sync(ctx) // otherwise the last offset applies
+	}
+	return nil
 }
 
 // prepareOrder returns the order's request. If it must not be submitted, that is nil, and the status
@@ -79,7 +114,7 @@ func (v *Venue) prepareOrder(ctx context.Context, o venue.Order) (*sdk.CreateOrd
 	if !ourID.MatchString(o.ID) {
 		return unsent(fmt.Errorf("expected a client order ID of 32 hex digits, found %q", o.ID), false)
 	}
-	if err := v.learn(ctx); err != nil {
+	if err := v.refresh(ctx, o.Side); err != nil {
 		return unsent(err, true)
 	}
 	if o.Side == core.Sell && v.symbol.tooSmall(o.Qty, o.Reference) != "" {
@@ -87,10 +122,7 @@ func (v *Venue) prepareOrder(ctx context.Context, o venue.Order) (*sdk.CreateOrd
 			return nil, dust
 		}
 	}
-	if !v.within(v.syncedAt, fresh) {
-		_, _ = v.sync(ctx) // otherwise the last offset applies
-	}
-	request, err := v.request(ctx, o)
+	request, err := v.request(o)
 	if err != nil {
 		return unsent(err, false)
 	}
@@ -106,7 +138,7 @@ func (v *Venue) prepareOrder(ctx context.Context, o venue.Order) (*sdk.CreateOrd
 }
 
 // request returns the order, fitted to the symbol's filters.
-func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderService, error) {
+func (v *Venue) request(o venue.Order) (*sdk.CreateOrderService, error) {
 	s, r := &v.symbol, v.api.NewCreateOrderService().Symbol(v.config.Pair)
 	switch {
 	case o.Side == core.Burn:
@@ -122,8 +154,10 @@ func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderSer
 		return r.Side(sdk.SideTypeBuy).Type(sdk.OrderTypeLimit).TimeInForce(sdk.TimeInForceTypeIOC).Quantity(qty.String()).Price(limit.String()), nil
 	case o.Side != core.Sell:
 		return nil, fmt.Errorf("expected a sell, or a buy without a trigger, found a %s", o.Side)
+	case o.Trigger > 0 && !s.stops && s.status == trading:
+		return nil, errors.New("the market has no stop-limit orders, so risk.exchangeStop must be false")
 	}
-	qty, limit, err := s.sell(o, v.average(ctx))
+	qty, limit, err := s.sell(o, v.average)
 	if err != nil {
 		return nil, fmt.Errorf("the limit of the sell: %w", err)
 	}
@@ -137,14 +171,12 @@ func (v *Venue) request(ctx context.Context, o venue.Order) (*sdk.CreateOrderSer
 	return r.Type(sdk.OrderTypeStopLossLimit).TimeInForce(sdk.TimeInForceTypeGTC).Price(min(limit, trigger).String()), nil
 }
 
-// average returns the price that the percent filters refer to, or 0 if it is unknown or not needed.
-// That is the symbol's reference price if it has one, and otherwise its average price.
-func (v *Venue) average(ctx context.Context) fixed.Value {
+// readAverage returns the price that the percent filters refer to, or 0 if it is unknown or not
+// needed. That is the symbol's reference price if it has one, and otherwise its average price.
+func (v *Venue) readAverage(ctx context.Context) fixed.Value {
 	if v.symbol.sellFloor == 0 {
 		return 0
 	}
-	ctx, cancel := briefly(ctx)
-	defer cancel()
 	if reference := v.reference(ctx); reference > 0 {
 		return reference
 	}
@@ -199,7 +231,7 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.Ord
 	if s := &v.symbol; s.status != trading || s.tick != before.tick || s.lot != before.lot || s.stops != before.stops {
 		status.Transient = true
 	} else if o.Trigger > 0 && f.code == codeOrderRejected {
-		bid, err := v.Bid(ctx, o.Qty) // the exchange compares with its last trade, which may be lower
+		bid, err := v.bid(ctx, v.config.Pair) // the exchange compares with its last trade, which may be lower
 		status.WouldTrigger = err == nil && bid <= o.Trigger || strings.Contains(f.text, "trigger immediately")
 	}
 	return status

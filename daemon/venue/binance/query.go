@@ -100,8 +100,13 @@ func (v *Venue) lifeEnd(o venue.Order) time.Time {
 }
 
 // Cancel implements venue.Venue. If the cancel fails, as it does for an order that has just
-// filled, it queries the status.
+// filled, it queries the status. A stop is kept while no sell could follow: see venue.StopOrders.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if o.Trigger > 0 {
+		if why := v.prepareExit(ctx); why != "" {
+			return v.Query(ctx, o).NotCancelled(why)
+		}
+	}
 	v.accountAt = time.Time{}
 	c, err := call(ctx, v.client, v.api.NewCancelOrderService().Symbol(v.config.Pair).OrigClientOrderID(o.ID).NewClientOrderID(cancelPrefix+o.ID).Do)
 	if err == nil && c.OrigClientOrderID == o.ID {
@@ -109,8 +114,8 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 			ExecutedQuantity: c.ExecutedQuantity, CummulativeQuoteQuantity: c.CummulativeQuoteQuantity}, nil))
 	}
 	status := v.Query(ctx, o)
-	if err != nil && !status.Result.Final() {
-		status.Reason = "cancel: " + err.Error() + "; " + status.Reason
+	if err != nil {
+		return status.NotCancelled(err.Error())
 	}
 	return status
 }

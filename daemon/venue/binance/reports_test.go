@@ -72,12 +72,9 @@ func TestPublicBugReports(t *testing.T) {
 			m.With(func(s *state) { s.Bid = val("1890") })
 			m.expect(m.Cancel(m.t.Context(), o), core.Filled, core.Fill{Qty: val("1"), Price: val("1890"), Fee: val("1.89")})
 		},
-		"symbol without STOP_LOSS": func(m *market) {
-			m.With(func(s *state) { s.NoStops = false })
-			o := m.stop()
-			m.do(o, core.Pending)
-			m.With(func(s *state) { s.Bid = val("1890") })
-			m.query(o, core.Filled)
+		"symbol without stop-limit orders": func(m *market) {
+			m.With(func(s *state) { s.NoStops = true })
+			m.mentions(m.do(m.stop(), core.Rejected).Reason, "risk.exchangeStop")
 		},
 		"limit puts a sell below the minimum notional": func(m *market) {
 			m.do(m.order(core.Sell, "0.0026", "1800"), core.Filled)

@@ -61,11 +61,14 @@ func TestOldStopThatHasJustFilledIsListedLate(t *testing.T) {
 }
 
 // preflight runs the preflight of an agent that buys qty at about 2000.
-func (m *market) preflight(qty string) preflight.Result {
+func (m *market) preflight(qty string, changes ...func(*core.Params)) preflight.Result {
 	ms := m.clock.Now().UnixMilli()
 	p := &core.Params{
 		Capital: val("1000"), TradeQty: val(qty), Costs: guard.Costs{FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 20},
 		Freshness: guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 50, MaxAgeMS: []int64{1000}},
+	}
+	for _, change := range changes {
+		change(p)
 	}
 	quotes := []guard.Quote{{Source: "feed", Price: val("2000"), Published: ms, Received: ms}}
 	return preflight.Live(m.t.Context(), preflight.Agent{Params: p, State: &core.State{}, Quotes: quotes, MS: ms}, m.Venue)

@@ -18,9 +18,11 @@ import (
 
 const (
 	// symbolAge is how long the description of an open market is used.
-	symbolAge = time.Hour
+	symbolAge = time.Minute
 	// unit is the last decimal place of the exchange's amounts.
 	unit = fixed.One / 100_000_000
+	// bandMarginBps is kept above the price band's floor, which moves while an order is in flight.
+	bandMarginBps = 10
 	// The statuses of a symbol. The exchange has no status for one that it does not list.
 	trading  = "TRADING"
 	delisted = "DELISTED"
@@ -67,13 +69,18 @@ func (v *Venue) learn(ctx context.Context) error {
 	return nil
 }
 
+// readSymbol fetches the description. It gives up early if an earlier one can serve.
 func (v *Venue) readSymbol(ctx context.Context) error {
-	v.symbol.readAt = time.Time{}
 	if v.symbol.status != "" {
 		var cancel context.CancelFunc
 		ctx, cancel = briefly(ctx)
 		defer cancel()
 	}
+	return v.fetchSymbol(ctx)
+}
+
+func (v *Venue) fetchSymbol(ctx context.Context) error {
+	v.symbol.readAt = time.Time{}
 	info, err := call(ctx, v.client, v.api.NewExchangeInfoService().Symbol(v.config.Pair).Do)
 	switch {
 	case hasCode(err, codeUnknownSymbol):
@@ -146,13 +153,29 @@ func (s *symbol) tooSmall(qty, price fixed.Value) string {
 	return ""
 }
 
+// bandFloor returns the lowest price and stopPrice that the percent filters allow for a sell.
+func (s *symbol) bandFloor(average fixed.Value) (fixed.Value, error) {
+	floor, err := average.Mul(s.sellFloor, fixed.Ceil)
+	if err != nil {
+		return 0, err
+	}
+	return floor.MulBps(fixed.BpsScale+bandMarginBps, fixed.Ceil)
+}
+
+// stopBandBps returns core.Account.StopBandBps, for a market that is at its average price.
+func (s *symbol) stopBandBps() int64 {
+	floor, err := s.bandFloor(fixed.One)
+	if err != nil || floor == 0 {
+		return 0
+	}
+	return max(int64((fixed.One-floor)/(fixed.One/fixed.BpsScale)), 1)
+}
+
 // sell returns the quantity and limit of a sell that passes the filters. The limit is only ever
 // raised, and the quantity lowered. average is the exchange's average price, or 0 if it is unknown.
 func (s *symbol) sell(o venue.Order, average fixed.Value) (qty, limit fixed.Value, err error) {
 	var m amounts
-	// The average moves while the order is in flight.
-	const marginBps = 10_010
-	floor := m.keep(m.keep(average.Mul(s.sellFloor, fixed.Ceil)).MulBps(marginBps, fixed.Ceil))
+	floor := m.keep(s.bandFloor(average))
 	qty, limit = min(o.Qty, cmp.Or(s.maxQty, fixed.Max)), max(o.Limit, floor, s.minPrice, s.tick)
 	if most, err := s.maxNotional.Div(max(limit, o.Reference)+s.tick, fixed.Floor); err == nil && s.maxNotional > 0 {
 		qty = min(qty, most)

@@ -37,3 +37,18 @@ func TestTheBookFallsAndNobodyTrades(t *testing.T) {
 		})
 	}
 }
+
+func TestRateLimitOfTheTickerPausesOnlyTheBid(t *testing.T) {
+	m := newMarket(t, nil)
+	m.server.Fail(krakentest.Fault{Method: "Ticker", Errors: []string{"EGeneral:Too many requests"}})
+	for range 2 {
+		if bid, err := m.venue.Bid(m.ctx(), val("1")); err == nil {
+			t.Fatalf("expected no bid during the pause, found %s", bid)
+		}
+	}
+	m.expectBase("during the pause", "1", "0")
+	m.clock.Advance(limitedPause)
+	if bid, err := m.venue.Bid(m.ctx(), val("1")); bid != val("1999") {
+		t.Errorf("expected a bid of 1999 after the pause, found %s, %v", bid, err)
+	}
+}

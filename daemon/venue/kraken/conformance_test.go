@@ -29,6 +29,9 @@ func TestConformance(t *testing.T) {
 	}, nil)
 }
 
+// reads are the methods that read the account or the market.
+var reads = []string{"BalanceEx", "Time", "AssetPairs", "Assets", "Ticker"}
+
 type rules = krakentest.Rules
 
 func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
@@ -46,19 +49,24 @@ func (d *trader) faults() map[venuetest.Fault]func(core.Action) {
 		venuetest.FailedBalanceRead: fail(krakentest.Fault{Method: "BalanceEx", Status: 502}),
 		venuetest.FailedClockRead:   fail(krakentest.Fault{Method: "Time", Times: -1, Status: 502}),
 		venuetest.Throttled:         refuse("BalanceEx", "EService: Throttled: 1700000000"),
-		venuetest.UnknownError:      refuse("AddOrder", "EOrder:"+venuetest.UnknownWords),
-		venuetest.EarnBalance:       change(func(r *rules) { r.Earn = true }),
-		venuetest.FeeInCoins:        change(func(r *rules) { r.FeeInCoins = true }),
-		venuetest.HigherFee:         change(func(r *rules) { r.FeeBps *= 2 }),
-		venuetest.HugeBalance:       change(func(r *rules) { r.ExtraBase = 9_300_000_000 }),
-		venuetest.EmptyAccount:      change(func(r *rules) { r.Empty = true }),
-		venuetest.CoarserTick:       change(func(r *rules) { r.TickSize = val("7") }),
-		venuetest.MarketClosed:      change(func(r *rules) { r.Status = "cancel_only" }),
-		venuetest.Delisted:          change(func(r *rules) { r.Delisted = true }),
-		venuetest.ClockAhead:        change(func(r *rules) { r.Skew = venuetest.Skew }),
-		venuetest.ClockBehind:       change(func(r *rules) { r.Skew = -venuetest.Skew }),
-		venuetest.SharedKey:         func(core.Action) { d.server.UseNonce(d.Clock.Now().UnixNano()) },
-		venuetest.RaisedMinimum:     func(a core.Action) { d.server.Change(func(r *rules) { r.OrderMinimum = 2 * a.Qty }) },
-		venuetest.RoundedBalance:    func(a core.Action) { d.quote(a.Reference, val("0.05678912"), 0) },
+		venuetest.ThrottledAfterCancel: fail(krakentest.Fault{Method: "CancelOrder", After: func() {
+			for _, method := range reads {
+				d.server.Fail(krakentest.Fault{Method: method, Times: -1, Errors: []string{"EGeneral:Too many requests"}})
+			}
+		}}),
+		venuetest.UnknownError:   refuse("AddOrder", "EOrder:"+venuetest.UnknownWords),
+		venuetest.EarnBalance:    change(func(r *rules) { r.Earn = true }),
+		venuetest.FeeInCoins:     change(func(r *rules) { r.FeeInCoins = true }),
+		venuetest.HigherFee:      change(func(r *rules) { r.FeeBps *= 2 }),
+		venuetest.HugeBalance:    change(func(r *rules) { r.ExtraBase = 9_300_000_000 }),
+		venuetest.EmptyAccount:   change(func(r *rules) { r.Empty = true }),
+		venuetest.CoarserTick:    change(func(r *rules) { r.TickSize = val("7") }),
+		venuetest.MarketClosed:   change(func(r *rules) { r.Status = "cancel_only" }),
+		venuetest.Delisted:       change(func(r *rules) { r.Delisted = true }),
+		venuetest.ClockAhead:     change(func(r *rules) { r.Skew = venuetest.Skew }),
+		venuetest.ClockBehind:    change(func(r *rules) { r.Skew = -venuetest.Skew }),
+		venuetest.SharedKey:      func(core.Action) { d.server.UseNonce(d.Clock.Now().UnixNano()) },
+		venuetest.RaisedMinimum:  func(a core.Action) { d.server.Change(func(r *rules) { r.OrderMinimum = 2 * a.Qty }) },
+		venuetest.RoundedBalance: func(a core.Action) { d.quote(a.Reference, val("0.05678912"), 0) },
 	}
 }

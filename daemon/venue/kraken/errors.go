@@ -21,6 +21,8 @@ type failure struct {
 	replay bool
 	// limited reports that the rate limit was exceeded.
 	limited bool
+	// private reports that the call was signed, so that a rate limit is the key's.
+	private bool
 	// transient reports that the market accepts only some kinds of requests for now, or that this one
 	// arrived too late.
 	transient bool
@@ -63,7 +65,7 @@ var (
 		"EAccount:Invalid permissions", "EAuth:Account temporary disabled", "EAuth:Account unconfirmed", "EAuth:", "EBM:limit exceeded",
 		lateDeadline, "EGeneral:Invalid arguments:volume", "EGeneral:Invalid arguments:price",
 		"EGeneral:Invalid arguments", "EGeneral:Permission denied", "EGeneral:Unknown method",
-		"EOrder:Cannot open opposing position", "EOrder:Cannot open position", "EOrder:Cost minimum not met", "EOrder:Insufficient funds",
+		"EOrder:Cannot open opposing position", "EOrder:Cannot open position", "EOrder:Cost minimum not met", noFunds,
 		"EOrder:Insufficient margin", "EOrder:Invalid price", "EOrder:Margin allowance exceeded", "EOrder:Margin level too low",
 		"EOrder:Margin position size exceeded", "EOrder:Order minimum not met", "EOrder:Orders limit exceeded", "EOrder:Positions limit exceeded",
 		"EOrder:Reduce only", "EOrder:Scheduled orders limit exceeded", "EOrder:Tick size check failed", "EOrder:Trading agreement required",
@@ -88,6 +90,7 @@ var (
 )
 
 const (
+	noFunds        = "EOrder:Insufficient funds"
 	invalidNonce   = "EAPI:Invalid nonce"
 	lateDeadline   = "EGeneral:Invalid arguments:deadline" // as after a slow request
 	restrictedMode = "EService:Market in"

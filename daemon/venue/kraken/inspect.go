@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-var _ venue.Inspector = (*Venue)(nil)
+var (
+	_ venue.Inspector     = (*Venue)(nil)
+	_ venue.StopValidator = (*Venue)(nil)
+)
 
 // neededRights are the permissions that the agent uses, as GetApiKeyInfo and the website name them.
 var neededRights = []struct{ id, name string }{
@@ -94,6 +98,16 @@ func (v *Venue) takerFee(ctx context.Context) venue.Fact[venue.Fee] {
 		fee = venue.Fee{Buy: percent / 100, Sell: percent / 100}
 	}
 	return venue.Known(fee)
+}
+
+// ValidateStop implements venue.StopValidator. The exchange does not document whether a validation
+// needs the coins. If it misses them, it has not judged the stop.
+func (v *Venue) ValidateStop(ctx context.Context, stop venue.Order) venue.Fact[string] {
+	rejection := v.validate(ctx, stop)
+	if strings.HasPrefix(rejection.Value, noFunds) {
+		return venue.Fact[string]{}
+	}
+	return rejection
 }
 
 // validate submits the order with the parameter validate, so that it never reaches the matching

@@ -89,3 +89,16 @@ func TestSuccessorOnTheWholeLedgerTradesOn(t *testing.T) {
 		t.Errorf("expected no quarantine, found %+v", q)
 	}
 }
+
+func TestOnlyTheStopsStatusIsReadBetweenItsCancelAndTheSell(t *testing.T) {
+	d := startProtected(t)
+	var requests []string
+	for _, method := range append([]string{"CancelOrder", "QueryOrders", "OpenOrders", "ClosedOrders", "AddOrder"}, reads...) {
+		d.server.Fail(krakentest.Fault{Method: method, Times: -1, Before: func() { requests = append(requests, method) }})
+	}
+	d.Lease.Command.Flatten = true
+	d.Until("the exit", 1, d.Flat)
+	if got, want := strings.Join(requests, " "), "CancelOrder QueryOrders AddOrder"; !strings.Contains(got, want) {
+		t.Errorf("expected %s in a row, found %s", want, got)
+	}
+}

@@ -89,6 +89,14 @@ func (d *trader) books() venuetest.Books {
 	return b
 }
 
+// untilAmbiguous ticks until an order's status is unknown.
+func (d *trader) untilAmbiguous() {
+	d.T.Helper()
+	d.Until("an ambiguous order", 12, func() bool {
+		return slices.ContainsFunc(d.Outcomes(), func(o core.Outcome) bool { return o.Result == core.Ambiguous })
+	})
+}
+
 // tradesAgain acknowledges the incident, if there is one, and waits for another order.
 func (d *trader) tradesAgain() {
 	d.T.Helper()
@@ -169,7 +177,7 @@ func TestAQuietMarketIsTradedAndBookedToTheLastUnit(t *testing.T) {
 func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 	for name, test := range map[string]struct {
 		fault  krakentest.Fault
-		reason core.Code // that must be among the anomalies
+		reason core.Code // the anomaly, or OrderAmbiguous for an outcome that is ambiguous
 	}{
 		"the reply is lost after the order was accepted": {krakentest.Fault{Cut: true}, core.OrderAmbiguous},
 		"the connection is reset before it":              {krakentest.Fault{Cut: true, Unexecuted: true}, core.OrderAmbiguous},
@@ -225,9 +233,11 @@ func TestWhateverHappensToAnOrderItIsNeitherSentTwiceNorLost(t *testing.T) {
 					if fault.After != nil {
 						d.server.Fail(krakentest.Fault{Method: "OpenOrders", Times: 3, Cut: true, Unexecuted: true})
 					}
-					d.UntilAnomaly(test.reason, 12)
-					if !d.State().Quarantine.Active {
-						t.Errorf("expected a quarantine, found none")
+					if test.reason == core.OrderAmbiguous {
+						d.untilAmbiguous()
+					} else {
+						d.UntilAnomaly(test.reason, 12)
+						d.CheckQuarantine(test.reason)
 					}
 					if restart {
 						d.Restart()
@@ -265,7 +275,7 @@ func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
 			fault := late(d, gone)
 			fault.Method = "AddOrder"
 			d.server.Fail(fault)
-			d.UntilAnomaly(core.OrderAmbiguous, 12)
+			d.untilAmbiguous()
 			close(gone)
 			d.Until("the order's status", 12, func() bool { return d.State().Open == nil })
 			d.tradesAgain()
@@ -274,8 +284,8 @@ func TestAnOrderThatIsTenSecondsLate(t *testing.T) {
 	}
 }
 
-// TestEachErrorOfAReadWhileAPositionIsHeld: balances that cannot be read are an anomaly, the
-// position is sold all the same, and the release is automatic.
+// TestEachErrorOfAReadWhileAPositionIsHeld: balances that cannot be read are no anomaly. The
+// position is sold when that is due, and nothing is bought until they are known again.
 func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 	for name, fault := range map[string]krakentest.Fault{
 		"asked too often":        {Errors: []string{"EAPI:Rate limit exceeded"}},
@@ -288,20 +298,15 @@ func TestEachErrorOfAReadWhileAPositionIsHeld(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newTrader(t, nil)
-			d.Spec += "\nrisk: {balanceTimeout: 0s}\n"
 			d.Start()
 			d.Until("a position", 10, d.Holding)
 			fault.Method, fault.Times, fault.Unexecuted = "BalanceEx", -1, true
 			d.server.Fail(fault)
-			d.UntilAnomaly(core.VenueUnreachable, 3)
-			if q := d.State().Quarantine; !q.Active || q.Reason != core.VenueUnreachable || q.Manual {
-				t.Errorf("expected an Auto quarantine for %s, found %+v", core.VenueUnreachable, q)
-			}
-			d.Until("the exit", 3, d.Flat)
+			d.Until("the exit", 6, d.Flat)
 			before := len(d.server.Orders())
 			d.Tick(6)
-			if n := len(d.server.Orders()); n != before || !d.State().Quarantine.Active {
-				t.Errorf("expected nothing new while it lasts, found %d orders, %+v", n-before, d.State().Quarantine)
+			if n := len(d.server.Orders()); n != before || len(d.Anomalies(0)) > 0 {
+				t.Errorf("expected no order and no anomaly while it lasts, found %d and %v", n-before, d.Anomalies(0))
 			}
 			d.server.Heal()
 			d.Until("trading again", 30, func() bool { return len(d.server.Orders()) > before })
@@ -329,7 +334,7 @@ func TestTheExchangesOwnLimitOfCallsIsKept(t *testing.T) {
 	}
 	d.Until("a flat position", 12, d.Flat)
 	d.server.Fail(krakentest.Fault{Method: "AddOrder", Cut: true, Unexecuted: true})
-	d.UntilAnomaly(core.OrderAmbiguous, 12)
+	d.untilAmbiguous()
 	d.Until("the order's status", 12, func() bool { return d.State().Open == nil })
 	d.tradesAgain()
 	d.reconcile()

@@ -22,12 +22,11 @@ const (
 	assetsAge = time.Hour
 )
 
-// Statuses of a pair.
-const (
-	online = "online"
-	// limitOnly accepts no market orders.
-	limitOnly = "limit_only"
-)
+// online is the status of a pair that accepts every order.
+const online = "online"
+
+// closedToSells are the statuses in which a pair rejects an immediate-or-cancel sell.
+var closedToSells = []string{"cancel_only", "post_only", "maintenance", core.Delisted}
 
 // assetName matches the name of an asset.
 var assetName = regexp.MustCompile(`^[\w.-]{1,32}$`)

@@ -267,9 +267,14 @@ func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 }
 
 // Cancel implements venue.Venue. It cancels the order, then queries its status regardless of the
-// response. An exit waits for the status of a stop order, so a rate-limit pause does not delay
-// that.
+// response. An exit waits for the status of a cancelled stop, so a rate-limit pause does not delay
+// that. A stop is kept while no sell could follow: see venue.StopOrders.
 func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
+	if gone := v.stop.id == o.ID && v.stop.cancelled; o.Trigger > 0 && !gone {
+		if why := v.prepareExit(ctx); why != "" {
+			return v.Query(ctx, o).NotCancelled(why)
+		}
+	}
 	v.accountAt, v.stop.restingAt = time.Time{}, time.Time{}
 	var c cancelled
 	f := v.paused(v.client.private(ctx, "CancelOrder", url.Values{"cl_ord_id": {o.ID}}, &c))
@@ -289,8 +294,11 @@ func (v *Venue) Cancel(ctx context.Context, o venue.Order) venue.OrderStatus {
 	}
 	v.track(o, txid, status)
 	v.stop.restingAt = time.Time{} // the cancel may still take effect
-	if f != nil && !f.gone && !status.Result.Final() {
-		status.Reason = "cancel: " + f.text + "; " + status.Reason
+	if f == nil && v.stop.id == o.ID {
+		v.stop.cancelled = true
+	}
+	if f != nil && !f.gone {
+		return status.NotCancelled(f.text)
 	}
 	return status
 }

@@ -147,14 +147,49 @@ func TestLateCancelMissesTheNextStop(t *testing.T) {
 	m.expectBase("afterwards", "1", "0")
 }
 
-func TestCancelOfAStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
+func TestStopIsKeptOnlyWhileTheKeyIsRateLimited(t *testing.T) {
+	for method, want := range map[string]core.Result{"BalanceEx": core.Pending, "Time": core.Cancelled} {
+		m := newMarket(t, nil)
+		o := m.rest()
+		m.server.Fail(krakentest.Fault{Method: method, Errors: []string{"EGeneral:Too many requests"}})
+		if got := m.venue.Account(m.ctx()); got.SellsRejected != (want == core.Pending) {
+			t.Errorf("%s: expected sells to be rejected only for the key's limit, found %+v", method, got)
+		}
+		m.expect("cancelling after a limit of "+method, m.venue.Cancel(m.ctx(), o), want)
+		m.clock.Advance(limitedPause)
+		m.expect("cancelling after the pause", m.venue.Cancel(m.ctx(), o), core.Cancelled)
+	}
+}
+
+func TestStatusOfACancelledStopDoesNotWaitForTheRateLimitPause(t *testing.T) {
 	m := newMarket(t, nil)
 	o := m.rest()
-	m.server.Fail(krakentest.Fault{Method: "BalanceEx", Errors: []string{"EAPI:Rate limit exceeded"}})
+	m.server.Fail(krakentest.Fault{Method: "QueryOrders", Times: len(pollDelays), Errors: []string{"EAPI:Rate limit exceeded"}})
+	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Ambiguous)
+	m.expect("cancelling again", m.venue.Cancel(m.ctx(), o), core.Cancelled)
+}
+
+func TestSellsAreRejectedByStatus(t *testing.T) {
+	for status, want := range map[string]bool{"online": false, "limit_only": false, "reduce_only": false, "post_only": true, "cancel_only": true} {
+		m := newMarket(t, nil)
+		m.server.SetStatus(status)
+		m.server.Fail(krakentest.Fault{Method: "BalanceEx", Status: 502})
+		if got := m.venue.Account(m.ctx()); got.Err == "" || got.SellsRejected != want {
+			t.Errorf("%s: expected unknown balances and SellsRejected %t, found %+v", status, want, got)
+		}
+	}
+}
+
+func TestValidateStop(t *testing.T) {
+	m := newMarket(t, nil)
 	m.venue.Account(m.ctx())
-	m.clock.Advance(stopAge)
-	m.expect("a query", m.venue.Query(m.ctx(), o), core.Ambiguous)
-	m.expect("cancelling", m.venue.Cancel(m.ctx(), o), core.Cancelled)
+	for qty, want := range map[string]venue.Fact[string]{
+		"1": venue.Known(""), "2": {}, "0.001": venue.Known("EGeneral:Invalid arguments:volume minimum not met"),
+	} {
+		if got := m.venue.ValidateStop(m.ctx(), m.stop(qty, "1920")); got != want || len(m.server.Orders()) > 0 {
+			t.Errorf("%s of 1 coin: expected %+v and no order, found %+v", qty, want, got)
+		}
+	}
 }
 
 func TestStopThatTheListsOmitIsNeitherWorkingNorGone(t *testing.T) {

@@ -43,7 +43,7 @@ func TestConformance(t *testing.T) {
 		}
 	}, map[venuetest.Fault]string{
 		venuetest.FailedClockRead: noClock, venuetest.ClockAhead: noClock, venuetest.ClockBehind: noClock,
-		venuetest.Throttled: noServer, venuetest.UnknownError: noServer, venuetest.SharedKey: noServer,
+		venuetest.Throttled: noServer, venuetest.ThrottledAfterCancel: noServer, venuetest.UnknownError: noServer, venuetest.SharedKey: noServer,
 		venuetest.EarnBalance: noAccount, venuetest.RoundedBalance: noAccount, venuetest.FeeInCoins: noAccount,
 		venuetest.HugeBalance: noAccount, venuetest.EmptyAccount: noAccount,
 		venuetest.RaisedMinimum: noRules, venuetest.CoarserTick: noRules, venuetest.MarketClosed: noRules, venuetest.Delisted: noRules,

@@ -187,6 +187,9 @@ func (s *State) describe(o *Order, more object) object {
 		"origQty": text(o.Qty), "executedQty": text(o.Executed), "cummulativeQuoteQty": text(o.Cost), "origQuoteOrderQty": text(0),
 		"status": o.Status, "timeInForce": cmp.Or(o.TimeInForce, "GTC"), "type": o.Type, "side": o.Side, "selfTradePreventionMode": "EXPIRE_MAKER",
 	}
+	if o.Status == "EXPIRED" {
+		all["expiryReason"] = "UNFILLED_IOC_QUANTITY_EXPIRED"
+	}
 	maps.Copy(all, more)
 	return all
 }
@@ -219,6 +222,7 @@ func (s *State) cancel(p url.Values) any {
 	for _, o := range s.Orders {
 		if id := o.ClientID; o.Open() && id == p.Get("origClientOrderId") {
 			o.Status, o.ClientID = "CANCELED", cmp.Or(p.Get("newClientOrderId"), "generated")
+			s.Faults, s.AfterCancel = append(s.Faults, s.AfterCancel...), nil
 			return s.describe(o, object{"origClientOrderId": id, "transactTime": s.ms()})
 		}
 	}

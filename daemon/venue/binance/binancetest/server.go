@@ -66,6 +66,8 @@ type State struct {
 	Weight, WeightLimit int64
 	// Faults apply to the first matching request each.
 	Faults []Fault
+	// AfterCancel is added to Faults by the next cancel.
+	AfterCancel []Fault
 	// Log has the method and path of every request.
 	Log []string
 

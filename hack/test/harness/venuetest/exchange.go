@@ -11,6 +11,9 @@ const (
 	FailedClockRead Fault = "failed clock read"
 	// Throttled: the next request for the balances is answered with a rate limit of at most 10 s.
 	Throttled Fault = "throttled"
+	// ThrottledAfterCancel: after the next cancel, every read of the balances, the clock or the
+	// market is answered with a rate limit, until Heal. Orders are not.
+	ThrottledAfterCancel Fault = "throttled after the cancel"
 	// EarnBalance: the venue lists the balances under the names of a rewards program, from which
 	// they can still be traded.
 	EarnBalance Fault = "earn balance"

@@ -14,7 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
-// stopSpec trails a position by 3 %, and by 4 % at the exchange.
+// stopSpec trails a position by 3 %, and by 3 % and an offset at the exchange.
 const stopSpec = `
 strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}
 tick: {interval: 20s}
@@ -35,7 +35,7 @@ func (buysOnce) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 }
 
 // runStops runs the cases of the exchange stop.
-func runStops(t *testing.T, open func(*testing.T) *Venue) {
+func runStops(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string) {
 	start := func(t *testing.T) *Venue {
 		v := open(t)
 		if v.Move == nil {
@@ -49,6 +49,19 @@ func runStops(t *testing.T, open func(*testing.T) *Venue) {
 	t.Run("wick while no daemon runs", func(t *testing.T) { start(t).wickWhileDown() })
 	t.Run("gap through the limit", func(t *testing.T) { start(t).gapThroughLimit() })
 	t.Run("lost reply", func(t *testing.T) { start(t).loseStopReply() })
+	for fault, run := range map[Fault]func(*Venue, func(*Venue)){MarketClosed: (*Venue).exitWhileClosed, ThrottledAfterCancel: (*Venue).exitThrottled} {
+		for _, end := range endings[:2] { // those in which the daemon sells
+			t.Run(string(fault)+"/"+end.name, func(t *testing.T) {
+				if why := impossible[fault]; why != "" {
+					t.Skip(why)
+				}
+				v := start(t)
+				v.trail()
+				v.Inject[fault](core.Action{})
+				run(v, end.cause)
+			})
+		}
+	}
 	for _, end := range endings {
 		for _, fault := range interruptions {
 			t.Run(fault.name+"/"+end.name, func(t *testing.T) {
@@ -191,6 +204,44 @@ func (v *Venue) gapThroughLimit() {
 	v.Move(9000)
 	v.checkExecuted(0, 1)
 	v.Until("a flat position", 1, v.Flat)
+	v.Books().Check(v.Agent)
+}
+
+// trail lets the stop follow a price of 103 %, as the endings expect.
+func (v *Venue) trail() {
+	v.Until("a working stop", 1, v.Protected)
+	first := v.State().Stop().Trigger
+	v.Move(10_300)
+	v.Until("a higher stop", 2, func() bool { return v.Protected() && v.State().Stop().Trigger > first })
+}
+
+// exitWhileClosed: the stop stays at the venue, although the market closed after the last tick. The
+// position is sold once the market reopens.
+func (v *Venue) exitWhileClosed(end func(*Venue)) {
+	orders := len(v.Books().Orders)
+	end(v)
+	v.Idle(15 * time.Second)
+	v.Tick(2)
+	if b := v.Books(); b.Stops != 1 || len(b.Orders) != orders || v.State().Exit == "" {
+		v.T.Fatalf("want the same stop, and a pending exit, got %+v and %+v", b, v.Outcomes())
+	}
+	v.Heal()
+	v.Until("a flat position", 2, func() bool { return v.Resolved() && v.Flat() })
+	v.Books().Check(v.Agent)
+}
+
+// exitThrottled: the first sell fills, because no read stands between the cancel and it.
+func (v *Venue) exitThrottled(end func(*Venue)) {
+	end(v)
+	v.Idle(15 * time.Second)
+	if !v.Flat() {
+		v.Tick(1) // a flatten waits for it
+	}
+	outcomes := v.Outcomes()
+	if last := outcomes[len(outcomes)-2:]; !v.Flat() || last[0].Result != core.Cancelled || last[1].Result != core.Filled {
+		v.T.Fatalf("want the stop cancelled and the position sold, got %+v", outcomes)
+	}
+	v.Heal()
 	v.Books().Check(v.Agent)
 }
 

@@ -71,7 +71,7 @@ func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string
 		if why := impossible[StopTrigger]; why != "" {
 			t.Skip(why)
 		}
-		runStops(t, open)
+		runStops(t, open, impossible)
 	})
 	runReports(t, open, impossible)
 	for _, c := range cases {
@@ -84,9 +84,6 @@ func Run(t *testing.T, open func(*testing.T) *Venue, impossible map[Fault]string
 				v := open(t)
 				if c.needs != "" && v.Inject[c.needs] == nil {
 					t.Fatalf("the venue must inject %q, or state why it is impossible", c.needs)
-				}
-				if c.needs == Outage {
-					v.Spec += "\nrisk: {balanceTimeout: 0s}\n" // the case is an outage that has lasted too long
 				}
 				v.Start()
 				if side == core.Sell {
@@ -126,8 +123,7 @@ func (v *Venue) checkExecuted(before, want int) {
 
 func (v *Venue) executed() int { return len(executions(v.Books().Orders)) }
 
-// loseReply: the fill is booked, the position is closed, and the quarantine ends without a
-// release.
+// loseReply: the order is found and booked once, and the agent trades on without a release.
 func (v *Venue) loseReply(side core.Side, restart bool) {
 	v.OnNextOrder(side, v.Inject[LostReply])
 	v.Until("an order", patience, func() bool { return v.BeforeOrder == nil })
@@ -135,8 +131,9 @@ func (v *Venue) loseReply(side core.Side, restart bool) {
 	if restart {
 		v.Restart()
 	}
-	v.UntilAnomaly(core.OrderAmbiguous, 1)
-	v.CheckQuarantine(core.OrderAmbiguous)
+	if !slices.ContainsFunc(v.Outcomes(), func(o core.Outcome) bool { return o.Side == side && o.Result == core.Ambiguous }) {
+		v.T.Fatalf("want an ambiguous %s, got %+v", side, v.Outcomes())
+	}
 	v.Until("a flat position", patience, func() bool { return v.Resolved() && v.Flat() })
 	v.checkExecuted(0, 2) // one buy and its sell
 	v.Until("the end of the quarantine", patience, func() bool { return !v.State().Quarantine.Active })
@@ -182,16 +179,18 @@ func (v *Venue) outage(side core.Side, restart bool) {
 	v.Tick(1)
 	before, held := v.executed(), v.State().Position.Qty
 	v.Inject[Outage](core.Action{})
-	v.UntilAnomaly(core.VenueUnreachable, 1)
-	v.CheckQuarantine(core.VenueUnreachable)
+	v.Tick(1)
+	if v.LastTick().Obs.Account.Err == "" || slices.Contains(v.Anomalies(0), core.VenueUnreachable) {
+		v.T.Fatalf("want unknown balances, and no anomaly for them, got %v", v.Anomalies(0))
+	}
 	v.Tick(6)
 	if restart {
 		v.Restart()
 		v.Tick(2)
 	}
 	v.checkExecuted(before, 0)
-	if s := v.State(); s.Position.Qty != held || (s.Exit != "") != (side == core.Sell) || !s.Quarantine.Active {
-		v.T.Fatalf("want a quarantine, the position of %s and its exit pending, got %+v, %s and %q", held, s.Quarantine, s.Position.Qty, s.Exit)
+	if s := v.State(); s.Position.Qty != held || (s.Exit != "") != (side == core.Sell) {
+		v.T.Fatalf("want the position of %s and its exit pending, got %s and %q", held, s.Position.Qty, s.Exit)
 	}
 }
 

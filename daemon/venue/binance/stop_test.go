@@ -1,0 +1,106 @@
+package binance_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+func TestSellIsTheNextRequestAfterTheCancel(t *testing.T) {
+	m := newMarket(t)
+	o := m.stop()
+	m.do(o, core.Pending)
+	m.clock.Advance(time.Hour)
+	m.With(func(s *state) { s.SellFloor, s.Skew = val("0.9"), time.Minute })
+	m.expect(m.Cancel(t.Context(), o), core.Cancelled)
+	m.clock.Advance(2 * time.Second)
+	m.do(m.order(core.Sell, "1", "1700"), core.Filled)
+	m.With(func(s *state) {
+		if got, want := s.Log[len(s.Log)-2:], []string{"DELETE /api/v3/order", newOrder}; !slices.Equal(got, want) {
+			t.Errorf("want the requests to end with %q, got %q", want, s.Log)
+		}
+	})
+}
+
+func TestStopIsKeptWhileOrdersArePaused(t *testing.T) {
+	m := newMarket(t)
+	o := m.stop()
+	m.do(o, core.Pending)
+	m.fail(fault{Request: newOrder, Status: 403})
+	m.do(m.sell(), core.Rejected)
+	m.mentions(m.expect(m.Cancel(t.Context(), o), core.Pending).Reason, "rate limited")
+	m.clock.Advance(10 * time.Second)
+	m.expect(m.Cancel(t.Context(), o), core.Cancelled)
+}
+
+func TestPriceBandRaisesAStopsLimitAtMostToItsTrigger(t *testing.T) {
+	m := newMarket(t)
+	m.With(func(s *state) { s.SellFloor, s.Average = val("0.96"), val("2000") })
+	m.mentions(m.do(m.stop(), core.Rejected).Reason, "PERCENT_PRICE_BY_SIDE")
+	m.With(func(s *state) { s.SellFloor = val("0.92") })
+	m.clock.Advance(time.Minute)
+	m.do(m.stop(), core.Pending)
+	m.With(func(s *state) {
+		if got := s.Orders[0]; got.Type != "STOP_LOSS_LIMIT" || got.Trigger != val("1900") || got.Price != val("1841.84") {
+			t.Errorf("want a stop at 1900 with a limit of 1841.84, got %+v", got)
+		}
+	})
+}
+
+func TestExpiredSellNamesThePriceBand(t *testing.T) {
+	const expired = "expired: UNFILLED_IOC_QUANTITY_EXPIRED"
+	for limit, want := range map[string]string{
+		"1700": expired + "; the exchange's price band allows no limit below 1801.8",
+		"1850": expired,
+	} {
+		m := newMarket(t)
+		m.With(func(s *state) { s.SellFloor, s.Average, s.Bid = val("0.9"), val("2000"), val("1740") })
+		if got := m.do(m.order(core.Sell, "0.1", limit), core.Cancelled).Reason; got != want {
+			t.Errorf("limit %s: want %q, got %q", limit, want, got)
+		}
+	}
+}
+
+func TestPreflightValidatesTheStop(t *testing.T) {
+	for name, c := range map[string]struct {
+		qty     string
+		stopBps int64
+		change  func(*state)
+		want    string
+	}{
+		"within the band":     {"0.1", 800, func(*state) {}, "every check passed"},
+		"beyond the band":     {"0.1", 1000, func(*state) {}, "the widest stop allowed is 891 bps"},
+		"a higher average":    {"0.1", 800, func(s *state) { s.Average = val("2100") }, "PERCENT_PRICE_BY_SIDE"},
+		"no stop-limit order": {"0.1", 800, func(s *state) { s.NoStops = true }, "no stop-limit orders"},
+		"too small":           {"0.0026", 800, func(*state) {}, "minimums rule out a stop"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMarket(t)
+			m.With(func(s *state) { s.SellFloor, s.Balances["ETH"] = val("0.9"), 0; c.change(s) })
+			got := m.preflight(c.qty, func(p *core.Params) {
+				p.Risk.StopLossBps, p.StopOffsetBps, p.EmergencySlippageBps = c.stopBps, 100, 200
+			})
+			m.mentions(got.Summary(), c.want)
+			if want := name == "within the band"; got.Passed() != want {
+				t.Errorf("want passed to be %t, got %+v", want, got)
+			}
+		})
+	}
+}
+
+func TestNothingIsBoughtOnceTheBandRulesOutItsStop(t *testing.T) {
+	m := newMarket(t)
+	v := m.agent()
+	v.Spec += "risk: {stopLossBps: 1000, exchangeStop: true}\n"
+	v.Start()
+	v.Tick(1) // the preflight passes
+	m.With(func(s *state) { s.SellFloor = val("0.9") })
+	m.clock.Advance(time.Minute)
+	v.Tick(6)
+	if orders, got := m.books().Orders, v.LastTick().Blocked; len(orders) > 0 || got != reason.StopTooWide {
+		t.Errorf("want no order because of %s, got %+v and %q", reason.StopTooWide, orders, got)
+	}
+}
