@@ -81,7 +81,8 @@ func TestPreflightValidatesTheStop(t *testing.T) {
 			m := newMarket(t)
 			m.With(func(s *state) { s.SellFloor, s.Balances["ETH"] = val("0.9"), 0; c.change(s) })
 			got := m.preflight(c.qty, func(p *core.Params) {
-				p.Risk.StopLossBps, p.StopOffsetBps, p.EmergencySlippageBps = c.stopBps, 100, 200
+				p.Risk.Stops.LossBps, p.Risk.MaxDrawdownBps = c.stopBps, 5000
+				p.StopOffsetBps, p.EmergencySlippageBps = 100, 200
 			})
 			m.mentions(got.Summary(), c.want)
 			if want := name == "within the band"; got.Passed() != want {

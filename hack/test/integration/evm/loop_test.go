@@ -286,7 +286,7 @@ func TestACrashAroundEachSendLosesNothingAndSendsNothingTwice(t *testing.T) {
 	}
 }
 
-func TestALostReplyQuarantinesUntilTheOrderIsSettledAndTheFillIsKept(t *testing.T) {
+func TestALostReplyIsNoAnomalyAndTheFillIsKept(t *testing.T) {
 	c := startUniswap(t)
 	p := newProxy(t, c.url)
 	a := newTrader(c)
@@ -297,9 +297,8 @@ func TestALostReplyQuarantinesUntilTheOrderIsSettledAndTheFillIsKept(t *testing.
 	p.on(pass)
 	a.blocks(2)
 	a.ticks(1, 2)
-	a.CheckQuarantine(core.OrderAmbiguous)
-	if !a.Holding() {
-		t.Fatalf("the fill is lost: %+v", a.Outcomes())
+	if found := a.Anomalies(0); !a.Holding() || len(found) > 0 || a.Outcomes()[0].Result != core.Ambiguous {
+		t.Fatalf("expected an ambiguous buy, its fill and no anomaly, found %+v and %v", a.Outcomes(), found)
 	}
 	a.until("the exit", 2, a.Flat)
 	a.Price = agenttest.At("") // no further trade

@@ -110,8 +110,12 @@ func (tr *trouble) happen(t *testing.T, side core.Side) {
 	if tr.accepted != nil {
 		a.blocks(1) // before the order's deadline, also on a slow machine
 	}
-	a.ticks(1, 0) // an outcome causes an anomaly at the next tick
-	a.CheckQuarantine(tr.reason)
+	a.ticks(1, 0) // a rejection causes an anomaly at the next tick
+	if tr.reason == core.OrderRejected {
+		a.CheckQuarantine(tr.reason)
+	} else if first.Result != core.Ambiguous || a.State().Quarantine.Active {
+		t.Fatalf("expected an ambiguous order and no quarantine before its expiry, found %+v and %+v", first, a.State().Quarantine)
+	}
 	if tr.arrives {
 		for end := time.Now().Add(time.Minute); p.count("eth_sendRawTransaction") == sent && time.Now().Before(end); {
 			time.Sleep(100 * time.Millisecond)

@@ -17,7 +17,8 @@ type trouble struct {
 	// accepted happens after the exchange has accepted the order, and before its reply. leaving
 	// happens before the order is sent. Exactly one is set.
 	accepted, leaving func(l *network.Link)
-	// reason is the expected reason of the quarantine. says is part of the first outcome.
+	// reason is OrderRejected, which starts a quarantine, or OrderAmbiguous, which does so only if it
+	// lasts. says is part of the first outcome.
 	reason core.Code
 	says   string
 	// arrives says that the order reaches the exchange later, which must refuse it.
@@ -81,9 +82,14 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	} else {
 		d.OnNextOrder(side, func(core.Action) { tr.leaving(d.kraken) })
 	}
-	d.Until(string(tr.reason), patience, func() bool { return slices.Contains(d.Anomalies(since), tr.reason) })
-	d.wantQuarantine(tr.reason, since)
+	d.Until("an outcome", patience, func() bool { return len(d.Outcomes()) > told })
 	first := d.Outcomes()[told]
+	if tr.reason == core.OrderRejected {
+		d.UntilAnomaly(tr.reason, patience)
+		d.wantQuarantine(tr.reason, since)
+	} else if first.Result != core.Ambiguous {
+		d.T.Errorf("expected an ambiguous order, found %+v", first)
+	}
 	if first.Side != side || !strings.Contains(first.Reason, tr.says) {
 		d.T.Errorf("expected a %s and %q, found %+v", side, tr.says, first)
 	}
