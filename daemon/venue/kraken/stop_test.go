@@ -53,7 +53,9 @@ var soldAt1900 = core.Fill{Qty: val("1"), Price: val("1900"), Fee: val("4.94")}
 func TestStopIsRoundedDownToThePairsTickAndLot(t *testing.T) {
 	m := newMarket(t, func(o *krakentest.Options) { o.TickSize = val("0.05") })
 	m.expect("placing", m.do(m.stop("0.250000009", "1920.699")), core.Pending)
-	for _, want := range []string{"ordertype=stop-loss-limit&", "price=1920.65&", "price2=1880.05&", "timeinforce=GTC", "trigger=last", "type=sell", "volume=0.25"} {
+	for _, want := range []string{
+		"ordertype=stop-loss-limit&", "price=1920.65&", "price2=1880.05&", "timeinforce=GTC", "trigger=last", "type=sell", "volume=0.25",
+	} {
 		if sent := m.server.Log()[0]; !strings.Contains(sent, want) {
 			t.Errorf("expected %s, found %s", want, sent)
 		}

@@ -35,7 +35,7 @@ func (v *Venue) locked() (sum fixed.Value) {
 }
 
 // SetPrice implements venue.Simulator. A stop order whose trigger is at or above the bid becomes
-// a limit order. If the bid is below the limit, it rests, and fills at its limit once the bid returns.
+// a limit order. Below its limit it rests, and it fills at that limit once the bid returns.
 func (v *Venue) SetPrice(bid, ask fixed.Value) {
 	if bid <= 0 {
 		return

@@ -25,7 +25,7 @@ func (s *Server) held(asset string) (sum fixed.Value) {
 	return sum
 }
 
-// addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop-limit order to sell.
+// addOrder accepts an immediate-or-cancel limit order, or a good-till-cancelled stop-limit sell.
 func (s *Server) addOrder(form url.Values) (any, []string) {
 	invalid := func(what string) (any, []string) { return nil, []string{"EGeneral:Invalid arguments:" + what} }
 	volume, err := fixed.Parse(form.Get("volume"))

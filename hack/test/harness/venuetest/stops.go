@@ -192,7 +192,9 @@ func (v *Venue) wickWhileDown() {
 	v.Start()
 	v.Until("a flat position", 1, v.Flat)
 	outcomes := v.Outcomes()
-	if last := outcomes[len(outcomes)-1]; !last.Stop || len(last.Fills) != 1 || last.Fills[0].Price < limit || last.Fills[0].Price > limit+limit/1000 {
+	last := outcomes[len(outcomes)-1]
+	atLimit := len(last.Fills) == 1 && limit <= last.Fills[0].Price && last.Fills[0].Price <= limit+limit/1000
+	if !last.Stop || !atLimit {
 		v.T.Fatalf("want the stop filled at its limit of %s, got %+v", limit, last)
 	}
 	v.Books().Check(v.Agent)

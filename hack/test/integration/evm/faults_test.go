@@ -113,8 +113,8 @@ oracle:
 	}
 	a.until("the exit", 2, a.Flat)
 	for range 3 {
-		if a.ticks(1, 1); !a.State().Quarantine.Active || a.State().Open != nil {
-			t.Fatalf("expected nothing while the feed stands still, found %+v, %+v", a.State().Quarantine, a.State().Open)
+		if a.ticks(1, 1); a.LastTick().Facts.Fresh.OK || !a.Flat() || a.State().Open != nil {
+			t.Fatalf("expected nothing while the feed stands still, found %+v, %+v", a.State().Position, a.State().Open)
 		}
 	}
 	update()

@@ -37,6 +37,8 @@ const (
 	// deadline of a tick, and the life of an order at the exchange. Ten seconds of latency exceed
 	// it. A hanging source uses up only a part of it, which leaves a slow machine enough time.
 	deadline = 5 * time.Second
+	// maxAge is that of agentConfig.
+	maxAge = 3 * time.Second
 	// beat is the time between two ticks, in which the streams get the new price.
 	beat = 300 * time.Millisecond
 	// patience is how many ticks a test waits for something that must happen.

@@ -26,7 +26,7 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the response was truncated",
 		accepted: func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }},
 	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }},
@@ -36,11 +36,11 @@ var troubles = []trouble{
 		accepted: func(l *network.Link) {
 			l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 		}},
-	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the response was truncated",
 		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }},
 	{name: "the order takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out", arrives: true,
 		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) }},
-	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the response was truncated",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
 	{name: "every new connection is reset", reason: core.OrderRejected, says: "not sent: ",
 		leaving: func(l *network.Link) {
@@ -49,7 +49,7 @@ var troubles = []trouble{
 		}},
 	{name: "nobody listens any more", reason: core.OrderRejected, says: "not sent: connection refused",
 		leaving: (*network.Link).Down},
-	{name: "the exchange's name is gone", reason: core.OrderRejected, says: "not sent: the host name cannot be resolved",
+	{name: "the exchange's name is gone", reason: core.OrderRejected, says: "not sent: the host's name is not resolved",
 		leaving: (*network.Link).Forget},
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -11,8 +12,9 @@ import (
 )
 
 // TestWhateverTheNetworkDoesToTheSources first breaks one of three sources, which the other two
-// outvote. Then it breaks all three while the agent holds a position. The agent must sell without
-// a fresh price and buy nothing. When the network works again, all three must count.
+// outvote. Then it breaks all three while the agent holds a position. Once its last quorum has
+// expired, the agent must sell without a fresh price and buy nothing. When the network works again,
+// all three must count.
 func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -63,6 +65,7 @@ func TestWhateverTheNetworkDoesToTheSources(t *testing.T) {
 						c.do(d.sources[name])
 					}
 				}
+				time.Sleep(maxAge) // the last quorum would outlast the kernel's three ticks
 				d.Until("the exit", patience, func() bool { return slices.Contains(d.Anomalies(since), core.OracleStale) && d.flat() })
 				d.wantQuarantine(core.OracleStale, since)
 				forced := func(tick core.Tick) bool {
