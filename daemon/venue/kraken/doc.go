@@ -7,10 +7,10 @@
 // deadline that is no later than Order.Expires. Quantities are rounded down to the pair's
 // precision. A buy's limit is rounded down to the pair's tick size, and a sell's up.
 //
-// A sell with a trigger is a good-till-cancelled stop-loss order on the last trade, or a
-// stop-loss-limit order while the pair's status is limit_only. Its trigger is rounded down. The
-// exchange executes it at once if the market is below the trigger already. It is cancelled by its
-// client order ID, which is never reused, and no other order of the account is ever cancelled.
+// A sell with a trigger is a good-till-cancelled stop-loss-limit order on the last trade. Its
+// trigger is rounded down. It triggers at once if the market is below the trigger already, and then
+// rests as a limit order while the bid is below its limit. It is cancelled by its client order ID,
+// which is never reused, and no other order of the account is ever cancelled.
 //
 // An order counts as rejected only if the exchange states definitively that it did nothing (see
 // errors.go). Any other failure after the request may have been sent is ambiguous. Only queries are
@@ -26,8 +26,9 @@
 // A deadline is counted on the exchange's clock. The estimate of that clock is a lower bound, so in
 // real time an order does not outlive Order.Expires, whichever clock is wrong (see clock.go).
 //
-// The pair's description is fetched again every minute, and after every rejection. It decides
-// whether a sell is dust; the wording of the rejection does not (see market.go).
+// The pair's description is fetched again every minute, after every rejection, and before a stop is
+// cancelled. The stop is kept while the pair rejects sells or the key is rate limited. The
+// description decides whether a sell is dust; the wording of the rejection does not (see market.go).
 //
 // A nonce is the Unix time in milliseconds, and strictly increasing. If another program or a wrong
 // clock has moved the key's nonce ahead, the count moves to a larger scale (see sign.go).

@@ -17,7 +17,8 @@ type trouble struct {
 	// accepted happens after the exchange has accepted the order, and before its reply. leaving
 	// happens before the order is sent. Exactly one is set.
 	accepted, leaving func(l *network.Link)
-	// reason is the expected reason of the quarantine. says is part of the first outcome.
+	// reason is OrderRejected, which starts a quarantine, or OrderAmbiguous, which does so only if it
+	// lasts. says is part of the first outcome.
 	reason core.Code
 	says   string
 	// arrives says that the order reaches the exchange later, which must refuse it.
@@ -25,7 +26,7 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the reply is cut off after the order was accepted", reason: core.OrderAmbiguous, says: "the response was truncated",
 		accepted: func(l *network.Link) { l.Poison("reset_peer", network.FromServer, network.Attributes{"timeout": 0}) }},
 	{name: "the reply never comes", reason: core.OrderAmbiguous, says: "the request timed out",
 		accepted: func(l *network.Link) { l.Poison("timeout", network.FromServer, network.Attributes{"timeout": 0}) }},
@@ -35,11 +36,11 @@ var troubles = []trouble{
 		accepted: func(l *network.Link) {
 			l.Poison("slicer", network.FromServer, network.Attributes{"average_size": 1, "delay": 100_000})
 		}},
-	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the reply ends in the middle", reason: core.OrderAmbiguous, says: "the response was truncated",
 		accepted: func(l *network.Link) { l.Poison("limit_data", network.FromServer, network.Attributes{"bytes": 40}) }},
 	{name: "the order takes ten seconds", reason: core.OrderAmbiguous, says: "the request timed out", arrives: true,
 		leaving: func(l *network.Link) { l.Poison("latency", network.ToServer, network.Attributes{"latency": 10_000}) }},
-	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the connection was closed",
+	{name: "the connection breaks under the order", reason: core.OrderAmbiguous, says: "the response was truncated",
 		leaving: func(l *network.Link) { l.Poison("reset_peer", network.ToServer, network.Attributes{"timeout": 0}) }},
 	{name: "every new connection is reset", reason: core.OrderRejected, says: "not sent: ",
 		leaving: func(l *network.Link) {
@@ -48,7 +49,7 @@ var troubles = []trouble{
 		}},
 	{name: "nobody listens any more", reason: core.OrderRejected, says: "not sent: connection refused",
 		leaving: (*network.Link).Down},
-	{name: "the exchange's name is gone", reason: core.OrderRejected, says: "not sent: the host name cannot be resolved",
+	{name: "the exchange's name is gone", reason: core.OrderRejected, says: "not sent: the host's name is not resolved",
 		leaving: (*network.Link).Forget},
 }
 
@@ -81,9 +82,14 @@ func (tr *trouble) happen(d *trader, side core.Side, killed bool) {
 	} else {
 		d.OnNextOrder(side, func(core.Action) { tr.leaving(d.kraken) })
 	}
-	d.Until(string(tr.reason), patience, func() bool { return slices.Contains(d.Anomalies(since), tr.reason) })
-	d.wantQuarantine(tr.reason, since)
+	d.Until("an outcome", patience, func() bool { return len(d.Outcomes()) > told })
 	first := d.Outcomes()[told]
+	if tr.reason == core.OrderRejected {
+		d.UntilAnomaly(tr.reason, patience)
+		d.wantQuarantine(tr.reason, since)
+	} else if first.Result != core.Ambiguous {
+		d.T.Errorf("expected an ambiguous order, found %+v", first)
+	}
 	if first.Side != side || !strings.Contains(first.Reason, tr.says) {
 		d.T.Errorf("expected a %s and %q, found %+v", side, tr.says, first)
 	}
