@@ -82,11 +82,10 @@ func (l *Loop) askBid(ctx context.Context) fixed.Value {
 	return l.Executor.Bid(ctx)
 }
 
-// quotedBid returns the fresh bid of the source that is the venue's ticker, or 0. Only a position
-// needs it.
+// quotedBid returns the fresh bid of the source that is the venue's ticker, or 0.
 func (l *Loop) quotedBid(r core.Reading) fixed.Value {
 	name := l.Config.Oracle.VenueSource
-	if name == "" || l.state.Position.Qty == 0 {
+	if name == "" {
 		return 0
 	}
 	for i := range r.Quotes {

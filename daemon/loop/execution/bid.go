@@ -11,10 +11,11 @@ import (
 // bidTime is the longest that a reading waits for the venue's bid.
 const bidTime = time.Second
 
-// Bid returns the venue's own bid for the position, or 0 if there is none or it is unknown.
+// Bid returns the venue's own bid, or 0 if it is unknown. A pool has a bid only for a quantity, and
+// so only for a position.
 func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	v, ok := e.Venue.(venue.Bidder)
-	if !ok || e.State.Position.Qty == 0 {
+	if !ok || e.Params.Pool && e.State.Position.Qty == 0 {
 		return 0
 	}
 	ctx, cancel := e.Clock.WithTimeout(ctx, min(bidTime, e.orderTime()/4))
