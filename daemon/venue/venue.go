@@ -95,8 +95,8 @@ type StopOrders interface {
 	OpenOrders(ctx context.Context) ([]OpenOrder, error)
 }
 
-// Bidder is a venue that reports its own best bid. It is asked at each reading while a position is
-// held, unless a price source is its ticker.
+// Bidder is a venue that reports its own best bid. It is asked at each reading, unless a price source
+// is its ticker.
 type Bidder interface {
 	// Bid returns the price at which a sell of qty would begin to fill now, rounded down. For a
 	// pool, it is the average price of the whole swap. An error never blocks the exit.
