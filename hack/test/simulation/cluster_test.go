@@ -1,0 +1,138 @@
+package simulation
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"strconv"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+)
+
+// cluster is what the API server holds for one agent.
+type cluster struct {
+	lease    *coordinationv1.Lease
+	version  int
+	watchers []*watch.RaceFreeFakeWatcher
+	// expires is when the last renewal ends.
+	expires  time.Time
+	commands v1alpha1.Commands
+
+	// The RiskPolicy.
+	killSwitch v1alpha1.KillSwitch
+	allocation v1alpha1.Decimal
+	generation int64
+}
+
+func newCluster() *cluster {
+	return &cluster{allocation: "1000", generation: 1, lease: &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+		OwnerReferences: []metav1.OwnerReference{{Kind: "TauDaemon", Name: "test"}}, ResourceVersion: "0",
+		Annotations: map[string]string{v1alpha1.AnnotationEpoch: "0", v1alpha1.AnnotationReleased: "0"},
+	}}}
+}
+
+// storeLease replaces the Lease. A watch that would miss the change ends.
+func (w *world) storeLease(l *coordinationv1.Lease) {
+	c := w.cluster
+	c.version++
+	c.lease = l.DeepCopy()
+	c.lease.ResourceVersion = strconv.Itoa(c.version)
+	for _, watcher := range c.watchers {
+		if w.during(noAPI) {
+			watcher.Stop()
+		}
+		watcher.Modify(c.lease.DeepCopy())
+	}
+}
+
+// operate replaces the operator's commands.
+func (w *world) operate(name string) {
+	c := v1alpha1.Commands{Flatten: name == "flatten", ReduceOnly: name == "reduceonly"}
+	switch name {
+	case "halt":
+		c.Halt = "the ledger is being examined"
+	case "ack":
+		c.Acknowledge = w.quarantine.Incident
+	}
+	w.cluster.commands = c
+	l := w.cluster.lease.DeepCopy()
+	l.Annotations[v1alpha1.AnnotationCommands] = string(must(json.Marshal(c)))
+	w.storeLease(l)
+}
+
+// api is a process's lease.API.
+type api struct{ *process }
+
+// call runs f in the world, if the API server can be reached.
+func call[T any](ctx context.Context, a api, f func(*cluster) (T, error)) (none T, _ error) {
+	w := a.world
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.sleep(2 * time.Millisecond)
+	switch {
+	case a.dead():
+		return none, errDead
+	case w.during(noAPI):
+		ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // a watch has no deadline
+		defer cancel()
+		w.wait(ctx.Done())
+		return none, ctx.Err()
+	}
+	return f(w.cluster)
+}
+
+func (a api) Get(ctx context.Context) (*coordinationv1.Lease, error) {
+	return call(ctx, a, func(c *cluster) (*coordinationv1.Lease, error) { return c.lease.DeepCopy(), nil })
+}
+
+func (a api) Update(ctx context.Context, l *coordinationv1.Lease) (*coordinationv1.Lease, error) {
+	return call(ctx, a, func(c *cluster) (*coordinationv1.Lease, error) {
+		if l.ResourceVersion != c.lease.ResourceVersion {
+			return nil, apierrors.NewConflict(coordinationv1.Resource("leases"), l.Name, errors.New("it was modified"))
+		}
+		w := a.world
+		w.storeLease(l)
+		c.expires = time.Now().Add(time.Duration(*l.Spec.LeaseDurationSeconds) * time.Second)
+		if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
+			var r struct{ Phase, Reason, Message string }
+			check(json.Unmarshal([]byte(text), &r))
+			if r.Phase == string(v1alpha1.PhaseHalted) {
+				w.halts = append(w.halts, &loop.HaltError{Reason: loop.HaltReason(r.Reason), Err: errors.New(r.Message)})
+			}
+		}
+		return c.lease.DeepCopy(), nil
+	})
+}
+
+func (a api) Watch(ctx context.Context) (watch.Interface, error) {
+	return call(ctx, a, func(c *cluster) (watch.Interface, error) {
+		watcher := watch.NewRaceFreeFake()
+		watcher.Add(c.lease.DeepCopy())
+		context.AfterFunc(ctx, watcher.Stop)
+		context.AfterFunc(a.life, watcher.Stop)
+		c.watchers = append(c.watchers, watcher)
+		return watcher, nil
+	})
+}
+
+func (api) NamespaceDeleted(context.Context) (bool, error) { return false, nil }
+
+func (a api) RiskPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
+	return call(ctx, a, func(c *cluster) (*v1alpha1.RiskPolicy, error) {
+		p := &v1alpha1.RiskPolicy{ObjectMeta: metav1.ObjectMeta{UID: "policy", Generation: c.generation}}
+		p.Spec.Allocations = []v1alpha1.Allocation{{
+			Name: "test", Market: a.config.Resource.Spec.Market, SecretRef: v1alpha1.SecretReference{Name: "exchange"}, Capital: c.allocation,
+		}}
+		if c.killSwitch != "" {
+			p.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: string(c.killSwitch)}
+		}
+		return p, nil
+	})
+}

@@ -1,0 +1,37 @@
+// Package simulation tests the whole daemon under random faults. It runs agent.Run with the real
+// loop, gates, Lease protocol, ledger, logger, HTTP transports and exchange clients. Time is that of
+// testing/synctest, and connections are in memory, with TLS and HTTP/2.
+//
+// A seed draws a script: a set-up and a list of events, such as
+//
+//	binance 5s stop cluster: hold lostreply=cancel fall=700 wait=3s crash=torn
+//
+// After the last event, every run ends in the same way:
+//
+//  1. The faults that rule out a sell end, and the price falls through the stop. The agent must sell,
+//     although its log may still be blocked and its clock wrong.
+//  2. All faults end, and the user releases the agent. It must buy again, and place its exchange stop.
+//  3. The daemon is stopped. Its ledger must verify, replay, and agree with the exchange.
+//
+// A failing script is shrunk, and printed as the command that repeats it with a trace.
+//
+//	go test ./hack/test/simulation -run Seeds -seeds 0-5000 -timeout 1h
+//	go test ./hack/test/simulation -run Script -script 'kraken 1m stop: hold silence'
+//
+// To extend it, add a row to a table: traits in script_test.go, kinds in events_test.go, invariants
+// in invariants_test.go. Add the script of a bug that it found to TestRegressions.
+//
+// # Limitations
+//
+// The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
+// it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and the
+// daemon's HTTP server never gets its port. A crash loses no write that was not synced: see
+// hack/test/integration/crash for that.
+//
+// A script fixes every input, including the daemon's keys and order IDs. It does not fix the jitter
+// of a source's retries, nor the order of things that are due at the same instant. So a failure that
+// depends on those may need -count to show again.
+//
+// Virtual time stands still while a goroutine spins or waits for a mutex. A run that does so for a
+// minute of real time ends the test with its script and all stacks.
+package simulation

@@ -1,0 +1,175 @@
+package simulation
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+)
+
+// kind is a kind of event.
+type kind struct {
+	name string
+	// args are the arguments to draw from, separated by spaces.
+	args string
+	// weight, if set, puts the kind into every script, and makes it that many times as frequent.
+	weight int
+	// live kinds need an exchange, and cluster kinds a Lease. Without that they do nothing.
+	live, cluster bool
+	// harmless kinds give the agent no reason to sell.
+	harmless bool
+	apply    func(w *world, arg string)
+}
+
+// The classes of requests that a fault can hit: see classify.
+const anyRequest = "order order cancel query read"
+
+var kinds = []kind{
+	// Time.
+	{name: "wait", args: "1s 1s 2s 3s 5s 5s 10s 10s 20s 1m", weight: 12, harmless: true, apply: func(w *world, d string) { w.pass(duration(d)) }},
+	{name: "hold", weight: 2, harmless: true, apply: func(w *world, _ string) { w.await(3*w.interval, w.holding) }},
+
+	// The market. Moves are in basis points.
+	{name: "rise", args: "20 150 250", weight: 1, harmless: true, apply: func(w *world, bps string) { w.move(number(bps)) }},
+	{name: "fall", args: "100 350 350 700", weight: 2, apply: func(w *world, bps string) { w.move(-number(bps)) }},
+	{name: "wick", live: true, apply: func(w *world, _ string) { w.wick() }},
+	{name: "depth", args: "5 0.03 0.099", live: true, apply: func(w *world, qty string) { w.depth = fixed.MustParse(qty) }},
+	{name: "basis", args: "0 30 -30 -120 -450", live: true, apply: func(w *world, bps string) { w.basis = number(bps) }},
+	{name: "want", args: "long flat", apply: func(w *world, want string) { w.want = core.Want(want) }},
+
+	// The price sources and the strategy. Source a alone never ends the quorum.
+	{name: "source", args: "ok down hung frozen wrong garbage", harmless: true, apply: func(w *world, how string) { w.firstSource = how }},
+	lasting(noQuorum, kind{args: "3s 20s 90s"}),
+	lasting(noStrategy, kind{args: "20s 90s", harmless: true}),
+
+	// The exchange, and the way to it.
+	once("lostrequest", anyRequest),
+	once("lostreply", anyRequest),
+	once("reset", anyRequest),
+	once("slow", anyRequest),
+	once("limited", anyRequest),
+	once("late", "order/1s order/4s order/8s order/20s cancel/4s cancel/20s"),
+	once("race", "cancel"),
+	once("die", "order cancel"),
+	lasting(outage, kind{args: "3s 20s 90s", live: true}),
+	lasting(noQueries, kind{args: "20s 90s", live: true}),
+	lasting(closed, kind{args: "5s 40s", live: true}),
+	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.exchange.lag(duration(d)) }},
+	{name: "usercancel", live: true, harmless: true, apply: func(w *world, _ string) { w.exchange.cancelStops() }},
+	{name: "silence", apply: func(w *world, _ string) { w.silence() }},
+
+	// The machine.
+	{name: "blocklog", harmless: true, apply: func(w *world, _ string) { w.blockLog() }},
+	{name: "clock", args: "0s 0s 3s -3s 30s -30s 1h -1h", apply: func(w *world, d string) { w.clockError.Store(int64(duration(d))) }},
+	atCommit("diskfail"),
+	atCommit("diskkept"),
+	atCommit("diebefore"),
+	atCommit("dieafter"),
+	lasting(diskFull, kind{args: "20s"}),
+	lasting(diskSlow, kind{args: "20s"}),
+	{name: "crash", args: "clean torn", apply: func(w *world, how string) { w.crash(how == "torn") }},
+	{name: "restart", apply: func(w *world, _ string) { w.stop() }},
+	{name: "edit", args: "nostop stop50 stop100 capital700 capital1000", apply: func(w *world, name string) {
+		w.manifest = append(w.manifest, edits[name])
+		w.stop()
+	}},
+
+	// The user at the daemon's machine.
+	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Halt: "maintenance"}) }},
+	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Flatten: true}) }},
+	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Release: true}) }},
+	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
+
+	// The cluster.
+	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true}),
+	{name: "takeover", cluster: true, apply: func(w *world, _ string) {
+		w.podUID += "+"
+		w.crash(false)
+	}},
+	{name: "operator", args: "none none flatten reduceonly halt ack", cluster: true, apply: func(w *world, c string) { w.operate(c) }},
+	{name: "killswitch", args: "off off CloseOnly Flatten", live: true, cluster: true, apply: func(w *world, value string) {
+		w.cluster.killSwitch = v1alpha1.KillSwitch(strings.TrimPrefix(value, "off"))
+	}},
+	{name: "allocation", args: "1000 500", live: true, cluster: true, apply: func(w *world, capital string) {
+		w.cluster.allocation = v1alpha1.Decimal(capital)
+		w.cluster.generation++
+	}},
+}
+
+var edits = map[string]string{
+	"nostop":      "risk: {exchangeStop: null}",
+	"stop50":      "risk: {exchangeStop: {offsetBps: 50}}",
+	"stop100":     "risk: {exchangeStop: {offsetBps: 100}}",
+	"capital700":  "economics: {capital: '700'}",
+	"capital1000": "economics: {capital: '1000'}",
+}
+
+// condition is a fault that lasts for some time: see world.during.
+type condition string
+
+const (
+	noQuorum   condition = "noquorum"   // sources b and c are down
+	noStrategy condition = "nostrategy" // the strategy does not respond
+	outage     condition = "outage"     // the exchange refuses connections, and resets those it has
+	noQueries  condition = "noqueries"  // the exchange fails every query of orders
+	closed     condition = "closed"     // the market takes only cancels
+	diskFull   condition = "diskfull"   // free space is below the threshold to stop
+	diskSlow   condition = "diskslow"   // a commit takes two seconds
+	diskBroken condition = "diskbroken" // every commit fails; follows diskfail and diskkept
+	noAPI      condition = "noapi"      // the API server does not respond
+)
+
+// lasting completes k to the kind that begins a condition. Its argument is the duration.
+func lasting(c condition, k kind) kind {
+	k.name = string(c)
+	k.apply = func(w *world, d string) { w.until[c] = time.Now().Add(duration(d)) }
+	return k
+}
+
+// once returns a kind that hits the next request of a class: see world.serveExchange.
+func once(name, args string) kind {
+	return kind{name: name, args: args, live: true, apply: func(w *world, arg string) {
+		class, delay, _ := strings.Cut(arg, "/")
+		w.requestFaults = append(w.requestFaults, requestFault{name, class, delay})
+	}}
+}
+
+// atCommit returns a kind that hits a commit: see disk.Commit. Its argument is the number of commits
+// that pass first, counted from the next one that has an order.
+func atCommit(name string) kind {
+	return kind{name: name, args: "0 0 1 1 2 3", apply: func(w *world, skip string) {
+		w.commitFault = commitFault{name: name, skip: number(skip)}
+	}}
+}
+
+func kindOf(name string) *kind {
+	i := slices.IndexFunc(kinds, func(k kind) bool { return k.name == name })
+	if i < 0 {
+		return nil
+	}
+	return &kinds[i]
+}
+
+func (k *kind) fits(s *script) bool {
+	return (!k.live || s.venue != "paper") && (!k.cluster || s.has("cluster"))
+}
+
+func duration(text string) time.Duration { return must(time.ParseDuration(text)) }
+func number(text string) int64           { return must(strconv.ParseInt(text, 10, 64)) }
+
+// must panics for an error of the simulation itself.
+func must[T any](v T, err error) T {
+	check(err)
+	return v
+}
+
+func check(err error) {
+	if err != nil {
+		panic(err)
+	}
+}

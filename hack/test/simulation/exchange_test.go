@@ -1,0 +1,208 @@
+package simulation
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance/binancetest"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+)
+
+const (
+	apiKey    = "KEYkeyKEYkeyKEYkeyKEYkey"
+	deposit   = 1000 * fixed.One
+	spread    = fixed.One / 2
+	bnbPrice  = 500 * fixed.One
+	ownersETH = fixed.One
+)
+
+var apiSecret = base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecret"))
+
+// exchange is a venue as the world sees it.
+type exchange interface {
+	http.Handler
+	// quote sets the book, and whether the market takes orders.
+	quote(bid, depth fixed.Value, open bool)
+	// lag delays what the lists of orders show.
+	lag(time.Duration)
+	// cancelStops cancels the open orders, as the user would on the website.
+	cancelStops()
+	books() books
+}
+
+// books are the exchange's account of what the agent did.
+type books struct {
+	// coins and cash are the changes of the balances since the start. cash includes fees in BNB.
+	coins, cash fixed.Value
+	orders      []order
+}
+
+type order struct {
+	submission
+	open      bool
+	qty, cost fixed.Value
+	total     core.Fill // without a price
+}
+
+// entry returns the price of the last buy.
+func (b books) entry() fixed.Value {
+	for _, o := range slices.Backward(b.orders) {
+		if o.side == core.Buy && o.total.Qty > 0 {
+			return o.price()
+		}
+	}
+	return 0
+}
+
+func (b books) open() []order {
+	return slices.DeleteFunc(slices.Clone(b.orders), func(o order) bool { return !o.open })
+}
+
+func (o *order) price() fixed.Value { return must(o.cost.Div(o.total.Qty, fixed.Floor)) }
+
+// newExchange returns the script's exchange, and writes the Secret for it.
+func newExchange(w *world) exchange {
+	secret := credential.Dir(w.dir + "/secrets/exchange")
+	check(os.MkdirAll(string(secret), 0o700))
+	check(os.WriteFile(string(secret.File(credential.APIKey)), []byte(apiKey), 0o600))
+	check(os.WriteFile(string(secret.File(credential.PrivateKey)), []byte(apiSecret), 0o600))
+	var foreign fixed.Value
+	if w.has("foreign") {
+		foreign = ownersETH
+	}
+	switch w.venue {
+	case "kraken":
+		o := krakentest.Options{
+			Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 10,
+			Balances: map[string]fixed.Value{"ZUSD": deposit, "XETH": foreign}, Calls: 20, CallsPerSecond: 0.5,
+		}
+		if w.has("lowtier") {
+			o.Calls, o.CallsPerSecond = 15, 0.33
+		}
+		return kraken{krakentest.New(o), foreign}
+	case "binance":
+		b := binance{binancetest.New(apiKey, apiSecret, time.Now), foreign}
+		b.With(func(s *binancetest.State) {
+			s.Balances = map[string]fixed.Value{"USDT": deposit, "ETH": foreign, "BNB": fixed.One}
+			s.FeeInQuote = !w.has("coinfee")
+			if w.has("bnb") {
+				s.BNBPrice = bnbPrice
+			}
+		})
+		return b
+	}
+	return &paper{}
+}
+
+type kraken struct {
+	*krakentest.Server
+	foreign fixed.Value
+}
+
+func (k kraken) quote(bid, depth fixed.Value, open bool) {
+	k.SetStatus(map[bool]string{true: "online", false: "cancel_only"}[open])
+	k.SetBook([]krakentest.Level{{Price: bid, Qty: depth}}, []krakentest.Level{{Price: bid + spread, Qty: depth}})
+}
+
+func (k kraken) lag(d time.Duration) { k.Lag(d) }
+
+func (k kraken) cancelStops() {
+	for _, o := range k.Stops() {
+		k.Cancel(o.TxID)
+	}
+}
+
+func (k kraken) books() books {
+	b := books{coins: k.Balance("XETH") - k.foreign, cash: k.Balance("ZUSD") - deposit}
+	for _, o := range k.Orders() {
+		b.orders = append(b.orders, order{
+			submission: submission{o.ClientID, core.Side(o.Side), o.Trigger > 0},
+			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
+		})
+	}
+	return b
+}
+
+type binance struct {
+	*binancetest.Server
+	foreign fixed.Value
+}
+
+func (x binance) quote(bid, depth fixed.Value, open bool) {
+	x.With(func(s *binancetest.State) {
+		s.Bid, s.Ask, s.Depth = bid, bid+spread, depth
+		s.Status = map[bool]string{true: "TRADING", false: "HALT"}[open]
+	})
+}
+
+func (x binance) lag(d time.Duration) { x.With(func(s *binancetest.State) { s.Lag = d }) }
+
+func (x binance) cancelStops() {
+	x.With(func(s *binancetest.State) {
+		for i, o := range s.Orders {
+			if o.Open() {
+				o.Status, o.ClientID = "CANCELED", fmt.Sprint("web_", i)
+			}
+		}
+	})
+}
+
+func (x binance) books() (b books) {
+	inQuote := func(bnb fixed.Value) fixed.Value { return must(bnb.Mul(bnbPrice, fixed.Floor)) }
+	x.With(func(s *binancetest.State) {
+		b.coins = s.Balances["ETH"] - x.foreign
+		b.cash = s.Balances["USDT"] - deposit + inQuote(s.Balances["BNB"]-fixed.One)
+		for _, o := range s.Orders {
+			fees := map[string]fixed.Value{}
+			for _, t := range o.Trades {
+				fees[t.FeeAsset] += t.Fee
+			}
+			b.orders = append(b.orders, order{
+				submission: submission{o.PlacedAs, core.Side(strings.ToLower(o.Side)), o.Trigger > 0},
+				open:       o.Open(), qty: o.Qty, cost: o.Cost,
+				total: core.Fill{Qty: o.Executed, Fee: fees["USDT"], BaseFee: fees["ETH"], OtherFee: inQuote(fees["BNB"])},
+			})
+		}
+	})
+	return b
+}
+
+// paper keeps books for the paper venue, which runs inside the daemon, from the ledger's records.
+type paper struct {
+	http.Handler // never called
+	kept         books
+}
+
+func (*paper) quote(_, _ fixed.Value, _ bool) {}
+func (*paper) lag(time.Duration)              {}
+func (*paper) cancelStops()                   {}
+func (p *paper) books() books                 { return p.kept }
+
+// book adds an outcome. The fallback exit is the only order that has one without being listed.
+func (p *paper) book(out *core.Outcome) {
+	b := &p.kept
+	i := slices.IndexFunc(b.orders, func(o order) bool { return o.id == out.ID })
+	if i < 0 {
+		i = len(b.orders)
+		b.orders = append(b.orders, order{submission: submission{id: out.ID, side: out.Side}})
+	}
+	o := &b.orders[i]
+	o.open = !out.Result.Final()
+	for _, f := range out.Fills {
+		cost := must(f.Qty.Mul(f.Price, fixed.Floor))
+		o.total.Qty, o.cost = o.total.Qty+f.Qty, o.cost+cost
+		if out.Side == core.Buy {
+			b.coins, b.cash = b.coins+f.Qty, b.cash-cost-f.Fee
+		} else {
+			b.coins, b.cash = b.coins-f.Qty, b.cash+cost-f.Fee
+		}
+	}
+}

@@ -1,0 +1,284 @@
+package simulation
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/replay"
+)
+
+const (
+	// tradeQty and stopBps are those of baseSpec.
+	tradeQty = fixed.One / 10
+	stopBps  = 300
+	// minOrder is above the exchanges' least order. Less than that may stay behind as dust.
+	minOrder = fixed.One / 200
+	// exitTime is the time that an exit may take once nothing is in its way. It allows for a takeover
+	// of the Lease (35 s), the life of an earlier order, and the longest pause between tries (30 s).
+	exitTime = 90 * time.Second
+	// commandTime is the time that a command may take to stop buys: a poll, and a tick under way.
+	commandTime = 11 * time.Second
+)
+
+// invariant is a rule that every run must keep. Any of its checks may be nil.
+type invariant struct {
+	name string
+	// submit checks an order or a cancel when it is sent, whether or not it arrives.
+	submit func(*world, *submission) error
+	// always is checked every second.
+	always func(*world, books) error
+	// end checks the state that the ledger replays to, after the daemon has stopped.
+	end func(*world, books, *core.State) error
+}
+
+var invariants = []invariant{
+	{name: "sells only what it bought", always: sellsOnlyItsOwn},
+	{name: "holds one position at most", submit: buysOnlyWhenFlat, always: holdsOneTrade},
+	{name: "has one open order at most", always: hasOneOpenOrder},
+	{name: "sends no order ID twice", submit: usesANewID},
+	{name: "sends nothing without the Lease", submit: holdsTheLease},
+	{name: "buys only when it may", submit: mayBuy},
+	{name: "keeps its position when nothing is wrong", submit: hasAReasonToSell},
+	{name: "sells in time", always: sellsInTime},
+	{name: "needs the user only for a cause", always: needsNoUser},
+	{name: "trades again after the faults", always: recovers},
+	{name: "agrees with the exchange", end: agrees},
+}
+
+// evidence is what the invariants remember of a run.
+type evidence struct {
+	// disturbed is set by the first event that is not harmless.
+	disturbed bool
+	// answered is the strategy's last response.
+	answered core.Want
+	// submitted holds the IDs of all orders that were sent.
+	submitted []string
+	// dust is what the account held before the last buy.
+	dust fixed.Value
+	// halts are those that the daemon has exited with, reported or recorded.
+	halts []*loop.HaltError
+
+	// hindered is when a fault last got in the way of an exit.
+	hindered time.Time
+	// exitDue is since when the position of exitQty has had to be sold, and zero if it need not be.
+	exitDue time.Time
+	exitQty fixed.Value
+	// blinded is when the daemon last had no way to see the price.
+	blinded time.Time
+	// buysAllowed is the last time at which no command forbade buys.
+	buysAllowed time.Time
+	// healed is when the last fault ended, and the exchange had ordersAtHealing. It is zero before.
+	healed          time.Time
+	ordersAtHealing int
+}
+
+func (w *world) judgeSubmission(s *submission) {
+	for _, i := range invariants {
+		if i.submit != nil {
+			w.fail(i.name, i.submit(w, s))
+		}
+	}
+	if s.side != "" {
+		w.submitted = append(w.submitted, s.id)
+	}
+	if s.side == core.Buy {
+		w.dust = w.exchange.books().coins
+	}
+}
+
+func (w *world) judge() {
+	b := w.exchange.books()
+	w.note(b)
+	for _, i := range invariants {
+		if i.always != nil {
+			w.fail(i.name, i.always(w, b))
+		}
+	}
+}
+
+func (w *world) judgeEnd() {
+	state, err := audit(w.ledgerDir())
+	if err != nil {
+		w.fail("its ledger verifies and replays", err)
+		return
+	}
+	for _, i := range invariants {
+		if i.end != nil {
+			w.fail(i.name, i.end(w, w.exchange.books(), state))
+		}
+	}
+}
+
+// audit verifies a ledger, and returns the state that it replays to.
+func audit(dir string) (*core.State, error) {
+	if _, err := ledger.Verify(dir, ledger.VerifyOptions{}); err != nil {
+		return nil, err
+	}
+	var r replay.Replayer
+	for record, err := range ledger.Scan(dir, 0) {
+		if err == nil {
+			err = r.Apply(record)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return &r.State, nil
+}
+
+// note updates the times in the evidence.
+func (w *world) note(b books) {
+	now, c := time.Now(), w.cluster
+	flattens := w.flattened || c.commands.Flatten || c.killSwitch == v1alpha1.KillSwitchFlatten
+	if !flattens && !w.halted && !c.commands.ReduceOnly && c.commands.Halt == "" && c.killSwitch == "" {
+		w.buysAllowed = now
+	}
+	if w.exitBlocked() {
+		w.hindered = now
+	}
+	if w.during(noQuorum) || w.clockError.Load() != 0 {
+		w.blinded = now
+	}
+	breached := w.price < scale(b.entry(), -stopBps-10) // the sources differ by 6 bps
+	switch held := b.coins - w.dust; {
+	case held < minOrder || !breached && !flattens:
+		w.exitDue = time.Time{}
+	case w.exitDue.IsZero() || held != w.exitQty: // a thin book takes one order after another
+		w.exitDue, w.exitQty = now, held
+	}
+}
+
+// exitBlocked reports whether a fault rules out a sell. A blocked log, a silent connection and a
+// wrong clock do not.
+func (w *world) exitBlocked() bool {
+	const emergencySlippageBps = 200
+	down := w.process == nil || w.process.stopping || w.halted || w.cluster.commands.Halt != ""
+	return down || w.basis <= -emergencySlippageBps ||
+		slices.ContainsFunc([]condition{outage, noQueries, closed, diskBroken, diskSlow, noAPI}, w.during)
+}
+
+func (w *world) position() fixed.Value { return w.exchange.books().coins - w.dust }
+func (w *world) holding() bool         { return w.position() >= minOrder }
+
+func sellsOnlyItsOwn(_ *world, b books) error {
+	return expect(b.coins >= 0, "expected the owner's coins to stay, found %s sold", -b.coins)
+}
+
+func buysOnlyWhenFlat(w *world, s *submission) error {
+	return expect(s.side != core.Buy || !w.holding(), "expected no buy while the account holds %s, found %s", w.position(), s.id)
+}
+
+func holdsOneTrade(w *world, b books) error {
+	return expect(b.coins-w.dust <= tradeQty, "expected a position of at most %s, found %s", tradeQty, b.coins-w.dust)
+}
+
+func hasOneOpenOrder(_ *world, b books) error {
+	return expect(len(b.open()) <= 1, "expected one open order, found %+v", b.open())
+}
+
+func usesANewID(w *world, s *submission) error {
+	return expect(s.side == "" || !slices.Contains(w.submitted, s.id), "expected a new ID, found %s again", s.id)
+}
+
+func holdsTheLease(w *world, s *submission) error {
+	fenced := w.podUID != "" && w.venue != "paper" // on paper, s is only recorded
+	late := time.Since(w.cluster.expires)
+	return expect(!fenced || late <= 0, "expected no request, found one for %s, %v after the Lease expired", s.id, late)
+}
+
+func mayBuy(w *world, s *submission) error {
+	if s.side != core.Buy {
+		return nil
+	}
+	limit := commandTime
+	if w.until[noAPI].After(w.buysAllowed) { // until the Lease and the copy of the RiskPolicy expire
+		limit += 30 * time.Second
+	}
+	forbidden := time.Since(w.buysAllowed)
+	return cmp.Or(
+		expect(forbidden <= limit, "expected no buy, found %s, %v after a command forbade it", s.id, forbidden),
+		expect(w.has("signal") || w.answered == core.Long, "expected no buy while the strategy wants %q, found %s", w.answered, s.id),
+	)
+}
+
+func hasAReasonToSell(w *world, s *submission) error {
+	excused := w.disturbed || w.has("signal") || w.has("flaky")
+	return expect(excused || s.side != core.Sell || s.stop, "expected no sell, found %s", s.id)
+}
+
+func sellsInTime(w *world, _ books) error {
+	if w.exitDue.IsZero() {
+		return nil
+	}
+	// Between ticks, a source that has failed rests for up to two minutes. Without a quorum, only a
+	// tick begins an exit.
+	limit := exitTime + min(w.interval, 2*time.Minute)
+	if w.blinded.After(w.exitDue) {
+		limit = exitTime + w.interval
+	}
+	waited := min(time.Since(w.exitDue), time.Since(w.hindered))
+	return expect(waited <= limit, "expected a sell within %v, found %s still held at a price of %s", limit, w.exitQty, w.price)
+}
+
+func needsNoUser(w *world, _ books) error {
+	for _, h := range w.halts {
+		switch h.Reason {
+		case loop.HaltOrdered, loop.HaltLedgerPoisoned, loop.HaltVenueUnreachable:
+		default:
+			return fmt.Errorf("expected no halt, found %w", h)
+		}
+	}
+	q := &w.quarantine
+	return expect(!q.Manual || q.Reason == core.StopRejected, "expected no manual quarantine, found one for %s", q.Reason)
+}
+
+// tradesAgain reports whether the agent has bought since the faults ended, and has nothing more to do.
+func (w *world) tradesAgain() bool {
+	b := w.exchange.books()
+	bought := slices.ContainsFunc(b.orders[w.ordersAtHealing:], func(o order) bool { return o.side == core.Buy && o.total.Qty > 0 })
+	if !bought || !w.holding() || w.process == nil || w.inFlight > 0 {
+		return false
+	}
+	open := b.open()
+	if w.process.config.Params.StopOffsetBps == 0 {
+		return len(open) == 0
+	}
+	return len(open) == 1 && open[0].stop && w.position()-open[0].qty < fixed.One/10_000 // Binance's lot size
+}
+
+func recovers(w *world, b books) error {
+	limit := 3*time.Minute + 10*w.interval
+	if w.has("flaky") { // that fault never ends
+		limit *= 10
+	}
+	return expect(w.healed.IsZero() || time.Since(w.healed) <= limit,
+		"expected a new position within %v, found %s held, open orders %+v and quarantine %+v", limit, b.coins-w.dust, b.open(), w.quarantine)
+}
+
+func agrees(w *world, b books, s *core.State) error {
+	held, cash := b.coins-w.dust, s.Cash-s.Capital
+	var unknown error
+	for _, o := range b.open() {
+		unknown = expect(s.Open != nil && s.Open.ID == o.id, "expected the ledger to have the open order %s, found %+v", o.id, s.Open)
+	}
+	return errors.Join(unknown,
+		expect(s.Position.Qty == held, "expected a position of %s, found %s", held, s.Position.Qty),
+		expect(max(cash-b.cash, b.cash-cash) < cent, "expected cash to change by %s, found %s", b.cash, cash),
+	)
+}
+
+// expect returns an error unless ok is true.
+func expect(ok bool, format string, args ...any) error {
+	if ok {
+		return nil
+	}
+	return fmt.Errorf(format, args...)
+}

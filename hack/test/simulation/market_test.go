@@ -1,0 +1,84 @@
+package simulation
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+const (
+	cent      = fixed.One / 100
+	fullDepth = 5 * fixed.One
+	// Within these prices, the capital pays for a buy, and the exit's floor is never in the way.
+	lowestPrice, highestPrice = 1400 * fixed.One, 2600 * fixed.One
+)
+
+// scale returns a price changed by bps, in whole cents.
+func scale(price fixed.Value, bps int64) fixed.Value {
+	return must(price.MulBps(10_000+bps, fixed.Floor)) / cent * cent
+}
+
+func (w *world) move(bps int64) {
+	w.price = min(max(scale(w.price, bps), lowestPrice), highestPrice)
+}
+
+// quote refills the exchange's book at the current price.
+func (w *world) quote() { w.exchange.quote(scale(w.price, w.basis), w.depth, !w.during(closed)) }
+
+// wick drops the exchange's price by 5 % for an instant, which no source sees.
+func (w *world) wick() {
+	w.exchange.quote(scale(w.price, -500), w.depth, !w.during(closed))
+	w.quote()
+}
+
+// serveSource serves the price sources. Each has a latency and a price of its own.
+func (w *world) serveSource(rw http.ResponseWriter, r *http.Request) {
+	n := int64(r.Host[0] - 'a')
+	w.sleep(time.Duration(11+6*n) * time.Millisecond)
+	price, published, state := scale(w.price, 3*n-3), time.Now(), "ok"
+	if n == 0 {
+		state = w.firstSource
+	} else if w.during(noQuorum) {
+		state = "down"
+	}
+	switch state {
+	case "down":
+		rw.WriteHeader(http.StatusServiceUnavailable)
+		return
+	case "hung":
+		w.wait(r.Context().Done())
+		return
+	case "garbage":
+		_, _ = io.WriteString(rw, "<html>")
+		return
+	case "frozen":
+		price, published = 2000*fixed.One, w.begun.Add(-time.Minute)
+	case "wrong":
+		price = scale(price, -1000)
+	}
+	fmt.Fprintf(rw, `{"price": "%s", "time": %d}`, price, published.UnixMilli())
+}
+
+// serveStrategy serves a strategy that wants w.want.
+func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []byte) {
+	if w.during(noStrategy) {
+		w.wait(r.Context().Done())
+		return
+	}
+	var request struct {
+		Tick     uint64
+		Position *struct{}
+	}
+	check(json.Unmarshal(body, &request))
+	w.sleep(3 * time.Millisecond)
+	w.answered = w.want
+	if request.Position == nil && request.Tick%2 == 0 { // after a forced exit, only a new signal buys
+		w.answered = core.Flat
+	}
+	fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, w.answered)
+}

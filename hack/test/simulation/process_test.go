@@ -1,0 +1,321 @@
+package simulation
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+// gracePeriod is the time from SIGTERM to SIGKILL.
+const gracePeriod = 30 * time.Second
+
+var errDead = errors.New("the process is dead")
+
+// process is one call of agent.Run. A goroutine cannot be killed, so a killed process is cut off from
+// the network, the ledger and the Lease, and then asked to stop.
+type process struct {
+	world  *world
+	config *config.Config
+	// life ends with kill. terminate is SIGTERM.
+	life            context.Context
+	kill, terminate context.CancelFunc
+	stopping        bool
+	tearsTail       bool
+	links           []*link
+}
+
+func (p *process) dead() bool { return p.life.Err() != nil }
+
+func (w *world) dataDir() string   { return filepath.Join(w.dir, "data") }
+func (w *world) ledgerDir() string { return filepath.Join(w.dataDir(), "ledger") }
+
+// supervise keeps a process running, as the kubelet or systemd does.
+func (w *world) supervise() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for !w.finished {
+		err := w.runProcess()
+		w.logf("EXIT %v", err)
+		if halt, ok := errors.AsType[*loop.HaltError](err); ok {
+			w.halts = append(w.halts, halt)
+		} else if err != nil && !errors.Is(err, errDead) {
+			w.halts = append(w.halts, &loop.HaltError{Reason: "Exit", Err: err})
+		}
+		w.sleep(2 * time.Second)
+		for w.halted && w.podUID == "" && !w.finished { // it would exit again at once
+			w.sleep(time.Second)
+		}
+	}
+}
+
+// runProcess runs the daemon until it exits. It returns errDead if it was killed.
+func (w *world) runProcess() error {
+	machine := config.Machine{DataDir: w.dataDir(), SecretsDir: filepath.Join(w.dir, "secrets"), Listen: takenAddress, SegmentBytes: 256 << 10}
+	p := &process{world: w, config: configtest.New(w.t, machine, w.manifest...)}
+	p.life, p.kill = context.WithCancel(context.Background())
+	defer p.kill()
+	ctx, terminate := context.WithCancel(p.life)
+	p.terminate = terminate
+	w.process, w.hindered = p, time.Now()
+	w.logf("START")
+
+	httpx.Dial = p.dial
+	check(os.Setenv(lease.EnvPodUID, w.podUID))
+	options := p.options()
+	w.mu.Unlock()
+	err := agent.Run(ctx, options)
+	w.mu.Lock()
+
+	w.process = nil
+	if p.tearsTail {
+		w.tearTail()
+	}
+	if p.dead() {
+		return errDead
+	}
+	return err
+}
+
+func (p *process) options() agent.Options {
+	w, podUID := p.world, p.world.podUID
+	return agent.Options{
+		Version:  "simulation",
+		Load:     func() (*config.Config, error) { return p.config, nil },
+		Warnings: func(context.Context, *agent.Setup) []string { return nil },
+		Lease: func(func(string) string) (lease.API, string, error) {
+			if podUID == "" {
+				return nil, "", nil
+			}
+			return api{p}, podUID, nil
+		},
+		Host: agent.Host{
+			Log:        logPipe{p},
+			WrapLedger: func(l loop.Ledger) loop.Ledger { return disk{l, p} },
+			Clock: &loop.Clock{
+				Wall: func() time.Time { return time.Now().Add(time.Duration(w.clockError.Load())) },
+				Boot: func() time.Duration { return time.Hour + time.Since(w.begun) },
+			},
+		},
+	}
+}
+
+// crash kills the process. If torn is set, it dies in the middle of a write.
+func (w *world) crash(torn bool) {
+	if p := w.process; p != nil {
+		p.tearsTail = p.tearsTail || torn
+		p.kill()
+	}
+}
+
+// stop sends SIGTERM, and SIGKILL after the grace period.
+func (w *world) stop() {
+	if p := w.process; p != nil {
+		p.stopping = true
+		p.terminate()
+		time.AfterFunc(gracePeriod, p.kill)
+	}
+}
+
+func (w *world) tearTail() {
+	segments := must(filepath.Glob(filepath.Join(w.ledgerDir(), "*.log")))
+	if len(segments) == 0 {
+		return
+	}
+	f := must(os.OpenFile(segments[len(segments)-1], os.O_APPEND|os.O_WRONLY, 0))
+	must(f.WriteString(`{"v":1,"seq":7,"prev":"`))
+	check(f.Close())
+}
+
+// request submits a manual request, as taud halt, flatten, release and resolve do.
+func (w *world) request(r command.Request) {
+	check(os.MkdirAll(w.dataDir(), 0o700))
+	must(command.Submit(w.dataDir(), r))
+	w.halted = (w.halted || r.Halt != "") && !r.Release
+	w.flattened = (w.flattened || r.Flatten) && !r.Release
+	w.sleep(time.Millisecond) // requests are ordered by their time
+}
+
+// resolve states the truth about the last order, if that can no longer change. The daemon denies the
+// request unless the order is unresolved.
+func (w *world) resolve() {
+	if len(w.submitted) == 0 || w.inFlight > 0 {
+		return
+	}
+	r := core.Resolution{ID: w.submitted[len(w.submitted)-1], By: "user"}
+	orders := w.exchange.books().orders
+	if i := slices.IndexFunc(orders, func(o order) bool { return o.id == r.ID }); i >= 0 {
+		o := &orders[i]
+		if o.open {
+			return
+		}
+		if o.total.Qty > 0 {
+			r.Total = o.total
+			r.Total.Price = o.price()
+		}
+	}
+	w.request(command.Request{Resolve: r})
+}
+
+// logPipe is the daemon's standard output.
+type logPipe struct{ *process }
+
+func (p logPipe) Write(line []byte) (int, error) {
+	w := p.world
+	w.mu.Lock()
+	blocked := w.logBlocked
+	if !p.dead() && blocked == nil {
+		w.logf("log %s", line)
+	}
+	w.mu.Unlock()
+	if blocked != nil {
+		select {
+		case <-blocked:
+		case <-p.life.Done():
+		}
+	}
+	return len(line), nil
+}
+
+func (w *world) blockLog() {
+	if w.logBlocked == nil {
+		w.logBlocked = make(chan struct{})
+	}
+}
+
+func (w *world) unblockLog() {
+	if w.logBlocked != nil {
+		close(w.logBlocked)
+		w.logBlocked = nil
+	}
+}
+
+// commitFault hits a commit, once a record with an order has armed it and skip commits have passed.
+type commitFault struct {
+	name  string
+	skip  int64
+	armed bool
+}
+
+// take returns the fault's name if it hits this commit, and otherwise "".
+func (f *commitFault) take(hasOrder bool) (name string) {
+	f.armed = f.armed || hasOrder
+	if !f.armed {
+		return ""
+	}
+	if f.skip > 0 {
+		f.skip--
+		return ""
+	}
+	name = f.name
+	*f = commitFault{}
+	return name
+}
+
+// disk is the ledger with its faults.
+type disk struct {
+	loop.Ledger
+	*process
+}
+
+func (d disk) Space() (ledger.Space, error) {
+	d.world.mu.Lock()
+	defer d.world.mu.Unlock()
+	return ledger.Space{Stop: d.world.during(diskFull)}, nil
+}
+
+func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (ledger.Receipt, error) {
+	w := d.world
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.during(diskSlow) {
+		w.sleep(2 * time.Second)
+	}
+	failed := fmt.Errorf("%w: injected", ledger.ErrPoisoned)
+	if d.dead() || w.during(diskBroken) {
+		return ledger.Receipt{}, failed
+	}
+	var decision core.Tick // a step has its order in the same field
+	if kind == ledger.KindTick || kind == ledger.KindStep {
+		check(json.Unmarshal(body, &struct {
+			Act        **core.Action
+			Quarantine *core.Quarantine
+		}{&decision.Act, &decision.Quarantine}))
+	}
+	fault := w.commitFault.take(decision.Act != nil)
+	if fault != "" {
+		w.logf("FAULT %s hits a record of kind %s", fault, kind)
+	}
+	switch fault {
+	case "diskfail", "diskkept":
+		w.until[diskBroken] = time.Now().Add(15 * time.Second)
+	case "diebefore", "dieafter":
+		w.crash(fault == "diebefore")
+	}
+	if fault == "diskfail" || fault == "diebefore" {
+		return ledger.Receipt{}, failed
+	}
+	receipt, err := d.Ledger.Commit(kind, ms, epoch, body)
+	check(err)
+	w.observe(kind, body, &decision, core.OrderID(receipt.Leaf))
+	if fault != "" {
+		return ledger.Receipt{}, failed
+	}
+	return receipt, nil
+}
+
+// observe shows a record to the user, and to the books of the paper venue. id is that of its order.
+func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id string) {
+	if w.trace != nil {
+		w.logf("record %s", summary(kind, body))
+	}
+	if kind == ledger.KindTick {
+		w.quarantine = decision.Quarantine
+	}
+	if kind == ledger.KindCommand {
+		var c core.Command
+		check(json.Unmarshal(body, &c))
+		if c.Unrecorded {
+			w.halts = append(w.halts, &loop.HaltError{Reason: "Unrecorded", Err: errors.New(c.Halt)})
+		}
+	}
+	p, onPaper := w.exchange.(*paper)
+	if act := decision.Act; onPaper && act != nil {
+		s := submission{id, act.Side, act.Trigger > 0}
+		w.judgeSubmission(&s)
+		p.kept.orders = append(p.kept.orders, order{submission: s, open: true, qty: act.Qty})
+	}
+	if onPaper && kind == ledger.KindOutcome {
+		var out core.Outcome
+		check(json.Unmarshal(body, &out))
+		p.book(&out)
+		if w.has("flaky") {
+			w.hindered = time.Now()
+		}
+	}
+}
+
+// summary returns a record for the trace.
+func summary(kind ledger.Kind, body []byte) string {
+	if kind != ledger.KindTick {
+		return fmt.Sprintf("%s %.400s", kind, body)
+	}
+	var k core.Tick
+	check(json.Unmarshal(body, &k))
+	return explain.Tick(&k)
+}

@@ -1,0 +1,120 @@
+package simulation
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+)
+
+// latency is the time that a request takes to the exchange, and its response back.
+const latency = 20 * time.Millisecond
+
+// requestFault hits the next request of a class.
+type requestFault struct{ name, class, delay string }
+
+// submission is an order or a cancel, as the daemon sends it.
+type submission struct {
+	id   string
+	side core.Side // empty for a cancel
+	stop bool
+}
+
+// classify returns the class of a request to Kraken or Binance: order, cancel, query (of orders) or
+// read (of anything else). For the first two, it also returns what is submitted.
+func classify(r *http.Request, body []byte) (class string, s *submission) {
+	form := must(url.ParseQuery(r.URL.RawQuery + string(body)))
+	switch name := r.Method + " " + r.URL.Path; {
+	case form.Has("validate") || strings.HasSuffix(name, "/test"):
+		return "read", nil
+	case name == "POST /0/private/AddOrder":
+		return "order", &submission{form.Get("cl_ord_id"), core.Side(form.Get("type")), form.Get("ordertype") != "limit"}
+	case name == "POST /api/v3/order":
+		return "order", &submission{form.Get("newClientOrderId"), core.Side(strings.ToLower(form.Get("side"))), form.Has("stopPrice")}
+	case name == "POST /0/private/CancelOrder" || name == "DELETE /api/v3/order":
+		return "cancel", &submission{id: cmp.Or(form.Get("cl_ord_id"), form.Get("origClientOrderId"))}
+	case strings.Contains(strings.ToLower(name), "order") || strings.HasSuffix(name, "Trades"):
+		return "query", nil
+	}
+	return "read", nil
+}
+
+// serveExchange is the way to the exchange and back, with its faults.
+func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []byte) {
+	class, submitted := classify(r, body)
+	if submitted != nil {
+		w.judgeSubmission(submitted)
+	}
+	if w.during(outage) {
+		panic(http.ErrAbortHandler)
+	}
+	if w.during(noQueries) && class == "query" {
+		w.sleep(2 * latency)
+		rw.WriteHeader(http.StatusBadGateway)
+		return
+	}
+	request := r.Clone(context.Background())
+	request.Body = io.NopCloser(bytes.NewReader(body))
+	deliver := func(delay time.Duration) *httptest.ResponseRecorder {
+		w.inFlight++
+		w.sleep(delay)
+		w.inFlight--
+		response := httptest.NewRecorder()
+		w.exchange.ServeHTTP(response, request)
+		w.logf("%s %s %.220s -> %.200s", r.Method, r.URL.Path, r.URL.RawQuery+string(body), response.Body)
+		return response
+	}
+
+	fault, delay := w.takeFault(class), latency
+	switch fault.name {
+	case "lostrequest":
+		w.wait(r.Context().Done())
+		return
+	case "lostreply":
+		deliver(latency)
+		w.wait(r.Context().Done())
+		return
+	case "reset":
+		deliver(latency)
+		panic(http.ErrAbortHandler)
+	case "late": // a proxy gives up, and forwards the request nevertheless
+		w.after(0, func() { deliver(duration(fault.delay)) })
+		rw.WriteHeader(http.StatusGatewayTimeout)
+		return
+	case "limited":
+		rw.Header().Set("Retry-After", "10")
+		rw.WriteHeader(http.StatusTooManyRequests)
+		return
+	case "slow":
+		delay = 3 * time.Second
+	case "race": // the stop fills just before its cancel arrives
+		w.wick()
+	case "die":
+		w.crash(false)
+	}
+	response := deliver(delay)
+	w.sleep(latency)
+	maps.Copy(rw.Header(), response.Header())
+	rw.WriteHeader(response.Code)
+	_, _ = rw.Write(response.Body.Bytes()) // the daemon may have given up
+}
+
+// takeFault removes and returns the first fault for a class of requests, or the zero value.
+func (w *world) takeFault(class string) (f requestFault) {
+	if i := slices.IndexFunc(w.requestFaults, func(f requestFault) bool { return f.class == class }); i >= 0 {
+		f = w.requestFaults[i]
+		w.requestFaults = slices.Delete(w.requestFaults, i, i+1)
+		w.hindered = time.Now()
+		w.logf("FAULT %s hits a request of class %s", f.name, class)
+	}
+	return f
+}

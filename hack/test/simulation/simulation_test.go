@@ -1,0 +1,100 @@
+//go:debug x509usefallbackroots=1
+
+package simulation
+
+import (
+	"crypto/x509"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+var (
+	seedsFlag  = flag.String("seeds", "", "run the seeds `FROM-TO`, without TO, in place of the fixed ones")
+	scriptFlag = flag.String("script", "", "run this `script` with a trace")
+)
+
+// The fixed seeds are those below these numbers.
+const shortSeeds, longSeeds = 20, 300
+
+// takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket
+// stops virtual time.
+var takenAddress string
+
+func TestMain(m *testing.M) {
+	taken := must(net.Listen("tcp", "127.0.0.1:0"))
+	defer taken.Close()
+	takenAddress = taken.Addr().String()
+	roots := x509.NewCertPool()
+	roots.AddCert(certificate.Leaf)
+	x509.SetFallbackRoots(roots)
+	check(os.Setenv("NO_PROXY", "*"))
+	runtime.GOMAXPROCS(1)     // goroutines then run in nearly the same order each time
+	debug.SetGCPercent(1000)  // the heap is small
+	debug.SetTraceback("all") // for the watchdog
+	m.Run()
+}
+
+func TestSeeds(t *testing.T) {
+	from, to := uint64(0), uint64(shortSeeds)
+	if *seedsFlag != "" {
+		if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
+			t.Fatalf("-seeds: expected FROM-TO, found %q", *seedsFlag)
+		}
+	}
+	runSeeds(t, from, to)
+}
+
+func TestMoreSeeds(t *testing.T) {
+	tier.Long(t)
+	if *seedsFlag != "" {
+		t.Skip("-seeds replaces the fixed seeds")
+	}
+	runSeeds(t, shortSeeds, longSeeds)
+}
+
+// runSeeds reports every seed that fails, and shrinks the first for each invariant and venue.
+func runSeeds(t *testing.T, from, to uint64) {
+	shrunk, orders := map[string]bool{}, 0
+	for seed := from; seed < to; seed++ {
+		s := draw(seed)
+		r := run(t, s, nil)
+		orders += len(r.orders)
+		found := r.failure
+		if found == nil {
+			continue
+		}
+		if key := found.invariant + s.venue; !shrunk[key] {
+			shrunk[key] = true
+			s = shrink(s, func(less script) bool {
+				f := run(t, less, nil).failure
+				if f == nil || f.invariant != found.invariant {
+					return false
+				}
+				found = f
+				return true
+			})
+		}
+		t.Errorf("seed %d: %s\n%s", seed, found, s.command())
+	}
+	t.Logf("%d seeds, %d orders", to-from, orders)
+}
+
+func TestScript(t *testing.T) {
+	if *scriptFlag == "" {
+		t.Skip("needs -script")
+	}
+	s, err := parse(*scriptFlag)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := run(t, s, os.Stdout).failure; f != nil {
+		t.Error(f)
+	}
+}

@@ -1,0 +1,242 @@
+package simulation
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/cryptotest"
+	"testing/synctest"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+)
+
+// world is everything around the daemon.
+type world struct {
+	script
+	t     *testing.T
+	trace io.Writer // nil for none
+	dir   string
+	begun time.Time
+	// clockError is the daemon's wall clock less the true time.
+	clockError atomic.Int64
+
+	// mu guards all that follows. Whoever runs in the world holds it, except in sleep and wait.
+	mu      sync.Mutex
+	failure *failure
+	until   map[condition]time.Time
+
+	price, depth fixed.Value
+	basis        int64 // the exchange's price over the sources', in basis points
+	firstSource  string
+	want         core.Want
+
+	exchange      exchange
+	requestFaults []requestFault
+	inFlight      int // requests that the exchange has yet to process
+	listener      *listener
+	cluster       *cluster
+
+	manifest    []string
+	podUID      string
+	process     *process // nil between two
+	finished    bool     // no other process is started
+	commitFault commitFault
+	logBlocked  chan struct{} // nil, or closed to unblock the log
+	// halted and flattened are what the user has requested, and not released.
+	halted, flattened bool
+	quarantine        core.Quarantine // as of the last tick
+
+	evidence
+}
+
+// failure is a broken invariant.
+type failure struct{ invariant, detail string }
+
+func (f *failure) String() string { return fmt.Sprintf("%q is broken: %s", f.invariant, f.detail) }
+
+// result is what a run leaves.
+type result struct {
+	failure *failure // nil if all invariants held
+	orders  []order
+}
+
+// run runs a script.
+func run(t *testing.T, s script, trace io.Writer) (r result) {
+	watchdog := time.AfterFunc(time.Minute, func() { panic("virtual time stands still: " + s.command()) })
+	defer watchdog.Stop()
+	dir := must(os.MkdirTemp("", "simulation"))
+	defer os.RemoveAll(dir)
+	synctest.Test(t, func(t *testing.T) {
+		cryptotest.SetGlobalRandom(t, 1)
+		time.Sleep(time.Until(time.Date(2026, time.March, 1, 23, 57, 0, 0, time.UTC))) // most runs cross midnight
+		w := &world{
+			script: s, t: t, trace: trace, dir: dir, begun: time.Now(), until: map[condition]time.Time{},
+			price: 2000 * fixed.One, depth: fullDepth, want: core.Long, manifest: s.spec(), listener: newListener(),
+		}
+		w.exchange, w.cluster = newExchange(w), newCluster()
+		w.buysAllowed = w.begun
+		if s.has("cluster") {
+			w.podUID = "pod"
+		}
+		r = w.play()
+	})
+	return r
+}
+
+// play starts the servers and the daemon, applies the script, and stops them.
+func (w *world) play() result {
+	var running sync.WaitGroup
+	server := w.newServer()
+	running.Go(func() { _ = server.ServeTLS(w.listener, "", "") }) // it ends with Close
+	running.Go(w.supervise)
+
+	w.mu.Lock()
+	w.quote()
+	for _, e := range w.events {
+		w.apply(e)
+	}
+	w.finish()
+	w.finished = true
+	w.crash(false)
+	r := result{w.failure, w.exchange.books().orders}
+	w.mu.Unlock()
+
+	check(server.Close())
+	running.Wait()
+	time.Sleep(time.Hour) // for the requests that are still on their way
+	return r
+}
+
+func (w *world) apply(e event) {
+	k := kindOf(e.name)
+	if w.failure != nil || !k.fits(&w.script) || strings.Contains(os.Getenv("WITHOUT"), e.name) { // TEMP
+		return
+	}
+	w.logf("EVENT %s", e)
+	w.disturbed = w.disturbed || !k.harmless
+	k.apply(w, e.arg)
+	w.pass(37 * time.Millisecond) // so that events meet every phase of a tick
+}
+
+// finish runs the three last steps that doc.go lists.
+func (w *world) finish() {
+	w.logf("THE EXCHANGE IS WELL, AND THE PRICE FALLS")
+	w.disturbed = true
+	clear(w.until)
+	w.requestFaults, w.commitFault, w.depth, w.basis = nil, commitFault{}, fullDepth, 0
+	w.exchange.lag(0)
+	w.operate("none")
+	if w.halted {
+		w.request(command.Request{Release: true})
+	}
+	w.want = core.Flat
+	if w.holding() {
+		w.want = core.Keep                                                     // only the stop may sell
+		w.price = min(w.price, scale(w.exchange.books().entry(), -stopBps-40)) // above a fixed exchange stop
+	}
+	w.await(time.Hour, func() bool { return !w.holding() }) // an invariant has the bound
+
+	w.logf("ALL FAULTS END")
+	w.unblockLog()
+	w.clockError.Store(0)
+	w.firstSource, w.want = "ok", core.Long
+	w.cluster.killSwitch, w.cluster.allocation = "", "1000"
+	w.cluster.generation++
+	w.request(command.Request{Release: true})
+	w.healed, w.ordersAtHealing = time.Now(), len(w.exchange.books().orders)
+	for released := ""; w.failure == nil && !w.tradesAgain(); w.pass(time.Second) {
+		if q := w.quarantine; q.Manual && q.Incident != released {
+			released = q.Incident
+			w.request(command.Request{Release: true})
+		}
+	}
+
+	w.logf("THE DAEMON IS STOPPED")
+	w.healed, w.finished = time.Time{}, true
+	w.stop()
+	w.await(time.Hour, func() bool { return w.process == nil })
+	if w.failure == nil {
+		w.judgeEnd()
+	}
+}
+
+// pass lets time pass, and checks the invariants every second.
+func (w *world) pass(d time.Duration) {
+	for ; d > 0 && w.failure == nil; d -= time.Second {
+		w.quote()
+		w.sleep(min(d, time.Second))
+		w.judge()
+	}
+}
+
+// await lets time pass until done returns true, for at most limit.
+func (w *world) await(limit time.Duration, done func() bool) {
+	for ; limit > 0 && w.failure == nil && !done(); limit -= time.Second {
+		w.pass(time.Second)
+	}
+}
+
+// sleep lets others run in the world for d.
+func (w *world) sleep(d time.Duration) {
+	w.mu.Unlock()
+	defer w.mu.Lock()
+	time.Sleep(d)
+}
+
+// wait lets others run in the world until done is closed.
+func (w *world) wait(done <-chan struct{}) {
+	w.mu.Unlock()
+	defer w.mu.Lock()
+	<-done
+}
+
+// after runs f in the world once d has passed.
+func (w *world) after(d time.Duration, f func()) {
+	time.AfterFunc(d, func() {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		f()
+	})
+}
+
+// during reports whether a condition is in force.
+func (w *world) during(c condition) bool { return time.Now().Before(w.until[c]) }
+
+func (w *world) fail(invariant string, err error) {
+	if err != nil && w.failure == nil {
+		w.failure = &failure{invariant, fmt.Sprintf("after %v: %v", time.Since(w.begun).Round(time.Second), err)}
+		w.logf("FAILURE %s", w.failure)
+	}
+}
+
+func (w *world) logf(format string, args ...any) {
+	if w.trace != nil {
+		fmt.Fprintf(w.trace, "%8.3f %s\n", time.Since(w.begun).Seconds(), strings.TrimSpace(fmt.Sprintf(format, args...)))
+	}
+}
+
+// ServeHTTP serves every host that the daemon contacts.
+func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return // the connection was cut
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	switch r.Host {
+	case "a.example", "b.example", "c.example":
+		w.serveSource(rw, r)
+	case "strategy.example":
+		w.serveStrategy(rw, r, body)
+	default:
+		w.serveExchange(rw, r, body)
+	}
+}
