@@ -24,6 +24,9 @@ type cluster struct {
 	// expires is when the last renewal ends.
 	expires  time.Time
 	commands v1alpha1.Commands
+	// needsRestart is set while the daemon reports that its disk failed, and that it does not retry. It
+	// retries only for a position.
+	needsRestart bool
 
 	// The RiskPolicy.
 	killSwitch v1alpha1.KillSwitch
@@ -101,9 +104,10 @@ func (a api) Update(ctx context.Context, l *coordinationv1.Lease) (*coordination
 		w.storeLease(l)
 		c.expires = time.Now().Add(time.Duration(*l.Spec.LeaseDurationSeconds) * time.Second)
 		if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
-			var r struct{ Phase, Reason, Message string }
+			var r v1alpha1.Report
 			check(json.Unmarshal([]byte(text), &r))
-			if r.Phase == string(v1alpha1.PhaseHalted) {
+			c.needsRestart = r.Reason == string(loop.HaltLedgerPoisoned) && !r.Retrying
+			if r.Phase == v1alpha1.PhaseHalted {
 				w.halts = append(w.halts, &loop.HaltError{Reason: loop.HaltReason(r.Reason), Err: errors.New(r.Message)})
 			}
 		}

@@ -15,7 +15,7 @@
 //
 // A failing script is shrunk, and printed as the command that repeats it with a trace.
 //
-//	go test ./hack/test/simulation -run Seeds -seeds 0-5000 -timeout 1h
+//	go test ./hack/test/simulation -run Simulation -seeds 0-5000 -timeout 1h
 //	go test ./hack/test/simulation -run Script -script 'kraken 1m stop: hold silence'
 //
 // To extend it, add a row to a table: traits in script_test.go, kinds in events_test.go, invariants

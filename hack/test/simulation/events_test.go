@@ -59,6 +59,7 @@ var kinds = []kind{
 	lasting(outage, kind{args: "3s 20s 90s", live: true}),
 	lasting(noQueries, kind{args: "20s 90s", live: true}),
 	lasting(closed, kind{args: "5s 40s", live: true}),
+	lasting(limitOnly, kind{args: "40s", live: true}),
 	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.exchange.lag(duration(d)) }},
 	{name: "usercancel", live: true, harmless: true, apply: func(w *world, _ string) { w.exchange.cancelStops() }},
 	{name: "silence", apply: func(w *world, _ string) { w.silence() }},
@@ -118,6 +119,7 @@ const (
 	outage     condition = "outage"     // the exchange refuses connections, and resets those it has
 	noQueries  condition = "noqueries"  // the exchange fails every query of orders
 	closed     condition = "closed"     // the market takes only cancels
+	limitOnly condition = "limitonly" // Kraken takes no stop-market orders
 	diskFull   condition = "diskfull"   // free space is below the threshold to stop
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
 	diskBroken condition = "diskbroken" // every commit fails; follows diskfail and diskkept

@@ -29,8 +29,8 @@ var apiSecret = base64.StdEncoding.EncodeToString([]byte("SECRETsecretSECRETsecr
 // exchange is a venue as the world sees it.
 type exchange interface {
 	http.Handler
-	// quote sets the book, and whether the market takes orders.
-	quote(bid, depth fixed.Value, open bool)
+	// quote sets the book, and the status as Kraken names it.
+	quote(bid, depth fixed.Value, status string)
 	// lag delays what the lists of orders show.
 	lag(time.Duration)
 	// cancelStops cancels the open orders, as the user would on the website.
@@ -107,8 +107,8 @@ type kraken struct {
 	foreign fixed.Value
 }
 
-func (k kraken) quote(bid, depth fixed.Value, open bool) {
-	k.SetStatus(map[bool]string{true: "online", false: "cancel_only"}[open])
+func (k kraken) quote(bid, depth fixed.Value, status string) {
+	k.SetStatus(status)
 	k.SetBook([]krakentest.Level{{Price: bid, Qty: depth}}, []krakentest.Level{{Price: bid + spread, Qty: depth}})
 }
 
@@ -136,10 +136,13 @@ type binance struct {
 	foreign fixed.Value
 }
 
-func (x binance) quote(bid, depth fixed.Value, open bool) {
+func (x binance) quote(bid, depth fixed.Value, status string) {
 	x.With(func(s *binancetest.State) {
 		s.Bid, s.Ask, s.Depth = bid, bid+spread, depth
-		s.Status = map[bool]string{true: "TRADING", false: "HALT"}[open]
+		s.Status = "TRADING"
+		if status == "cancel_only" {
+			s.Status = "HALT"
+		}
 	})
 }
 
@@ -181,7 +184,7 @@ type paper struct {
 	kept         books
 }
 
-func (*paper) quote(_, _ fixed.Value, _ bool) {}
+func (*paper) quote(_, _ fixed.Value, _ string) {}
 func (*paper) lag(time.Duration)              {}
 func (*paper) cancelStops()                   {}
 func (p *paper) books() books                 { return p.kept }
@@ -196,6 +199,7 @@ func (p *paper) book(out *core.Outcome) {
 	}
 	o := &b.orders[i]
 	o.open = !out.Result.Final()
+	b.cash -= out.Gas
 	for _, f := range out.Fills {
 		cost := must(f.Qty.Mul(f.Price, fixed.Floor))
 		o.total.Qty, o.cost = o.total.Qty+f.Qty, o.cost+cost

@@ -19,8 +19,6 @@ const (
 	// tradeQty and stopBps are those of baseSpec.
 	tradeQty = fixed.One / 10
 	stopBps  = 300
-	// minOrder is above the exchanges' least order. Less than that may stay behind as dust.
-	minOrder = fixed.One / 200
 	// exitTime is the time that an exit may take once nothing is in its way. It allows for a takeover
 	// of the Lease (35 s), the life of an earlier order, and the longest pause between tries (30 s).
 	exitTime = 90 * time.Second
@@ -43,7 +41,7 @@ var invariants = []invariant{
 	{name: "sells only what it bought", always: sellsOnlyItsOwn},
 	{name: "holds one position at most", submit: buysOnlyWhenFlat, always: holdsOneTrade},
 	{name: "has one open order at most", always: hasOneOpenOrder},
-	{name: "sends no order ID twice", submit: usesANewID},
+	{name: "sends no order ID twice", submit: usesANewID, always: hasNoIDTwice},
 	{name: "sends nothing without the Lease", submit: holdsTheLease},
 	{name: "buys only when it may", submit: mayBuy},
 	{name: "keeps its position when nothing is wrong", submit: hasAReasonToSell},
@@ -81,6 +79,7 @@ type evidence struct {
 }
 
 func (w *world) judgeSubmission(s *submission) {
+	w.note(w.exchange.books())
 	for _, i := range invariants {
 		if i.submit != nil {
 			w.fail(i.name, i.submit(w, s))
@@ -149,7 +148,7 @@ func (w *world) note(b books) {
 	}
 	breached := w.price < scale(b.entry(), -stopBps-10) // the sources differ by 6 bps
 	switch held := b.coins - w.dust; {
-	case held < minOrder || !breached && !flattens:
+	case held <= w.maxDust() || !breached && !flattens:
 		w.exitDue = time.Time{}
 	case w.exitDue.IsZero() || held != w.exitQty: // a thin book takes one order after another
 		w.exitDue, w.exitQty = now, held
@@ -166,7 +165,15 @@ func (w *world) exitBlocked() bool {
 }
 
 func (w *world) position() fixed.Value { return w.exchange.books().coins - w.dust }
-func (w *world) holding() bool         { return w.position() >= minOrder }
+func (w *world) holding() bool         { return w.position() > w.maxDust() }
+
+// maxDust is the most that an exit may leave behind, because the venue takes no order for it.
+func (w *world) maxDust() fixed.Value {
+	if w.venue == "paper" {
+		return 0
+	}
+	return fixed.One / 200
+}
 
 func sellsOnlyItsOwn(_ *world, b books) error {
 	return expect(b.coins >= 0, "expected the owner's coins to stay, found %s sold", -b.coins)
@@ -184,8 +191,23 @@ func hasOneOpenOrder(_ *world, b books) error {
 	return expect(len(b.open()) <= 1, "expected one open order, found %+v", b.open())
 }
 
+// usesANewID allows one exception: a fallback exit that never arrived keeps its ID for the next
+// failure of the ledger.
 func usesANewID(w *world, s *submission) error {
-	return expect(s.side == "" || !slices.Contains(w.submitted, s.id), "expected a new ID, found %s again", s.id)
+	arrived := slices.ContainsFunc(w.exchange.books().orders, func(o order) bool { return o.id == s.id })
+	fallback := s.side == core.Sell && !s.stop && w.during(diskBroken) && !arrived
+	return expect(s.side == "" || fallback || !slices.Contains(w.submitted, s.id), "expected a new ID, found %s again", s.id)
+}
+
+func hasNoIDTwice(_ *world, b books) error {
+	seen := map[string]bool{}
+	for _, o := range b.orders {
+		if seen[o.id] {
+			return fmt.Errorf("expected one order with the ID %s, found two", o.id)
+		}
+		seen[o.id] = true
+	}
+	return nil
 }
 
 func holdsTheLease(w *world, s *submission) error {

@@ -28,11 +28,22 @@ func (w *world) move(bps int64) {
 }
 
 // quote refills the exchange's book at the current price.
-func (w *world) quote() { w.exchange.quote(scale(w.price, w.basis), w.depth, !w.during(closed)) }
+func (w *world) quote() { w.exchange.quote(scale(w.price, w.basis), w.depth, w.status()) }
+
+// status returns the market's status, as Kraken names it.
+func (w *world) status() string {
+	switch {
+	case w.during(closed):
+		return "cancel_only"
+	case w.during(limitOnly):
+		return "limit_only"
+	}
+	return "online"
+}
 
 // wick drops the exchange's price by 5 % for an instant, which no source sees.
 func (w *world) wick() {
-	w.exchange.quote(scale(w.price, -500), w.depth, !w.during(closed))
+	w.exchange.quote(scale(w.price, -500), w.depth, w.status())
 	w.quote()
 }
 

@@ -22,8 +22,12 @@ import (
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
-// gracePeriod is the time from SIGTERM to SIGKILL.
-const gracePeriod = 30 * time.Second
+const (
+	// gracePeriod is the time from SIGTERM to SIGKILL.
+	gracePeriod = 30 * time.Second
+	// segmentBytes lets the longer runs seal a segment.
+	segmentBytes = 256 << 10
+)
 
 var errDead = errors.New("the process is dead")
 
@@ -52,9 +56,10 @@ func (w *world) supervise() {
 	for !w.finished {
 		err := w.runProcess()
 		w.logf("EXIT %v", err)
+		leaseKept := errors.Is(err, context.DeadlineExceeded) && time.Since(w.until[noAPI]) < 10*time.Second // its release failed
 		if halt, ok := errors.AsType[*loop.HaltError](err); ok {
 			w.halts = append(w.halts, halt)
-		} else if err != nil && !errors.Is(err, errDead) {
+		} else if err != nil && !errors.Is(err, errDead) && !leaseKept {
 			w.halts = append(w.halts, &loop.HaltError{Reason: "Exit", Err: err})
 		}
 		w.sleep(2 * time.Second)
@@ -66,7 +71,7 @@ func (w *world) supervise() {
 
 // runProcess runs the daemon until it exits. It returns errDead if it was killed.
 func (w *world) runProcess() error {
-	machine := config.Machine{DataDir: w.dataDir(), SecretsDir: filepath.Join(w.dir, "secrets"), Listen: takenAddress, SegmentBytes: 256 << 10}
+	machine := config.Machine{DataDir: w.dataDir(), SecretsDir: filepath.Join(w.dir, "secrets"), Listen: takenAddress, SegmentBytes: segmentBytes}
 	p := &process{world: w, config: configtest.New(w.t, machine, w.manifest...)}
 	p.life, p.kill = context.WithCancel(context.Background())
 	defer p.kill()
@@ -129,6 +134,15 @@ func (w *world) stop() {
 		p.stopping = true
 		p.terminate()
 		time.AfterFunc(gracePeriod, p.kill)
+	}
+}
+
+// restartIfNeeded restarts a pod that has halted flat after its disk failed, as docs/troubleshooting.md
+// tells the user to. The paper venue's books show a fallback exit only after that.
+func (w *world) restartIfNeeded() {
+	if w.cluster.needsRestart && (!w.holding() || w.venue == "paper") {
+		w.cluster.needsRestart = false
+		w.stop()
 	}
 }
 

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestSeeds(t *testing.T) {
+func TestSimulation(t *testing.T) {
 	from, to := uint64(0), uint64(shortSeeds)
 	if *seedsFlag != "" {
 		if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
@@ -51,7 +51,7 @@ func TestSeeds(t *testing.T) {
 	runSeeds(t, from, to)
 }
 
-func TestMoreSeeds(t *testing.T) {
+func TestSimulationWithMoreSeeds(t *testing.T) {
 	tier.Long(t)
 	if *seedsFlag != "" {
 		t.Skip("-seeds replaces the fixed seeds")

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -74,6 +75,10 @@ func run(t *testing.T, s script, trace io.Writer) (r result) {
 	defer watchdog.Stop()
 	dir := must(os.MkdirTemp("", "simulation"))
 	defer os.RemoveAll(dir)
+	// Two collections empty every sync.Pool. The ledger pools zstd encoders, whose channels belong to
+	// the run that made them.
+	runtime.GC()
+	runtime.GC()
 	synctest.Test(t, func(t *testing.T) {
 		cryptotest.SetGlobalRandom(t, 1)
 		time.Sleep(time.Until(time.Date(2026, time.March, 1, 23, 57, 0, 0, time.UTC))) // most runs cross midnight
@@ -174,6 +179,7 @@ func (w *world) pass(d time.Duration) {
 		w.quote()
 		w.sleep(min(d, time.Second))
 		w.judge()
+		w.restartIfNeeded()
 	}
 }
 

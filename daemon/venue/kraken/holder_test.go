@@ -3,10 +3,7 @@ package kraken
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
-	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,10 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
-	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
-
-var seeds = flag.Uint64("seeds", 20, "number of random runs with an exchange stop")
 
 // holder is an agent that wants to be long at all times, on an account with foreign coins. It has a
 // trailing stop and an exchange stop.
@@ -32,7 +26,6 @@ type holder struct {
 	price, depth fixed.Value
 	foreign      fixed.Value
 	interval     time.Duration
-	stale        bool // the feed is down
 }
 
 func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
@@ -47,11 +40,7 @@ func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
 		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: {}}\n"
 	h.Strategy, h.PodUID, h.Wait = h, "first", func() {}
 	h.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
-		quotes := h.quote(h.price, h.depth, ms)
-		if h.stale {
-			return []guard.Quote{{Source: "feed", Err: "down"}}
-		}
-		return quotes
+		return h.quote(h.price, h.depth, ms)
 	}
 	return h
 }
@@ -252,176 +241,4 @@ func TestResolvedStopIsCancelledBeforeItIsReplaced(t *testing.T) {
 func ledgerFailed(err error) bool {
 	halt, ok := errors.AsType[*loop.HaltError](err)
 	return ok && halt.Reason == loop.HaltLedgerPoisoned
-}
-
-// simulation subjects a holder to random faults, and judges it by the exchange's books.
-type simulation struct {
-	*holder
-	*rand.Rand
-}
-
-type crash struct{}
-
-// try runs f, and starts another process if this one has crashed or its ledger has failed.
-func (s *simulation) try(f func() error) {
-	defer func() {
-		if p := recover(); p == (crash{}) {
-			s.restart()
-		} else if p != nil {
-			panic(p)
-		}
-	}()
-	if err := f(); ledgerFailed(err) {
-		s.restart()
-	} else if err != nil {
-		s.T.Fatalf("the agent halted: %v", err)
-	}
-}
-
-// restart ends the process. The market moves on, and the next process may have other settings.
-func (s *simulation) restart() {
-	s.Crash()
-	if s.Disk.FailAt > 0 && s.IntN(2) == 0 {
-		s.TearTail()
-	}
-	s.Disk, s.BeforeOrder, s.Lease.TimeLeft = agenttest.Disk{}, nil, time.Hour
-	s.Clock.Advance(time.Duration(s.IntN(20)) * time.Second)
-	s.move([]int{0, 0, 200, -600}[s.IntN(4)])
-	s.PodUID = fmt.Sprint("pod", s.IntN(2))
-	s.Spec += []string{"", "", "risk: {exchangeStop: null}\n", "risk: {exchangeStop: {offsetBps: 50}}\n",
-		"risk: {exchangeStop: {offsetBps: 100}}\n"}[s.IntN(5)]
-	s.Spec += fmt.Sprintf("economics: {capital: %q}\n", []string{"1000", "1000", "700"}[s.IntN(3)])
-	s.Start()
-}
-
-// disturb causes one random event.
-func (s *simulation) disturb() {
-	method := []string{"AddOrder", "AddOrder", "CancelOrder", "QueryOrders", "OpenOrders", "BalanceEx"}[s.IntN(6)]
-	events := []func(){
-		func() { s.move(150) },
-		func() { s.move(250) },
-		func() { s.move(-350) },
-		func() { s.move(-700) },
-		func() { s.want = []core.Want{core.Long, core.Flat}[s.IntN(2)] },
-		func() { s.depth = val([]string{"5", "0.03", "0.099"}[s.IntN(3)]) },
-		func() { s.stale = !s.stale },
-		func() { s.server.Fail(krakentest.Fault{Method: method, Cut: true, Unexecuted: s.IntN(2) == 0}) },
-		func() { s.server.Fail(krakentest.Fault{Times: s.IntN(12), Cut: true, Unexecuted: true}) },
-		func() {
-			s.server.Fail(krakentest.Fault{Method: method, Errors: []string{"EAPI:Rate limit exceeded"}, Unexecuted: true})
-		},
-		func() { // the stop fills just before its cancel arrives
-			s.server.Fail(krakentest.Fault{Method: "CancelOrder", Before: func() { s.quote(s.price/10*9, s.depth, 0) }})
-		},
-		func() { s.server.Lag(time.Duration(s.IntN(9)) * time.Second) },
-		func() { s.server.SetStatus([]string{"online", "limit_only", "cancel_only"}[s.IntN(3)]) },
-		func() {
-			for _, stop := range s.server.Stops() {
-				s.server.Cancel(stop.TxID)
-			}
-		},
-		func() { s.Lease.TimeLeft = []time.Duration{0, 4 * time.Second, time.Hour}[s.IntN(3)] },
-		func() { s.Disk = agenttest.Disk{FailAt: 1 + s.IntN(6), Kept: s.IntN(2) == 0} },
-		func() { s.BeforeOrder = func(core.Action) { panic(crash{}) } },
-		func() {
-			left := s.IntN(6)
-			s.Disk.BeforeCommit = func() {
-				if left--; left < 0 {
-					panic(crash{})
-				}
-			}
-		},
-		s.restart,
-		func() {
-			s.try(func() error {
-				if err := s.Loop.Executor.Protect(context.Background()); err != nil {
-					return err
-				}
-				if err := s.Shutdown(); err != nil {
-					return err
-				}
-				panic(crash{})
-			})
-		},
-	}
-	events[s.IntN(len(events))]()
-}
-
-// step runs one period, and checks what must hold at all times.
-func (s *simulation) step() {
-	s.T.Helper()
-	calls, lost := len(s.server.Log()), s.Lease.TimeLeft == 0
-	pod := s.Loop
-	s.try(s.period)
-	for _, call := range s.server.Log()[calls:] {
-		if lost && pod == s.Loop && (strings.HasPrefix(call, "AddOrder") || strings.HasPrefix(call, "CancelOrder")) {
-			s.T.Fatalf("expected no order or cancel without the Lease, found %s", call)
-		}
-	}
-	stops := s.server.Stops()
-	if open := s.State().Open; s.server.Oversold() > 0 || len(stops) > 1 || len(stops) == 1 && (open == nil || open.ID != stops[0].ClientID) {
-		s.T.Fatalf("expected no stop but the open order %+v, found %+v and %s oversold", open, stops, s.server.Oversold())
-	}
-}
-
-// recover ends all faults, and checks that the agent agrees with the exchange within 24 ticks.
-func (s *simulation) recover() {
-	s.T.Helper()
-	s.server.Heal()
-	s.server.Lag(0)
-	s.server.SetStatus("online")
-	s.Disk, s.BeforeOrder, s.Lease.TimeLeft = agenttest.Disk{}, nil, time.Hour
-	s.want, s.depth, s.stale = core.Long, val("5"), false
-	for n := 0; !s.Holding() || !s.Resolved() || s.State().Exit != "" || s.State().Quarantine.Active || n < 3; n++ {
-		if s.step(); n == 24 {
-			s.T.Fatalf("expected a position again, found %+v, order %+v, reconciling %q and %v", s.State().Quarantine, s.State().Open,
-				s.Loop.Executor.Reconciling(), s.Anomalies(s.State().Tick-10))
-		}
-	}
-	dust := 0
-	for _, o := range s.Outcomes() {
-		if o.Result == core.Dust && !o.Stop {
-			dust++
-		}
-	}
-	state, stops := s.State(), s.server.Stops()
-	left := s.server.Balance("XETH") - s.foreign - state.Position.Qty
-	if cash := s.server.Balance("ZUSD") - val("1000") + state.Capital; state.Cash != cash || left < 0 || left > fixed.Value(dust)*val("0.002") {
-		s.T.Fatalf("expected cash of %s and no coins but dust, found %s and %s", cash, state.Cash, left)
-	}
-	covered := slices.ContainsFunc(stops, func(o krakentest.Order) bool { return o.Volume == state.Position.Qty })
-	if wanted := s.Loop.Status().Boot.Params.StopOffsetBps > 0; covered != wanted || s.Protected() != wanted {
-		s.T.Fatalf("expected a stop for the position: %t, found %+v and %+v", wanted, stops, state.Open)
-	}
-}
-
-func TestRandomFaultsWithAnExchangeStop(t *testing.T) {
-	tier.Long(t)
-	skipPollDelays(t)
-	for seed := range *seeds {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			account := []func(*krakentest.Options){nil, lowestTier, ownAccount}[seed%3]
-			s := simulation{newHolder(t, account), rand.New(rand.NewPCG(seed, 0))}
-			if seed%4 == 0 {
-				s.Spec, s.interval = s.Spec+"tick: {interval: 40s}\n", 40*time.Second
-			}
-			defer func() {
-				if t.Failed() {
-					t.Log(s.log.String()[max(0, s.log.Len()-5000):])
-				}
-			}()
-			s.Start()
-			for range 5 {
-				s.recover()
-				for range 6 {
-					for range s.IntN(4) {
-						s.disturb()
-					}
-					s.step()
-				}
-			}
-			s.recover()
-			s.CheckReplay()
-		})
-	}
 }
