@@ -119,7 +119,7 @@ const (
 	outage     condition = "outage"     // the exchange refuses connections, and resets those it has
 	noQueries  condition = "noqueries"  // the exchange fails every query of orders
 	closed     condition = "closed"     // the market takes only cancels
-	limitOnly condition = "limitonly" // Kraken takes no stop-market orders
+	limitOnly  condition = "limitonly"  // Kraken takes no stop-market orders
 	diskFull   condition = "diskfull"   // free space is below the threshold to stop
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
 	diskBroken condition = "diskbroken" // every commit fails; follows diskfail and diskkept

@@ -185,9 +185,9 @@ type paper struct {
 }
 
 func (*paper) quote(_, _ fixed.Value, _ string) {}
-func (*paper) lag(time.Duration)              {}
-func (*paper) cancelStops()                   {}
-func (p *paper) books() books                 { return p.kept }
+func (*paper) lag(time.Duration)                {}
+func (*paper) cancelStops()                     {}
+func (p *paper) books() books                   { return p.kept }
 
 // book adds an outcome. The fallback exit is the only order that has one without being listed.
 func (p *paper) book(out *core.Outcome) {

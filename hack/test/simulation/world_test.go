@@ -122,7 +122,7 @@ func (w *world) play() result {
 
 func (w *world) apply(e event) {
 	k := kindOf(e.name)
-	if w.failure != nil || !k.fits(&w.script) || strings.Contains(os.Getenv("WITHOUT"), e.name) { // TEMP
+	if w.failure != nil || !k.fits(&w.script) {
 		return
 	}
 	w.logf("EVENT %s", e)
