@@ -150,7 +150,9 @@ func (d *daemon) halt(ctx context.Context, l *loop.Loop, halt *loop.HaltError) e
 // the halt, the report shows the current head: the operator must see it to withdraw the command.
 func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 	r := d.known.report
-	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && d.leadership.Commands().Halt != "" // otherwise a manual halt
+	// Only the ledger can tell a manual halt from the operator's, which may be withdrawn already.
+	manual := l != nil && l.State().Halted != ""
+	ordered := halt.Reason == loop.HaltOrdered && d.leadership != nil && (!manual || d.leadership.Commands().Halt != "")
 	switch {
 	case l != nil:
 		r = d.reporter.Report(l.Status(), v1alpha1.PhaseHalted)

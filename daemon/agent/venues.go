@@ -2,6 +2,7 @@ package agent
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -36,7 +37,10 @@ func newLiveVenue(c *config.Config, clock loop.Clock) (venue.Venue, error) {
 // paperVenue returns the simulated venue. Its balances are the position and the cash of the recovered
 // state s, at the configured capital.
 func paperVenue(c *config.Config, s *core.State, clock loop.Clock) venue.Venue {
-	return paper.New(paper.Configured(c, clock.Wall), s.Position.Qty, s.CashWith(c.Params.Capital))
+	wall, boot := clock.Wall(), clock.Boot()
+	settings := paper.Configured(c, func() time.Time { return wall.Add(clock.Boot() - boot) }) // an exchange's clock does not step
+	settings.ClientNow = clock.Wall
+	return paper.New(settings, s.Position.Qty, s.CashWith(c.Params.Capital))
 }
 
 // UniswapV2Venue returns the configured venue. It reads the account's key, and makes no request.

@@ -25,6 +25,8 @@ type Config struct {
 	PartialBps, RejectBps, AmbiguousBps int64
 	// Now is the venue's clock; nil means a frozen clock.
 	Now func() time.Time
+	// ClientNow is the clock of an order's expiry; nil means Now.
+	ClientNow func() time.Time
 	// Market is a recorded market; nil fills at the reference price of the decision. It returns the
 	// fill price for an order with these submission and arrival times, and when that price becomes
 	// known. All times are Unix milliseconds.

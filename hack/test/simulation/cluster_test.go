@@ -106,7 +106,8 @@ func (a api) Update(ctx context.Context, l *coordinationv1.Lease) (*coordination
 		if text := l.Annotations[v1alpha1.AnnotationReport]; text != "" {
 			var r v1alpha1.Report
 			check(json.Unmarshal([]byte(text), &r))
-			c.needsRestart = r.Reason == string(loop.HaltLedgerPoisoned) && !r.Retrying
+			diskFailed := r.Reason == string(loop.HaltLedgerPoisoned) || r.Reason == string(loop.HaltCommitFailed)
+			c.needsRestart = diskFailed && !r.Retrying
 			if r.Phase == v1alpha1.PhaseHalted {
 				w.halts = append(w.halts, &loop.HaltError{Reason: loop.HaltReason(r.Reason), Err: errors.New(r.Message)})
 			}

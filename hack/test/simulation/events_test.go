@@ -67,9 +67,10 @@ var kinds = []kind{
 	// The machine.
 	{name: "blocklog", harmless: true, apply: func(w *world, _ string) { w.blockLog() }},
 	{name: "clock", args: "0s 0s 3s -3s 30s -30s 1h -1h", apply: func(w *world, d string) { w.clockError.Store(int64(duration(d))) }},
-	atCommit("diskfail"),
-	atCommit("diskkept"),
-	atCommit("diebefore"),
+	atCommit("diskfail"),  // the record is lost
+	atCommit("diskkept"),  // the commit fails, but the record is written
+	atCommit("diskhang"),  // the record is written, and the commit returns after the daemon's time limit
+	atCommit("diebefore"), // in the middle of the write
 	atCommit("dieafter"),
 	lasting(diskFull, kind{args: "20s"}),
 	lasting(diskSlow, kind{args: "20s"}),
@@ -122,7 +123,7 @@ const (
 	limitOnly  condition = "limitonly"  // Kraken takes no stop-market orders
 	diskFull   condition = "diskfull"   // free space is below the threshold to stop
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
-	diskBroken condition = "diskbroken" // every commit fails; follows diskfail and diskkept
+	diskBroken condition = "diskbroken" // every commit fails; follows diskfail, diskkept and diskhang
 	noAPI      condition = "noapi"      // the API server does not respond
 )
 

@@ -253,7 +253,7 @@ func sellsInTime(w *world, _ books) error {
 func needsNoUser(w *world, _ books) error {
 	for _, h := range w.halts {
 		switch h.Reason {
-		case loop.HaltOrdered, loop.HaltLedgerPoisoned, loop.HaltVenueUnreachable:
+		case loop.HaltOrdered, loop.HaltCommitFailed, loop.HaltLedgerPoisoned, loop.HaltVenueUnreachable:
 		default:
 			return fmt.Errorf("expected no halt, found %w", h)
 		}
@@ -262,14 +262,18 @@ func needsNoUser(w *world, _ books) error {
 	return expect(!q.Manual || q.Reason == core.StopRejected, "expected no manual quarantine, found one for %s", q.Reason)
 }
 
+// boughtAgain reports whether a buy that was sent after the faults ended has been filled.
+func (w *world) boughtAgain() bool {
+	since := w.exchange.books().orders[w.ordersAtHealing:]
+	return slices.ContainsFunc(since, func(o order) bool { return o.side == core.Buy && o.total.Qty > 0 })
+}
+
 // tradesAgain reports whether the agent has bought since the faults ended, and has nothing more to do.
 func (w *world) tradesAgain() bool {
-	b := w.exchange.books()
-	bought := slices.ContainsFunc(b.orders[w.ordersAtHealing:], func(o order) bool { return o.side == core.Buy && o.total.Qty > 0 })
-	if !bought || !w.holding() || w.process == nil || w.inFlight > 0 {
+	if !w.boughtAgain() || !w.holding() || w.process == nil || w.inFlight > 0 {
 		return false
 	}
-	open := b.open()
+	open := w.exchange.books().open()
 	if w.process.config.Params.StopOffsetBps == 0 {
 		return len(open) == 0
 	}

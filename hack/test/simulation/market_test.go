@@ -91,5 +91,8 @@ func (w *world) serveStrategy(rw http.ResponseWriter, r *http.Request, body []by
 	if request.Position == nil && request.Tick%2 == 0 { // after a forced exit, only a new signal buys
 		w.answered = core.Flat
 	}
+	if request.Position != nil && !w.healed.IsZero() && !w.boughtAgain() { // the last buy must be a new one
+		w.answered = core.Flat
+	}
 	fmt.Fprintf(rw, `{"tick": %d, "want": %q}`, request.Tick, w.answered)
 }

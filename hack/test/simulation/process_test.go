@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/agent"
@@ -56,7 +57,7 @@ func (w *world) supervise() {
 	for !w.finished {
 		err := w.runProcess()
 		w.logf("EXIT %v", err)
-		leaseKept := errors.Is(err, context.DeadlineExceeded) && time.Since(w.until[noAPI]) < 10*time.Second // its release failed
+		leaseKept := strings.HasPrefix(fmt.Sprint(err), "lease not released") && time.Since(w.until[noAPI]) < 10*time.Second
 		if halt, ok := errors.AsType[*loop.HaltError](err); ok {
 			w.halts = append(w.halts, halt)
 		} else if err != nil && !errors.Is(err, errDead) && !leaseKept {
@@ -276,8 +277,8 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 		w.logf("FAULT %s hits a record of kind %s", fault, kind)
 	}
 	switch fault {
-	case "diskfail", "diskkept":
-		w.until[diskBroken] = time.Now().Add(15 * time.Second)
+	case "diskfail", "diskkept", "diskhang":
+		w.until[diskBroken] = time.Now().Add(20 * time.Second)
 	case "diebefore", "dieafter":
 		w.crash(fault == "diebefore")
 	}
@@ -287,6 +288,9 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 	receipt, err := d.Ledger.Commit(kind, ms, epoch, body)
 	check(err)
 	w.observe(kind, body, &decision, core.OrderID(receipt.Leaf))
+	if fault == "diskhang" {
+		w.sleep(time.Until(w.until[diskBroken]))
+	}
 	if fault != "" {
 		return ledger.Receipt{}, failed
 	}

@@ -86,6 +86,21 @@ func runSeeds(t *testing.T, from, to uint64) {
 	t.Logf("%d seeds, %d orders", to-from, orders)
 }
 
+// TestRegressions runs the shrunk scripts of bugs.
+func TestRegressions(t *testing.T) {
+	for name, text := range map[string]string{
+		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
+		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := must(parse(text))
+			if f := run(t, s, nil).failure; f != nil {
+				t.Errorf("%s\n%s", f, s.command())
+			}
+		})
+	}
+}
+
 func TestScript(t *testing.T) {
 	if *scriptFlag == "" {
 		t.Skip("needs -script")
