@@ -67,6 +67,7 @@ var kinds = []kind{
 	// The machine.
 	{name: "blocklog", harmless: true, apply: func(w *world, _ string) { w.blockLog() }},
 	{name: "clock", args: "0s 0s 3s -3s 30s -30s 1h -1h", apply: func(w *world, d string) { w.clockError.Store(int64(duration(d))) }},
+	{name: "stepback", args: "1s 4s 9s", apply: func(w *world, d string) { w.stepBackAfter = duration(d) }},
 	atCommit("diskfail"),  // the record is lost
 	atCommit("diskkept"),  // the commit fails, but the record is written
 	atCommit("diskhang"),  // the record is written, and the commit returns after the daemon's time limit

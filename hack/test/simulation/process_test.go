@@ -274,7 +274,7 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 	}
 	fault := w.commitFault.take(decision.Act != nil)
 	if fault != "" {
-		w.logf("FAULT %s hits a record of kind %s", fault, kind)
+		w.hit(fault, "a record of kind "+string(kind))
 	}
 	switch fault {
 	case "diskfail", "diskkept", "diskhang":

@@ -113,8 +113,7 @@ func (w *world) takeFault(class string) (f requestFault) {
 	if i := slices.IndexFunc(w.requestFaults, func(f requestFault) bool { return f.class == class }); i >= 0 {
 		f = w.requestFaults[i]
 		w.requestFaults = slices.Delete(w.requestFaults, i, i+1)
-		w.hindered = time.Now()
-		w.logf("FAULT %s hits a request of class %s", f.name, class)
+		w.hit(f.name, "a request of class "+class)
 	}
 	return f
 }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
@@ -89,6 +90,10 @@ func runSeeds(t *testing.T, from, to uint64) {
 // TestRegressions runs the shrunk scripts of bugs.
 func TestRegressions(t *testing.T) {
 	for name, text := range map[string]string{
+		"the log blocks":                                     "kraken 5s: hold blocklog",
+		"connections go silent":                              "binance 5s: hold silence",
+		"the clock is corrected during a restart":            "binance 5s: hold clock=1h crash=clean noqueries=20s wait=10s clock=0s",
+		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",
 		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
 		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
 	} {
@@ -98,6 +103,16 @@ func TestRegressions(t *testing.T) {
 				t.Errorf("%s\n%s", f, s.command())
 			}
 		})
+	}
+}
+
+func TestShrinkKeepsOnlyWhatFails(t *testing.T) {
+	s := must(parse("kraken 5s stop foreign cluster: hold wait=1s silence rise=20 wait=5s fall=700 release"))
+	got := shrink(s, func(less script) bool {
+		return less.has("foreign") && slices.Contains(less.events, event{"silence", ""}) && slices.Contains(less.events, event{"fall", "700"})
+	})
+	if want := "kraken 5s foreign: silence fall=700"; got.String() != want {
+		t.Errorf("expected %q, found %q", want, got)
 	}
 }
 

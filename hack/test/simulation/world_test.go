@@ -50,7 +50,11 @@ type world struct {
 	process     *process // nil between two
 	finished    bool     // no other process is started
 	commitFault commitFault
-	logBlocked  chan struct{} // nil, or closed to unblock the log
+	// stepBackAfter, if set, is how long after the next fault of a request or a commit the clock is set
+	// back an hour. The daemon is then likely to be waiting for something.
+	stepBackAfter time.Duration
+	lastStep      time.Time     // the time of that step
+	logBlocked    chan struct{} // nil, or closed to unblock the log
 	// halted and flattened are what the user has requested, and not released.
 	halted, flattened bool
 	quarantine        core.Quarantine // as of the last tick
@@ -151,6 +155,7 @@ func (w *world) finish() {
 
 	w.logf("ALL FAULTS END")
 	w.unblockLog()
+	w.await(time.Minute, func() bool { return time.Now().After(w.lastStep) })
 	w.clockError.Store(0)
 	w.firstSource, w.want = "ok", core.Long
 	w.cluster.killSwitch, w.cluster.allocation = "", "1000"
@@ -211,6 +216,16 @@ func (w *world) after(d time.Duration, f func()) {
 		defer w.mu.Unlock()
 		f()
 	})
+}
+
+// hit notes that a fault has hit a request or a commit.
+func (w *world) hit(fault, what string) {
+	w.logf("FAULT %s hits %s", fault, what)
+	w.hindered = time.Now()
+	if w.stepBackAfter > 0 {
+		time.AfterFunc(w.stepBackAfter, func() { w.clockError.Add(int64(-time.Hour)) })
+		w.lastStep, w.stepBackAfter = time.Now().Add(w.stepBackAfter), 0
+	}
 }
 
 // during reports whether a condition is in force.
