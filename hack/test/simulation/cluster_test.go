@@ -16,6 +16,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
 
+// fullAllocation covers the agent's capital. Any other allocation that a script sets is too small.
+const fullAllocation = "1000"
+
 // cluster is what the API server holds for one agent.
 type cluster struct {
 	lease    *coordinationv1.Lease
@@ -35,7 +38,7 @@ type cluster struct {
 }
 
 func newCluster() *cluster {
-	return &cluster{allocation: "1000", generation: 1, lease: &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
+	return &cluster{allocation: fullAllocation, generation: 1, lease: &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
 		OwnerReferences: []metav1.OwnerReference{{Kind: "TauDaemon", Name: "test"}}, ResourceVersion: "0",
 		Annotations: map[string]string{v1alpha1.AnnotationEpoch: "0", v1alpha1.AnnotationReleased: "0"},
 	}}}
@@ -121,7 +124,7 @@ func (a api) Watch(ctx context.Context) (watch.Interface, error) {
 		watcher := watch.NewRaceFreeFake()
 		watcher.Add(c.lease.DeepCopy())
 		context.AfterFunc(ctx, watcher.Stop)
-		context.AfterFunc(a.life, watcher.Stop)
+		context.AfterFunc(a.life, watcher.Stop) //nolint:contextcheck // a crash ends the watch too
 		c.watchers = append(c.watchers, watcher)
 		return watcher, nil
 	})

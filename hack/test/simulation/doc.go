@@ -9,7 +9,8 @@
 // After the last event, every run ends in the same way:
 //
 //  1. The faults that rule out a sell end, and the price falls through the stop. The agent must sell,
-//     although its log may still be blocked and its clock wrong.
+//     although its log may still be blocked and its clock wrong. If a command forbids buys, it must
+//     then stay flat.
 //  2. All faults end, and the user releases the agent. It must buy again, and place its exchange stop.
 //  3. The daemon is stopped. Its ledger must verify, replay, and agree with the exchange.
 //

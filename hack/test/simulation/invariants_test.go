@@ -135,9 +135,8 @@ func audit(dir string) (*core.State, error) {
 
 // note updates the times in the evidence.
 func (w *world) note(b books) {
-	now, c := time.Now(), w.cluster
-	flattens := w.flattened || c.commands.Flatten || c.killSwitch == v1alpha1.KillSwitchFlatten
-	if !flattens && !w.halted && !c.commands.ReduceOnly && c.commands.Halt == "" && c.killSwitch == "" {
+	now := time.Now()
+	if !w.buysForbidden() {
 		w.buysAllowed = now
 	}
 	if w.exitBlocked() {
@@ -148,11 +147,24 @@ func (w *world) note(b books) {
 	}
 	breached := w.price < scale(b.entry(), -stopBps-10) // the sources differ by 6 bps
 	switch held := b.coins - w.dust; {
-	case held <= w.maxDust() || !breached && !flattens:
+	case held <= w.maxDust() || !breached && !w.mustFlatten():
 		w.exitDue = time.Time{}
 	case w.exitDue.IsZero() || held != w.exitQty: // a thin book takes one order after another
 		w.exitDue, w.exitQty = now, held
 	}
+}
+
+// mustFlatten reports whether the user, the operator or the RiskPolicy demands an exit.
+func (w *world) mustFlatten() bool {
+	return w.flattened || w.cluster.commands.Flatten || w.cluster.killSwitch == v1alpha1.KillSwitchFlatten
+}
+
+// buysForbidden reports whether the user, the operator or the RiskPolicy forbids buys.
+func (w *world) buysForbidden() bool {
+	c := w.cluster
+	byOperator := c.commands.ReduceOnly || c.commands.Halt != ""
+	byPolicy := c.killSwitch != "" || c.allocation != fullAllocation
+	return w.mustFlatten() || w.halted || byOperator || byPolicy
 }
 
 // exitBlocked reports whether a fault rules out a sell. A blocked log, a silent connection and a

@@ -39,6 +39,8 @@ func (w *world) newServer() *http.Server {
 }
 
 // dial is the process's httpx.Dial.
+//
+//nolint:contextcheck // a connection lasts as long as its process
 func (p *process) dial(_ context.Context, _, address string) (net.Conn, error) {
 	w := p.world
 	w.mu.Lock()

@@ -62,7 +62,7 @@ func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []by
 		rw.WriteHeader(http.StatusBadGateway)
 		return
 	}
-	request := r.Clone(context.Background())
+	request := r.Clone(context.WithoutCancel(r.Context()))
 	request.Body = io.NopCloser(bytes.NewReader(body))
 	deliver := func(delay time.Duration) *httptest.ResponseRecorder {
 		w.inFlight++

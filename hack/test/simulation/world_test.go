@@ -142,7 +142,9 @@ func (w *world) finish() {
 	clear(w.until)
 	w.requestFaults, w.commitFault, w.depth, w.basis = nil, commitFault{}, fullDepth, 0
 	w.exchange.lag(0)
-	w.operate("none")
+	if w.cluster.commands.Halt != "" {
+		w.operate("none")
+	}
 	if w.halted {
 		w.request(command.Request{Release: true})
 	}
@@ -152,13 +154,19 @@ func (w *world) finish() {
 		w.price = min(w.price, scale(w.exchange.books().entry(), -stopBps-40)) // above a fixed exchange stop
 	}
 	w.await(time.Hour, func() bool { return !w.holding() }) // an invariant has the bound
+	if w.buysForbidden() {
+		w.logf("THE STRATEGY WANTS WHAT A COMMAND FORBIDS")
+		w.want = core.Long
+		w.pass(commandTime + 6*w.interval)
+	}
 
 	w.logf("ALL FAULTS END")
+	w.operate("none")
 	w.unblockLog()
 	w.await(time.Minute, func() bool { return time.Now().After(w.lastStep) })
 	w.clockError.Store(0)
 	w.firstSource, w.want = "ok", core.Long
-	w.cluster.killSwitch, w.cluster.allocation = "", "1000"
+	w.cluster.killSwitch, w.cluster.allocation = "", fullAllocation
 	w.cluster.generation++
 	w.request(command.Request{Release: true})
 	w.healed, w.ordersAtHealing = time.Now(), len(w.exchange.books().orders)
