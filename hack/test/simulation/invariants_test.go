@@ -22,6 +22,8 @@ const (
 	// exitTime is the time that an exit may take once nothing is in its way. It allows for a takeover
 	// of the Lease (35 s), the life of an earlier order, and the longest pause between tries (30 s).
 	exitTime = 90 * time.Second
+	// longestLife is how long a new process waits for an order whose expiry another clock has dated.
+	longestLife = time.Minute
 	// commandTime is the time that a command may take to stop buys: a poll, and a tick under way.
 	commandTime = 11 * time.Second
 )
@@ -71,6 +73,8 @@ type evidence struct {
 	exitQty fixed.Value
 	// blinded is when the daemon last had no way to see the price.
 	blinded time.Time
+	// stepped is set once the daemon's clock has been wrong.
+	stepped bool
 	// buysAllowed is the last time at which no command forbade buys.
 	buysAllowed time.Time
 	// healed is when the last fault ended, and the exchange had ordersAtHealing. It is zero before.
@@ -142,6 +146,7 @@ func (w *world) note(b books) {
 	if w.exitBlocked() {
 		w.hindered = now
 	}
+	w.stepped = w.stepped || w.clockError.Load() != 0
 	if w.during(noQuorum) || w.clockError.Load() != 0 {
 		w.blinded = now
 	}
@@ -257,6 +262,9 @@ func sellsInTime(w *world, _ books) error {
 	limit := exitTime + min(w.interval, 2*time.Minute)
 	if w.blinded.After(w.exitDue) {
 		limit = exitTime + w.interval
+	}
+	if w.stepped {
+		limit += longestLife
 	}
 	waited := min(time.Since(w.exitDue), time.Since(w.hindered))
 	return expect(waited <= limit, "expected a sell within %v, found %s still held at a price of %s", limit, w.exitQty, w.price)

@@ -176,12 +176,11 @@ func (w *world) resolve() {
 	orders := w.exchange.books().orders
 	if i := slices.IndexFunc(orders, func(o order) bool { return o.id == r.ID }); i >= 0 {
 		o := &orders[i]
-		if o.open {
+		if o.open || o.total.BaseFee > 0 { // a resolution has no way to state a fee in coins
 			return
 		}
 		if o.total.Qty > 0 {
-			r.Total = o.total
-			r.Total.Price = o.price()
+			r.Total = core.Fill{Qty: o.total.Qty, Price: o.price(), Fee: o.total.Fee + o.total.OtherFee}
 		}
 	}
 	w.request(command.Request{Resolve: r})

@@ -63,6 +63,7 @@ oracle:
 strategy: {http: {url: "https://strategy.example"}}
 risk: {stopLossBps: 300, stopCheckInterval: 10s, cooldownTicks: 0, maxDrawdownBps: 9000, exitFloorBps: 5000}
 quarantine: {clearTicks: 2}
+lease: {duration: 29.9s} # so that no heartbeat is due at the instant of a tick
 `
 
 func (s *script) has(trait string) bool { return slices.Contains(s.traits, trait) }

@@ -22,7 +22,7 @@ var (
 )
 
 // The fixed seeds are those below these numbers.
-const shortSeeds, longSeeds = 20, 300
+const shortSeeds, longSeeds = 20, 400
 
 // takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket
 // stops virtual time.

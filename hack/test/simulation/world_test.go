@@ -139,7 +139,11 @@ func (w *world) apply(e event) {
 func (w *world) finish() {
 	w.logf("THE EXCHANGE IS WELL, AND THE PRICE FALLS")
 	w.disturbed = true
-	clear(w.until)
+	for c := range w.until {
+		if w.during(c) {
+			w.until[c] = time.Now()
+		}
+	}
 	w.requestFaults, w.commitFault, w.depth, w.basis = nil, commitFault{}, fullDepth, 0
 	w.exchange.lag(0)
 	if w.cluster.commands.Halt != "" {
