@@ -61,6 +61,10 @@ type evidence struct {
 	answered core.Want
 	// submitted holds the IDs of all orders that were sent.
 	submitted []string
+	// fallbackID is that of the last fallback exit in the ledger.
+	fallbackID string
+	// unsettled is set while the ledger awaits the status of its last order.
+	unsettled bool
 	// dust is what the account held before the last buy.
 	dust fixed.Value
 	// halts are those that the daemon has exited with, reported or recorded.
@@ -208,11 +212,11 @@ func hasOneOpenOrder(_ *world, b books) error {
 	return expect(len(b.open()) <= 1, "expected one open order, found %+v", b.open())
 }
 
-// usesANewID allows one exception: a fallback exit that never arrived keeps its ID for the next
+// usesANewID allows one exception: a fallback exit that the exchange never accepted keeps its ID for the next
 // failure of the ledger.
 func usesANewID(w *world, s *submission) error {
 	arrived := slices.ContainsFunc(w.exchange.books().orders, func(o order) bool { return o.id == s.id })
-	fallback := s.side == core.Sell && !s.stop && w.during(diskBroken) && !arrived
+	fallback := s.id == w.fallbackID && !arrived
 	return expect(s.side == "" || fallback || !slices.Contains(w.submitted, s.id), "expected a new ID, found %s again", s.id)
 }
 
@@ -290,7 +294,7 @@ func (w *world) boughtAgain() bool {
 
 // tradesAgain reports whether the agent has bought since the faults ended, and has nothing more to do.
 func (w *world) tradesAgain() bool {
-	if !w.boughtAgain() || !w.holding() || w.process == nil || w.inFlight > 0 {
+	if !w.boughtAgain() || !w.holding() || w.unsettled || w.process == nil {
 		return false
 	}
 	open := w.exchange.books().open()

@@ -311,19 +311,28 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 			w.halts = append(w.halts, &loop.HaltError{Reason: "Unrecorded", Err: errors.New(c.Halt)})
 		}
 	}
+	w.unsettled = w.unsettled || decision.Act != nil
 	p, onPaper := w.exchange.(*paper)
 	if act := decision.Act; onPaper && act != nil {
 		s := submission{id, act.Side, act.Trigger > 0}
 		w.judgeSubmission(&s)
 		p.kept.orders = append(p.kept.orders, order{submission: s, open: true, qty: act.Qty})
 	}
-	if onPaper && kind == ledger.KindOutcome {
-		var out core.Outcome
-		check(json.Unmarshal(body, &out))
+	if kind != ledger.KindOutcome {
+		return
+	}
+	var out core.Outcome
+	check(json.Unmarshal(body, &out))
+	rests := out.Stop && out.Result == core.Pending
+	w.unsettled = !out.Result.Final() && !rests
+	if out.Fallback != nil {
+		w.fallbackID = out.Fallback.ID
+	}
+	if onPaper {
 		p.book(&out)
-		if w.has("flaky") {
-			w.hindered = time.Now()
-		}
+	}
+	if w.has("flaky") {
+		w.hindered = time.Now()
 	}
 }
 
