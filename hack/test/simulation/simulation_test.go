@@ -1,0 +1,130 @@
+//go:debug x509usefallbackroots=1
+
+package simulation
+
+import (
+	"crypto/x509"
+	"flag"
+	"fmt"
+	"net"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+var (
+	seedsFlag  = flag.String("seeds", "", "run the seeds `FROM-TO`, without TO, in place of the fixed ones")
+	scriptFlag = flag.String("script", "", "run this `script` with a trace")
+)
+
+// The fixed seeds are those below these numbers.
+const shortSeeds, longSeeds = 20, 400
+
+// takenAddress is where the daemon tries to listen. It must fail, because waiting on a real socket
+// stops virtual time.
+var takenAddress string
+
+func TestMain(m *testing.M) {
+	taken := must(net.Listen("tcp", "127.0.0.1:0"))
+	defer taken.Close()
+	takenAddress = taken.Addr().String()
+	roots := x509.NewCertPool()
+	roots.AddCert(certificate.Leaf)
+	x509.SetFallbackRoots(roots)
+	check(os.Setenv("NO_PROXY", "*"))
+	runtime.GOMAXPROCS(1)     // goroutines then run in nearly the same order each time
+	debug.SetGCPercent(1000)  // the heap is small
+	debug.SetTraceback("all") // for the watchdog
+	m.Run()
+}
+
+func TestSimulation(t *testing.T) {
+	from, to := uint64(0), uint64(shortSeeds)
+	if *seedsFlag != "" {
+		if _, err := fmt.Sscanf(*seedsFlag, "%d-%d", &from, &to); err != nil {
+			t.Fatalf("-seeds: expected FROM-TO, found %q", *seedsFlag)
+		}
+	}
+	runSeeds(t, from, to)
+}
+
+func TestSimulationWithMoreSeeds(t *testing.T) {
+	tier.Long(t)
+	if *seedsFlag != "" {
+		t.Skip("-seeds replaces the fixed seeds")
+	}
+	runSeeds(t, shortSeeds, longSeeds)
+}
+
+// runSeeds reports every seed that fails, and shrinks the first for each invariant and venue.
+func runSeeds(t *testing.T, from, to uint64) {
+	shrunk, orders := map[string]bool{}, 0
+	for seed := from; seed < to; seed++ {
+		s := draw(seed)
+		r := run(t, s, nil)
+		orders += len(r.orders)
+		found := r.failure
+		if found == nil {
+			continue
+		}
+		if key := found.invariant + s.venue; !shrunk[key] {
+			shrunk[key] = true
+			s = shrink(s, func(less script) bool {
+				f := run(t, less, nil).failure
+				if f == nil || f.invariant != found.invariant {
+					return false
+				}
+				found = f
+				return true
+			})
+		}
+		t.Errorf("seed %d: %s\n%s", seed, found, s.command())
+	}
+	t.Logf("%d seeds, %d orders", to-from, orders)
+}
+
+// TestRegressions runs the shrunk scripts of bugs.
+func TestRegressions(t *testing.T) {
+	for name, text := range map[string]string{
+		"the log blocks":                                     "kraken 5s: hold blocklog",
+		"connections go silent":                              "binance 5s: hold silence",
+		"the clock is corrected during a restart":            "binance 5s: hold clock=1h crash=clean noqueries=20s wait=10s clock=0s",
+		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",
+		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
+		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := must(parse(text))
+			if f := run(t, s, nil).failure; f != nil {
+				t.Errorf("%s\n%s", f, s.command())
+			}
+		})
+	}
+}
+
+func TestShrinkKeepsOnlyWhatFails(t *testing.T) {
+	s := must(parse("kraken 5s stop foreign cluster: hold wait=1s silence rise=20 wait=5s fall=700 release"))
+	got := shrink(s, func(less script) bool {
+		return less.has("foreign") && slices.Contains(less.events, event{"silence", ""}) && slices.Contains(less.events, event{"fall", "700"})
+	})
+	if want := "kraken 5s foreign: silence fall=700"; got.String() != want {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
+
+func TestScript(t *testing.T) {
+	if *scriptFlag == "" {
+		t.Skip("needs -script")
+	}
+	s, err := parse(*scriptFlag)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f := run(t, s, os.Stdout).failure; f != nil {
+		t.Error(f)
+	}
+}
