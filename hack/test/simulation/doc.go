@@ -27,8 +27,7 @@
 // The exchanges are krakentest and binancetest. The paper venue has no books outside the daemon, so
 // it is judged by the fills in the ledger. There is no Uniswap, Tau binary or operator, and the
 // daemon's HTTP server never gets its port. A crash loses no write that was not synced: see
-// hack/test/integration/crash for that. The user never resolves an order whose fee was taken in
-// coins, because no resolution can state that truthfully.
+// hack/test/integration/crash for that.
 //
 // A script does not fix the jitter of a source's retries, nor the order of things that are due at
 // the same instant. Those change the order IDs, from which a flaky paper venue draws its faults. So a

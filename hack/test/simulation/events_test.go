@@ -37,14 +37,14 @@ var kinds = []kind{
 	// The market. Moves are in basis points.
 	{name: "rise", args: "20 150 250", weight: 1, harmless: true, apply: func(w *world, bps string) { w.move(number(bps)) }},
 	{name: "fall", args: "100 350 350 700", weight: 2, apply: func(w *world, bps string) { w.move(-number(bps)) }},
-	{name: "wick", live: true, apply: func(w *world, _ string) { w.wick() }},
+	{name: "wick", args: "500 8700", live: true, apply: func(w *world, bps string) { w.wick(number(bps)) }},
 	{name: "depth", args: "5 0.03 0.099", live: true, apply: func(w *world, qty string) { w.depth = fixed.MustParse(qty) }},
 	{name: "basis", args: "0 30 -30 -120 -450", live: true, apply: func(w *world, bps string) { w.basis = number(bps) }},
 	{name: "want", args: "long flat", apply: func(w *world, want string) { w.want = core.Want(want) }},
 
 	// The price sources and the strategy. Source a alone never ends the quorum.
 	{name: "source", args: "ok down hung frozen wrong garbage", harmless: true, apply: func(w *world, how string) { w.firstSource = how }},
-	lasting(noQuorum, kind{args: "3s 20s 90s"}),
+	lasting(noQuorum, kind{args: "3s 20s 20s 90s", harmless: true}), // until maxAgeHeld: see world.note
 	lasting(noStrategy, kind{args: "20s 90s", harmless: true}),
 
 	// The exchange, and the way to it.
@@ -73,7 +73,7 @@ var kinds = []kind{
 	atCommit("diskhang"),  // the record is written, and the commit returns after the daemon's time limit
 	atCommit("diebefore"), // in the middle of the write
 	atCommit("dieafter"),
-	lasting(diskFull, kind{args: "20s"}),
+	lasting(diskFull, kind{args: "20s", harmless: true}),
 	lasting(diskSlow, kind{args: "20s"}),
 	{name: "crash", args: "clean torn", apply: func(w *world, how string) { w.crash(how == "torn") }},
 	{name: "restart", apply: func(w *world, _ string) { w.stop() }},
@@ -105,9 +105,9 @@ var kinds = []kind{
 }
 
 var edits = map[string]string{
-	"nostop":      "risk: {exchangeStop: null}",
-	"stop50":      "risk: {exchangeStop: {offsetBps: 50}}",
-	"stop100":     "risk: {exchangeStop: {offsetBps: 100}}",
+	"nostop":      "risk: {exchangeStop: false}",
+	"stop50":      "risk: {exchangeStop: true, emergencySlippageBps: 100}",
+	"stop100":     "risk: {exchangeStop: true, emergencySlippageBps: 200}",
 	"capital700":  "economics: {capital: '700'}",
 	"capital1000": "economics: {capital: '1000'}",
 }
@@ -121,7 +121,7 @@ const (
 	outage     condition = "outage"     // the exchange refuses connections, and resets those it has
 	noQueries  condition = "noqueries"  // the exchange fails every query of orders
 	closed     condition = "closed"     // the market takes only cancels
-	limitOnly  condition = "limitonly"  // Kraken takes no stop-market orders
+	limitOnly  condition = "limitonly"  // Kraken takes only limit orders
 	diskFull   condition = "diskfull"   // free space is below the threshold to stop
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
 	diskBroken condition = "diskbroken" // every commit fails; follows diskfail, diskkept and diskhang

@@ -22,6 +22,10 @@ const (
 	// exitTime is the time that an exit may take once nothing is in its way. It allows for a takeover
 	// of the Lease (35 s), the life of an earlier order, and the longest pause between tries (30 s).
 	exitTime = 90 * time.Second
+	// checkInterval is the stopCheckInterval of baseSpec.
+	checkInterval = 10 * time.Second
+	// maxAgeHeld is five times the maxAge of baseSpec.
+	maxAgeHeld = 50 * time.Second
 	// longestLife is how long a new process waits for an order whose expiry another clock has dated.
 	longestLife = time.Minute
 	// commandTime is the time that a command may take to stop buys: a poll, and a tick under way.
@@ -47,6 +51,7 @@ var invariants = []invariant{
 	{name: "sends nothing without the Lease", submit: holdsTheLease},
 	{name: "buys only when it may", submit: mayBuy},
 	{name: "keeps its position when nothing is wrong", submit: hasAReasonToSell},
+	{name: "never sells into a wick", always: sellsAboveTheFloor},
 	{name: "sells in time", always: sellsInTime},
 	{name: "needs the user only for a cause", always: needsNoUser},
 	{name: "trades again after the faults", always: recovers},
@@ -77,6 +82,8 @@ type evidence struct {
 	exitQty fixed.Value
 	// blinded is when the daemon last had no way to see the price.
 	blinded time.Time
+	// quorumSeen is the last time by which a stop check must have found a quorum.
+	quorumSeen time.Time
 	// stepped is set once the daemon's clock has been wrong.
 	stepped bool
 	// buysAllowed is the last time at which no command forbade buys.
@@ -151,9 +158,13 @@ func (w *world) note(b books) {
 		w.hindered = now
 	}
 	w.stepped = w.stepped || w.clockError.Load() != 0
-	if w.during(noQuorum) || w.clockError.Load() != 0 {
+	if w.during(noQuorum) && w.venue == "paper" || w.clockError.Load() != 0 { // an exchange's bid stands in for the sources
 		w.blinded = now
 	}
+	if !w.during(noQuorum) && now.Sub(w.until[noQuorum]) > checkInterval {
+		w.quorumSeen = now
+	}
+	w.disturbed = w.disturbed || now.Sub(w.quorumSeen) > maxAgeHeld-2*checkInterval
 	breached := w.price < scale(b.entry(), -stopBps-10) // the sources differ by 6 bps
 	switch held := b.coins - w.dust; {
 	case held <= w.maxDust() || !breached && !w.mustFlatten():
@@ -257,15 +268,23 @@ func hasAReasonToSell(w *world, s *submission) error {
 	return expect(excused || s.side != core.Sell || s.stop, "expected no sell, found %s", s.id)
 }
 
+// sellsAboveTheFloor allows the 15 % that a sell may be below the lowest price of any market.
+func sellsAboveTheFloor(_ *world, b books) error {
+	for _, o := range b.orders {
+		if o.side == core.Sell && o.total.Qty > 0 && o.price() < scale(lowestPrice, -1500) {
+			return fmt.Errorf("expected no sell below the floor, found %s at %s", o.id, o.price())
+		}
+	}
+	return nil
+}
+
 func sellsInTime(w *world, _ books) error {
 	if w.exitDue.IsZero() {
 		return nil
 	}
-	// Between ticks, a source that has failed rests for up to two minutes. Without a quorum, only a
-	// tick begins an exit.
-	limit := exitTime + min(w.interval, 2*time.Minute)
+	limit := exitTime
 	if w.blinded.After(w.exitDue) {
-		limit = exitTime + w.interval
+		limit += maxAgeHeld
 	}
 	if w.stepped {
 		limit += longestLife

@@ -14,7 +14,7 @@ import (
 const (
 	cent      = fixed.One / 100
 	fullDepth = 5 * fixed.One
-	// Within these prices, the capital pays for a buy, and the exit's floor is never in the way.
+	// Within these prices, the capital pays for a buy.
 	lowestPrice, highestPrice = 1400 * fixed.One, 2600 * fixed.One
 )
 
@@ -41,9 +41,9 @@ func (w *world) status() string {
 	return "online"
 }
 
-// wick drops the exchange's price by 5 % for an instant, which no source sees.
-func (w *world) wick() {
-	w.exchange.quote(scale(w.price, -500), w.depth, w.status())
+// wick drops the exchange's price for an instant, which no source sees.
+func (w *world) wick(bps int64) {
+	w.exchange.quote(scale(w.price, -bps), w.depth, w.status())
 	w.quote()
 }
 

@@ -176,11 +176,11 @@ func (w *world) resolve() {
 	orders := w.exchange.books().orders
 	if i := slices.IndexFunc(orders, func(o order) bool { return o.id == r.ID }); i >= 0 {
 		o := &orders[i]
-		if o.open || o.total.BaseFee > 0 { // a resolution has no way to state a fee in coins
+		if o.open {
 			return
 		}
 		if o.total.Qty > 0 {
-			r.Total = core.Fill{Qty: o.total.Qty, Price: o.price(), Fee: o.total.Fee + o.total.OtherFee}
+			r.Total = core.Fill{Qty: o.total.Qty, Price: o.price(), Fee: o.total.Fee + o.total.OtherFee, BaseFee: o.total.BaseFee}
 		}
 	}
 	w.request(command.Request{Resolve: r})

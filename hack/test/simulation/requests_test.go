@@ -97,7 +97,7 @@ func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []by
 	case "slow":
 		delay = 3 * time.Second
 	case "race": // the stop fills just before its cancel arrives
-		w.wick()
+		w.wick(350)
 	case "die":
 		w.crash(false)
 	}

@@ -37,7 +37,7 @@ type trait struct {
 }
 
 var traits = []trait{
-	{name: "stop", percent: 65, spec: "risk: {exchangeStop: {}}"},
+	{name: "stop", percent: 65, spec: "risk: {exchangeStop: true}"},
 	{name: "trailing", percent: 50, spec: "risk: {stopLossBps: null, trailingStopBps: 300}"},
 	{name: "signal", percent: 10, spec: "strategy: null\n" + configtest.Eager},
 	{name: "cluster", percent: 50},                           // in a pod, with a Lease and a RiskPolicy
@@ -61,7 +61,7 @@ oracle:
   - {name: b, http: {url: "https://b.example", price: $.price, time: $.time}}
   - {name: c, http: {url: "https://c.example", price: $.price}}
 strategy: {http: {url: "https://strategy.example"}}
-risk: {stopLossBps: 300, stopCheckInterval: 10s, cooldownTicks: 0, maxDrawdownBps: 9000, exitFloorBps: 5000}
+risk: {stopLossBps: 300, stopCheckInterval: 10s, cooldownTicks: 0, maxDrawdownBps: 9000}
 quarantine: {clearTicks: 2}
 lease: {duration: 29.9s} # so that no heartbeat is due at the instant of a tick
 `

@@ -91,7 +91,7 @@ func run(t *testing.T, s script, trace io.Writer) (r result) {
 			price: 2000 * fixed.One, depth: fullDepth, want: core.Long, manifest: s.spec(), listener: newListener(),
 		}
 		w.exchange, w.cluster = newExchange(w), newCluster()
-		w.buysAllowed = w.begun
+		w.buysAllowed, w.quorumSeen = w.begun, w.begun
 		if s.has("cluster") {
 			w.podUID = "pod"
 		}
