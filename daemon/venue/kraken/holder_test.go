@@ -37,7 +37,7 @@ func newHolder(t *testing.T, change func(*krakentest.Options)) *holder {
 		h.foreign = o.Foreign
 	})
 	h.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n" +
-		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: {}}\n"
+		"risk: {trailingStopBps: 300, stopCheckInterval: 1s, exchangeStop: true}\n"
 	h.Strategy, h.PodUID, h.Wait = h, "first", func() {}
 	h.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		return h.quote(h.price, h.depth, ms)
@@ -89,7 +89,7 @@ func lowestTier(o *krakentest.Options) { o.Calls, o.CallsPerSecond = 15, 0.33 }
 func ownAccount(o *krakentest.Options) { o.Foreign = 0 }
 
 func TestFilledStopIsNoAnomaly(t *testing.T) {
-	wick := func(h *holder) { h.quote(val("1900"), h.depth, 0) }
+	wick := func(h *holder) { h.quote(val("1915"), h.depth, 0) }
 	for name, event := range map[string]func(*holder){
 		"a wick":         wick,
 		"a gap":          func(h *holder) { h.move(-500) },
@@ -118,7 +118,6 @@ func TestFilledStopIsNoAnomaly(t *testing.T) {
 	}
 }
 
-// A rate-limit error quarantines the agent, which then sells its position.
 func TestHoldingStaysWithinTheLowestRateLimit(t *testing.T) {
 	replaced := func(f krakentest.Fault) func(*holder) {
 		return func(h *holder) { h.server.Fail(f); h.move(150) }
@@ -212,8 +211,8 @@ func TestExchangeStopDoesNotWidenTheSlippageOfAnExit(t *testing.T) {
 			h.run(5)
 			cause(h)
 			orders, want := h.server.Orders(), h.price/1000*995
-			if sell := orders[len(orders)-1]; !h.Flat() || sell.Limit != want {
-				t.Errorf("expected a sell with a limit of %s, found %+v", want, sell)
+			if sell := orders[len(orders)-1]; !h.Flat() || sell.Limit > want || sell.Limit < want-fixed.One { // the venue's bid is a little below the price
+				t.Errorf("expected a sell with a limit of about %s, found %+v", want, sell)
 			}
 			h.CheckReplay()
 		})

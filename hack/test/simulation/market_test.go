@@ -51,7 +51,7 @@ func (w *world) wick(bps int64) {
 func (w *world) serveSource(rw http.ResponseWriter, r *http.Request) {
 	n := int64(r.Host[0] - 'a')
 	w.sleep(time.Duration(11+6*n) * time.Millisecond)
-	price, published, state := scale(w.price, 3*n-3), time.Now(), "ok"
+	price, published, state := scale(w.price, (3+w.apart)*(n-1)), time.Now(), "ok"
 	if n == 0 {
 		state = w.firstSource
 	} else if w.during(noQuorum) {

@@ -40,6 +40,7 @@ var traits = []trait{
 	{name: "stop", percent: 65, spec: "risk: {exchangeStop: true}"},
 	{name: "trailing", percent: 50, spec: "risk: {stopLossBps: null, trailingStopBps: 300}"},
 	{name: "signal", percent: 10, spec: "strategy: null\n" + configtest.Eager},
+	{name: "allin", spec: "economics: {capital: '202'}\nrisk: {maxDailyLossBps: 200}"}, // never drawn: see TestMarks
 	{name: "cluster", percent: 50},                           // in a pod, with a Lease and a RiskPolicy
 	{name: "foreign", percent: 60, venues: "kraken binance"}, // the account has coins of its owner
 	{name: "lowtier", percent: 30, venues: "kraken"},         // the lowest rate limit
@@ -89,7 +90,7 @@ func draw(seed uint64) script {
 		events:   []event{{name: "hold"}},
 	}
 	for _, t := range traits {
-		if r.IntN(100) < t.percent && (t.venues == "" || strings.Contains(t.venues, s.venue)) {
+		if t.percent > 0 && r.IntN(100) < t.percent && (t.venues == "" || strings.Contains(t.venues, s.venue)) {
 			s.traits = append(s.traits, t.name)
 		}
 	}

@@ -36,6 +36,7 @@ type world struct {
 
 	price, depth fixed.Value
 	basis        int64 // the exchange's price over the sources', in basis points
+	apart        int64 // how far sources a and c are from b, beyond their usual 3 basis points
 	firstSource  string
 	want         core.Want
 
@@ -74,7 +75,12 @@ type result struct {
 }
 
 // run runs a script.
-func run(t *testing.T, s script, trace io.Writer) (r result) {
+func run(t *testing.T, s script, trace io.Writer) result {
+	return runWith(t, s, trace, (*world).finish)
+}
+
+// runWith runs a script's events, and then ending.
+func runWith(t *testing.T, s script, trace io.Writer, ending func(*world)) (r result) {
 	watchdog := time.AfterFunc(time.Minute, func() { panic("virtual time stands still: " + s.command()) })
 	defer watchdog.Stop()
 	dir := must(os.MkdirTemp("", "simulation"))
@@ -95,13 +101,13 @@ func run(t *testing.T, s script, trace io.Writer) (r result) {
 		if s.has("cluster") {
 			w.podUID = "pod"
 		}
-		r = w.play()
+		r = w.play(ending)
 	})
 	return r
 }
 
 // play starts the servers and the daemon, applies the script, and stops them.
-func (w *world) play() result {
+func (w *world) play(ending func(*world)) result {
 	var running sync.WaitGroup
 	server := w.newServer()
 	running.Go(func() { _ = server.ServeTLS(w.listener, "", "") }) // it ends with Close
@@ -112,7 +118,7 @@ func (w *world) play() result {
 	for _, e := range w.events {
 		w.apply(e)
 	}
-	w.finish()
+	ending(w)
 	w.finished = true
 	w.crash(false)
 	r := result{w.failure, w.exchange.books().orders}

@@ -1,0 +1,91 @@
+package simulation
+
+import (
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// slide calls step with -20 basis points each second, for 100 s.
+func (w *world) slide(step func(bps int64)) {
+	for range 100 {
+		step(-20)
+		w.pass(time.Second)
+	}
+}
+
+func (w *world) moveVenue(bps int64) { w.basis += bps }
+
+// kill ends the daemon for good.
+func (w *world) kill() {
+	w.finished = true
+	w.crash(false)
+}
+
+func deepWick(w *world) {
+	w.basis = -8700
+	w.pass(13 * time.Second)
+	w.basis = 0
+	w.pass(time.Minute)
+}
+
+// TestMarks puts all capital into a position, with a daily limit of 2 % and hourly ticks. No trouble may
+// then cost more than the maxLossPerDay that the daemon states.
+func TestMarks(t *testing.T) {
+	for _, c := range []struct {
+		name, traits string
+		trouble      func(*world)
+		kept         bool
+	}{
+		{name: "the market slides", trouble: func(w *world) { w.slide(w.move) }},
+		{name: "it slides with the sources 0.6 % apart", trouble: func(w *world) {
+			w.apart = 57
+			w.slide(w.move)
+		}},
+		{name: "it slides and one reading fails", trouble: func(w *world) {
+			w.until[noQuorum] = time.Now().Add(12 * time.Second)
+			w.slide(w.move)
+		}},
+		{name: "it slides and no source responds", trouble: func(w *world) {
+			w.firstSource, w.until[noQuorum] = "down", time.Now().Add(time.Hour)
+			w.slide(w.move)
+		}},
+		// At the full speed, the bid can pass from above the stop to below the floor between two readings.
+		{name: "only the venue slides", trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) }},
+		{name: "only the venue slides, with an exchange stop", traits: "stop", trouble: func(w *world) { w.slide(w.moveVenue) }},
+		{name: "the venue has a wick of 87 %", trouble: deepWick, kept: true},
+		{name: "the wick meets an exchange stop", traits: "stop", trouble: deepWick},
+		{name: "it slides and the daemon is dead", traits: "stop", trouble: func(w *world) {
+			w.kill()
+			w.slide(w.move)
+		}},
+		{name: "the market takes only cancels at a flatten, and then the daemon dies", traits: "stop cluster", trouble: func(w *world) {
+			w.until[closed] = time.Now().Add(30 * time.Second)
+			w.operate("flatten")
+			w.pass(25 * time.Second)
+			w.kill()
+			w.pass(10 * time.Second)
+			w.slide(w.move)
+		}},
+	} {
+		for _, venue := range []string{"kraken", "binance"} {
+			t.Run(c.name+" on "+venue, func(t *testing.T) {
+				const capital = 202 * fixed.One
+				var loss, bound fixed.Value
+				var kept bool
+				r := runWith(t, must(parse(venue+" 1h allin "+c.traits+": hold")), nil, func(w *world) {
+					w.disturbed, bound = true, w.process.config.Params.LossTerms().PerDay(capital)
+					w.pass(time.Second)
+					c.trouble(w)
+					b := w.exchange.books()
+					loss, kept = -b.cash-must(b.coins.Mul(scale(w.price, w.basis), fixed.Floor)), w.holding()
+				})
+				t.Logf("of 1,000: lost %d, with a bound of %d", loss*1000/capital, bound*1000/capital)
+				if r.failure != nil || loss > bound || kept != c.kept {
+					t.Errorf("expected a loss of at most %s and kept=%t, found %s, kept=%t and %v", bound, c.kept, loss, kept, r.failure)
+				}
+			})
+		}
+	}
+}
