@@ -3,10 +3,11 @@ package prove
 // conditions are what may happen to a tick, apart from the market.
 type conditions struct {
 	event       uint8 // noAnomaly, autoAnomaly or manualAnomaly: what the shell found
-	risk        uint8 // riskFine, drawdown, excess or stop
+	risk        uint8 // riskFine, drawdown, excess, stop, ownStop or ownTarget
 	balance     uint8 // balanceWhole, balanceHalf, balanceEmpty or balanceUnknown
 	lease       uint8 // leaseHeld, leaseThin or leaseLost
 	verdict     uint8 // verdictGiven, verdictMissing or enginesDisagree
+	hindrance   uint8 // unhindered, warning, marketClosed or sellsRejected
 	flatten     bool
 	released    bool // the current quarantine is released
 	noFunds     bool // the account cannot pay for a buy
@@ -25,14 +26,24 @@ const (
 const (
 	riskFine = iota
 	drawdown
-	excess // a part of the position is above its limit, as after a change of the settings
-	stop   // the price hits a stop of the position
+	excess    // a part of the position is above its limit, as after a change of the settings
+	stop      // the price hits a stop of the position
+	ownStop   // the price hits the strategy's own stop
+	ownTarget // the price reaches the strategy's own target
+	riskKinds
+)
+const (
+	unhindered    = iota
+	warning       // a fault that only blocks a buy
+	marketClosed  // the venue takes no buy
+	sellsRejected // it takes no sell either
+	hindranceKinds
 )
 const (
 	balanceWhole   = iota
 	balanceHalf    // one unit less than the position
 	balanceEmpty   // nothing remains
-	balanceUnknown // the venue did not respond, and balanceTimeout has not passed
+	balanceUnknown // the venue did not respond
 )
 const (
 	leaseHeld = iota
@@ -54,12 +65,13 @@ type market struct {
 	signal                        uint8
 }
 
-// The values of market.fresh: no source responds, one fewer than the quorum responds, or enough
-// respond.
+// The values of market.fresh: no source responds, one fewer than the quorum responds and the last
+// quorum has expired, enough respond, or none responds and the last quorum is still valid.
 const (
 	noSource = iota
 	belowQuorum
 	fresh
+	carried
 )
 
 // The values of market.signal.
@@ -75,14 +87,25 @@ const (
 	pushesFlat            // a new pushed proposal to hold none
 	pushesOld             // a pushed proposal to hold a position, with a duplicate ID
 	signalUnlock          // the unlock tick after a sale, which asks no strategy
+	signalBeyond          // hold a position, with a stop that the price has reached already
+	signalNewLong         // hold a position, and the last response was keep
+	signalPaused          // no response, and the last one was keep
 	signalKinds
 )
+
+// followsKeep reports whether the strategy's last response was keep.
+func (m market) followsKeep() bool { return m.signal == signalNewLong || m.signal == signalPaused }
+
+// needsNoStop reports whether the signal differs from others only if no stop is remembered.
+func (m market) needsNoStop() bool {
+	return m.signal == noStrategy || m.signal == signalLong || m.signal == signalBeyond || m.followsKeep()
+}
 
 // asSignal returns the market with the bits that the specs receive: those of the built-in signal,
 // or those that core derives from a strategy's target.
 func (m market) asSignal() market {
 	switch m.signal {
-	case signalLong, pushesLong:
+	case signalLong, signalNewLong, pushesLong:
 		m.below, m.up, m.vol = true, true, true
 	case signalFlat, signalTooLong, pushesFlat:
 		m.above = true
@@ -117,10 +140,11 @@ func tickMove(o conditions, m market) move {
 		}
 	}
 	put(o.event, 2)
-	put(o.risk, 2)
+	put(o.risk, 3)
 	put(o.balance, 2)
 	put(o.lease, 2)
 	put(o.verdict, 2)
+	put(o.hindrance, 2)
 	flag(o.flatten)
 	flag(o.released)
 	flag(o.noFunds)
@@ -137,7 +161,7 @@ func tickMove(o conditions, m market) move {
 }
 
 // moveBits is the number of bits of a tick's move.
-const moveBits = kindBits + 10 + 5 + 2 + 5 + 4
+const moveBits = kindBits + 13 + 5 + 2 + 5 + 4
 
 func (m move) tick() (o conditions, k market) {
 	at := kindBits
@@ -147,7 +171,7 @@ func (m move) tick() (o conditions, k market) {
 		return v
 	}
 	flag := func() bool { return get(1) == 1 }
-	o = conditions{event: get(2), risk: get(2), balance: get(2), lease: get(2), verdict: get(2)}
+	o = conditions{event: get(2), risk: get(3), balance: get(2), lease: get(2), verdict: get(2), hindrance: get(2)}
 	o.flatten, o.released, o.noFunds, o.reconciling, o.lapsed = flag(), flag(), flag(), flag(), flag()
 	k.fresh = get(2)
 	k.below, k.above, k.up, k.vol, k.profit, k.signal = flag(), flag(), flag(), flag(), flag(), get(4)
@@ -156,16 +180,17 @@ func (m move) tick() (o conditions, k market) {
 
 // canExit reports whether an exit must be possible: the Lease is held, the position is in the
 // account, and startup reconciliation is complete. A Lease that is about to expire does not count
-// as held if there is an exchange stop to cancel, unless flatten is ordered.
+// as held if there is an exchange stop to cancel, unless flatten is ordered. An exchange stop is also
+// kept while the venue rejects sells.
 func (o conditions) canExit(cancellable bool) bool {
-	kept := cancellable && o.lease == leaseThin && !o.flatten
+	kept := cancellable && (o.lease == leaseThin && !o.flatten || o.hindrance == sellsRejected)
 	return o.lease != leaseLost && !kept && (o.balance == balanceWhole || o.balance == balanceUnknown) && !o.reconciling
 }
 
 // calm reports whether nothing happens that is an anomaly by itself.
 func (o conditions) calm(m market) bool {
 	return o.event == noAnomaly && o.risk == riskFine && (o.balance == balanceWhole || o.balance == balanceUnknown) &&
-		o.lease == leaseHeld && o.verdict == verdictGiven && m.fresh == fresh && !o.reconciling
+		o.lease == leaseHeld && o.verdict == verdictGiven && m.fresh == fresh && !o.reconciling && o.hindrance != sellsRejected
 }
 
 // allConditions returns all conditions, the simplest ones first. So a trace uses the simplest ones.
@@ -173,7 +198,7 @@ func allConditions() (list []conditions) {
 	for verdict := range uint8(3) {
 		for lease := range uint8(3) {
 			for balance := range uint8(4) {
-				for risk := range uint8(4) {
+				for risk := range uint8(riskKinds) {
 					for event := range uint8(3) {
 						for flags := range 32 {
 							list = append(list, conditions{
@@ -187,11 +212,18 @@ func allConditions() (list []conditions) {
 			}
 		}
 	}
+	plain := list
+	for hindrance := uint8(warning); hindrance < hindranceKinds; hindrance++ {
+		for _, o := range plain {
+			o.hindrance = hindrance
+			list = append(list, o)
+		}
+	}
 	return list
 }
 
 // allMarkets are all markets, for each freshness. Those of the built-in signal come first.
-var allMarkets = func() (all [fresh + 1][]market) {
+var allMarkets = func() (all [carried + 1][]market) {
 	for f := range all {
 		for flags := range 32 {
 			all[f] = append(all[f], market{

@@ -120,17 +120,19 @@ func (w *walk) draw(rng *rand.Rand) move {
 		}
 		return uint8(rng.IntN(n))
 	}
-	o.event, o.risk, o.balance, o.lease, o.verdict = pick(3), pick(4), pick(4), pick(3), pick(3)
+	o.event, o.risk, o.balance, o.lease, o.verdict = pick(3), pick(riskKinds), pick(4), pick(3), pick(3)
+	o.hindrance = pick(hindranceKinds)
+	freshness := []uint8{fresh, belowQuorum, noSource, carried}[pick(4)]
 	o.flatten, o.released, o.noFunds = rng.IntN(30) == 0, rng.IntN(6) == 0, rng.IntN(30) == 0
 	o.reconciling, o.lapsed = rng.IntN(30) == 0, rng.IntN(3) == 0
-	if k.qty == 0 && (o.risk == excess || o.risk == stop) {
+	if k.qty == 0 && o.risk >= excess {
 		o.risk = riskFine
 	}
 	if k.stopped || rng.IntN(2) == 0 {
-		return tickMove(o, market{fresh: fresh - pick(3), signal: uint8(1 + rng.IntN(signalKinds-1)), profit: rng.IntN(2) == 0})
+		return tickMove(o, market{fresh: freshness, signal: uint8(1 + rng.IntN(signalKinds-1)), profit: rng.IntN(2) == 0})
 	}
 	return tickMove(o, market{
-		fresh: fresh - pick(3), below: rng.IntN(3) > 0, above: rng.IntN(4) == 0, up: rng.IntN(3) > 0, vol: rng.IntN(4) > 0,
+		fresh: freshness, below: rng.IntN(3) > 0, above: rng.IntN(4) == 0, up: rng.IntN(3) > 0, vol: rng.IntN(4) > 0,
 		profit: rng.IntN(2) == 0,
 	})
 }

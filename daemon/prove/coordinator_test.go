@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -70,6 +71,15 @@ func stepping(change func(*core.State, *core.StepObservation)) Coordinator {
 		next, step := core.Execute(p, s, &changed)
 		step.Obs = o
 		return next, step
+	}}
+}
+
+// assessing changes the state and the observation that the guards see.
+func assessing(change func(*core.State, *core.Observation)) Coordinator {
+	return Coordinator{Assess: func(p *core.Params, s *core.State, o *core.Observation) core.Facts {
+		state, obs := *s, *o
+		change(&state, &obs)
+		return core.Assess(p, &state, &obs)
 	}}
 }
 
@@ -187,7 +197,7 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 				return core.Assess(p, s, o)
 			}
 			more := *o
-			more.Events = append(more.Events[:len(more.Events):len(more.Events)], core.Anomaly{Code: core.TickOverrun})
+			more.Events = append(more.Events[:len(more.Events):len(more.Events)], core.Anomaly{Code: core.ReplayAlert})
 			return core.Assess(p, s, &more)
 		}}, Release, tiny},
 		{"clean ticks are not counted while the echo is held",
@@ -264,6 +274,36 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 			}
 			return next, err
 		}}, Stops, small},
+		{"level: a tick ignores the target", assessing(func(s *core.State, _ *core.Observation) { s.Strategy.Target = 0 }), Stops, small},
+		{"level: a stop may fall", assessing(func(s *core.State, _ *core.Observation) {
+			if s.Strategy.Stop == heldStop {
+				s.Strategy.Stop = 0
+			}
+		}), Stops, small},
+		{"level: a long loses its levels", assessing(func(_ *core.State, o *core.Observation) {
+			if o.Proposal != nil {
+				o.Proposal = &core.Proposal{Want: o.Proposal.Want, Missing: o.Proposal.Missing}
+			}
+		}), Stops, small},
+		{"level: a step ignores the target", stepping(func(s *core.State, _ *core.StepObservation) { s.Strategy.Target = 0 }), Stops, small},
+		{"a keep before a stop is forgotten", assessing(func(s *core.State, _ *core.Observation) { s.Strategy.Paused = false }), Stops, small},
+		{"a warning blocks no buy", assessing(func(_ *core.State, o *core.Observation) {
+			o.Events = slices.DeleteFunc(slices.Clone(o.Events), func(a core.Anomaly) bool { return a.Code.Warning() })
+		}), Echo, small},
+		{"a closed market blocks no buy", assessing(func(_ *core.State, o *core.Observation) { o.Account.MarketStatus = "" }), Echo, small},
+		{"a step cancels the exchange stop in a closed market", stepping(func(_ *core.State, o *core.StepObservation) {
+			open := *o.Account
+			open.SellsRejected = false
+			o.Account = &open
+		}), Stops, small},
+		{"a tick cancels the exchange stop in a closed market",
+			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
+				core.Decision) {
+				open := *o
+				open.Account.SellsRejected = false
+				return core.Decide(p, s, &open, f, v)
+			}}, Stops, small},
+		{"the last quorum is not carried", assessing(func(_ *core.State, o *core.Observation) { o.LastQuorum = nil }), Freshness, small},
 		{"a buy that fills after the kernel exited is never sold",
 			Coordinator{Decide: func(p *core.Params, s core.State, o *core.Observation, f core.Facts, v *core.Verdicts) (core.State,
 				core.Decision) {

@@ -13,13 +13,16 @@
 //
 // The environment is nondeterministic, at every step and in every combination:
 //
-//   - Prices are fresh, one source short of a quorum, or absent. The price is low or not, and above
-//     the target or not. The same goes for trend, volume and profit.
+//   - Prices are fresh, one source short of a quorum, or absent, and the last quorum is valid or
+//     not. The price is low or not, and above the target or not. The same goes for trend, volume and
+//     profit.
 //   - The signal is the built-in one, or a user strategy that may propose anything. Any tick may
 //     have either, so one proof covers both. Any tick may be the unlock tick, which asks no strategy.
 //     The nonce discipline shows that it never buys after a sale.
 //   - The loop finds no anomaly, one that starts an Auto quarantine, or one that starts a Manual
 //     one. There may also be a drawdown, a position above its limit, or a stop that is hit.
+//     That may be the strategy's own stop or target, and its last response may have been keep.
+//   - There may be a warning. The market may be closed for buys, or for sells too.
 //   - The account has funds for a buy or not. The position's balance is whole, half, gone or
 //     unknown.
 //   - The Lease is held, about to expire, or lost. A verdict may be missing, and two engines may
@@ -34,12 +37,11 @@
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.
 //
-// Some events are covered by these choices without being named. A guard error, an excessive price
-// move and clock skew are each an external anomaly with the bits of such a tick. Trading hours and
+// Some events are covered by these choices without being named. A guard error is an external
+// anomaly with the bits of such a tick. One warning stands for all that block a buy. Trading hours and
 // the daily trade limit block a buy just as insufficient funds do. A pushed flat stays in effect
 // until the position is closed, which is the same as a strategy proposing flat at every tick.
-// A closed market blocks a buy in the same way. Balances that stay unknown past their timeout are
-// unknown balances with an external anomaly. Fees and rounding change only amounts.
+// Fees and rounding change only amounts.
 // StopRejected is a stop that would have triggered at once, with an external anomaly at the next tick.
 //
 // # Abstractions, and why they are sound
@@ -48,7 +50,9 @@
 // comparisons, so the other numbers are set before every step to make each comparison come out as
 // chosen. This over-approximates a real market. A buy is 2 units, whatever its real size. With
 // Limits.Share, core derives them from equity, a proposal's size and the venue's step, and a lack of
-// funds leaves a buy below the venue's minimum. Cash matters only through that size.
+// funds leaves a buy below the venue's minimum. Cash matters only through that size. A
+// strategy's levels, and whether its last response was keep, are set in the same way. Each tick is
+// checked to keep them true.
 //
 // Names, times and totals that no decision reads, such as order IDs and the tick number. The
 // kernel's has_burned is omitted too, if it influences nothing but itself. So is core's memory of a
@@ -97,6 +101,7 @@
 //     submitted, and that a restart replays it.
 //   - Lost and late requests about an exchange stop, and which limit a step found breached. The tests
 //     of loop and the venue conformance suite cover them.
+//   - That a restart or a venue's response keeps a strategy's levels.
 //   - A venue that overfills an order, or sells more than we hold.
 //   - A boot with different specs or settings than the previous one.
 //   - A manual halt, or a halt after a ledger failure. The tests of loop show that it stops the

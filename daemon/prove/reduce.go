@@ -2,6 +2,7 @@ package prove
 
 import (
 	"encoding/binary"
+	"slices"
 	"strconv"
 )
 
@@ -13,7 +14,7 @@ type situation struct {
 	differs                 bool // the kernel's view and the position differ with no order unresolved: an anomaly, unless reconciling is set
 	armed                   bool
 	breach                  bool // see book.breach
-	everFresh               bool
+	holds                   bool // see core.State.Holds
 	quarantined, riskHalted bool
 	pending                 uint8
 	holdOnLeaseRisk         bool
@@ -24,9 +25,15 @@ type situation struct {
 // reduce returns one choice that stands for all choices with the same result. Pending anomalies
 // count as anomalies of the tick. Each rule gives its reason; explorer.audit checks the rules.
 func reduce(s situation, o conditions, m market) (conditions, market) {
+	if m.fresh == carried { // a carried quorum has no volume
+		m.vol = false
+	}
+	if !alone(o, m.fresh) {
+		o, m.fresh = s.common(o, m.fresh)
+	}
 	if !s.triesAll(o, m.fresh) {
 		// A stop has the same effect on the kernel as the target, and blocks a buy.
-		if o.risk == stop {
+		if o.risk >= stop {
 			o.risk, o.noFunds = riskFine, true
 			m = market{fresh: m.fresh, profit: m.profit, signal: signalFlat}
 		}
@@ -94,7 +101,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	}
 	// One unit is within the limit. If everything is sold anyway, the excess does not matter. A stop
 	// needs a position.
-	if o.risk == excess && (s.qty < 2 || o.flatten) || o.risk == stop && s.qty == 0 {
+	if o.risk == excess && (s.qty < 2 || o.flatten) || o.risk >= stop && s.qty == 0 {
 		o.risk = riskFine
 	}
 	// Without a position, a breached limit has the effect of flatten.
@@ -103,7 +110,7 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	}
 	// A stale tick decides by the last good price alone. Without a position there is no target and no
 	// profit.
-	if m.fresh != fresh {
+	if !s.hasQuorum(m.fresh) {
 		m.below, m.up, m.vol, m.above = false, false, false, false
 	}
 	if s.qty == 0 {
@@ -128,17 +135,54 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	case o.verdict == enginesDisagree, o.risk == drawdown && !halted:
 		o.event = noAnomaly
 	case o.event == autoAnomaly &&
-		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.reconciling || m.fresh != fresh && s.everFresh):
+		(o.verdict == verdictMissing || o.balance != balanceWhole || s.differs && !o.reconciling || s.stale(m.fresh)):
 		o.event = noAnomaly
 	}
 	return o, m
 }
 
-// triesAll reports whether every possible proposal is tried under these conditions. That is the
-// case if nothing else happens, or a stop is hit. Otherwise one proposal per target represents the
-// others.
+// alone reports whether nothing happens at a tick but at most one of these: a stop or a level is
+// reached, something hinders a buy, or the quorum is carried. Such a tick is run as it is.
+func alone(o conditions, f uint8) bool {
+	if f == carried {
+		return o == conditions{}
+	}
+	reached := o.risk >= stop && o == conditions{risk: o.risk}
+	return f == fresh && (reached || o == conditions{hindrance: o.hindrance})
+}
+
+// common replaces the rare choices with the common ones that have the same effect.
+func (s situation) common(o conditions, f uint8) (conditions, uint8) {
+	// Each hindrance blocks a buy. Rejected sells also keep an exchange stop from being cancelled.
+	if o.hindrance != unhindered {
+		o.noFunds = true
+	}
+	if o.hindrance != sellsRejected || !s.cancellable {
+		o.hindrance = unhindered
+	}
+	if o.risk == ownStop {
+		o.risk = stop
+	}
+	// A carried quorum counts only for a position, or for an open buy.
+	switch {
+	case f == carried && s.holds:
+		f = fresh
+	case f == carried:
+		f = noSource
+	}
+	return o, f
+}
+
+// hasQuorum reports whether a tick of this freshness has a quorum, its own or a carried one.
+func (s situation) hasQuorum(f uint8) bool { return f == fresh || f == carried && s.holds }
+
+// stale reports whether a position is held without a quorum, which is an anomaly.
+func (s situation) stale(f uint8) bool { return s.qty > 0 && !s.hasQuorum(f) }
+
+// triesAll reports whether every possible proposal is tried under these conditions. Otherwise one
+// proposal per target represents the others.
 func (s situation) triesAll(o conditions, f uint8) bool {
-	return s.whole || f == fresh && (o == conditions{} || o == conditions{risk: stop})
+	return s.whole || alone(o, f)
 }
 
 // asSignal returns the representative of a strategy's target. On fresh prices the built-in signal
@@ -184,15 +228,19 @@ func (o *options) marketsKey() string {
 // come first, then those that allow an exit. So an edge is marked as calm if any of its choices is.
 func optionsIn(s situation, all []conditions) (list []options) {
 	seen := map[move]bool{}
+	all = slices.DeleteFunc(slices.Clone(all), func(o conditions) bool {
+		stands, _ := s.common(o, fresh)
+		return stands != o && !alone(o, fresh)
+	})
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
 			if o.canExit(s.cancellable) != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell ||
-				o.reconciling && s.open && !s.cancellable || o.risk == excess && s.qty < 2 || o.risk == stop && s.qty == 0 {
+				o.reconciling && s.open && !s.cancellable || o.risk == excess && s.qty < 2 || o.risk >= stop && s.qty == 0 {
 				continue // it belongs to another rank, or another choice stands for it
 			}
-			for _, f := range []uint8{fresh, noSource, belowQuorum} {
+			for _, f := range []uint8{fresh, noSource, belowQuorum, carried} {
 				plain := market{fresh: f}
-				if o.calm(plain) != rank.calm {
+				if o.calm(plain) != rank.calm || f == carried && !alone(o, f) {
 					continue
 				}
 				r, _ := reduce(s, o, plain)
@@ -214,7 +262,7 @@ func optionsIn(s situation, all []conditions) (list []options) {
 // known reports whether a tick finds an anomaly before the kernel runs.
 func known(s situation, o conditions, f uint8) bool {
 	return o.event > noAnomaly || o.balance != balanceWhole || o.risk == drawdown && (o.released || !s.riskHalted) ||
-		s.differs && !o.reconciling || f != fresh && s.everFresh
+		s.differs && !o.reconciling || s.stale(f)
 }
 
 func marketsIn(s situation, o conditions, fresh uint8) (list []market) {

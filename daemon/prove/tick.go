@@ -26,10 +26,10 @@ func (x *explorer) tick(in *setting, b uint32, n *node, o conditions, m market) 
 	x.ran++
 	t := &x.t
 	x.toState(&t.before, n, x.templateOf(b))
-	p, obs := in.world.prepare(&t.before, o, m)
-	if !x.whole { // only a new long signal needs a state without the memory of a stop
-		t.before.Strategy.Stopped = m.signal != noStrategy && m.signal != signalLong
+	if !x.whole {
+		t.before.Strategy.Stopped = !m.needsNoStop()
 	}
+	p, obs := in.world.prepare(&t.before, o, m)
 	x.automata.at = n.states()
 	x.automata.next, x.automata.fail = x.automata.at, x.failures[o.verdict]
 	f := x.coordinator.Assess(p, &t.before, obs)
@@ -276,7 +276,7 @@ func (x *explorer) audit(id uint32) error {
 	o := x.memo.conditions[x.rng.IntN(len(x.memo.conditions))]
 	all := allMarkets[x.rng.IntN(len(allMarkets))]
 	m := all[x.rng.IntN(len(all))]
-	if n.qty == 0 && (o.risk == excess || o.risk == stop) { // these need a position
+	if n.qty == 0 && o.risk >= excess { // these need a position
 		o.risk = riskFine
 	}
 	if n.stopped && m.signal == noStrategy { // only a strategy's state remembers a stop

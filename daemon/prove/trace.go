@@ -51,6 +51,10 @@ type Given struct {
 	High     fixed.Value   `json:"high,omitzero"`
 	// Silent counts the strategy's missed responses so far.
 	Silent uint64 `json:"silent,omitzero"`
+	// Paused, Stop and Target are as in core.StrategyState.
+	Paused bool        `json:"paused,omitempty"`
+	Stop   fixed.Value `json:"stop,omitzero"`
+	Target fixed.Value `json:"target,omitzero"`
 	// Tight means that the position limit is half a trade at this tick.
 	Tight bool `json:"tight,omitempty"`
 	// Unarmed means that the exchange stop need not be placed before the next sell, as for an agent
@@ -60,7 +64,7 @@ type Given struct {
 
 func numbersOf(s *core.State) *Given {
 	return &Given{Prices: s.Signal.Prices, Peak: s.Peak, Entry: s.Position.Entry, Cost: s.Position.Cost, TradePnL: s.TradePnL,
-		High: s.Position.High, Silent: s.Strategy.Silent}
+		High: s.Position.High, Silent: s.Strategy.Silent, Paused: s.Strategy.Paused, Stop: s.Strategy.Stop, Target: s.Strategy.Target}
 }
 
 // Apply sets the numbers in s.
@@ -68,7 +72,7 @@ func (g *Given) Apply(s *core.State) {
 	s.Signal.Prices, s.Signal.Volumes = g.Prices, nil
 	s.Peak, s.Position.Entry, s.Position.Cost, s.TradePnL = g.Peak, g.Entry, g.Cost, g.TradePnL
 	s.Position.High, s.Rearm = g.High, s.Rearm && !g.Unarmed
-	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore, Silent: g.Silent}
+	s.Strategy = core.StrategyState{Stopped: s.Strategy.Stopped, Seen: seenBefore, Silent: g.Silent, Paused: g.Paused, Stop: g.Stop, Target: g.Target}
 }
 
 // runner takes moves from the first boot on, and keeps the coordinator's state.
@@ -173,7 +177,7 @@ func (r *runner) step(o *stepChoice) Step {
 	j := judgement{withReasons: true}
 	j.step(o, &before, &after, &d)
 	step.Step, step.Broken = &d, j.why
-	seen := describe(conditions{balance: o.balance, lease: o.lease, flatten: o.flatten, reconciling: o.reconciling}, market{fresh: fresh})
+	seen := describe(o.conditions(), market{fresh: fresh})
 	did := "nothing is done"
 	if !d.Idle() {
 		_, did, _ = strings.Cut(explain.Step(&d), ": ")
@@ -185,7 +189,8 @@ func (r *runner) step(o *stepChoice) Step {
 // stepMarketNames describes each value of stepChoice.market.
 var stepMarketNames = [stepMarkets]string{
 	quiet: "no breach", noQuorum: "a breach without a quorum", risen: "the trailing stop has risen", oneBreach: "one breach",
-	twoBreaches: "two breaches in a row",
+	twoBreaches: "two breaches in a row", disagreeing: "two breaches by sources that disagree", bidOnly: "two breaches by the venue's bid",
+	atOwnStop: "two breaches of the strategy's stop", atOwnTarget: "two readings at the strategy's target",
 }
 
 func (r *runner) response(a *response, fallback bool) (Step, error) {
@@ -258,6 +263,8 @@ var signalNames = [signalKinds]string{
 	signalNothing: "the strategy is silent", signalTooLong: "the strategy is silent for too long",
 	signalSameLong: "the strategy still wants long", pushesLong: "a new proposal wants long", pushesFlat: "a new proposal wants flat",
 	pushesOld: "an old proposal wants long again", signalUnlock: "the strategy is not asked",
+	signalBeyond: "the strategy wants long at its own stop", signalNewLong: "the strategy wants long after a keep",
+	signalPaused: "the strategy is silent after a keep",
 }
 
 // describe returns the choices of a tick in words.
@@ -273,6 +280,8 @@ func describe(o conditions, m market) string {
 		add(true, "no source responds")
 	case belowQuorum:
 		add(true, "one source too few")
+	case carried:
+		add(true, "only the last quorum is fresh")
 	default:
 		add(true, "fresh")
 	}
@@ -287,6 +296,11 @@ func describe(o conditions, m market) string {
 	add(o.risk == drawdown, "drawdown")
 	add(o.risk == excess, "position above its limit")
 	add(o.risk == stop, "a stop is hit")
+	add(o.risk == ownStop, "the strategy's stop is hit")
+	add(o.risk == ownTarget, "the strategy's target is reached")
+	add(o.hindrance == warning, "a warning")
+	add(o.hindrance == marketClosed, "the market is closed for buys")
+	add(o.hindrance == sellsRejected, "the venue rejects sells")
 	add(o.balance == balanceHalf, "half of the balance")
 	add(o.balance == balanceEmpty, "no balance")
 	add(o.balance == balanceUnknown, "balance unknown")
