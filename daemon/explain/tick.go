@@ -60,8 +60,17 @@ func describeTarget(t *core.Tick) string {
 	if got.Size > 0 {
 		text += " at size " + amount(got.Size)
 	}
+	if got.Stop > 0 {
+		text += ", stop " + amount(got.Stop)
+	}
+	if got.Target > 0 {
+		text += ", target " + amount(got.Target)
+	}
 	if got.Why != "" {
 		text += " (" + got.Why + ")"
+	}
+	if got.Ignored != "" {
+		text += " (a part had no effect: " + got.Ignored + ")"
 	}
 	if n := len(pushed); n > 1 {
 		text += fmt.Sprintf(" in the deciding one of %d proposals", n)

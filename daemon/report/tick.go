@@ -46,6 +46,7 @@ type Reporter struct {
 	last         lastTick
 	quarantined  bool   // at the last tick, or in the recovered state
 	missed       string // why the strategy last missed a response
+	ignored      string // the last part of a response that had no effect
 	insufficient bool   // the account cannot pay for a buy; already logged
 }
 
@@ -88,6 +89,7 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	r.noteFunds(e)
 	if p := obs.Proposal; p != nil {
 		r.missed = p.Missing
+		r.noteIgnored(p)
 	}
 	r.log.V(1).Info("tick", "tick", e.State.Tick, "in", r.last.record.In, "out", r.last.record.Out, "price", d.Facts.Price.String(),
 		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", r.last.breakEven,
@@ -97,6 +99,15 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	}
 	metrics.Tick(e.Took, len(d.Anomalies) == 0)
 	r.Publish(e.Status)
+}
+
+// noteIgnored logs a part of a response that had no effect, unless the last such part was the same.
+func (r *Reporter) noteIgnored(p *core.Proposal) {
+	if p.Ignored == "" || p.Ignored == r.ignored {
+		return
+	}
+	r.ignored = p.Ignored
+	r.log.Info("a part of the strategy's response is ignored", "warning", p.Ignored)
 }
 
 // noteQuarantine logs the start and the end of a quarantine.

@@ -209,17 +209,22 @@ func appendColumns(b []byte, bars []Bar) []byte {
 	return append(b, '}')
 }
 
-// parseSignal parses an element of wants: a target position, or an object as in a response.
+// parseSignal parses an element of wants: a target position, or an object as in a response. It
+// refuses every unknown key, because only a backtest has columns.
 func parseSignal(text []byte) (core.Proposal, error) {
-	var s signal
-	var into any = &s.Want
-	if bytes.HasPrefix(text, []byte{'{'}) {
-		into = &s
+	object := text
+	if !bytes.HasPrefix(text, []byte{'{'}) {
+		object = fmt.Appendf(nil, `{"want":%s}`, text)
 	}
-	if json.Unmarshal(text, into) != nil {
-		return core.Proposal{}, fmt.Errorf(`expected a signal such as "long" or {"want": "long"}, found %.100s`, text)
+	s, err := decodeSignal(object)
+	if err != nil {
+		return core.Proposal{}, err
 	}
-	return s.proposal()
+	p, err := s.proposal()
+	if err != nil {
+		return p, fmt.Errorf("%w; it returned %.100s", err, text)
+	}
+	return p, CheckKeys(&p)
 }
 
 func openTime(bar *Bar) string { return time.UnixMilli(bar.MS).UTC().Format(time.RFC3339) }

@@ -1,6 +1,7 @@
 package strategy
 
 import (
+	"bytes"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -134,6 +135,8 @@ type reply struct {
 	ID      string `json:"id,omitempty"`
 	Message string `json:"message,omitempty"`
 	Error   string `json:"error,omitempty"`
+	// Warning describes a part of the proposal that is ignored.
+	Warning string `json:"warning,omitempty"`
 	// Duplicate is set if the proposal was ignored because its ID was seen before.
 	Duplicate bool `json:"duplicate,omitempty"`
 }
@@ -230,7 +233,8 @@ func (i *Inbox) authorized(r *http.Request) (bool, error) {
 func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	response := reply{Tick: i.next.Tick, ID: p.ID}
+	response := reply{Tick: i.next.Tick, ID: p.ID, Warning: p.Ignored}
+	p.Ignored = "" // a tick's record has no room for it in each pushed proposal
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
@@ -244,6 +248,9 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 		if err := i.keep(&a); err != nil {
 			i.log.Error(err, "a pushed flat could not be saved: it applies at the next tick, but is lost if the daemon stops first", "id", p.ID)
 		}
+	}
+	if response.Warning != "" { // many senders, such as TradingView, show no response
+		i.log.Info("a part of a pushed proposal is ignored", "id", p.ID, "warning", response.Warning)
 	}
 	i.waiting = append(i.waiting, a)
 	response.Message = i.next.predict(p.Want, leaves)
@@ -271,59 +278,46 @@ func (n *Next) predict(want core.Want, leaves bool) string {
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
-// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Fields other than
-// want, size, id and why are ignored. Errors name the invalid field.
-func ParsePushed(body []byte) (p core.Proposal, err error) {
-	text := strings.TrimSpace(string(body))
-	fields := map[string]any{}
-	if strings.HasPrefix(text, "{") {
-		if err := json.Unmarshal([]byte(text), &fields); err != nil {
-			return p, fmt.Errorf("invalid JSON, expected a body such as %s: %w", example, err)
-		}
-	} else if form, err := url.ParseQuery(text); err == nil {
-		for name, values := range form {
-			fields[name] = values[len(values)-1]
-		}
-	}
-	want, err := textOf(fields, "want")
+// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Errors name the invalid
+// field.
+func ParsePushed(body []byte) (core.Proposal, error) {
+	s, err := decodePushed(bytes.TrimSpace(body))
 	if err != nil {
-		return p, err
+		return core.Proposal{}, fmt.Errorf("invalid JSON, expected a body such as %s: %w", example, err)
 	}
-	switch want {
-	case string(core.Long), string(core.Flat), string(core.Keep):
-		p.Want = core.Want(want)
-	case "short": // taud sells only what it holds
-		p.Want = core.Flat
-	default:
-		return core.Proposal{}, fmt.Errorf("want: expected long, flat or keep, found %s; an example proposal is %s", quoted(want), example)
+	want, _ := s.text("want") // proposal reports another type
+	if want == "short" {      // taud sells only what it holds
+		s["want"] = string(core.Flat)
 	}
-	if p.Size, err = parseSize(p.Want, fields["size"]); err != nil {
+	p, err := s.proposal("id")
+	if errors.Is(err, errWant) {
+		return core.Proposal{}, fmt.Errorf("%w, found %s; an example proposal is %s", err, quoted(want), example)
+	}
+	if err != nil {
 		return core.Proposal{}, err
 	}
-	if p.ID, err = textOf(fields, "id"); err != nil {
+	p.ID, err = s.text("id")
+	if err != nil {
 		return core.Proposal{}, err
 	}
 	if len(p.ID) > maxID || !utf8.ValidString(p.ID) || strings.ContainsFunc(p.ID, func(r rune) bool { return !unicode.IsPrint(r) }) {
 		return core.Proposal{}, fmt.Errorf("id: expected at most %d printable bytes, found %s", maxID, quoted(p.ID))
 	}
-	why, err := textOf(fields, "why")
-	if err != nil {
-		return core.Proposal{}, err
-	}
-	p.Why = shorten(why)
 	return p, nil
 }
 
-// textOf returns a field, or "" if it is missing.
-func textOf(fields map[string]any, name string) (string, error) {
-	switch v := fields[name].(type) {
-	case nil:
-		return "", nil
-	case string:
-		return v, nil
-	default:
-		return "", fmt.Errorf("%s must be a string", name)
+// decodePushed decodes a JSON object or a form. An invalid form has no fields.
+func decodePushed(body []byte) (signal, error) {
+	if bytes.HasPrefix(body, []byte{'{'}) {
+		return decodeSignal(body)
 	}
+	fields := map[string]any{}
+	if form, err := url.ParseQuery(string(body)); err == nil {
+		for name, values := range form {
+			fields[name] = values[len(values)-1]
+		}
+	}
+	return newSignal(fields), nil
 }
 
 // quoted quotes and truncates a sender's value for an error.

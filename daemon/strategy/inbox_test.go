@@ -84,6 +84,8 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 		{"a form, as curl sends it", "POST", "/" + token, "", `want=flat&why=because+of+it`,
 			`"message":"tick 7 buys nothing, and the position is already flat"`},
 		{"a long after a flat", "POST", "/" + token, "", `{"want":"long"}`, `a flat arrived since the last tick, and overrides a long"}`},
+		{"a flat with a size", "POST", "/" + token, "", `want=flat&size=0.5`, `"warning":"size: ignored, because a flat sells the whole position"}`},
+		{"a long with an unknown key", "POST", "/" + token, "", `want=long&sl=95`, `400 {"error":"unknown key \"sl\": expected only want,`},
 		{"no token", "POST", "/", "", `{"want":"long"}`, `401 {"error":"missing or invalid token: send it in the header`},
 		{"a wrong token", "POST", "/", "Bearer " + token + "x", `{"want":"long"}`, "401 "},
 		{"a token with more after it", "POST", "/" + token + "/x", "", `{"want":"long"}`, "401 "},
@@ -92,7 +94,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 		{"another word", "POST", "/" + token, "", `{"want":"buy"}`, `400 {"error":"want: expected long, flat or keep, found \"buy\"`},
 		{"no target position", "POST", "/" + token, "", ``, `400 {"error":"want: expected long, flat or keep, found nothing`},
 		{"broken JSON", "POST", "/" + token, "", `{"want":"long"`, `400 {"error":"invalid JSON, expected a body such as {`},
-		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id must be a string`},
+		{"a number for an id", "POST", "/" + token, "", `{"want":"long","id":7}`, `400 {"error":"id: expected a string`},
 		{"too long an id", "POST", "/" + token, "", `{"want":"long","id":"` + strings.Repeat("x", 101) + `"}`,
 			`400 {"error":"id: expected at most 100`},
 		{"too much", "POST", "/" + token, "", strings.Repeat(" ", 20_000), `413 {"error":"the body exceeds 16384 bytes"}`},
@@ -106,7 +108,7 @@ func TestASenderIsToldWhatWillHappenOrWhatIsWrong(t *testing.T) {
 	for _, p := range all {
 		found = append(found, string(p.Want))
 	}
-	if len(all) != 5 || strings.Join(found, " ") != "long keep keep flat long" || all[0].ID != "a" || all[0].Why != "ema" ||
+	if len(all) != 6 || strings.Join(found, " ") != "long keep keep flat long flat" || all[0].ID != "a" || all[0].Why != "ema" ||
 		all[3].Why != "because of it" || all[3].ID == "" || all[3].ID == all[4].ID {
 		t.Errorf("expected what was accepted, in its order, each with an id, found %+v", all)
 	}
@@ -223,10 +225,8 @@ func TestTheSizeOfAProposal(t *testing.T) {
 		`0.5`: "0.5", `1`: "1", `"0.25"`: "0.25", `0.3333333333333333`: "0.333333333", `1e-05`: "0.00001", `null`: "0",
 		`0`: invalid, `-0.5`: invalid, `1.01`: invalid, `1e-12`: invalid, `1e300`: invalid, `"half"`: invalid, `true`: invalid, `[1]`: invalid,
 	} {
-		for transport, parse := range map[string]func([]byte) (core.Proposal, error){
-			"inbox": strategy.ParsePushed, "response": func(b []byte) (core.Proposal, error) { return strategy.ParseProposal(b, 1) },
-		} {
-			p, err := parse([]byte(`{"tick": 1, "want": "long", "size": ` + size + `}`))
+		for transport, parse := range parsers {
+			p, err := parse([]byte(`{"want": "long", "size": ` + size + `}`))
 			got := p.Size.String()
 			if err != nil && strings.HasPrefix(err.Error(), "size: expected a number above 0 and at most 1") {
 				got = invalid
@@ -234,7 +234,7 @@ func TestTheSizeOfAProposal(t *testing.T) {
 			if got != want {
 				t.Errorf("%s with size %s: expected %s, found %s, %v", transport, size, want, got, err)
 			}
-			if p, err := parse([]byte(`{"tick": 1, "want": "flat", "size": ` + size + `}`)); err != nil || p.Want != core.Flat {
+			if p, err := parse([]byte(`{"want": "flat", "size": ` + size + `}`)); err != nil || p.Want != core.Flat {
 				t.Errorf("%s with size %s: expected a flat to ignore it, found %+v, %v", transport, size, p, err)
 			}
 		}

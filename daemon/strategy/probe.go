@@ -3,8 +3,10 @@ package strategy
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // probes is the number of rows that are probed where the signal changes, and again elsewhere.
@@ -65,13 +67,27 @@ func (s *Signals) probedRows() []int {
 }
 
 // sameTarget ignores the reason, which may quote an indicator to its last digit.
-func sameTarget(a, b core.Proposal) bool { return a.Want == b.Want && a.Size == b.Size }
+func sameTarget(a, b core.Proposal) bool {
+	return a.Want == b.Want && a.Size == b.Size && sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target)
+}
+
+// sameLevel allows a basis point, because a smoothed range depends a little on where its series begins.
+func sameLevel(a, b fixed.Value) bool { return max(a, b)-min(a, b) <= min(a, b)/fixed.BpsScale }
 
 func target(p core.Proposal) string {
-	if p.Size == 0 {
+	var parts []string
+	add := func(name string, v fixed.Value) {
+		if v > 0 {
+			parts = append(parts, name+" "+v.String())
+		}
+	}
+	add("size", p.Size)
+	add("stop", p.Stop)
+	add("target", p.Target)
+	if len(parts) == 0 {
 		return string(p.Want)
 	}
-	return fmt.Sprintf("%s with size %s", p.Want, p.Size)
+	return fmt.Sprintf("%s with %s", p.Want, strings.Join(parts, ", "))
 }
 
 // CheckHistory returns a warning if a strategy's first request has fewer candles than its window,

@@ -31,7 +31,7 @@ def run(wants, window=200):
     script's arguments, as numbers where they are numbers.
 
     It returns a list, array or Series with one signal for each candle: "long", "flat" or "keep", or
-    a dict such as {"want": "long", "size": 0.5, "why": "breakout"}.
+    a dict such as {"want": "long", "size": 0.5, "stop": 95, "target": 110, "why": "breakout"}.
 
     A signal may depend only on its own candle and the window - 1 candles before it. Live, wants gets
     the last window candles, and its last signal counts. A backtest passes all candles at once.
@@ -90,10 +90,8 @@ class _Strategy:
         for i, each in enumerate(signals):
             want = each
             if isinstance(each, dict):
-                want, size = each.get("want"), each.get("size")
-                # JSON has no NaN and no numbers of numpy. taud accepts a size as text, and validates it.
-                if size is not None and not (isinstance(size, (int, float)) and math.isfinite(size)):
-                    signals[i] = {**each, "size": str(size)}
+                want = each.get("want")
+                signals[i] = {key: _plain(value) for key, value in each.items()}
             if not isinstance(want, str) or want not in WANTS:
                 raise ValueError(f'signal {i} of {count} must be "long", "flat" or "keep", got {each!r:.80}{_hint(want)}')
         return signals
@@ -101,6 +99,13 @@ class _Strategy:
 
 def _want(each):
     return each.get("want") if isinstance(each, dict) else each
+
+
+def _plain(value):
+    """JSON has no NaN and no numbers of numpy. taud accepts a number as text, and validates it."""
+    if value is None or isinstance(value, (int, float)) and math.isfinite(value):
+        return value
+    return str(value)
 
 
 def _hint(want):

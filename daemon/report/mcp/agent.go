@@ -158,7 +158,7 @@ type receipt struct {
 // refusals describes the inbox's errors. Its own text is not quoted, because another server at that
 // address might echo the token.
 var refusals = map[int]string{
-	http.StatusBadRequest:      "the inbox found it invalid; check size",
+	http.StatusBadRequest:      "the inbox found it invalid; check size, stop and target",
 	http.StatusUnauthorized:    "the inbox rejected the token; do not retry, and ask the user to check --token-file",
 	http.StatusTooManyRequests: "too many proposals are queued; wait for the next tick",
 }

@@ -155,6 +155,17 @@ func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 	}
 }
 
+func TestAProposedStopSellsAndASizeOfAFlatIsReported(t *testing.T) {
+	r := newRig(t)
+	r.expect("propose", `{"want": "long", "id": "buy", "why": "a test", "stop": 99.5, "target": 120}`, `"outcome":"pending"`)
+	r.tick(1)
+	r.expect("explain_tick", `{}`, "wanted long, stop 99.5, target 120 (a test); ordered a buy")
+	r.Price = agenttest.At("99.4")
+	r.tick(1)
+	r.expect("explain_tick", `{}`, "ordered a sell", "stop-loss")
+	r.expect("propose", `{"want": "flat", "id": "sell", "why": "a test", "size": 0.5}`, `"warning":"size was ignored`)
+}
+
 func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r := newRig(t, "risk: {cooldownTicks: 20}")
 	r.decide("flat", "nothing", `"outcome":"no_change"`)
@@ -174,7 +185,15 @@ func TestAProposalReturnsItsRecordedOutcome(t *testing.T) {
 	r.expect("explain_tick", `{"tick": 99}`, "error: tick 99 is not available")
 	r.Price = agenttest.At("")
 	r.decide("long", "blind", `"outcome":"denied"`)
-	r.expect("get_status", `{}`, `"price":"unknown"`, `"quarantine":{"active":true`, "OracleStale")
+	r.expect("get_status", `{}`, `"price":"unknown"`, "stale prices")
+}
+
+func TestTheStatusShowsAQuarantine(t *testing.T) {
+	r := newRig(t)
+	r.decide("long", "buy", `"outcome":"ordered"`)
+	r.Price = agenttest.At("")
+	r.tick(10)
+	r.expect("get_status", `{}`, `"quarantine":{"active":true`, "OracleStale")
 }
 
 func TestARetryDoesNotBuyTwice(t *testing.T) {

@@ -25,7 +25,10 @@ type proposeInput struct {
 	Want core.Want `json:"want"`
 	ID   string    `json:"id"`
 	Why  string    `json:"why"`
-	Size any       `json:"size,omitempty"` // the inbox parses it
+	// The inbox parses the numbers.
+	Size   any `json:"size,omitempty"`
+	Stop   any `json:"stop,omitempty"`
+	Target any `json:"target,omitempty"`
 }
 
 type proposal struct {
@@ -36,6 +39,7 @@ type proposal struct {
 	Time    *time.Time      `json:"time,omitempty" jsonschema:"the time of the decision"`
 	Reason  reason.Code     `json:"reason,omitempty" jsonschema:"the reason code of a denial, such as PositionOpen or Cooldown"`
 	Message string          `json:"explanation"`
+	Warning string          `json:"warning,omitempty" jsonschema:"a part of the proposal that was ignored"`
 	Order   *history.Order  `json:"order,omitempty"`
 	Repeat  bool            `json:"repeat,omitempty" jsonschema:"the id was used before, so this call proposed nothing new"`
 }
@@ -107,7 +111,13 @@ func (a *agent) propose(ctx context.Context, _ *sdk.CallToolRequest, in proposeI
 		wait = 0
 	}
 	p, err := a.await(ctx, &in, r, h.Ticks[len(h.Ticks)-1].Tick, wait)
-	return nil, p, err
+	if err != nil {
+		return nil, nil, err
+	}
+	if in.Want == core.Flat && in.Size != nil {
+		p.Warning = "size was ignored, because a flat sells the whole position"
+	}
+	return nil, p, nil
 }
 
 // repeated returns the decision on the first proposal with the ID of in. Another want is an error, so

@@ -53,7 +53,8 @@ func New(o Options) (*sdk.Server, error) {
 		Name: "propose", Title: "Propose a target position",
 		Annotations: &sdk.ToolAnnotations{DestructiveHint: new(true), IdempotentHint: true, OpenWorldHint: new(true)},
 		Description: "Proposes a target position, which may make the agent trade real money. long opens a position of the configured size, " +
-			"if every risk check passes, and never adds to one. flat sells the whole position. The agent decides at its next tick. " +
+			"if every risk check passes, and never adds to one; with a position it only updates stop and target. " +
+			"flat sells the whole position. The agent decides at its next tick. " +
 			"The result is that decision, or pending if the tick has not come yet. A denied long returns its reason code, and is not retried. " +
 			"Only order.status tells whether an order filled.",
 		InputSchema: object(fmt.Sprintf(`
@@ -61,7 +62,10 @@ func New(o Options) (*sdk.Server, error) {
 			"id": {"type": "string", "pattern": "^[!-~]+$", "maxLength": %d, "description":
 				"idempotency key: new for each decision, such as long-20260131T1405-k7q, and the same for a retry, which then cannot trade twice"},
 			"why": {"type": "string", "maxLength": 280, "description": "your reason; it is recorded permanently in the agent's ledger"},
-			"size": {"type": "number", "exclusiveMinimum": 0, "maximum": 1, "description": "for long: the share of the configured size; by default 1"}`,
+			"size": {"type": "number", "exclusiveMinimum": 0, "maximum": 1, "description": "for long: the share of the configured size; by default 1"},
+			"stop": {"type": "number", "exclusiveMinimum": 0, "description":
+				"for long: sell at or below this price, in addition to the agent's own stops; a later long can raise it, but never lower it"},
+			"target": {"type": "number", "exclusiveMinimum": 0, "description": "for long: sell at or above this price; a later long can change it"}`,
 			core.MaxProposalID), "want", "id", "why"),
 	}, a.propose)
 	return s, nil

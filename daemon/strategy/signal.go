@@ -1,0 +1,141 @@
+package strategy
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the one parser of a signal: in a response, in columns, or pushed.
+//
+// An unknown key or an invalid value voids a long, because it may be a mistyped size or stop. A flat or
+// a keep still counts, and core.Proposal.Ignored describes the fault. No text quotes a value, because a
+// response may come from a service with restricted access.
+
+// signal holds the fields of a signal, by their keys in lower case. A number is a json.Number, or a
+// string as in a form.
+type signal map[string]any
+
+// signalKeys are the keys of a signal. Each transport has a few more of its own.
+var signalKeys = []string{"want", "size", "stop", "target", "why"}
+
+// errWant is the error for a signal without a valid target position.
+var errWant = errors.New("want: expected long, flat or keep")
+
+// unknownKey begins the text about a key that the protocol does not have.
+const unknownKey = "unknown key"
+
+// plainKey matches a key that an error may quote. It is too short for a token.
+var plainKey = regexp.MustCompile(`^[a-z_][a-z0-9_-]{0,19}$`)
+
+// decodeSignal decodes a JSON object.
+func decodeSignal(text []byte) (signal, error) {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	var fields map[string]any
+	if err := d.Decode(&fields); err != nil {
+		return nil, err
+	}
+	if len(bytes.TrimSpace(text[d.InputOffset():])) > 0 {
+		return nil, errors.New("unexpected text after the object")
+	}
+	return newSignal(fields), nil
+}
+
+func newSignal(fields map[string]any) signal {
+	s := signal{}
+	for _, key := range slices.Sorted(maps.Keys(fields)) { // of two spellings, the lower case wins
+		s[strings.ToLower(key)] = fields[key]
+	}
+	return s
+}
+
+// proposal validates the signal. transportKeys are allowed too, and left to the caller.
+func (s signal) proposal(transportKeys ...string) (core.Proposal, error) {
+	want, err := s.text("want")
+	if err != nil {
+		return core.Proposal{}, err
+	}
+	p := core.Proposal{Want: core.Want(want)}
+	if p.Want != core.Long && p.Want != core.Flat && p.Want != core.Keep {
+		return core.Proposal{}, errWant
+	}
+	var sizeErr, stopErr, targetErr error
+	switch {
+	case p.Want == core.Long:
+		p.Size, sizeErr = s.number("size", fixed.One, "a number above 0 and at most 1, such as 0.5")
+	case p.Want == core.Flat && s["size"] != nil:
+		sizeErr = errors.New("size: ignored, because a flat sells the whole position")
+	}
+	if p.Want != core.Flat {
+		p.Stop, stopErr = s.number("stop", fixed.Max, "a price above 0")
+		p.Target, targetErr = s.number("target", fixed.Max, "a price above 0")
+	}
+	why, whyErr := s.text("why")
+	p.Why = shorten(why)
+
+	fault := cmp.Or(s.checkKeys(transportKeys), sizeErr, stopErr, targetErr, whyErr)
+	switch {
+	case fault == nil:
+	case p.Want == core.Long:
+		return core.Proposal{}, fault
+	default:
+		p.Ignored = fault.Error()
+	}
+	return p, nil
+}
+
+// checkKeys returns an error that names the first unknown key.
+func (s signal) checkKeys(transportKeys []string) error {
+	for _, key := range slices.Sorted(maps.Keys(s)) {
+		if slices.Contains(signalKeys, key) || slices.Contains(transportKeys, key) {
+			continue
+		}
+		name := fmt.Sprintf("of %d bytes", len(key))
+		if plainKey.MatchString(key) {
+			name = fmt.Sprintf("%q", key)
+		}
+		return fmt.Errorf("%s %s: expected only %s", unknownKey, name, strings.Join(slices.Concat(signalKeys, transportKeys), ", "))
+	}
+	return nil
+}
+
+// text returns a string, or "" if it is missing.
+func (s signal) text(key string) (string, error) {
+	text, ok := s[key].(string)
+	if !ok && s[key] != nil {
+		return "", fmt.Errorf("%s: expected a string, found a value of another type", key)
+	}
+	return text, nil
+}
+
+// number returns a number above 0 and at most limit, or 0 if it is missing. Digits after the ninth
+// decimal are dropped.
+func (s signal) number(key string, limit fixed.Value, expected string) (fixed.Value, error) {
+	if s[key] == nil {
+		return 0, nil
+	}
+	v, err := fixed.ParseTruncate(fmt.Sprint(s[key]))
+	if err != nil || v <= 0 || v > limit {
+		return 0, fmt.Errorf("%s: expected %s, found something else", key, expected)
+	}
+	return v, nil
+}
+
+// CheckKeys returns an error if the signal behind p had an unknown key, whether or not that voided it.
+// A backtest refuses such a strategy.
+func CheckKeys(p *core.Proposal) error {
+	if text := cmp.Or(p.Missing, p.Ignored); strings.HasPrefix(text, unknownKey) {
+		return errors.New(text)
+	}
+	return nil
+}
