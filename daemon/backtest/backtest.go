@@ -167,7 +167,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		if user.ended != "" && book.byCandle {
 			f.beat(ctx, l) // books the candle in which the last sell was filled
 		}
-		return exited == "" && user.ended == "" && f.beat(ctx, l)
+		return exited == "" && book.refused == nil && user.ended == "" && f.beat(ctx, l)
 	}
 	// The recording's digest is in the last record, not in the first. So no record depends on data
 	// that was unknown at its time.
@@ -180,6 +180,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	if err := l.Drive(ctx, beat, end); err != nil {
 		return nil, err
 	}
+	if book.refused != nil {
+		return nil, fmt.Errorf("the strategy's signal at tick %d: %w", book.ticks, book.refused)
+	}
 	if exited != "" {
 		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", book.ticks, exited)
 	}
@@ -189,7 +192,7 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	s.Ended, s.Releases, s.Hold = user.ended, user.releases, benchmark
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
-	s.Notes = append(s.Notes, stopNotes(c, o.Data)...)
+	s.Notes = append(s.Notes, stopNotes(c, o.Data, book.hadLevels)...)
 	return s, nil
 }
 
@@ -242,9 +245,11 @@ var notes = []string{
 }
 
 // stopNotes warns of stops that miss the lows and highs of candles.
-func stopNotes(c *config.Config, d *Data) []string {
+func stopNotes(c *config.Config, d *Data, hadLevels bool) []string {
 	checked := c.Tick.StopCheck > 0 && c.Tick.StopCheck+core.ConfirmMS*time.Millisecond < c.Tick.Interval
-	if d.Kind != Candles || checked || c.Params.Risk.Stops == (guard.StopLimits{}) {
+	risk := &c.Params.Risk
+	hasStops := hadLevels || risk.Stops != guard.StopLimits{} || len(risk.ProfitByAge) > 0
+	if d.Kind != Candles || checked || !hasStops {
 		return nil
 	}
 	return []string{"risk.stopCheckInterval allows no check within a candle, so a low or a high may have passed a stop unseen"}

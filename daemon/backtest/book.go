@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/report/chart"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -30,10 +31,12 @@ type book struct {
 	strategy StrategyStats
 	missed   missedEntries
 
-	stops    guard.StopLimits
-	byCandle bool
-	point    Point   // the candle that is forming, or the last tick
-	curve    []Point // nil if it is not kept
+	params    *core.Params
+	ignored   string // the first part of a signal that had no effect
+	hadLevels bool   // the strategy has proposed a stop or a target
+	byCandle  bool
+	point     Point   // the candle that is forming, or the last tick
+	curve     []Point // nil if it is not kept
 
 	ticks, fresh, held, quarantined uint64
 	incident                        string
@@ -43,7 +46,8 @@ type book struct {
 	drawdownBps                     int64
 	last                            holdings
 
-	err error // the first overflow
+	err     error // the first overflow
+	refused error // the first signal with an unknown key
 }
 
 // holdings is what the summary needs of the state after the last tick.
@@ -65,7 +69,7 @@ type done struct {
 func newBook(c *config.Config, o *Options) *book {
 	cash := c.Params.Capital
 	b := &book{start: cash, peak: cash, trades: []Trade{}, noEntry: map[string]uint64{}, reasons: map[core.Code]*Quarantines{},
-		missed: missedEntries{}, stops: c.Params.Risk.Stops, byCandle: o.Data.Kind == Candles}
+		missed: missedEntries{}, params: &c.Params, byCandle: o.Data.Kind == Candles}
 	if !o.noCurve {
 		b.curve = make([]Point, 0, len(o.Data.Candles))
 	}
@@ -92,7 +96,7 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 		b.fresh++
 	}
 	if o.Proposal != nil {
-		b.strategy.take(o.Proposal)
+		b.takeProposal(o.Proposal)
 	}
 	if s.Position.Qty > 0 {
 		b.held++
@@ -126,18 +130,34 @@ func (b *book) tick(o *core.Observation, d *core.Decision, s *core.State) {
 	}
 }
 
+// takeProposal notes a response of the strategy.
+func (b *book) takeProposal(p *core.Proposal) {
+	b.strategy.take(p)
+	b.ignored = cmp.Or(b.ignored, p.Ignored)
+	b.hadLevels = b.hadLevels || p.Stop > 0 || p.Target > 0
+	if b.refused == nil {
+		b.refused = strategy.CheckKeys(p)
+	}
+}
+
 // begin starts the point of a candle, or of a tick on trades.
 func (b *book) begin(c *candle.Candle, s *core.State) {
 	b.point = Point{MS: c.MS, Open: c.Open, High: c.High, Low: c.Low, Close: c.Close}
-	b.levels(&s.Position)
+	b.levels(s)
 }
 
-// levels notes the stops of a position in the current point.
-func (b *book) levels(held *core.Position) {
-	if p := &b.point; held.Qty > 0 && b.curve != nil {
-		p.Held, p.Stop = true, guard.HighestStop(b.stops, held.Entry, held.High)
-		p.Target, _ = guard.Target(b.stops, held.Entry) // 0 on an overflow
+// levels notes the stop price and the nearest target of a position in the current point.
+func (b *book) levels(s *core.State) {
+	held, p := &s.Position, &b.point
+	if held.Qty == 0 || b.curve == nil {
+		return
 	}
+	stops := b.params.Risk.StopsAt(s.Tick-held.EntryTick, held.Entry, held.High)
+	target, _ := guard.Target(stops, held.Entry) // 0 on an overflow
+	if own := s.Strategy.Target; own > 0 {
+		target = min(cmp.Or(target, own), own)
+	}
+	p.Held, p.Stop, p.Target = true, s.StopPrice(b.params), target
 }
 
 // end completes the current point. Its time is that of the fills since the last one, because the
@@ -147,8 +167,9 @@ func (b *book) end(s *core.State) {
 		b.take(&b.done[i], s.Tick, b.point.MS)
 	}
 	b.done = b.done[:0]
-	if b.mark(s); b.curve != nil {
-		b.levels(&s.Position)
+	b.mark(s)
+	if b.curve != nil {
+		b.levels(s)
 		b.curve = append(b.curve, b.point)
 	}
 }
@@ -274,6 +295,9 @@ func (b *book) summary(d *Data) (*Summary, error) {
 func (b *book) notes(s *Summary, m *checked) (notes []string) {
 	for _, why := range slices.Sorted(maps.Keys(b.noEntry)) {
 		notes = append(notes, fmt.Sprintf("buys were blocked at %s of the ticks: %s", share(b.noEntry[why], b.ticks), why))
+	}
+	if b.ignored != "" {
+		notes = append(notes, "a part of a signal had no effect: "+b.ignored)
 	}
 	if s.PnL.Slippage < 0 {
 		notes = append(notes, "negative slippage is a gain: an order fills at a better next price, but is rejected at a much worse one. "+

@@ -17,20 +17,30 @@ import (
 	"github.com/taudaemon/taudaemon/specs"
 )
 
-// script is a strategy with one letter for each request: L is long, F is flat, and others keep.
+// script is a strategy with one letter for each request: L is long, F is flat, and others keep. A
+// digit is an index into responses, which are JSON without the tick and the braces.
 type script struct {
-	signals string
-	asked   []strategy.Request
+	signals   string
+	responses []string
+	asked     []strategy.Request
 }
 
 func (*script) WantsHistory() bool { return false }
 
 func (s *script) Ask(_ context.Context, q *strategy.Request) core.Proposal {
 	s.asked = append(s.asked, *q)
-	if n := len(s.asked); n <= len(s.signals) && s.signals[n-1] != '.' {
-		return core.Proposal{Want: map[byte]core.Want{'L': core.Long, 'F': core.Flat}[s.signals[n-1]]}
+	if len(s.asked) > len(s.signals) {
+		return core.Proposal{Want: core.Keep}
 	}
-	return core.Proposal{Want: core.Keep}
+	letter := s.signals[len(s.asked)-1]
+	if letter < '0' || letter > '9' {
+		return core.Proposal{Want: map[byte]core.Want{'L': core.Long, 'F': core.Flat, '.': core.Keep}[letter]}
+	}
+	p, err := strategy.ParseProposal(fmt.Appendf(nil, `{"tick": 1, %s}`, s.responses[letter-'0']), 1)
+	if err != nil {
+		return core.Proposal{Missing: err.Error()}
+	}
+	return p
 }
 
 // hourly returns hourly candles, each given as "open,high,low,close".
@@ -47,6 +57,17 @@ func hourly(t *testing.T, candles ...string) *backtest.Data {
 // scripted runs a script without costs or a cooldown, and replays the ledger.
 func scripted(t *testing.T, d *backtest.Data, signals string, changes ...string) (*backtest.Summary, []strategy.Request) {
 	t.Helper()
+	user := &script{signals: signals}
+	s, err := user.run(t, d, changes...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, user.asked
+}
+
+// run is scripted, for a run that may fail.
+func (s *script) run(t *testing.T, d *backtest.Data, changes ...string) (*backtest.Summary, error) {
+	t.Helper()
 	set, err := engine.ReadTexts(specs.FS.ReadFile, specs.FS.ReadFile, specs.KernelLongHold)
 	if err != nil {
 		t.Fatal(err)
@@ -54,15 +75,15 @@ func scripted(t *testing.T, d *backtest.Data, signals string, changes ...string)
 	c := configtest.New(t, config.Machine{}, append([]string{configtest.Simulated, "strategy: {http: {url: 'http://127.0.0.1:1/'}}",
 		`economics: {tradeQuantity: "1", capital: "1000", feeBpsBuy: 0, feeBpsSell: 0, gasUnitCost: "0", burnShareBps: 0}`,
 		"venue: {paper: {slippageBps: 0}}", "risk: {cooldownTicks: 0}"}, changes...)...)
-	user, dir := &script{signals: signals}, t.TempDir()
-	s, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: dir, Specs: set, Strategy: user})
+	dir := t.TempDir()
+	summary, err := backtest.Run(t.Context(), backtest.Options{Config: c, Data: d, Dir: dir, Specs: set, Strategy: s})
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
 	if _, err := replay.Ledger(dir, nil); err != nil {
 		t.Errorf("replay: %v", err)
 	}
-	return s, user.asked
+	return summary, nil
 }
 
 // story lists a run's trades as "candle@price", its open position, missed entries and quarantines.

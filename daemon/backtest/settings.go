@@ -37,8 +37,16 @@ func settings(c *config.Config) (all []Setting) {
 	always("venue.paper.slippageBps", c.Venue.Paper.SlippageBps)
 	ifSet("risk.stopLossBps", p.Risk.Stops.LossBps)
 	ifSet("risk.trailingStopBps", p.Risk.Stops.TrailingBps)
+	ifSet("risk.trailingStartBps", p.Risk.TrailingStartBps)
 	ifSet("risk.takeProfitBps", p.Risk.Stops.ProfitBps)
-	ifSet("risk.exchangeStop.offsetBps", p.StopOffsetBps)
+	for i, row := range p.Risk.ProfitByAge {
+		always(fmt.Sprintf("risk.takeProfitAfter[%d].ticks", i), row.Ticks)
+		always(fmt.Sprintf("risk.takeProfitAfter[%d].bps", i), row.Bps)
+	}
+	if p.StopOffsetBps > 0 {
+		always("risk.exchangeStop", true)
+	}
+	always("risk.emergencySlippageBps", p.EmergencySlippageBps)
 	always("risk.cooldownTicks", p.CooldownTicks)
 	always("risk.maxDrawdownBps", p.Risk.MaxDrawdownBps)
 	ifSet("risk.maxDailyLossBps", p.Risk.MaxDailyLossBps)
