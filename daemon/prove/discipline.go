@@ -36,7 +36,7 @@ var statements = [disciplines]struct {
 	},
 	Echo: {
 		"failure echo",
-		"no buy is submitted at the tick of an anomaly or in quarantine; the next two ticks report the failure to the kernel, and the first " +
+		"no buy is submitted at the tick of an anomaly or a warning, or in quarantine; the next two ticks report the failure to the kernel, and the first " +
 			"orders the exit",
 		BuyOrder,
 	},
@@ -71,7 +71,7 @@ var statements = [disciplines]struct {
 	},
 	Stops: {
 		"stops", "a stop orders the exit in the same tick or step, whatever the strategy signals; a pending exit ends within three ticks " +
-			"while the venue fills orders and the Lease holds; after a stop, the strategy buys only after its target has changed; an " +
+			"while the venue fills orders and the Lease holds; after a stop, the strategy buys only on a new signal; its stop never falls; an " +
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,
 	},
