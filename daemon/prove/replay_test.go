@@ -239,6 +239,9 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 		}
 		return false
 	}
+	if seesIgnoredInput(d, last) {
+		return true
+	}
 	switch d {
 	case Freshness:
 		return !fresh && (buys || held && !exitPending || hasVerdict && (out.State || out.Buy || age > 0 && !out.Sell))
@@ -266,10 +269,9 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	case Burned:
 		return hasVerdict && !out.HasBurned && (out.Burn || last.before.Kernel.HasBurned)
 	case Stops:
-		// A stop is hit at a high of four times the price. Afterwards the strategy must have wanted
-		// something else, or there was none.
+		// After a stop, the strategy must have wanted something else, or there was none.
 		hit := func(k *replayedTick) bool {
-			return k.before.Position.Qty > 0 && k.before.Position.High > 2*price || k.before.StoppedOut.Reason != ""
+			return k.before.Position.Qty > 0 && breached(&k.before) || k.before.StoppedOut.Reason != ""
 		}
 		if r.Cancel != "" && last.before.Stop() != nil && r.Obs.Lease != core.LeaseHeld && !r.Obs.Flatten {
 			return true
@@ -299,6 +301,30 @@ func sees(d Discipline, l Limits, ticks []replayedTick) bool {
 	return false
 }
 
+// breached reports whether the price reaches a level of the strategy, or the trailing stop.
+func breached(s *core.State) bool {
+	return s.Position.High > 2*price || s.Strategy.Stop == price || s.Strategy.Target == price
+}
+
+// seesIgnoredInput is sees for a tick that ignores the last quorum, a hindrance, a level or a keep.
+func seesIgnoredInput(d Discipline, k *replayedTick) bool {
+	r, obs, before, after := k.record, k.record.Obs, &k.before.Strategy, &k.after.Strategy
+	buys := r.Act != nil && r.Act.Side == core.Buy
+	switch d {
+	case Freshness:
+		return k.before.Holds() && len(obs.LastQuorum) > 0 && obs.LastQuorum[0].Published == nowMS && !r.Facts.Fresh.OK
+	case Echo:
+		return buys && (len(obs.Events) > 0 || obs.Account.MarketStatus != "")
+	case Stops:
+		cancels := r.Cancel != "" && k.before.Stop() != nil && obs.Account.SellsRejected
+		falls := k.after.Position.Qty > 0 && r.Facts.Want != "" && after.Stop < before.Stop
+		dropsStop := buys && obs.Proposal != nil && after.Stop != obs.Proposal.Stop
+		forgetsKeep := obs.Proposal != nil && obs.Proposal.Missing != "" && before.Paused && !after.Paused
+		return cancels || falls || dropsStop || forgetsKeep
+	}
+	return false
+}
+
 // seesBetweenTicks is sees for a step or a response.
 func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool {
 	if out := last.Outcome; out != nil {
@@ -308,7 +334,11 @@ func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool 
 	if d == Nonce {
 		return s.Act != nil && (before.Open != nil || s.Obs.Reconciling != "")
 	}
-	confirmed := before.Position.High > 2*price && !s.Obs.First.IsZero() && s.Obs.First.Quotes[1].Err == ""
+	if s.Cancel != "" && s.Obs.Account.SellsRejected {
+		return d == Stops
+	}
+	first := s.Obs.First
+	confirmed := breached(before) && !first.IsZero() && (first.Quotes[1].Err == "" || first.Bid > 0)
 	return d == Stops && (after.Tick != before.Tick || s.Began != confirmed || after.Open == nil && after.Exit == "" && !s.Obs.NoStop)
 }
 
