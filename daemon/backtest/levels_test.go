@@ -31,6 +31,7 @@ func TestLevelsAndReentryWithinCandles(t *testing.T) {
 	const (
 		aged     = "takeProfitBps: 1000, takeProfitAfter: [{ticks: 2, bps: 200}]"
 		trailing = "trailingStopBps: 200, trailingStartBps: 500"
+		resting  = "stopLossBps: 300, exchangeStop: true, emergencySlippageBps: 200, stopCheckInterval: 0s"
 	)
 	for name, c := range map[string]struct{ risk, signals, candles, want string }{
 		"a stop":                        {"", "0", flatCandle + "100,100,70,72", "1@100 to 2@95 stop-loss"},
@@ -44,6 +45,8 @@ func TestLevelsAndReentryWithinCandles(t *testing.T) {
 		"a target by age":               {aged, "L", strings.Repeat("100,103,100,100 ", 4), "1@100 to 3@102 take-profit"},
 		"a trail before its start":      {trailing, "L", "100,104,100,104 104,104,99,100", "open"},
 		"a trail after its start":       {trailing, "L", "100,105,100,105 105,105,99,100", "1@100 to 2@102.9 trailing stop"},
+		"a slide to the exchange stop":  {resting, "L", flatCandle + "100,100,80,80", "1@100 to 2@96.03 exchange stop"},
+		"a gap through its limit":       {resting, "L", flatCandle + "90,90,80,80", "1@100 to 2@90 stop-loss"},
 		"a long after a take-profit": {"takeProfitBps: 500", "LLL", flatCandle + "100,107,100,103 103,120,103,120",
 			"1@100 to 2@105 take-profit; 3@103 to 3@108.15 take-profit"},
 		"a new long after a stop": {"stopLossBps: 500", "L.LF", flatCandle + "100,100,94,96 96,99,96,99 99,99,99,99",
