@@ -95,8 +95,20 @@ func (f *tradeFeed) beat(ctx context.Context, l *loop.Loop) bool {
 	if f.rows[f.next].MS < tick {
 		f.between(ctx, l, tick)
 	}
-	f.now = tick
+	f.advance(l, tick)
 	return true
+}
+
+// advance moves the clock. An exchange stop sees every trade on the way, or it would take a slide
+// between two readings for a gap through its limit.
+func (f *tradeFeed) advance(l *loop.Loop, to int64) {
+	if l.State().Protected() {
+		for i := f.unknown(); f.rows[i].MS < to; i++ {
+			f.now = f.rows[i].MS
+			l.Executor.SetPrice(f.rows[i].Price, 0)
+		}
+	}
+	f.now = to
 }
 
 // between plays the rows before a tick. Work that is due waits for the next row, because it would
@@ -110,7 +122,7 @@ func (f *tradeFeed) between(ctx context.Context, l *loop.Loop, tick int64) {
 		if at >= tick {
 			return
 		}
-		f.now = at
+		f.advance(l, at)
 		_ = l.Between(ctx) // the next tick returns the error
 	}
 }

@@ -75,7 +75,8 @@ func TestAnUnknownKeyIsRefused(t *testing.T) {
 }
 
 func TestTheResultShowsLevelsTheirSettingsAndAnIgnoredSize(t *testing.T) {
-	s, err := runLevels(t, "takeProfitAfter: [{ticks: 2, bps: 200}], trailingStopBps: 100, trailingStartBps: 500", "01.5", strings.Repeat(flatCandle, 4))
+	const risk = "takeProfitAfter: [{ticks: 2, bps: 200}], trailingStopBps: 100, trailingStartBps: 500"
+	s, err := runLevels(t, risk, "01.5", strings.Repeat(flatCandle, 4))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,7 +88,9 @@ func TestTheResultShowsLevelsTheirSettingsAndAnIgnoredSize(t *testing.T) {
 		t.Errorf("expected the levels %q, found %q", want, levels)
 	}
 	shown := fmt.Sprint(s.Settings, s.Notes)
-	for _, want := range []string{"{risk.trailingStartBps 500}", "{risk.takeProfitAfter[0].ticks 2}", "{risk.takeProfitAfter[0].bps 200}", "size: ignored"} {
+	for _, want := range []string{
+		"{risk.trailingStartBps 500}", "{risk.takeProfitAfter[0].ticks 2}", "{risk.takeProfitAfter[0].bps 200}", "size: ignored",
+	} {
 		if !strings.Contains(shown, want) {
 			t.Errorf("expected %s in %s", want, shown)
 		}

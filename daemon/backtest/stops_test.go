@@ -39,7 +39,7 @@ func TestStopsActOnTheRowsBetweenTicks(t *testing.T) {
 		"stopCheckInterval: 0s":                      "stop-loss at 85",
 		"stopCheckInterval: 10s":                     "stop-loss at 96.4",
 		"stopCheckInterval: 10s, exchangeStop: true": "stop-loss at 96.4",
-		"stopCheckInterval: 2m, exchangeStop: true":  "exchange stop at 93.9",
+		"stopCheckInterval: 2m, exchangeStop: true":  "exchange stop at 95.8",
 	} {
 		t.Run(risk, func(t *testing.T) {
 			c := configtest.New(t, config.Machine{}, configtest.Simulated, "tick: {interval: 5m}", "oracle: {maxAge: 5s}",

@@ -36,8 +36,8 @@ var statements = [disciplines]struct {
 	},
 	Echo: {
 		"failure echo",
-		"no buy is submitted at the tick of an anomaly or a warning, or in quarantine; the next two ticks report the failure to the kernel, and the first " +
-			"orders the exit",
+		"no buy is submitted at the tick of an anomaly or a warning, or in quarantine; the next two ticks report the failure " +
+			"to the kernel, and the first orders the exit",
 		BuyOrder,
 	},
 	Nonce: {

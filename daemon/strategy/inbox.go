@@ -278,8 +278,8 @@ func (n *Next) predict(want core.Want, leaves bool) string {
 // example is what errors show to a sender.
 const example = `{"want": "long", "id": "a-new-one", "why": "because"}`
 
-// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Errors name the invalid
-// field.
+// ParsePushed parses a pushed proposal: a JSON object, or the fields of a form. Errors name the
+// invalid field.
 func ParsePushed(body []byte) (core.Proposal, error) {
 	s, err := decodePushed(bytes.TrimSpace(body))
 	if err != nil {

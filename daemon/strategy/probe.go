@@ -71,7 +71,7 @@ func sameTarget(a, b core.Proposal) bool {
 	return a.Want == b.Want && a.Size == b.Size && sameLevel(a.Stop, b.Stop) && sameLevel(a.Target, b.Target)
 }
 
-// sameLevel allows a basis point, because a smoothed range depends a little on where its series begins.
+// sameLevel allows a basis point, because a smoothed range depends a little on its first candle.
 func sameLevel(a, b fixed.Value) bool { return max(a, b)-min(a, b) <= min(a, b)/fixed.BpsScale }
 
 func target(p core.Proposal) string {

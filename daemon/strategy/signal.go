@@ -17,9 +17,9 @@ import (
 
 // This file holds the one parser of a signal: in a response, in columns, or pushed.
 //
-// An unknown key or an invalid value voids a long, because it may be a mistyped size or stop. A flat or
-// a keep still counts, and core.Proposal.Ignored describes the fault. No text quotes a value, because a
-// response may come from a service with restricted access.
+// An unknown key or an invalid value voids a long, because it may be a mistyped size or stop. A
+// flat or a keep still counts, and core.Proposal.Ignored describes the fault. No text quotes a
+// value, because a response may come from a service with restricted access.
 
 // signal holds the fields of a signal, by their keys in lower case. A number is a json.Number, or a
 // string as in a form.

@@ -65,7 +65,8 @@ func New(o Options) (*sdk.Server, error) {
 			"size": {"type": "number", "exclusiveMinimum": 0, "maximum": 1, "description": "for long: the share of the configured size; by default 1"},
 			"stop": {"type": "number", "exclusiveMinimum": 0, "description":
 				"for long: sell at or below this price, in addition to the agent's own stops; a later long can raise it, but never lower it"},
-			"target": {"type": "number", "exclusiveMinimum": 0, "description": "for long: sell at or above this price; a later long can change it"}`,
+			"target": {"type": "number", "exclusiveMinimum": 0, "description":
+				"for long: sell at or above this price; a later long can change it"}`,
 			core.MaxProposalID), "want", "id", "why"),
 	}, a.propose)
 	return s, nil
