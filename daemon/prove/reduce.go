@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"strconv"
+	"sync"
 )
 
 // situation is the part of a state that decides which choices have the same result.
@@ -224,14 +225,23 @@ func (o *options) marketsKey() string {
 	return string(key)
 }
 
+// commonConditions lists the conditions that no common ones stand for, by situation.cancellable.
+var commonConditions = sync.OnceValue(func() map[bool][]conditions {
+	lists := map[bool][]conditions{}
+	for _, cancellable := range []bool{false, true} {
+		lists[cancellable] = slices.DeleteFunc(allConditions(), func(o conditions) bool {
+			stands, _ := situation{cancellable: cancellable}.common(o, fresh)
+			return stands != o && !alone(o, fresh)
+		})
+	}
+	return lists
+})
+
 // optionsIn returns the options of a situation. Each has the markets of one freshness. Calm choices
 // come first, then those that allow an exit. So an edge is marked as calm if any of its choices is.
-func optionsIn(s situation, all []conditions) (list []options) {
+func optionsIn(s situation) (list []options) {
+	all := commonConditions()[s.cancellable]
 	seen := map[move]bool{}
-	all = slices.DeleteFunc(slices.Clone(all), func(o conditions) bool {
-		stands, _ := s.common(o, fresh)
-		return stands != o && !alone(o, fresh)
-	})
 	for _, rank := range []struct{ calm, canExit bool }{{true, true}, {false, true}, {false, false}} {
 		for _, o := range all {
 			if o.canExit(s.cancellable) != rank.canExit || o.released && !s.quarantined || o.lapsed && !s.openSell ||
