@@ -234,7 +234,6 @@ func (i *Inbox) take(p core.Proposal) (status int, _ reply) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	response := reply{Tick: i.next.Tick, ID: p.ID, Warning: p.Ignored}
-	p.Ignored = "" // a tick's record has no room for it in each pushed proposal
 	leaves := slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.Want == core.Flat })
 	switch {
 	case slices.Contains(i.next.Seen, core.ProposalDigest(p.ID)) || slices.ContainsFunc(i.waiting, func(a arrived) bool { return a.ID == p.ID }):
