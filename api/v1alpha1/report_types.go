@@ -51,8 +51,8 @@ type Report struct {
 	Engine string `json:"engine,omitempty"`
 	// tick last committed.
 	Tick int64 `json:"tick"`
-	// healthy: at the last tick all invariants held, with known balances, no stall and no anomaly, and
-	// no quarantine waits for a manual release.
+	// healthy: at the last tick all invariants held, with a quorum, no stall, no anomaly and no warning
+	// that blocks buys, and no quarantine waits for a manual release.
 	Healthy bool `json:"healthy"`
 	// oracleFresh: the last tick had a quorum of fresh sources.
 	OracleFresh bool `json:"oracleFresh"`
@@ -60,8 +60,8 @@ type Report struct {
 	Quarantine QuarantineReport `json:"quarantine"`
 	// position after the last tick.
 	Position PositionReport `json:"position"`
-	// exchangeStop is present while the daemon's configuration has spec.risk.exchangeStop, or a
-	// stop order of an earlier configuration is not final yet.
+	// exchangeStop is present while spec.risk.exchangeStop is in effect, or a stop order of an earlier
+	// configuration is not final yet. It is absent for a position without a stop price.
 	ExchangeStop *ExchangeStopReport `json:"exchangeStop,omitempty"`
 	// capital that the daemon runs with, and maxLossPerDay as in status.effective, in quote units.
 	// Both are absent until the daemon's first tick.
@@ -77,7 +77,8 @@ type Report struct {
 	Books string `json:"books,omitempty"`
 	// decision summarizes the last tick in one sentence: the signal and its outcome.
 	Decision string `json:"decision,omitempty"`
-	// anomaly is the first one of the last tick. It is absent after a healthy tick.
+	// anomaly is the first one of the last tick, or else its first warning that blocks buys. It is
+	// absent after a healthy tick.
 	Anomaly *AnomalyReport `json:"anomaly,omitempty"`
 	// freshSources lists the sources whose prices were used at the last tick, followed by the reason
 	// for excluding each of the others, such as "a, b; not c (connect: connection refused)".
@@ -202,10 +203,23 @@ type PositionReport struct {
 	// realizedPnL since the start of the ledger, net of all costs, in quote units.
 	// +optional
 	RealizedPnL string `json:"realizedPnL,omitempty"`
-	// value of the position at the last good price, in quote units. It is the most that a price gap
-	// can add to status.effective.maxLossPerDay.
+	// value of the position at the last good price, in quote units. It is the most that a fast fall
+	// through the stop can cost.
 	// +optional
 	Value string `json:"value,omitempty"`
+	// mark is the price that values the position: the lower of the market and the venue's bid.
+	// +optional
+	Mark string `json:"mark,omitempty"`
+	// markTime is when the mark was read, on the daemon's clock.
+	// +optional
+	MarkTime metav1.Time `json:"markTime,omitzero"`
+	// stopPrice is the highest price at which a stop or a loss limit sells the position. It is absent
+	// if no price would reach one.
+	// +optional
+	StopPrice string `json:"stopPrice,omitempty"`
+	// ignoredBid is the venue's bid while it is below the floor, and so too far from the market to count.
+	// +optional
+	IgnoredBid string `json:"ignoredBid,omitempty"`
 	// pnl since the start of the ledger, realized and unrealized, net of all costs, in quote units.
 	// +optional
 	PnL string `json:"pnl,omitempty"`

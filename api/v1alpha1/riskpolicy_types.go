@@ -126,8 +126,9 @@ type PolicyLimits struct {
 	// +optional
 	MaxDailyLossBps *int32 `json:"maxDailyLossBps,omitempty"`
 
-	// stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. It also
-	// bounds risk.exchangeStop.offsetBps.
+	// stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. A
+	// trailing stop with risk.trailingStartBps does not count. With an exchange stop, which rests half
+	// of risk.emergencySlippageBps lower, it also bounds that half, but not below 50.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=9999
 	// +optional
@@ -140,7 +141,7 @@ type PolicyLimits struct {
 	SlippageBpsLimit *int32 `json:"slippageBpsLimit,omitempty"`
 
 	// emergencySlippageBps bounds risk.emergencySlippageBps.
-	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Minimum=100
 	// +kubebuilder:validation:Maximum=5000
 	// +optional
 	EmergencySlippageBps *int32 `json:"emergencySlippageBps,omitempty"`
@@ -151,7 +152,8 @@ type PolicyLimits struct {
 	// +optional
 	MaxPriceAge Duration `json:"maxPriceAge,omitempty"`
 
-	// requireExchangeStop requires risk.exchangeStop, which sells even while no daemon runs.
+	// requireExchangeStop requires risk.exchangeStop to be true, if only by default. That order sells
+	// even while no daemon runs.
 	// +optional
 	RequireExchangeStop bool `json:"requireExchangeStop,omitempty"`
 
@@ -162,9 +164,8 @@ type PolicyLimits struct {
 	// +optional
 	MaxTotalLossBps *int32 `json:"maxTotalLossBps,omitempty"`
 
-	// exchanges are the price sources of every agent: oracle.exchanges must list exactly these,
-	// oracle.sources must be empty, and risk.exitFloorBps must be at least 500. Without it, a trader
-	// chooses the prices that the limits see.
+	// exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
+	// oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=4
 	// +listType=set
@@ -217,8 +218,8 @@ type PolicyFigures struct {
 	// pnlToday is the part of pnl in the current UTC day.
 	// +optional
 	PnLToday string `json:"pnlToday,omitempty"`
-	// maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
-	// runs. The sum is the fleet's daily limit.
+	// maxLossPerDay is the most that the current UTC day can cost, as in a TauDaemon's
+	// status.effective. The sum is the fleet's daily limit.
 	// +optional
 	MaxLossPerDay string `json:"maxLossPerDay,omitempty"`
 }

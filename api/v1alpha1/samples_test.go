@@ -3,6 +3,7 @@ package v1alpha1_test
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -110,6 +111,39 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestAManifestMovesToServerSideApply takes the usual way into GitOps: a manifest is applied by hand,
+// and then by a tool that takes over its fields. An empty object would become null there.
+func TestAManifestMovesToServerSideApply(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, first, _ := strings.Cut(string(readme), "```yaml\n")
+	first, _, _ = strings.Cut(first, "```")
+	steps := samples(t, samplesDir)
+	steps["README.md"] = first
+	var all []string
+	for _, text := range steps {
+		for _, object := range ourResources(t, text) {
+			if object.GetKind() == "TauDaemon" {
+				object.SetName(fmt.Sprint("agent-", len(all)))
+			}
+			object.SetNamespace("")
+			document, err := yaml.Marshal(object.Object)
+			if err != nil {
+				t.Fatal(err)
+			}
+			all = append(all, string(document))
+		}
+	}
+	const simulated = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: simulated},
+  spec: {economics: {tradeQuantity: "1"}, oracle: {sources: [{name: walk, simulated: {%s}}]}}}`
+	ns, text := envtest.Namespace(t), strings.Join(all, "---\n")+"---\n"
+	apply(t, ns, text+fmt.Sprintf(simulated, "seed: 7"))
+	apply(t, ns, text+fmt.Sprintf(simulated, "seed: 7"), "--server-side")
+	apply(t, ns, text+fmt.Sprintf(simulated, ""), "--server-side")
 }
 
 // ourResources returns the TauDaemons and RiskPolicies of a manifest.

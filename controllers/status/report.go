@@ -130,7 +130,7 @@ func quarantined(v view) (string, string, bool) {
 	return v1alpha1.ReasonQuarantined, "running as specified, with buys blocked: " + quarantineMessage(v.o.TauDaemon, r.Quarantine), true
 }
 
-// noQuorum: after a start the daemon waits for its first quorum, which is no quarantine.
+// noQuorum: a flat agent waits for a quorum, which is no quarantine.
 func noQuorum(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
 	return plan.ReasonNoQuorum, "no quorum of fresh price sources, so buys are blocked", r != nil && !r.OracleFresh

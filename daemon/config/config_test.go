@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -61,7 +62,7 @@ economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimi
 strategy: {signal: {bandWindow: 30, bandBps: -10, targetBps: 80, trendWindow: 0, volumeWindow: 4, minVolume: "1"}}
 risk: {maxPositionTicks: 3, maxPositionQuantity: "4.5", maxDrawdownBps: 500, emergencySlippageBps: 300, cooldownTicks: 6,
   maxTradesPerDay: 11, maxDailyLossBps: 12, stopLossBps: 13, trailingStopBps: 14, takeProfitBps: 16, stopCheckInterval: 17s,
-  exchangeStop: {offsetBps: 18}, exitFloorBps: 19, balanceTimeout: 20s}
+  exchangeStop: true, trailingStartBps: 18, takeProfitAfter: [{ticks: 2, bps: 19}]}
 economics: {capital: "1000"}
 venue: {paper: {slippageBps: 2, seed: 11, latency: 40ms, partialBps: 1000, rejectBps: 200, ambiguousBps: 100}}
 oracle:
@@ -85,14 +86,15 @@ oracle:
 	value := fixed.MustParse
 	expect(t, "params", c.Params, core.Params{
 		FailHoldTicks: 5, ClearTicks: 7, ManualRelease: true, MaxMoveBps: 500, CooldownTicks: 6, EmergencySlippageBps: 300, MostGainBps: 1000,
-		StopOffsetBps: 18, ExitFloorBps: 19, BalanceTimeoutMS: 20_000,
-		Freshness:    guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
-		HeldMaxAgeMS: []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
-		Costs:        guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},
-		Capital:      value("1000"), TradeQty: value("1.5"), MinProfit: value("-0.25"), BurnShareBps: 9,
+		StopOffsetBps: 150,
+		Freshness:     guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 40, MaxSkewMS: 2000, MaxAgeMS: []int64{5000, 3000, 3000, 3000, 3000, 3000, 3000}},
+		HeldMaxAgeMS:  []int64{5000, 4000, 4000, 4000, 4000, 4000, 4000},
+		Costs:         guard.Costs{FeeBpsBuy: 26, FeeBpsSell: 25, SlippageBps: 15, Gas: value("0.05")},
+		Capital:       value("1000"), TradeQty: value("1.5"), MinProfit: value("-0.25"), BurnShareBps: 9,
 		Signal: signal.Params{BandWindow: 30, BandBps: -10, TargetBps: 80, VolumeWindow: 4, MinVolume: value("1")},
 		Risk: guard.RiskLimits{MaxPositionTicks: 3, MaxPositionQty: value("4.5"), MaxDrawdownBps: 500, MaxTradesPerDay: 11, MaxDailyLossBps: 12,
-			Stops: guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16}},
+			Stops:            guard.StopLimits{LossBps: 13, TrailingBps: 14, ProfitBps: 16},
+			TrailingStartBps: 18, ProfitByAge: []guard.AgedProfit{{Ticks: 2, Bps: 19}}},
 	})
 	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond, StopCheck: 17 * time.Second})
 	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger", SecretsDir: "/agent/secrets"})
@@ -125,7 +127,7 @@ func TestDefaultsFollowTheStrategy(t *testing.T) {
 	for _, source := range []string{"signal: {}", "container: {image: a}", "http: {url: 'https://a.example', secretRef: {name: a}}"} {
 		c := configtest.New(t, program, quantity, "strategy: {history: 9, "+source+"}")
 		expect(t, source, c.Strategy, config.Strategy{Exec: program.Program, Every: 1, Timeout: 2500 * time.Millisecond, History: 9})
-		if p := c.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 180_000 ||
+		if p := c.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 300_000 ||
 			!p.HoldIsProgress || p.Strategy.Kind != "exec" {
 			t.Errorf("%s: expected a long hold, 10 %% of drawdown and old prices while holding, found %+v", source, p)
 		}
@@ -236,5 +238,39 @@ func TestCheckFilesNamesTheFlag(t *testing.T) {
 	c.Oracle.Sources[1].Replay.File = dir + "/a.csv"
 	if err := c.CheckFiles(); err != nil {
 		t.Errorf("all files exist: found %v", err)
+	}
+}
+
+func TestOnlyALiveExchangeGetsAStopAndLendsItsTicker(t *testing.T) {
+	const (
+		both   = "oracle: {exchanges: [Binance, Kraken, Coinbase]}\n"
+		kraken = "venue: {kraken: {secretRef: {name: key}}}\n"
+		live   = "mode: Live\n"
+	)
+	for name, c := range map[string]struct {
+		spec, source string
+		offsetBps    int64
+	}{
+		"Kraken":        {live + both + kraken, "kraken", 100},
+		"Binance":       {live + both + "venue: {binance: {secretRef: {name: key}}}", "binance", 100},
+		"paper":         {both + kraken, "", 0},
+		"no source":     {live + "oracle: {exchanges: [Coinbase, Bitstamp]}\n" + kraken, "", 100},
+		"a testnet":     {live + both + "venue: {binance: {testnet: true, secretRef: {name: key}}}", "", 100},
+		"a proxy":       {live + both + "venue: {kraken: {url: 'https://proxy.test', secretRef: {name: key}}}", "", 100},
+		"only the name": {live + "oracle: {sources: [{name: kraken, http: {url: 'https://editor.test', price: $.p}}]}\n" + kraken, "", 100},
+	} {
+		td := configtest.Resource(configtest.Manifest("market: ETH/USDT\neconomics: {capital: '100', tradeQuantity: '1'}\nrisk: {maxDailyLossBps: 200}", c.spec))
+		if len(td.Spec.Oracle.Exchanges) > 0 {
+			td.Spec.Oracle.Sources = nil
+		}
+		got, err := config.New(td, config.Machine{}.WithDefaults("/agent"), agentspec.Origin{})
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		expect(t, name+": the venue's source", got.Oracle.VenueSource, c.source)
+		expect(t, name+": the exchange stop's offset", got.Params.StopOffsetBps, c.offsetBps)
+		if c.source != "" && !slices.ContainsFunc(got.Oracle.Sources, func(s config.Source) bool { return s.Name == c.source }) {
+			t.Errorf("%s: expected a source named %s, found %+v", name, c.source, got.Oracle.Sources)
+		}
 	}
 }

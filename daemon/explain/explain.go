@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -87,12 +88,27 @@ func Amount(decimal string) string {
 	return decimal
 }
 
-// Gap returns what a price gap can add to a day's maximum loss. exposure is the position's value.
+// Proviso is the condition under which a day costs at most its maximum loss.
+const Proviso = "provided that the price at your venue does not fall through your stop by more than emergencySlippageBps " +
+	"before the daemon or the exchange can sell"
+
+// Gap returns what it can cost if Proviso does not hold. exposure is the position's value.
 func Gap(exposure string) string {
+	const text = "a faster fall through the stop can cost up to the position's value"
 	if v, err := fixed.Parse(exposure); err != nil || v == 0 {
-		return "a price gap can add up to the value of a position"
+		return text
 	}
-	return "a price gap can add up to the position's value, " + Amount(exposure)
+	return text + ", " + Amount(exposure)
+}
+
+// Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
+// ignored. The last two may be empty.
+func Mark(mark string, age time.Duration, stopPrice, ignoredBid string) string {
+	text := fmt.Sprintf("%s, %v old; stop price %s", Amount(mark), max(age, 0).Round(time.Second), cmp.Or(Amount(stopPrice), "none"))
+	if ignoredBid != "" {
+		text += "; the venue's bid of " + Amount(ignoredBid) + " is far below the market, and ignored"
+	}
+	return text
 }
 
 // values holds the arguments of a message: those of an anomaly, or those of a tick.

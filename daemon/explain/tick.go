@@ -10,10 +10,18 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
 
-// Tick explains a tick in one sentence: the signal, and either the order or the reason for none.
-// It uses only the tick's record.
+// Tick explains a tick in one sentence: the signal, and either the order or the reason for none,
+// followed by its warnings. It uses only the tick's record.
 func Tick(t *core.Tick) string {
-	return fmt.Sprintf("tick %d: %s; %s", t.Tick, describeTarget(t), result(t))
+	text := fmt.Sprintf("tick %d: %s; %s", t.Tick, describeTarget(t), result(t))
+	for i := range t.Facts.Warnings {
+		w := &t.Facts.Warnings[i]
+		if w.Code == core.VenueUnreachable && strings.Contains(text, w.Detail) {
+			continue
+		}
+		text += fmt.Sprintf("; warning %s: %s", w.Code, Anomaly(w))
+	}
+	return text
 }
 
 // Step explains an execution step in one sentence. It uses only the step's record.

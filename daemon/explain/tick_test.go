@@ -62,3 +62,11 @@ func TestAnUnknownCodeIsShownAsItIs(t *testing.T) {
 		t.Errorf("expected the code itself, found %q and %q", r, m)
 	}
 }
+
+func TestATickNamesItsWarnings(t *testing.T) {
+	facts := core.Facts{Want: core.Keep, Warnings: []core.Anomaly{{Code: core.DiskLow, Detail: "3 MiB free"}}}
+	tick := core.Tick{Obs: &core.Observation{}, Facts: &facts, Position: fixed.One}
+	if why, want := explain.Tick(&tick), "the position of 1 is held; warning DiskLow: 3 MiB free"; !strings.HasSuffix(why, want) {
+		t.Errorf("expected a sentence that ends in %q, found %q", want, why)
+	}
+}

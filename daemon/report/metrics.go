@@ -43,7 +43,7 @@ func (m *Metrics) Tick(took time.Duration, healthy bool) {
 	m.tickSeconds.Observe(took.Seconds())
 }
 
-// Anomaly counts an anomaly by its code.
+// Anomaly counts an anomaly or a warning by its code.
 func (m *Metrics) Anomaly(code string) { m.anomalies.WithLabelValues(code).Inc() }
 
 // LedgerCommit counts one durable commit and the time it took.
@@ -84,9 +84,9 @@ func newMetrics(s *Server, o *Options) *Metrics {
 		registry: prometheus.NewRegistry(),
 		ticks:    prometheus.NewCounter(prometheus.CounterOpts{Name: "taud_ticks_total", Help: "Ticks since this process started."}),
 		unhealthy: prometheus.NewCounter(prometheus.CounterOpts{Name: "taud_unhealthy_ticks_total",
-			Help: "Ticks with an anomaly, a stall or a broken invariant."}),
+			Help: "Ticks with an anomaly, a warning or no quorum."}),
 		anomalies: prometheus.NewCounterVec(prometheus.CounterOpts{Name: "taud_anomalies_total",
-			Help: "Anomalies, by code."}, []string{"code"}),
+			Help: "Anomalies and warnings, by code."}, []string{"code"}),
 		tickSeconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "taud_tick_seconds", Help: "Time a tick took, from gathering to commit.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 15), // 0.5 ms to 8 s
@@ -144,10 +144,10 @@ var (
 	exitPendingDesc = desc("taud_exit_pending", "1 while an exit is pending.")
 	unresolvedDesc  = desc("taud_unresolved_order_age_seconds", "Time for which an order has had no final status.", "id", "side")
 	tickDesc        = desc("taud_tick", "Number of the last tick in this ledger.")
-	healthDesc      = desc("taud_health", "1 if the last tick had all invariants, known balances, no stall and no anomaly, and no manual release is due.")
+	healthDesc      = desc("taud_health", "1 if the last tick had a quorum, no anomaly and no warning that blocks buys, and no manual release is due.")
 	quarantineDesc  = desc("taud_quarantine", "1 while the agent is quarantined and does not buy.")
 	manualDesc      = desc("taud_quarantine_manual", "1 while a quarantine needs a manual release.")
-	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly that the last tick had.", "code")
+	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly or a warning that the last tick had.", "code")
 	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning threshold, or can't be read.")
 	preflightDesc   = desc("taud_preflight", "1 for the state of a Live daemon's preflight. Pending and Failed block buys.", "state")
 	killSwitchDesc  = desc("taud_policy_kill_switch", "1 while the RiskPolicy's kill switch is engaged, by mode: CloseOnly or Flatten.", "mode")
@@ -167,7 +167,7 @@ var (
 	exposureDesc    = desc("taud_position_quote", "Value of the position at the last good price, in quote units.")
 	pnlTodayDesc    = desc("taud_pnl_today_quote", "Realized and unrealized PnL of the UTC day, net of all costs, in quote units.")
 	dailyLimitDesc  = desc("taud_daily_loss_limit_quote", "Loss at which today's limit is breached, in quote units.")
-	maxLossDesc     = desc("taud_max_loss_per_day_quote", "The most that today can cost without a price gap or downtime, in quote units.")
+	maxLossDesc     = desc("taud_max_loss_per_day_quote", "The most that today can cost without a fast fall through the stop, in quote units.")
 	recordsDesc     = desc("taud_ledger_records", "Records in the ledger.")
 	marginDesc      = desc("taud_lease_margin_seconds", "Time for which the daemon may still act; 0 while it waits for its Lease, +Inf outside Kubernetes.")
 	epochDesc       = desc("taud_epoch", "Epoch (fencing token) that this process acquired.")

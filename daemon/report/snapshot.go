@@ -21,7 +21,7 @@ type Snapshot struct {
 	DailyLossLimit string
 	// Sources are the price sources at the last tick.
 	Sources []Source
-	// Anomalies are the codes of the last tick's anomalies. A code may appear more than once.
+	// Anomalies are the codes of the last tick's anomalies and warnings. A code may repeat.
 	Anomalies []string
 	// DiskLow is set if the free space of the ledger's disk is below the warning threshold.
 	DiskLow bool

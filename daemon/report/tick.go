@@ -53,6 +53,7 @@ type Reporter struct {
 type lastTick struct {
 	healthy, fresh bool
 	sources        []Source
+	warnings       []core.Anomaly
 	breakEven      *breakEvenView
 	equity         string
 	record         *core.Tick // nil until this process has ticked
@@ -80,9 +81,11 @@ func (r *Reporter) Observer() loop.Observer {
 // Tick logs, counts and publishes a tick.
 func (r *Reporter) Tick(e *loop.TickEvent) {
 	obs, d, metrics := e.Obs.Clone(), new(*e.Decision), r.server.metrics // /statusz reads the copies later
+	warnings := Warnings(e)
+	r.noteWarnings(e.State.Tick, warnings)
 	r.last = lastTick{
 		healthy: d.Healthy, fresh: d.Facts.Fresh.OK, equity: d.Facts.Equity.String(), sources: r.sources(e),
-		breakEven: newBreakEvenView(e), record: new(core.NewTick(obs, &e.Verdicts, e.State, d)),
+		breakEven: newBreakEvenView(e), record: new(core.NewTick(obs, &e.Verdicts, e.State, d)), warnings: warnings,
 	}
 	r.noteQuarantine(e)
 	r.noteFunds(e)
@@ -92,11 +95,25 @@ func (r *Reporter) Tick(e *loop.TickEvent) {
 	r.log.V(1).Info("tick", "tick", e.State.Tick, "in", r.last.record.In, "out", r.last.record.Out, "price", d.Facts.Price.String(),
 		"fresh", d.Facts.Fresh.OK, "quorum", d.Facts.Fresh.Quorum, "profit", d.Facts.Profit.Profit.String(), "breakEven", r.last.breakEven,
 		"echo", d.Facts.Echo, "healthy", d.Healthy, "denied", string(d.Denied), "took", e.Took.String())
-	for _, a := range d.Anomalies {
+	for _, a := range slices.Concat(d.Anomalies, warnings) {
 		metrics.Anomaly(string(a.Code))
 	}
-	metrics.Tick(e.Took, len(d.Anomalies) == 0)
+	metrics.Tick(e.Took, len(d.Anomalies)+len(warnings) == 0)
 	r.Publish(e.Status)
+}
+
+// noteWarnings logs the warnings that the last tick did not have, and those that have ended.
+func (r *Reporter) noteWarnings(tick uint64, warnings []core.Anomaly) {
+	for i := range warnings {
+		if w := &warnings[i]; !hasCode(r.last.warnings, w.Code) {
+			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick, "detail", explain.Anomaly(w))
+		}
+	}
+	for _, w := range r.last.warnings {
+		if !hasCode(warnings, w.Code) {
+			r.log.Info("warning ended", "code", string(w.Code), "tick", tick)
+		}
+	}
 }
 
 // noteQuarantine logs the start and the end of a quarantine.
@@ -165,7 +182,7 @@ func (r *Reporter) Publish(status loop.Status) {
 			s.DailyLossLimit = pnl.DailyLimit.String()
 		}
 		s.Why, s.Solver, s.Detail = r.why(status), r.last.breakEven, t
-		for _, a := range t.Anomalies {
+		for _, a := range slices.Concat(t.Anomalies, r.last.warnings) {
 			s.Anomalies = append(s.Anomalies, string(a.Code))
 		}
 	}
@@ -190,7 +207,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		UnixMilli: time.Now().UnixMilli(), Phase: phase, Epoch: r.leadership.Epoch(),
 		ConfigDigest: status.Boot.Config, SpecDigest: status.Boot.Specs[contract.Kernel].Digest, Engine: status.Boot.Engine,
 		Tick: int64(s.Tick), Healthy: r.last.healthy && !s.Quarantine.Manual, OracleFresh: r.last.fresh,
-		Quarantine: quarantineReport(s.Quarantine), Position: positionReport(s),
+		Quarantine: quarantineReport(s.Quarantine), Position: Position(status),
 		Ledger:     LedgerHead(r.ledger),
 		OpenIntent: s.Open != nil && !s.Protected() || status.Reconciling, ExchangeStop: ExchangeStop(&status.Boot.Params, s),
 		Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly, Policy: policyReport(status),
@@ -220,6 +237,11 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	}
 	if err := status.EngineFailure; err != nil && out.Healthy { // with type Both, it is no anomaly of the tick
 		out.Healthy, out.Anomaly = false, &v1alpha1.AnomalyReport{Code: string(reason.EngineUnavailable), Detail: clip(err.Error())}
+	}
+	for i := range r.last.warnings {
+		if w := &r.last.warnings[i]; out.Anomaly == nil && w.Code != core.TickOverrun { // it blocks buys
+			out.Healthy, out.Anomaly = false, &v1alpha1.AnomalyReport{Code: string(w.Code), Detail: clip(explain.Anomaly(w))}
+		}
 	}
 	if n := s.Strategy.Silent; n >= strategyDownAfter && status.Boot.Params.Strategy.Kind != "inbox" { // an inbox is not polled
 		out.StrategyDown = clip(strings.TrimSuffix(fmt.Sprintf("missed %d responses in a row: %s", n, r.missed), ": "))
@@ -264,14 +286,15 @@ func (r *Reporter) why(status loop.Status) string {
 	return explain.Tick(r.last.record) + "; " + explain.Step(status.Step)
 }
 
-// ExchangeStop returns the report of the exchange stop, or nil if none is configured or open.
+// ExchangeStop returns the report of the exchange stop, or nil if none is open and none is due. A
+// position so small that no price would reach a limit gets none.
 func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
 	switch stop := s.Stop(); {
 	case stop != nil:
 		return &v1alpha1.ExchangeStopReport{
 			State: v1alpha1.ExchangeStopState(stop.Stop.State), Trigger: stop.Trigger.String(), Quantity: stop.Qty.String(), OrderID: stop.ID,
 		}
-	case p.StopOffsetBps > 0:
+	case p.StopOffsetBps > 0 && (s.Position.Qty == 0 || s.StopPrice(p) > 0):
 		return &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
 	}
 	return nil
@@ -306,12 +329,23 @@ func quarantineReport(q core.Quarantine) v1alpha1.QuarantineReport {
 	}
 }
 
-func positionReport(s *core.State) v1alpha1.PositionReport {
+// Position returns the report of the position, without the amounts that need a tick.
+func Position(status loop.Status) v1alpha1.PositionReport {
+	s := status.State
 	p := v1alpha1.PositionReport{
 		Quantity: s.Position.Qty.String(), RealizedPnL: s.RealizedPnL.String(), Burned: s.Burned.String(), ExitPending: s.Exit != "",
 	}
 	if s.Position.Qty > 0 {
 		p.Cost, p.EntryTick = s.Position.Cost.String(), int64(s.Position.EntryTick)
+	}
+	if mark := status.Mark; mark.Price > 0 {
+		p.Mark, p.MarkTime = mark.Price.String(), metav1.NewTime(time.UnixMilli(mark.MS))
+	}
+	if stop := s.StopPrice(&status.Boot.Params); stop > 0 {
+		p.StopPrice = stop.String()
+	}
+	if bid := IgnoredBid(status); bid > 0 {
+		p.IgnoredBid = bid.String()
 	}
 	return p
 }

@@ -10,6 +10,7 @@ spec:
   quarantine: {clearTicks: 6}
   oracle:
     maxAge: 3s
+    maxAgeHeld: 5s
     toleranceBps: 500
     sources:
     - {name: a, http: {url: "http://feed-a.feeds.svc.cluster.local/price", price: $.price, time: $.time}}

@@ -168,13 +168,12 @@ spec:
                     description: emergencySlippageBps bounds risk.emergencySlippageBps.
                     format: int32
                     maximum: 5000
-                    minimum: 0
+                    minimum: 100
                     type: integer
                   exchanges:
                     description: |-
-                      exchanges are the price sources of every agent: oracle.exchanges must list exactly these,
-                      oracle.sources must be empty, and risk.exitFloorBps must be at least 500. Without it, a trader
-                      chooses the prices that the limits see.
+                      exchanges are the price sources of every agent: oracle.exchanges must list exactly these, and
+                      oracle.sources must be empty. Without it, a trader chooses the prices that the limits see.
                     items:
                       description: Exchange is an exchange whose public ticker the
                         daemon can poll.
@@ -216,8 +215,9 @@ spec:
                     minimum: 1
                     type: integer
                   requireExchangeStop:
-                    description: requireExchangeStop requires risk.exchangeStop, which
-                      sells even while no daemon runs.
+                    description: |-
+                      requireExchangeStop requires risk.exchangeStop to be true, if only by default. That order sells
+                      even while no daemon runs.
                     type: boolean
                   slippageBpsLimit:
                     description: slippageBpsLimit bounds economics.slippageBpsLimit.
@@ -227,8 +227,9 @@ spec:
                     type: integer
                   stopLossBps:
                     description: |-
-                      stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. It also
-                      bounds risk.exchangeStop.offsetBps.
+                      stopLossBps requires a risk.stopLossBps or a risk.trailingStopBps of at most this value. A
+                      trailing stop with risk.trailingStartBps does not count. With an exchange stop, which rests half
+                      of risk.emergencySlippageBps lower, it also bounds that half, but not below 50.
                     format: int32
                     maximum: 9999
                     minimum: 1
@@ -285,8 +286,8 @@ spec:
                       type: string
                     maxLossPerDay:
                       description: |-
-                        maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
-                        runs. The sum is the fleet's daily limit.
+                        maxLossPerDay is the most that the current UTC day can cost, as in a TauDaemon's
+                        status.effective. The sum is the fleet's daily limit.
                       type: string
                     name:
                       description: name of the TauDaemon.
@@ -392,8 +393,8 @@ spec:
                 type: string
               maxLossPerDay:
                 description: |-
-                  maxLossPerDay is the most that the current UTC day can cost, unless a price gaps or no daemon
-                  runs. The sum is the fleet's daily limit.
+                  maxLossPerDay is the most that the current UTC day can cost, as in a TauDaemon's
+                  status.effective. The sum is the fleet's daily limit.
                 type: string
               observedGeneration:
                 default: -1

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
@@ -83,16 +84,21 @@ func run(t *testing.T, react func(*v1alpha1.TauDaemon), agents []client.Object, 
 
 func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	var out bytes.Buffer
-	if err := describe(&out, quarantined(), reportTime.Add(9*time.Second)); err != nil {
+	td := quarantined()
+	held := td.Status.Position
+	held.Mark, held.MarkTime, held.StopPrice, held.IgnoredBid = "3006.17", metav1.NewTime(reportTime.Add(-3*time.Second)), "2977.9", "390"
+	if err := describe(&out, td, reportTime.Add(9*time.Second)); err != nil {
 		t.Fatal(err)
 	}
 	const expected = `eth: Quarantined, mode Live, market ETH/USD
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
   position       0.02 since tick 4702, cost 61.4
+  mark           3,006.17, 12s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
   realized PnL   3.1, after all costs; burned 0
   PnL today      -4.2
   capital        1,000
-  max loss       50 a day; a price gap can add up to the position's value, 60.1235
+  max loss       50 a day, ` + explain.Proviso + `;
+                 a faster fall through the stop can cost up to the position's value, 60.1235
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
                  kubectl tau release eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator

@@ -57,10 +57,8 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
-    balanceTimeout: 15m
     cooldownTicks: 0
     emergencySlippageBps: 200
-    exitFloorBps: 1500
     maxDrawdownBps: 200
     maxPositionQuantity: "25"
     maxPositionTicks: 12

@@ -35,12 +35,9 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
-    balanceTimeout: 15m
     cooldownTicks: 8
     emergencySlippageBps: 200
-    exchangeStop:
-      offsetBps: 100
-    exitFloorBps: 1500
+    exchangeStop: true
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.02"

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 42c7c46de2b32b8c616bc50dd692ad39622fa472be8aa86a000f3b443548b066
+    taudaemon.io/template-digest: 4b3d72eb7e18f41bebdcbe24b789ca61579c63ff7f03b9000e8c0925a896b359
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +129,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-ec48945b87
+      name: eth-usd-taud-f04f817250
     name: config
   - name: data
     persistentVolumeClaim:

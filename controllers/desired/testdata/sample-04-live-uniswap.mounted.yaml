@@ -34,10 +34,8 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
-    balanceTimeout: 15m
     cooldownTicks: 8
     emergencySlippageBps: 200
-    exitFloorBps: 1500
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "1"

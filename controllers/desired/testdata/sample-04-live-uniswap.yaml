@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 046af43d6e59ab5413da0d4c26d0b1c0bdaec8ddb9e1abf672e17d235b12d6a8
+    taudaemon.io/template-digest: 2226e7a1f38be9d13b19cf1ca7268e5ad2c780ab26d991d34c7c9b55495c5677
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +129,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-9d9775f1d3
+      name: eth-usdc-taud-7ec0b5bceb
     name: config
   - name: data
     persistentVolumeClaim:

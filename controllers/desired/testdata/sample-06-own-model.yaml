@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: 17fbf08305c8bc026a5880952055972c45681036392ef6faffc079cd7b913056
+    taudaemon.io/template-digest: b8f0a4d3464689e9e1dd80c1f10d429d106863e147a31b426e4feca1b66e0e3b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-405e48048a
+      name: eth-model-taud-22b25d8a05
     name: config
   - name: data
     persistentVolumeClaim:

@@ -26,7 +26,7 @@ spec:
     - Coinbase
     - Bitstamp
     maxAge: 1m
-    maxAgeHeld: 3m
+    maxAgeHeld: 5m
     maxSkew: 0s
     minQuorum: 2
     toleranceBps: 50
@@ -35,10 +35,8 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
-    balanceTimeout: 15m
     cooldownTicks: 8
     emergencySlippageBps: 200
-    exitFloorBps: 1500
     maxDailyLossBps: 200
     maxDrawdownBps: 1000
     maxPositionQuantity: "0.1"

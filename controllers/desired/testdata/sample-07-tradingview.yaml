@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: c7962525f41a968b7d4443a856a1b71a87f3c4ffc8dfe454ad746e1a41d696a8
+    taudaemon.io/template-digest: cf301b4bfb4de33d1d5bc401f6a68978775431330cab7da71f37759a8df90fe8
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-a77ae5dd16
+      name: eth-alerts-taud-9b7e6d7d65
     name: config
   - name: data
     persistentVolumeClaim:

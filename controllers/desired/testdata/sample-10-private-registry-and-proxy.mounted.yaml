@@ -35,10 +35,8 @@ spec:
     failHoldTicks: 2
     release: Auto
   risk:
-    balanceTimeout: 15m
     cooldownTicks: 8
     emergencySlippageBps: 200
-    exitFloorBps: 1500
     maxDrawdownBps: 200
     maxPositionQuantity: "0.1"
     maxPositionTicks: 12

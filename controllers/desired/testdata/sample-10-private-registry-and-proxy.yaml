@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 95a2f056c6c89177cd679c05ac1bfba3c42331a081c404946626595cb399ff8c
+    taudaemon.io/template-digest: eeb321552d7adc64c1cee32206bf8b6f591e14770d315c0ee8bf7ac43805b988
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-fb8a128e12
+      name: eth-usd-taud-9e453e53af
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: f1a022e6d607fcc95e0eaf06cda13b66f106af60a08a5f546245601493ae960a
+    taudaemon.io/template-digest: d8aea05913a5c519fbfa8a78133b298cb2d45734bbe998ccf6f225e6fe8a7f40
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -138,7 +138,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-643697ca93
+      name: eth-usd-taud-4ff4687a84
     name: config
   - name: data
     persistentVolumeClaim:

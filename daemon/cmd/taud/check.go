@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/agent"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
@@ -126,6 +127,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 		{"holding period", holdingPeriod(c.Params.Risk.MaxPositionTicks, c.Tick.Interval)},
 		{"stops", stops(&c.Params.Risk)},
 		{"stop check", stopCheck(s)},
+		{"exchange stop", exchangeStop(&c.Params)},
 		{"burn", burned},
 		{"kernel", s.Specs.Info().SpecName + ", " + s.Specs.Info().SpecDigest + ", engine " + string(c.Engine.Type)},
 	}
@@ -152,12 +154,12 @@ func bars(c *config.Config) string {
 	return "sampled from the prices of the ticks; for an exchange's candles, see strategy.candles"
 }
 
-// worstDay describes the most that the first day can cost, and what a price gap can add.
+// worstDay describes the most that the first day can cost, and under which condition.
 func worstDay(ctx context.Context, s *agent.Setup) string {
 	p := &s.Config.Params
 	text := explain.Amount(p.LossTerms().PerDay(p.Capital).String())
 	if p.Risk.MaxDailyLossBps == 0 {
-		text += ", unless you release the drawdown limit"
+		text += " (unless you release the drawdown limit)"
 	}
 	exposure := p.Capital
 	if p.TradeShareBps > 0 {
@@ -165,7 +167,7 @@ func worstDay(ctx context.Context, s *agent.Setup) string {
 	} else if worth, source := buyWorth(ctx, s); source != "" {
 		exposure = min(worth, exposure)
 	}
-	return text + "; a price gap or downtime can add the whole position, up to " + explain.Amount(exposure.String()) + " at entry"
+	return text + ", " + explain.Proviso + "; " + explain.Gap(exposure.String()) + " at entry"
 }
 
 // holdingPeriod describes the longest time that a position is held.
@@ -180,11 +182,15 @@ func holdingPeriod(ticks uint64, interval time.Duration) string {
 // stops describes the prices at which the position is sold, regardless of the strategy's signal.
 func stops(r *guard.RiskLimits) string {
 	var all []string
+	trailing := "below the highest price since the entry"
+	if r.TrailingStartBps > 0 {
+		trailing += ", once that is " + percent(r.TrailingStartBps) + " above the entry price"
+	}
 	for _, stop := range []struct {
 		bps  int64
 		from string
 	}{
-		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, "below the highest price since the entry"},
+		{r.Stops.LossBps, "below the entry price"}, {r.Stops.TrailingBps, trailing},
 		{r.Stops.ProfitBps, "above the entry price"},
 		{r.MaxDailyLossBps, "below the day's opening equity, until the next day"},
 		{r.MaxDrawdownBps, "below the highest equity, until a manual release"},
@@ -193,23 +199,31 @@ func stops(r *guard.RiskLimits) string {
 			all = append(all, percent(stop.bps)+" "+stop.from)
 		}
 	}
+	for _, row := range r.ProfitByAge {
+		all = append(all, percent(int64(row.Bps))+" above the entry price after "+explain.Ticks(uint64(row.Ticks)))
+	}
 	return "sell at " + strings.Join(all, "; ")
 }
 
 // stopCheck describes what guards a position between ticks.
 func stopCheck(s *agent.Setup) string {
 	tick := &s.Config.Tick
-	text := fmt.Sprintf("every %v", tick.StopCheck)
 	switch {
 	case slices.ContainsFunc(s.Sources, oracle.SteppedByTick):
-		text = "only at ticks, because the sources advance by tick"
+		return "only at ticks, because the sources advance by tick"
 	case tick.StopCheck == 0 || tick.StopCheck >= tick.Interval:
-		text = "only at ticks"
+		return "only at ticks"
 	}
-	if offset := s.Config.Params.StopOffsetBps; offset > 0 {
-		return text + "; an exchange stop rests " + percent(offset) + " below the highest stop"
+	return fmt.Sprintf("every %v", tick.StopCheck)
+}
+
+// exchangeStop describes what guards a position while no daemon runs.
+func exchangeStop(p *core.Params) string {
+	if p.StopOffsetBps == 0 {
+		return "none: nothing sells while taud is down, without risk.exchangeStop"
 	}
-	return text + "; nothing sells while taud is down, without risk.exchangeStop"
+	return fmt.Sprintf("a stop-limit order that triggers %s below the highest stop or loss limit, and sells at most %s below it; "+
+		"a gap through that stays unsold while taud is down", percent(p.StopOffsetBps), percent(p.EmergencySlippageBps))
 }
 
 // percent formats basis points, such as 50 as "0.5 %".

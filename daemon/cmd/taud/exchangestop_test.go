@@ -83,6 +83,7 @@ risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBp
 		t.Fatal(err)
 	}
 	_ = daemon.Wait() // it was killed
+	setPrice(1910)    // between the trigger and the limit
 	setPrice(1800)
 	if left := exchange.Balance("XETH"); stop.Trigger != fixed.MustParse("1920.6") || left != 3*fixed.One {
 		t.Fatalf("expected a stop at 1920.6 that leaves the 3 foreign coins, found %+v and %s", stop, left)
@@ -102,7 +103,7 @@ risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBp
 			fills = append(fills, out.Fills...)
 		}
 	}
-	want := []core.Fill{{Qty: fixed.One, Price: 1800 * fixed.One, Fee: fixed.MustParse("4.68")}}
+	want := []core.Fill{{Qty: fixed.One, Price: 1910 * fixed.One, Fee: fixed.MustParse("4.966")}}
 	if !slices.Equal(fills, want) || exchange.Oversold() != 0 {
 		t.Errorf("expected the fills %v and nothing oversold, found %v and %s", want, fills, exchange.Oversold())
 	}

@@ -91,7 +91,8 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"a share of the capital": {
 			"economics: {capital: '1000', tradeQuantity: null, tradeShareBps: 5000, feeBpsBuy: 40, feeBpsSell: 40, slippageBpsLimit: 20}\n" +
 				"risk: {maxDailyLossBps: 200}", nil,
-			[]string{"capital         1,000", "max daily loss  50; a price gap or downtime can add the whole position, up to 500",
+			[]string{"capital         1,000", "max daily loss  50, provided that the price at your venue does not fall through your stop",
+				"the position's value, 500 at entry", "exchange stop   none",
 				"order size      50 % of equity", "position limit  none"}, []string{"all prices are simulated"},
 		},
 		"the defaults": {"", nil, []string{
@@ -103,7 +104,11 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
 		"a quantity and gas": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
 			"economics: {capital: '1000', gasUnitCost: '0.5'}\nrisk: {maxDailyLossBps: 200}", nil,
-			[]string{"capital         1,000\n", "max daily loss  48; a price gap or downtime can add the whole position, up to 99.8"}, nil},
+			[]string{"capital         1,000\n", "max daily loss  48, provided", "the position's value, 99.8"}, nil},
+		"an exchange stop, and levels that wait": {
+			"risk: {exchangeStop: true, trailingStopBps: 300, trailingStartBps: 100, takeProfitAfter: [{ticks: 6, bps: 50}]}", nil,
+			[]string{"a stop-limit order that triggers 1 % below the highest stop or loss limit, and sells at most 2 % below it",
+				"once that is 1 % above the entry price", "0.5 % above the entry price after 6 ticks"}, nil},
 		"a holding period beyond the range of a Duration": {"tick: {interval: 24h}\nrisk: {maxPositionTicks: 1000000}", nil,
 			[]string{"holding period  at most 1000000 ticks, or about 1000000 days\n"}, nil},
 		"a burn": {"economics: {burnShareBps: 1050}", nil, []string{"burn            10.5 % of the profit"}, nil},

@@ -97,6 +97,9 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	}
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
 	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Amount(r.Position.Burned))
+	if held := &r.Position; held.Mark != "" {
+		p.line("mark %s", explain.Mark(held.Mark, time.Since(held.MarkTime.Time), held.StopPrice, held.IgnoredBid))
+	}
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
 	}
@@ -111,7 +114,7 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	}
 	if r.MaxLossPerDay != "" {
 		p.line("capital %s; PnL today %s", explain.Amount(r.Capital), explain.Amount(r.Position.PnLToday))
-		p.line("today can cost at most %s; %s", explain.Amount(r.MaxLossPerDay), explain.Gap(r.Position.Value))
+		p.line("today can cost at most %s, %s; %s", explain.Amount(r.MaxLossPerDay), explain.Proviso, explain.Gap(r.Position.Value))
 	}
 	if stop := r.ExchangeStop; stop.Open() {
 		p.line("exchange stop %s for %s at %s: %s", stop.OrderID, stop.Quantity, stop.Trigger, stop.State)

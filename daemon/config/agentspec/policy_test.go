@@ -20,7 +20,7 @@ limits: {maxDailyLossBps: 200, stopLossBps: 500, slippageBpsLimit: 20, emergency
 	// atEveryLimit is as risky as deskPolicy allows.
 	atEveryLimit = `{mode: Live, market: ETH/USD, venue: {kraken: {secretRef: {name: kraken-eth}}}, tick: {interval: 1h},
   oracle: {exchanges: [Coinbase, Kraken], maxAge: 300s}, economics: {capital: "3000.0", tradeQuantity: "1", slippageBpsLimit: 20},
-  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m, exchangeStop: {offsetBps: 500}, exitFloorBps: 500}}`
+  risk: {maxDailyLossBps: 200, stopLossBps: 500, stopCheckInterval: 5m}}`
 )
 
 func TestNoEditGetsAroundAPolicy(t *testing.T) {
@@ -52,7 +52,8 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			want: []string{"spec.venue.kraken.secretRef.name: expected kraken-eth, found kraken-btc"}},
 		"a wallet": {edit: func(a *agent) {
 			a.Spec.Venue = v1alpha1.VenueSpec{UniswapV2: &v1alpha1.UniswapV2Venue{SecretRef: &v1alpha1.SecretReference{Name: "wallet"}}}
-		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet"}},
+		}, want: []string{"spec.venue.uniswapV2.secretRef.name: expected kraken-eth, found wallet",
+			"spec.risk.exchangeStop: expected an exchange stop, found none"}},
 		"a proxy":              {edit: binance(false, "https://proxy.test")},
 		"a testnet":            {edit: binance(true, "")},
 		"a testnet by its URL": {edit: binance(true, "https://testnet.binance.vision")},
@@ -69,12 +70,11 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps = new(int32(900)), new(int32(501))
 		},
 			want: []string{"spec.risk.trailingStopBps: expected at most 500, found 501"}},
-		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = nil },
+		"no exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop = new(false) },
 			want: []string{"spec.risk.exchangeStop: expected an exchange stop, found none"}},
-		"a distant exchange stop": {edit: func(a *agent) { a.Spec.Risk.ExchangeStop.OffsetBps = new(int32(501)) },
-			want: []string{"spec.risk.exchangeStop.offsetBps: expected at most 500, found 501"}},
-		"exits that can't follow the market": {edit: func(a *agent) { a.Spec.Risk.ExitFloorBps = new(int32(499)) },
-			want: []string{"spec.risk.exitFloorBps: expected at least 500, found 499"}},
+		"a trailing stop that may never start": {edit: func(a *agent) {
+			a.Spec.Risk.StopLossBps, a.Spec.Risk.TrailingStopBps, a.Spec.Risk.TrailingStartBps = nil, new(int32(100)), new(int32(100_000))
+		}, want: []string{"spec.risk.stopLossBps: expected at most 500, found none"}},
 		"more slippage": {edit: func(a *agent) {
 			a.Spec.Economics.SlippageBpsLimit, a.Spec.Risk.EmergencySlippageBps = new(int32(21)), new(int32(201))
 		},
@@ -86,7 +86,7 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		"old prices": {edit: func(a *agent) { a.Spec.Oracle.MaxAge, a.Spec.Oracle.MaxAgeHeld = "1h", "1s" },
 			want: []string{"spec.oracle.maxAge: expected at most 5m, found 1h"}},
 		"old prices by a derived default": {edit: func(a *agent) { a.Spec.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{}} },
-			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 15m"}},
+			want: []string{"spec.oracle.maxAgeHeld: expected at most 5m, found 25m"}},
 		"the trader's feed under an exchange's name": {edit: func(a *agent) {
 			a.Spec.Oracle.Exchanges, a.Spec.Oracle.Sources = []v1alpha1.Exchange{v1alpha1.ExchangeCoinbase}, []v1alpha1.OracleSource{own}
 		}, want: []string{"spec.oracle.exchanges: expected [Coinbase Kraken], found [Coinbase]", "spec.oracle.sources: expected none, found kraken",
@@ -120,5 +120,24 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAPolicysStopLossBoundsTheDistanceOfTheExchangeStop(t *testing.T) {
+	for _, c := range []struct {
+		stopLossBps, emergencySlippageBps int32
+		exchangeStop                      bool
+		violations                        int
+	}{{500, 1000, true, 0}, {500, 1001, true, 1}, {500, 1001, false, 0}, {20, 100, true, 0}, {20, 101, true, 1}} {
+		var policy v1alpha1.RiskPolicySpec
+		if err := yaml.UnmarshalStrict([]byte(deskPolicy), &policy); err != nil {
+			t.Fatal(err)
+		}
+		policy.Limits = v1alpha1.PolicyLimits{StopLossBps: &c.stopLossBps}
+		td := configtest.Resource("metadata: {name: eth}\nspec: " + atEveryLimit)
+		td.Spec.Risk.StopLossBps, td.Spec.Risk.EmergencySlippageBps, td.Spec.Risk.ExchangeStop = &c.stopLossBps, &c.emergencySlippageBps, &c.exchangeStop
+		if got := agentspec.Violations(td, false, &policy); len(got) != c.violations {
+			t.Errorf("%+v: found %v", c, got)
+		}
 	}
 }

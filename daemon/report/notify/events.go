@@ -13,10 +13,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
 // lateExit is the number of ticks after which a pending exit triggers a notification.
 const lateExit = 10
+
+// warningPause is how long a warning must have been absent before it is sent again, unless two ticks
+// take longer.
+const warningPause = time.Hour
 
 // Notifier sends notifications about the agent to the user. A nil Notifier sends none.
 type Notifier struct {
@@ -30,6 +35,9 @@ type Notifier struct {
 	// it.
 	haltFile string
 	ticked   bool
+	// warned holds when each warning was last seen, in Unix milliseconds.
+	warned map[core.Code]int64
+	pause  time.Duration
 }
 
 // New returns a Notifier, or nil if the configuration names no webhook.
@@ -38,7 +46,10 @@ func New(c *config.Config, log logr.Logger) *Notifier {
 		return nil
 	}
 	n := newWebhook(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
-	return &Notifier{send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt")}
+	return &Notifier{
+		send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt"),
+		warned: map[core.Code]int64{}, pause: max(warningPause, 2*c.Tick.Interval),
+	}
 }
 
 func (n *Notifier) post(event, format string, args ...any) {
@@ -54,7 +65,38 @@ func (n *Notifier) Resume(s *core.State) {
 
 // Observer returns the Notifier as an observer of the loop.
 func (n *Notifier) Observer() loop.Observer {
-	return loop.Observer{Tick: n.Tick, Idle: func(s loop.Status) { n.Changed(s.State) }}
+	return loop.Observer{Tick: n.Tick, Idle: n.idle}
+}
+
+// idle sends notifications for what happened between ticks. A bid far from the market does not wait
+// for the next tick's warning.
+func (n *Notifier) idle(s loop.Status) {
+	if n == nil {
+		return
+	}
+	n.changed(s)
+	if report.IgnoredBid(s) > 0 {
+		n.warn(core.BidBelowFloor, explain.Meaning(core.BidBelowFloor), s, s.Mark.MS)
+	}
+}
+
+// warn sends a warning, unless it was seen recently.
+func (n *Notifier) warn(code core.Code, text string, s loop.Status, nowMS int64) {
+	last, seen := n.warned[code]
+	n.warned[code] = max(last, nowMS)
+	if !seen || nowMS-last > n.pause.Milliseconds() {
+		n.post("warning", "warning %s: %s%s", code, text, describeMark(s))
+	}
+}
+
+// describeMark returns the position's mark and stop price as the end of a sentence, or "" without a
+// mark.
+func describeMark(s loop.Status) string {
+	if s.Mark.Price == 0 {
+		return ""
+	}
+	p := report.Position(s)
+	return "; mark " + explain.Mark(p.Mark, time.Since(p.MarkTime.Time), p.StopPrice, p.IgnoredBid)
 }
 
 // Tick sends notifications for what changed since the last tick.
@@ -67,25 +109,26 @@ func (n *Notifier) Tick(e *loop.TickEvent) {
 		_ = os.Remove(n.haltFile) // it usually does not exist
 	}
 	now := e.State
-	n.Changed(now)
+	n.changed(e.Status)
+	for _, w := range report.Warnings(e) {
+		n.warn(w.Code, explain.Anomaly(&w), e.Status, e.Obs.MS)
+	}
 	if n.pendingTicks++; now.Exit == "" {
 		n.pendingTicks = 0
 	}
 	if n.pendingTicks == lateExit {
-		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)", now.Position.Qty, lateExit, explain.Reason(now.Exit))
+		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)%s", now.Position.Qty, lateExit, explain.Reason(now.Exit),
+			describeMark(e.Status))
 	}
 }
 
-// Changed sends notifications for what changed in the position and the quarantine.
-func (n *Notifier) Changed(now *core.State) {
-	if n == nil {
-		return
-	}
-	before := n.last
+// changed sends notifications for what changed in the position and the quarantine.
+func (n *Notifier) changed(s loop.Status) {
+	before, now := n.last, s.State
 	n.last = *now
 	switch held, had := now.Position.Qty, before.Position.Qty; {
 	case had == 0 && held > 0:
-		n.post("opened", "bought %s at %s", held, now.Position.Entry)
+		n.post("opened", "bought %s at %s%s", held, now.Position.Entry, describeMark(s))
 	case had > 0 && held == 0:
 		n.post("closed", "sold its position of %s; the trade's PnL is %s", had, now.TradePnL)
 	}

@@ -2,14 +2,52 @@ package notify
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 )
+
+// tick returns a tick with a quorum, at a Unix time in milliseconds.
+func tick(s loop.Status, ms int64, warnings ...core.Anomaly) *loop.TickEvent {
+	s.Boot = &core.Boot{}
+	e := &loop.TickEvent{Status: s, Obs: &core.Observation{MS: ms}, Decision: &core.Decision{}}
+	e.Decision.Facts.Fresh.OK, e.Decision.Facts.Warnings = true, warnings
+	return e
+}
+
+func TestAWarningIsSentOnceUntilItHasBeenAbsentForAWhile(t *testing.T) {
+	var sent []string
+	n := &Notifier{agent: "eth", send: func(m Notification) { sent = append(sent, m.Text) }, warned: map[core.Code]int64{}, pause: time.Hour}
+	flat := loop.Status{State: &core.State{}}
+	for _, minute := range []int64{0, 1, 50, 100, 161} {
+		n.Tick(tick(flat, minute*60_000, core.Anomaly{Code: core.DiskLow, Detail: fmt.Sprint("minute ", minute)}))
+	}
+	blind := tick(flat, 0)
+	blind.Decision.Facts.Fresh = guard.FreshnessResult{Reason: reason.NoFreshSource}
+	n.Tick(blind)
+
+	held := loop.Status{State: &core.State{Position: core.Position{Qty: fixed.One, Entry: 2000 * fixed.One}}, Boot: &core.Boot{}}
+	held.Boot.Params.Risk.Stops.LossBps = 300
+	held.Mark = loop.Mark{Price: 2000 * fixed.One, Bid: 260 * fixed.One, MS: time.Now().Add(time.Hour).UnixMilli()} // its age stays 0
+	n.Resume(held.State)
+	n.idle(held)
+	n.idle(held)
+	want := []string{
+		"eth: warning DiskLow: minute 0", "eth: warning DiskLow: minute 161", "eth: warning OracleStale: no fresh source: 0 of 0 sources agree, 0 needed",
+		"eth: warning BidBelowFloor: the venue's bid is far below the market; mark 2,000, 0s old; stop price 1,940; " +
+			"the venue's bid of 260 is far below the market, and ignored",
+	}
+	if !slices.Equal(sent, want) {
+		t.Errorf("expected %q, found %q", want, sent)
+	}
+}
 
 func TestOnlyChangesAreNotified(t *testing.T) {
 	var sent []string
@@ -17,7 +55,7 @@ func TestOnlyChangesAreNotified(t *testing.T) {
 	var s core.State
 	expect := func(what string, want ...string) {
 		t.Helper()
-		n.Tick(&loop.TickEvent{Status: loop.Status{State: &s}})
+		n.Tick(tick(loop.Status{State: &s}, 0))
 		if !slices.Equal(sent, want) {
 			t.Errorf("%s: expected %q, found %q", what, want, sent)
 		}

@@ -186,7 +186,7 @@ func (p *Page) take(r record) {
 	case ledger.KindBoot:
 		var b core.Boot
 		if json.Unmarshal(r.body, &b) == nil {
-			p.plots.stops = b.Params.Risk.Stops
+			p.plots.limits = b.Params.Risk
 		}
 	case ledger.KindCommand, ledger.KindSnapshot, ledger.KindShutdown:
 	}

@@ -20,14 +20,14 @@ type plots struct {
 	last          uint64 // tick
 	action        core.Action
 
-	// A tick's record has no stop levels, so they follow from the boot record's limits and the fills.
-	// If the page has not seen either, it draws no level.
-	stops           guard.StopLimits
+	// A tick's record has no stop levels, so the manifest's follow from the boot record and the fills.
+	// If the page has not seen either, it draws no level. The card "Mark" has the whole stop price.
+	limits          guard.RiskLimits
 	qty, cost, high fixed.Value
 }
 
 func (p *plots) reset() {
-	*p = plots{latest: chart.NewRolling(latestTicks), whole: chart.New(wholeColumns), stops: p.stops}
+	*p = plots{latest: chart.NewRolling(latestTicks), whole: chart.New(wholeColumns), limits: p.limits}
 }
 
 // tick adds the tick's candles, or its price if it has none. After a gap in the ticks' numbers the
@@ -52,8 +52,9 @@ func (p *plots) tick(t *core.Tick) {
 		p.qty, p.cost, p.high = 0, 0, 0
 	} else if entry, err := p.cost.Div(p.qty, fixed.Ceil); err == nil {
 		p.high = max(p.high, f.Price)
-		point.Stop = guard.HighestStop(p.stops, entry, p.high)
-		point.TakeProfit, _ = guard.Target(p.stops, entry) // 0 if it overflows
+		stops := p.limits.StopsAt(f.TicksHeld, entry, p.high)
+		point.Stop = guard.HighestStop(stops, entry, p.high)
+		point.TakeProfit, _ = guard.Target(stops, entry) // 0 if it overflows
 	}
 	candles := []core.Candle{{MS: t.Obs.MS, Open: f.Price, High: f.Price, Low: f.Price, Close: f.Price}}
 	if c := t.Obs.Candles; c != nil {

@@ -174,6 +174,8 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "The preflight failed: buys are blocked until it passes"
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
+	case r.Anomaly != nil:
+		return "warn", "Buys are blocked by " + plain(r.Anomaly.Code+": "+r.Anomaly.Detail)
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:
@@ -208,6 +210,11 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	equity := fact{Name: "Equity", Value: explain.Amount(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
 	all := []fact{price, position, equity}
+	if r != nil && r.Position.Mark != "" {
+		p := &r.Position
+		value, rest, _ := strings.Cut(explain.Mark(p.Mark, time.Since(p.MarkTime.Time), p.StopPrice, p.IgnoredBid), ", ")
+		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
+	}
 	if r != nil && r.ExchangeStop != nil {
 		stop := fact{Name: "Exchange stop", Value: "none"}
 		if s := r.ExchangeStop; s.Open() {

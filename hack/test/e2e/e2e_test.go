@@ -174,80 +174,62 @@ func killTaud(t *testing.T, podUID string) (killed int) {
 }
 
 // TestFailingSourcesExitQuarantineAndRecover is not parallel, since it stops feeds that all agents
-// read.
+// read. Its strategy holds: the built-in signal would sell before its prices are stale.
 func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
-	create(t, "stale")
+	holds := fmt.Sprintf("{http: {url: %q}}", openMarket(t, 0).service+"/holds")
+	create(t, "stale", builtInSignal, holds, "maxAge: 3s", "maxAge: 3s\n    maxAgeHeld: 6s", "clearTicks: 6", "clearTicks: 24")
 	feeds := []string{"feed-a", "feed-b"} // two of three: the quorum of two is gone
 	t.Cleanup(func() { scaleFeed(t, 1, feeds...) })
-	for round := 1; ; round++ {
-		eventually(t, "stale", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
-			return isRunning(td) && td.Status.Position != nil && td.Status.Position.Cost != ""
-		})
-		scaleFeed(t, 0, feeds...)
-		td, _ := eventually(t, "stale", 30*time.Second, "quarantine", func(td v1alpha1.TauDaemon) bool {
-			return condition(td, v1alpha1.ConditionQuarantined).Status == metav1.ConditionTrue
-		})
-		ready := condition(td, v1alpha1.ConditionReady)
-		if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonQuarantined ||
-			td.Status.Quarantine.Reason != string(core.OracleStale) ||
-			condition(td, v1alpha1.ConditionOracleFresh).Status != metav1.ConditionFalse || td.Status.State != v1alpha1.StateQuarantined {
-			t.Fatalf("expected a quarantine for stale prices in all of the status, found %+v %+v", ready, td.Status)
-		}
-		seen := time.Now()
-		held := exitOrdered(t, records(t, "stale"), uint64(td.Status.Quarantine.SinceTick), seen)
-		t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
-
-		scaleFeed(t, 1, feeds...)
-		_, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
-		t.Logf("recovered %.1f s after the sources were back", took.Seconds())
-		recovered(t, records(t, "stale"), 6)
-		if held {
-			break
-		}
-		if round == 8 {
-			t.Fatal("in 8 rounds the sources never failed while a position was held: the test shows nothing")
-		}
+	eventually(t, "stale", 60*time.Second, "a position", func(td v1alpha1.TauDaemon) bool {
+		return isRunning(td) && td.Status.Position != nil && td.Status.Position.Mark != ""
+	})
+	scaleFeed(t, 0, feeds...)
+	td, _ := eventually(t, "stale", 60*time.Second, "quarantine", func(td v1alpha1.TauDaemon) bool {
+		return condition(td, v1alpha1.ConditionQuarantined).Status == metav1.ConditionTrue
+	})
+	ready := condition(td, v1alpha1.ConditionReady)
+	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonQuarantined ||
+		td.Status.Quarantine.Reason != string(core.OracleStale) ||
+		condition(td, v1alpha1.ConditionOracleFresh).Status != metav1.ConditionFalse || td.Status.State != v1alpha1.StateQuarantined {
+		t.Fatalf("expected a quarantine for stale prices in all of the status, found %+v %+v", ready, td.Status)
 	}
+	seen := time.Now()
+	exitOrdered(t, records(t, "stale"), uint64(td.Status.Quarantine.SinceTick), seen)
+	t.Log("\n" + kubectl(t, "-n", namespace, "get", "taudaemons"))
+	eventually(t, "stale", 60*time.Second, "a flat agent that waits for a quorum, and is not healthy", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.State == v1alpha1.StatePending && condition(td, v1alpha1.ConditionHealthy).Reason == string(core.OracleStale)
+	})
+
+	scaleFeed(t, 1, feeds...)
+	_, took := eventually(t, "stale", 60*time.Second, "recovery", isRunning)
+	t.Logf("recovered %.1f s after the sources were back", took.Seconds())
+	recovered(t, records(t, "stale"), 24)
 	replayed(t, "stale")
 }
 
-// exitOrdered checks the records around the first tick without fresh prices. If a position was
-// held, its exit must be ordered at that tick or the next. exitOrdered reports whether a position
-// was held.
-func exitOrdered(t *testing.T, recs []*ledger.Record, since uint64, seen time.Time) (held bool) {
+// exitOrdered checks that the position was held on its last quorum before tick since, the first
+// without fresh prices, and that this tick ordered the exit.
+func exitOrdered(t *testing.T, recs []*ledger.Record, since uint64, seen time.Time) {
 	t.Helper()
-	for i, rec := range recs {
+	carried := false
+	for _, rec := range recs {
 		if rec.Kind != ledger.KindTick {
 			continue
 		}
 		tick := body[core.Tick](t, rec)
 		if tick.Tick != since {
+			carried = tick.Facts.Carried
 			continue
-		}
-		if tick.Facts.Fresh.OK {
-			t.Fatalf("the quarantine began at tick %d, which is fresh", since)
 		}
 		t.Logf("the status showed the quarantine at most %.1f s after the tick that began it (target 2 s)",
 			seen.Sub(time.UnixMilli(rec.UnixMilli)).Seconds())
-		if tick.Position == 0 {
-			return false
+		sells := tick.Act != nil && tick.Act.Side == core.Sell && tick.Act.Forced
+		if !carried || tick.Facts.Fresh.OK || !sells {
+			t.Fatalf("expected a carried quorum, and then a stale tick %d with a forced sell; found carried %t and %s", since, carried, rec.Body())
 		}
-		for _, later := range recs[i:] {
-			if later.Kind != ledger.KindTick {
-				continue
-			}
-			next := body[core.Tick](t, later)
-			if next.Tick > since+1 {
-				break
-			}
-			if next.Act != nil && next.Act.Side == core.Sell && next.Act.Forced {
-				return true
-			}
-		}
-		t.Fatalf("a position of %s was held at tick %d, the first that is not fresh, and no exit was ordered by the next", tick.Position, since)
+		return
 	}
 	t.Fatalf("no record of tick %d", since)
-	return false
 }
 
 // recovered checks that the last quarantine had no buy and ended after exactly clear clean ticks.

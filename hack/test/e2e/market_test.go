@@ -96,10 +96,13 @@ func withTLS(s *http.Server, l net.Listener) error {
 	return s.ServeTLS(l, filepath.Join(root, "bin/exchange.crt"), filepath.Join(root, "bin/exchange.key"))
 }
 
+// builtInSignal is the strategy of agent.yaml.
+const builtInSignal = "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
+
 // edits of agent.yaml for an agent of this market, which holds or is idle.
 func (m *market) edits(who string) []string {
-	edits := []string{"{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}", fmt.Sprintf("{http: {url: %q}}", m.service+"/"+who),
-		// A busy machine must not be a reason to sell.
+	edits := []string{builtInSignal, fmt.Sprintf("{http: {url: %q}}", m.service+"/"+who),
+		// A busy machine must not block buys.
 		"{interval: 500ms, deadline: 1s}", "{interval: 1s, deadline: 5s}", "maxAge: 3s", "maxAge: 10s", "  lease: {duration: 10s}\n", ""}
 	for _, source := range []string{"a", "b", "c"} {
 		edits = append(edits, "http://feed-"+source+".feeds.svc.cluster.local/price", m.service+"/price/"+source)

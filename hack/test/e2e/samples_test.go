@@ -181,13 +181,15 @@ func openShift(s story, _ *internet) {
 	s.eventually("running", isRunning)
 }
 
-func releaseAQuarantine(s story, world *internet) {
-	s.run("kubectl apply -f agent.yaml")
-	s.eventually("running", isRunning)
-	address := s.run("kubectl get pod eth-usd-taud-0 -o jsonpath={.status.podIP}")
-	world.silent.Store(address, true)
-	td := s.eventually("quarantined", func(td v1alpha1.TauDaemon) bool { return td.Status.Quarantine != nil })
-	world.silent.Delete(address)
+// releaseAQuarantine gives the agent limits that the fee of its one buy breaches. That needs a manual
+// release.
+func releaseAQuarantine(s story, _ *internet) {
+	const tight = `{"spec": {"tick": {"interval": "5s"}, "economics": {"capital": "20"}, "risk": {"maxDrawdownBps": 5, "maxTradesPerDay": 1},` +
+		`"strategy": {"signal": {"bandWindow": 2, "bandBps": -5000, "trendWindow": 0}}}}`
+	s.run("kubectl patch --local -f agent.yaml --type merge -p '" + tight + "' -o yaml | kubectl apply -f -")
+	td := s.eventually("quarantined", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Quarantine != nil && td.Status.Quarantine.Release == v1alpha1.ReleaseManual
+	})
 	s.run("sed s/i-0000004711/" + td.Status.Quarantine.Incident + "/ release.sh | sh -e")
 	s.eventually("released", isRunning)
 }
@@ -318,7 +320,6 @@ func (s story) eventually(what string, want func(v1alpha1.TauDaemon) bool) (td v
 // internet has the servers that the samples name. names.yaml leads the cluster to them.
 type internet struct {
 	accounts sync.Map // a *krakentest.Server for each API key, and for each pair
-	silent   sync.Map // addresses of pods that get no answer
 	proxied  sync.Map // hosts that the company's proxy was asked for
 }
 
@@ -347,11 +348,6 @@ func (i *internet) account(s story, secret, asset string) *krakentest.Server {
 // ServeHTTP answers as Bitstamp, Coinbase or Kraken.
 func (i *internet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	now, pair := time.Now(), r.URL.Query().Get("pair")
-	client, _, _ := net.SplitHostPort(r.RemoteAddr)
-	if _, silent := i.silent.Load(client); silent {
-		http.Error(w, "no answer", http.StatusServiceUnavailable)
-		return
-	}
 	switch {
 	case r.Host == "www.bitstamp.net":
 		_, _ = fmt.Fprintf(w, `{"bid":"%d","ask":"%[1]d","timestamp":"%d"}`, price, now.Unix())

@@ -81,7 +81,9 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 			return ticks >= 8
 		})
 	}
-	m.setPrice(95) // a loss of 10, and the limit is 2 % of 300
+	// That is a loss of 10, and the limit is 2 % of 300. It is also below the limit of the exchange
+	// stop, so the daemon must cancel that and sell.
+	m.setPrice(95)
 	d.await("eth", "the exit", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
 	m.flips.Store(true)
 	blocked("after the loss")

@@ -122,12 +122,9 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  balanceTimeout: 30m
   cooldownTicks: 8
   emergencySlippageBps: 200
-  exchangeStop:
-    offsetBps: 100
-  exitFloorBps: 1500
+  exchangeStop: true
   maxDailyLossBps: 200
   maxDrawdownBps: 200
   maxPositionQuantity: "0.02"
@@ -135,6 +132,9 @@ risk:
   maxTradesPerDay: 10
   stopCheckInterval: 10s
   stopLossBps: 300
+  takeProfitAfter:
+  - bps: 400
+    ticks: 6
   takeProfitBps: 800
   tradingHours:
     days:
@@ -143,6 +143,7 @@ risk:
     from: "07:00"
     timeZone: Europe/Berlin
     to: "22:00"
+  trailingStartBps: 100
   trailingStopBps: 500
 strategy:
   candles: Sampled

@@ -30,10 +30,8 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  balanceTimeout: 15m
   cooldownTicks: 8
   emergencySlippageBps: 200
-  exitFloorBps: 1500
   stopCheckInterval: 10s
 tick:
   interval: 1m

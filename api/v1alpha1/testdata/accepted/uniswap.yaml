@@ -35,10 +35,8 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  balanceTimeout: 15m
   cooldownTicks: 8
   emergencySlippageBps: 200
-  exitFloorBps: 1500
   maxDailyLossBps: 200
   stopCheckInterval: 10s
 strategy:

@@ -49,9 +49,9 @@ spec:
     trailingStopBps: 500
     takeProfitBps: 800
     stopCheckInterval: 10s
-    balanceTimeout: 30m
-    exchangeStop: {offsetBps: 100}
-    exitFloorBps: 1500
+    trailingStartBps: 100
+    takeProfitAfter: [{ticks: 6, bps: 400}]
+    exchangeStop: true
     cooldownTicks: 8
     emergencySlippageBps: 200
     tradingHours: {from: "07:00", to: "22:00", timeZone: Europe/Berlin, days: [Mon, Fri]}

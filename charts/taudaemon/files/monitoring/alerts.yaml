@@ -44,7 +44,7 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'The agent {{ $labels.pod }} has lost {{ $value | printf "%.2f" }} today, more than its maximum'
-        description: 'The price gapped, no daemon ran, or an exit cost more than configured.'
+        description: 'The price fell through the stop before the daemon or the exchange could sell, or an exit cost more than configured.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonMaxLossExceeded.md
     - alert: TauDaemonDailyLossLimit
       expr: '0 - taud_pnl_today_quote >= taud_daily_loss_limit_quote'
@@ -124,7 +124,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no clean tick for 5 minutes'
-        description: 'Each tick had an anomaly, unknown balances, a stall or a broken invariant, or the Tau binary is down.'
+        description: 'Each tick had an anomaly, a warning that blocks buys or no quorum, or the Tau binary is down.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonUnhealthy.md
     - alert: TauDaemonAnomalies
       # Half an hour has too few ticks if they are five minutes apart, or more.
@@ -134,8 +134,8 @@ spec:
       for: 10m
       labels: {severity: warning}
       annotations:
-        summary: 'More than a tenth of the ticks of the agent {{ $labels.pod }} had an anomaly'
-        description: 'Each anomaly blocks buys for a while, so the agent trades less than it could.'
+        summary: 'More than a tenth of the ticks of the agent {{ $labels.pod }} had an anomaly or a warning'
+        description: 'Most of them block buys, so the agent trades less than it could.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonAnomalies.md
     - alert: TauDaemonTickLate
       expr: 'time() - taud_last_tick_timestamp_seconds > 3 * taud_tick_interval_seconds + 60 and on (namespace, pod) taud_halted == 0'
@@ -158,7 +158,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has had no quorum of fresh prices for 5 minutes'
-        description: 'Stale prices force an exit and block buys.'
+        description: 'Buys are blocked. A position is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
       expr: >-

@@ -46,7 +46,7 @@ func troubles(o *outside) []trouble {
 		{
 			agent: "silent", cause: "its only price source fails for good",
 			spec:   `{oracle: {sources: [{name: feed, http: {url: FEED/silent, price: $.price}}]}}`,
-			alerts: []string{"TauDaemonOracleStale", "TauDaemonUnhealthy", "TauDaemonQuarantined", "TauDaemonQuarantineProlonged"},
+			alerts: []string{"TauDaemonOracleStale", "TauDaemonUnhealthy"},
 			begin:  func(*testing.T, *agent) { o.silent.Store(true) },
 		},
 		{
@@ -105,9 +105,9 @@ func troubles(o *outside) []trouble {
 		},
 		{
 			agent: "gapped", cause: "the price halves while it holds a position",
-			spec: `{strategy: {http: {url: FEED/long}}, economics: {capital: "2500"}, risk: {maxDailyLossBps: 200, maxDrawdownBps: 9000},
+			spec: `{strategy: {http: {url: FEED/long}}, economics: {capital: "2500"}, risk: {maxDailyLossBps: 200, maxDrawdownBps: 1000},
 			  oracle: {sources: [{name: feed, http: {url: FEED/gapping, price: $.price}}]}}`,
-			alerts: []string{"TauDaemonDailyLossLimit", "TauDaemonMaxLossExceeded"},
+			alerts: []string{"TauDaemonDailyLossLimit", "TauDaemonMaxLossExceeded", "TauDaemonQuarantined", "TauDaemonQuarantineProlonged"},
 			begin: func(t *testing.T, a *agent) {
 				untilHolding(t, a)
 				o.gapped.Store(true)
@@ -132,7 +132,7 @@ func troubles(o *outside) []trouble {
 			agent: "stuck", cause: "the exchange is away while it holds a position",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: EXCHANGE, secretRef: {name: kraken}}},
 			  strategy: {signal: {bandWindow: 2, bandBps: -5000, trendWindow: 0}},
-			  economics: {capital: "100000"}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000, maxDailyLossBps: 9000, balanceTimeout: 0s},
+			  economics: {capital: "100000"}, risk: {maxPositionTicks: 1000000, maxDrawdownBps: 9000, maxDailyLossBps: 9000},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonExitPending", "TauDaemonNoExitPossible"},
 			begin: func(t *testing.T, _ *agent) {
@@ -153,7 +153,7 @@ func troubles(o *outside) []trouble {
 			agent: "unprotected", cause: "the exchange accepts no stop order",
 			spec: `{mode: Live, market: ETH/USD, venue: {kraken: {url: RESTRICTED, secretRef: {name: restricted}}},
 			  strategy: {http: {url: FEED/long}}, economics: {capital: "100000"},
-			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300, exchangeStop: true},
+			  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, stopLossBps: 300},
 			  oracle: {sources: [{name: feed, http: {url: FEED/price, price: $.price}}]}}`,
 			alerts: []string{"TauDaemonExchangeStopMissing"},
 		},

@@ -45,7 +45,7 @@ func TestAccountRecordsWhatTheJudgeNeeds(t *testing.T) {
 		t.Fatalf("expected the buy to be validated, found %+v", got)
 	}
 	send(buy, core.Buy, 101*fixed.One, 0)
-	send(stop, core.Sell, fixed.One, 96*fixed.One)
+	send(stop, core.Sell, 95*fixed.One, 96*fixed.One)
 	if err := fallThroughTheStop(&agent{account: a}, t.Context()); err != nil {
 		t.Fatal(err)
 	}

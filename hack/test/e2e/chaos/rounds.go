@@ -240,10 +240,13 @@ func exchangeAway(d time.Duration, do action) action {
 	}
 }
 
-// fallThroughTheStop lowers the price by a tenth. The exchange must sell on its own.
+// fallThroughTheStop lowers the price by a tenth, in steps that the range of the stop-limit order
+// catches. The exchange must sell on its own.
 func fallThroughTheStop(a *agent, _ context.Context) error {
 	before := a.account.held()
-	a.account.fall(10 * fixed.One)
+	for range 40 {
+		a.account.fall(fixed.One / 4)
+	}
 	if after := a.account.held(); before != positionLimit || after != 0 {
 		return fmt.Errorf("expected the exchange to sell a position of %s, found %s before and %s after the fall", positionLimit, before, after)
 	}

@@ -1,0 +1,91 @@
+package report
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr/funcr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/lease"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue/preflight"
+)
+
+type emptyLedger struct{}
+
+func (emptyLedger) Head() ledger.Head { return ledger.Head{} }
+func (emptyLedger) Origin() string    { return "test" }
+
+func TestAWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
+	for name, c := range map[string]struct {
+		fresh    bool
+		warnings []core.Anomaly
+		code     core.Code
+		healthy  bool
+	}{
+		"one that blocks buys": {true, []core.Anomaly{{Code: core.DiskLow}}, core.DiskLow, false},
+		"a slow tick":          {true, []core.Anomaly{{Code: core.TickOverrun}}, core.TickOverrun, true},
+		"no quorum while flat": {false, nil, core.OracleStale, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var log strings.Builder
+			server := (Options{})
+			r := NewReporter(server, lease.NewUnfenced(1), emptyLedger{}, &core.State{},
+				funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{}))
+			r.Preflight = func() (preflight.Result, bool) { return nil, false }
+			e := &loop.TickEvent{
+				Status: loop.Status{State: &core.State{}, Boot: &core.Boot{}}, Obs: &core.Observation{}, Decision: &core.Decision{Healthy: true},
+			}
+			e.Decision.Facts.Fresh.OK, e.Decision.Facts.Warnings = c.fresh, c.warnings
+			r.Tick(e)
+			r.Tick(e)
+
+			if n := strings.Count(log.String(), string(c.code)); n != 1 {
+				t.Errorf("expected %s once in the log, found %s", c.code, &log)
+			}
+			if got := r.Report(e.Status, v1alpha1.PhaseRunning); got.Healthy != c.healthy || (got.Anomaly == nil) != c.healthy {
+				t.Errorf("expected healthy to be %t, found %t and %+v", c.healthy, got.Healthy, got.Anomaly)
+			}
+			scrape := httptest.NewRecorder()
+			server.metrics.handler().ServeHTTP(scrape, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/metrics", nil))
+			text, _ := io.ReadAll(scrape.Body)
+			label := `{code="` + string(c.code) + `"}`
+			for _, want := range []string{"taud_anomalies_total" + label + " 2", "taud_last_tick_anomaly" + label + " 1", "taud_unhealthy_ticks_total 2"} {
+				if !strings.Contains(string(text), want) {
+					t.Errorf("expected the metric %s, found none", want)
+				}
+			}
+		})
+	}
+}
+
+func TestAReportShowsWhatGuardsAPosition(t *testing.T) {
+	const one = fixed.One
+	s := loop.Status{State: &core.State{Position: core.Position{Qty: one, Entry: 2000 * one}}, Boot: &core.Boot{}}
+	p := &s.Boot.Params
+	p.StopOffsetBps = 100
+	if stop := ExchangeStop(p, s.State); stop != nil {
+		t.Errorf("without a stop price: expected no exchange stop to be missing, found %+v", stop)
+	}
+
+	p.Risk.Stops.LossBps = 300
+	s.Mark = loop.Mark{Price: 1990 * one, Bid: 260 * one, MS: 5000}
+	if got := Position(s); got.Mark != "1990" || !got.MarkTime.Time.Equal(time.Unix(5, 0)) || got.StopPrice != "1940" || got.IgnoredBid != "260" {
+		t.Errorf("expected a mark of 1990 at 5 s, a stop price of 1940 and an ignored bid of 260, found %+v", got)
+	}
+	if stop := ExchangeStop(p, s.State); stop == nil || stop.State != v1alpha1.ExchangeStopNone {
+		t.Errorf("expected a missing exchange stop, found %+v", stop)
+	}
+	s.Mark.Bid = s.Mark.Price
+	if got := Position(s).IgnoredBid; got != "" {
+		t.Errorf("expected a bid that is the mark to count, found %s ignored", got)
+	}
+}
