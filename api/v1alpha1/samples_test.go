@@ -17,6 +17,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
 const samplesDir = "../../config/samples"
@@ -116,6 +117,7 @@ func TestAppliedTwiceIsAppliedOnce(t *testing.T) {
 // TestAManifestMovesToServerSideApply takes the usual way into GitOps: a manifest is applied by hand,
 // and then by a tool that takes over its fields. An empty object would become null there.
 func TestAManifestMovesToServerSideApply(t *testing.T) {
+	tier.Long(t)
 	readme, err := os.ReadFile("../../README.md")
 	if err != nil {
 		t.Fatal(err)

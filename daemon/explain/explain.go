@@ -104,7 +104,7 @@ func Gap(exposure string) string {
 // Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
 // ignored. The last two may be empty.
 func Mark(mark string, age time.Duration, stopPrice, ignoredBid string) string {
-	text := fmt.Sprintf("%s, %v old; stop price %s", Amount(mark), max(age, 0).Round(time.Second), cmp.Or(Amount(stopPrice), "none"))
+	text := fmt.Sprintf("%s, %v old; stop price %s", Amount(mark), max(age, 0).Truncate(time.Second), cmp.Or(Amount(stopPrice), "none"))
 	if ignoredBid != "" {
 		text += "; the venue's bid of " + Amount(ignoredBid) + " is far below the market, and ignored"
 	}

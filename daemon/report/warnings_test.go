@@ -37,7 +37,8 @@ func TestAWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log strings.Builder
-			server := (Options{})
+			server := &Server{}
+			server.metrics = newMetrics(server, &Options{})
 			r := NewReporter(server, lease.NewUnfenced(1), emptyLedger{}, &core.State{},
 				funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{}))
 			r.Preflight = func() (preflight.Result, bool) { return nil, false }

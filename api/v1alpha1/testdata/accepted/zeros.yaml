@@ -34,10 +34,8 @@ quarantine:
   failHoldTicks: 2
   release: Auto
 risk:
-  balanceTimeout: 15m
   cooldownTicks: 0
-  emergencySlippageBps: 0
-  exitFloorBps: 1500
+  emergencySlippageBps: 200
   stopCheckInterval: 10s
 strategy:
   every: 1
