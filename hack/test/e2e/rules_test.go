@@ -33,7 +33,7 @@ func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
 	release("upgrade", "charts/taudaemon", "--install", "--set", "class="+ns+",watchNamespaces={"+ns+"},crds.install=false")
 	t.Cleanup(func() { release("uninstall") })
 	d.start("namespace: "+ns, "namespace: "+ns+", labels: {taudaemon.io/class: "+ns+"}",
-		"cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300, exchangeStop: {}")
+		"cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300")
 
 	// A peak above the capital, and then a loss that is within every limit.
 	protectedAt := func(value string, after int64) v1alpha1.TauDaemon {
