@@ -88,7 +88,7 @@ var mayImport = map[string][]string{
 	"daemon/sys/httpx":    nil,
 	"daemon/loop/command": {"daemon/sys/bounded", "daemon/core"},
 	"daemon/report/notify": {
-		"daemon/config", "daemon/core", "daemon/explain", "daemon/loop", "daemon/sys/credential", "daemon/sys/httpx",
+		"daemon/config", "daemon/core", "daemon/explain", "daemon/loop", "daemon/report", "daemon/sys/credential", "daemon/sys/httpx",
 	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.

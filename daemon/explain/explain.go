@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -103,8 +102,8 @@ func Gap(exposure string) string {
 
 // Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
 // ignored. The last two may be empty.
-func Mark(mark string, age time.Duration, stopPrice, ignoredBid string) string {
-	text := fmt.Sprintf("%s, %v old; stop price %s", Amount(mark), max(age, 0).Truncate(time.Second), cmp.Or(Amount(stopPrice), "none"))
+func Mark(mark string, ageMS int64, stopPrice, ignoredBid string) string {
+	text := fmt.Sprintf("%s, %d s old; stop price %s", Amount(mark), max(ageMS, 0)/1000, cmp.Or(Amount(stopPrice), "none"))
 	if ignoredBid != "" {
 		text += "; the venue's bid of " + Amount(ignoredBid) + " is far below the market, and ignored"
 	}

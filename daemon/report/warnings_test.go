@@ -1,9 +1,6 @@
 package report
 
 import (
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -37,8 +34,7 @@ func TestAWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log strings.Builder
-			server := &Server{}
-			server.metrics = newMetrics(server, &Options{})
+			server := start(t)
 			r := NewReporter(server, lease.NewUnfenced(1), emptyLedger{}, &core.State{},
 				funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{}))
 			r.Preflight = func() (preflight.Result, bool) { return nil, false }
@@ -55,12 +51,10 @@ func TestAWarningIsLoggedOnceAndCountedAtEachTick(t *testing.T) {
 			if got := r.Report(e.Status, v1alpha1.PhaseRunning); got.Healthy != c.healthy || (got.Anomaly == nil) != c.healthy {
 				t.Errorf("expected healthy to be %t, found %t and %+v", c.healthy, got.Healthy, got.Anomaly)
 			}
-			scrape := httptest.NewRecorder()
-			server.metrics.handler().ServeHTTP(scrape, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/metrics", nil))
-			text, _ := io.ReadAll(scrape.Body)
+			_, text := get(t, server, "/metrics")
 			label := `{code="` + string(c.code) + `"}`
 			for _, want := range []string{"taud_anomalies_total" + label + " 2", "taud_last_tick_anomaly" + label + " 1", "taud_unhealthy_ticks_total 2"} {
-				if !strings.Contains(string(text), want) {
+				if !strings.Contains(text, want) {
 					t.Errorf("expected the metric %s, found none", want)
 				}
 			}

@@ -93,7 +93,7 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	const expected = `eth: Quarantined, mode Live, market ETH/USD
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
   position       0.02 since tick 4702, cost 61.4
-  mark           3,006.17, 12s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
+  mark           3,006.17, 12 s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
   realized PnL   3.1, after all costs; burned 0
   PnL today      -4.2
   capital        1,000

@@ -98,7 +98,7 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
 	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Amount(r.Position.Burned))
 	if held := &r.Position; held.Mark != "" {
-		p.line("mark %s", explain.Mark(held.Mark, time.Since(held.MarkTime.Time), held.StopPrice, held.IgnoredBid))
+		p.line("mark %s", explain.Mark(held.Mark, time.Since(held.MarkTime.Time).Milliseconds(), held.StopPrice, held.IgnoredBid))
 	}
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))

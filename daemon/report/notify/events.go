@@ -96,7 +96,7 @@ func describeMark(s loop.Status) string {
 		return ""
 	}
 	p := report.Position(s)
-	return "; mark " + explain.Mark(p.Mark, time.Since(p.MarkTime.Time), p.StopPrice, p.IgnoredBid)
+	return "; mark " + explain.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid)
 }
 
 // Tick sends notifications for what changed since the last tick.

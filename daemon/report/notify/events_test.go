@@ -41,7 +41,7 @@ func TestAWarningIsSentOnceUntilItHasBeenAbsentForAWhile(t *testing.T) {
 	n.idle(held)
 	want := []string{
 		"eth: warning DiskLow: minute 0", "eth: warning DiskLow: minute 161", "eth: warning OracleStale: no fresh source: 0 of 0 sources agree, 0 needed",
-		"eth: warning BidBelowFloor: the venue's bid is far below the market; mark 2,000, 0s old; stop price 1,940; " +
+		"eth: warning BidBelowFloor: the venue's bid is far below the market; mark 2,000, 0 s old; stop price 1,940; " +
 			"the venue's bid of 260 is far below the market, and ignored",
 	}
 	if !slices.Equal(sent, want) {

@@ -212,7 +212,7 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.Mark != "" {
 		p := &r.Position
-		value, rest, _ := strings.Cut(explain.Mark(p.Mark, time.Since(p.MarkTime.Time), p.StopPrice, p.IgnoredBid), ", ")
+		value, rest, _ := strings.Cut(explain.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid), ", ")
 		all = append(all, fact{Name: "Mark", Value: value, Small: rest})
 	}
 	if r != nil && r.ExchangeStop != nil {
