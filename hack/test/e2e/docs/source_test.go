@@ -77,7 +77,7 @@ func TestEachTestThatAPageNamesExists(t *testing.T) {
 // anything.
 type text []string
 
-var verb = regexp.MustCompile(`%%|%[-+#0-9.*]*[a-zA-Z]|\{[a-z]+%?\}`)
+var verb = regexp.MustCompile(`%%|%[-+#0-9.*]*[a-zA-Z]|\{[a-z ]+%?\}`)
 
 // length returns the number of bytes without verbs.
 func (t text) length() int { return len(strings.Join(t, "")) }
