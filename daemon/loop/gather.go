@@ -39,7 +39,6 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 	}
 	obs.Account, obs.Lease = reply.Account, l.leaseState()
 	obs.Account.Bid = cmp.Or(obs.Account.Bid, l.quotedBid(obs.Reading()))
-	l.carryQuorum(obs)
 	if err := l.takeCommands(obs); err != nil { // a manual resolution may end startup reconciliation
 		return err
 	}

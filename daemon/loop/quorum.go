@@ -2,10 +2,10 @@ package loop
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
 // This file holds the loop's part of the rule for a position without a quorum of prices:
@@ -18,25 +18,28 @@ import (
 // firstQuorumTime is how long the first tick of a process that holds a position waits for a quorum.
 const firstQuorumTime = 10 * time.Second
 
-// noteQuorum keeps the quotes of a reading if they have a quorum, and reports whether they do. If
-// not, it schedules the expiry of the last one.
-func (l *Loop) noteQuorum(r core.Reading) bool {
+// noteQuorum keeps the quotes of a reading that has a quorum. Otherwise it schedules the expiry of the
+// last one.
+func (l *Loop) noteQuorum(r core.Reading, hasQuorum bool) {
 	limits := l.boot.Params.FreshnessAt(&l.state)
-	if fresh, _ := guard.Freshness(limits, r.Quotes, r.MS); fresh.OK { // an overflow is no quorum
+	if hasQuorum {
 		l.lastQuorum = limits.Carry(l.lastQuorum[:0], r.Quotes, r.MS)
 		l.quorumExpires = Never
-		return true
+		return
 	}
 	left := limits.FreshForMS(l.lastQuorum, l.Clock.Wall().UnixMilli())
 	l.quorumExpires = l.Clock.Boot() + time.Duration(left)*time.Millisecond
-	return false
 }
 
-// carryQuorum adds the last quorum to an observation that needs it.
-func (l *Loop) carryQuorum(obs *core.Observation) {
-	if !l.noteQuorum(obs.Reading()) && l.state.Holds() {
-		obs.LastQuorum = append([]guard.Carried(nil), l.lastQuorum...)
+// assess computes a tick's facts. The observation keeps the last quorum only if they depend on it.
+func (l *Loop) assess(obs *core.Observation, facts *core.Facts) {
+	obs.LastQuorum = l.lastQuorum
+	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	obs.LastQuorum = nil
+	if facts.Carried {
+		obs.LastQuorum = slices.Clone(l.lastQuorum)
 	}
+	l.noteQuorum(obs.Reading(), facts.Fresh.OK && !facts.Carried)
 }
 
 // awaitQuorum delays the first tick while it would sell a position only for want of a quorum.
