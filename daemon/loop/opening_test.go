@@ -104,7 +104,7 @@ func TestAStopThatFilledAfterTheLastReportIsBookedOnce(t *testing.T) {
 	g := startProtected(t)
 	want := g.reportBooks()
 	data := g.loseVolume(t.TempDir())
-	g.move("95")
+	g.move("95.5")
 	g.startsHalted(want)
 	g.release(data)
 	g.Idle(time.Minute)
@@ -135,6 +135,7 @@ func TestTheReleaseOfAnOpeningKeepsItsQuarantine(t *testing.T) {
 	g := startGuarded(t, "quarantine: {release: Manual}")
 	g.move("100")
 	g.Price = func(uint64) string { return "" }
+	g.Clock.Advance(time.Minute)
 	g.tick()
 	g.move("100")
 	want := g.reportBooks()

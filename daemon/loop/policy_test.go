@@ -152,11 +152,13 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: true}"} {
 				t.Run(fmt.Sprint(c, when, risk), func(t *testing.T) {
 					d := newDesk(t, false, "risk: "+risk)
-					d.UseVenue(realMarket{d.Market, fixed.MustParse(c.bid)})
+					market := &realMarket{Market: d.Market}
+					d.UseVenue(market)
 					d.Start()
 					d.Until("a position", 10, d.Holding)
 					d.Price = agenttest.At("99")
 					d.Tick(1)
+					market.bid = fixed.MustParse(c.bid)
 					d.stored.Generation, d.stored.Spec.Limits.Exchanges = 2, c.allowed
 					d.setSwitch("Flatten")
 					run(d)

@@ -120,7 +120,7 @@ func TestAFillJustBeforeTheCancelIsBookedAndNotSoldAgain(t *testing.T) {
 	g := startProtected(t)
 	g.fault = func(request string, _ venue.Order, pass func() venue.OrderStatus) venue.OrderStatus {
 		if request == "cancel" {
-			g.trade("95")
+			g.trade("95.5")
 		}
 		return pass()
 	}
@@ -192,7 +192,7 @@ func TestNotFoundIsFinalOnlyAfterTheDeadlineAndTwiceTenSecondsApart(t *testing.T
 		g.Idle(time.Minute)
 		g.Foreign = 0 // the balance shows the fill at once
 		g.exchange.Market.Venue.Do(context.Background(), venue.Order{ID: "foreign", Action: core.Action{Side: core.Sell, Qty: 5 * fixed.One, Reference: 1}})
-		g.trade("95")
+		g.trade("95.5")
 		g.respondWith(notFound, "query")
 		g.tick()
 		g.Idle(9 * time.Second)
@@ -233,7 +233,7 @@ func TestAWorkingStopSuspendsNoCheck(t *testing.T) {
 	t.Run("a fill between the query and the balance is no missing coin", func(t *testing.T) {
 		g := startProtected(t)
 		withdraw(g, g.Foreign)
-		g.onAccount = func() { g.trade("95") }
+		g.onAccount = func() { g.trade("95.5") }
 		g.tick()
 		g.expect(g.Flat() && len(g.Anomalies(0)) == 0, "the fill and no anomaly")
 	})
@@ -324,7 +324,7 @@ func TestAfterASellThatMissesTheStopIsPlacedBeforeTheNextTry(t *testing.T) {
 		g.Lease.Command.Flatten = true
 		g.expectRequests("query, "+try, g.tick)
 		g.expectRequests(try+", "+try, g.idle(3*time.Second))
-		g.trade("90")
+		g.trade("95.5")
 		g.Idle(3 * time.Second)
 		g.expectSold()
 	})
