@@ -259,7 +259,8 @@ func TestOnlyALiveExchangeGetsAStopAndLendsItsTicker(t *testing.T) {
 		"a proxy":       {live + both + "venue: {kraken: {url: 'https://proxy.test', secretRef: {name: key}}}", "", 100},
 		"only the name": {live + "oracle: {sources: [{name: kraken, http: {url: 'https://editor.test', price: $.p}}]}\n" + kraken, "", 100},
 	} {
-		td := configtest.Resource(configtest.Manifest("market: ETH/USDT\neconomics: {capital: '100', tradeQuantity: '1'}\nrisk: {maxDailyLossBps: 200}", c.spec))
+		const usual = "market: ETH/USDT\neconomics: {capital: '100', tradeQuantity: '1'}\nrisk: {maxDailyLossBps: 200}"
+		td := configtest.Resource(configtest.Manifest(usual, c.spec))
 		if len(td.Spec.Oracle.Exchanges) > 0 {
 			td.Spec.Oracle.Sources = nil
 		}
