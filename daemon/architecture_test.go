@@ -143,8 +143,8 @@ var mayImport = map[string][]string{
 	// the paper venue.
 	"daemon/backtest": {
 		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger",
-		"daemon/loop", "daemon/loop/engine", "daemon/loop/replay", "daemon/market/candle", "daemon/report/chart", "daemon/venue",
-		"daemon/venue/paper",
+		"daemon/loop", "daemon/loop/engine", "daemon/loop/replay", "daemon/market/candle", "daemon/report/chart", "daemon/strategy",
+		"daemon/venue", "daemon/venue/paper",
 	},
 	// The agent wires the packages above into a process.
 	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},

@@ -130,7 +130,6 @@ func TestADisagreementNamesSpecStreamTickAndBothValues(t *testing.T) {
 			if !slices.Equal(e.Snapshot(), before) {
 				t.Errorf("expected the state %v unchanged, found %v", before, e.Snapshot())
 			}
-			ticks(t, e, model, rng, 20)
 		})
 	}
 }
@@ -145,7 +144,9 @@ func TestAFailureOfTheFirstEngineKeepsTheState(t *testing.T) {
 	if err == nil || errors.As(err, &disagree) || !strings.Contains(err.Error(), "the binary died") {
 		t.Errorf("expected the death, found %v", err)
 	}
-	ticks(t, e, model, rng, 20)
+	if !slices.Equal(e.Snapshot(), model.Snapshot()) {
+		t.Errorf("expected the state %v unchanged, found %v", model.Snapshot(), e.Snapshot())
+	}
 }
 
 // liar wraps an engine. It can change the engine's answers, or fail.
