@@ -160,3 +160,22 @@ func TestWhenTheLastQuorumExpiresATickRunsAtOnce(t *testing.T) {
 	g.expect(g.Ticks()[1].Exit == reason.StalePrices, "a tick that sells")
 	g.expectSold()
 }
+
+func TestWithoutAMarketTheFloorCountsFromTheLastStopCheck(t *testing.T) {
+	g := startGuarded(t, "risk: {stopLossBps: 2000}", "oracle: {maxAgeHeld: 45s}")
+	g.showsBid = true
+	g.move("83")
+	g.Idle(20 * time.Second)
+	g.Price = agenttest.At("")
+	g.Idle(time.Minute)
+	g.expectSold()
+}
+
+func TestAQuorumThatReturnsBeforeTheExpiryCostsNoTick(t *testing.T) {
+	g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
+	g.Price = agenttest.At("")
+	g.Idle(44 * time.Second)
+	g.move("100")
+	g.Idle(time.Minute)
+	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
+}

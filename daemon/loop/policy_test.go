@@ -146,7 +146,6 @@ func TestASellIgnoresPriceSourcesThatViolateThePolicy(t *testing.T) {
 		{[]v1alpha1.Exchange{"Binance"}, "200", "200", "196"},
 		{[]v1alpha1.Exchange{"Binance"}, "0", "100", "85"}, // the bid is unknown, so the floor counts from the entry
 		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "0", "99", "97.02"},
-		{[]v1alpha1.Exchange{"Bitstamp", "Coinbase", "Kraken"}, "50", "84.15", "84.15"}, // a bid below the floor
 	} {
 		for when, run := range map[string]func(*desk){"at a tick": func(d *desk) { d.Tick(1) }, "between ticks": func(d *desk) { d.poll(); d.Idle(0) }} {
 			for _, risk := range []string{"{}", "{stopLossBps: 300, exchangeStop: true}"} {

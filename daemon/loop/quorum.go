@@ -12,7 +12,8 @@ import (
 //
 //   - A tick without a quorum carries the last one, of a tick or a stop check. Core counts it as fresh
 //     until its quotes have their maximum age.
-//   - When they expire, a tick runs at once, which sells unless it finds a quorum.
+//     Their age is that of the boot clock, so a step of the wall clock does not expire them.
+//   - When they expire, the prices are read once more. Without a quorum a tick runs at once, and sells.
 //   - A process has no last quorum at its start, so its first tick waits for one.
 
 // firstQuorumTime is how long the first tick of a process that holds a position waits for a quorum.
@@ -24,22 +25,52 @@ func (l *Loop) noteQuorum(r core.Reading, hasQuorum bool) {
 	limits := l.boot.Params.FreshnessAt(&l.state)
 	if hasQuorum {
 		l.lastQuorum = limits.Carry(l.lastQuorum[:0], r.Quotes, r.MS)
-		l.quorumExpires = Never
+		l.quorumExpires, l.quorumClockMS = Never, l.clockOffsetMS()
 		return
 	}
+	l.followClock()
 	left := limits.FreshForMS(l.lastQuorum, l.Clock.Wall().UnixMilli())
 	l.quorumExpires = l.Clock.Boot() + time.Duration(left)*time.Millisecond
 }
 
-// assess computes a tick's facts. The observation keeps the last quorum only if they depend on it.
-func (l *Loop) assess(obs *core.Observation, facts *core.Facts) {
-	obs.LastQuorum = l.lastQuorum
-	*facts = core.Assess(&l.boot.Params, &l.state, obs)
-	obs.LastQuorum = nil
-	if facts.Carried {
-		obs.LastQuorum = slices.Clone(l.lastQuorum)
+// clockOffsetMS returns the wall clock less the boot clock.
+func (l *Loop) clockOffsetMS() int64 {
+	return l.Clock.Wall().UnixMilli() - l.Clock.Boot().Milliseconds()
+}
+
+// followClock moves the last quorum's publish times by a step of the wall clock.
+func (l *Loop) followClock() {
+	step := l.clockOffsetMS() - l.quorumClockMS
+	if max(step, -step) <= maxClockStep.Milliseconds() {
+		return
 	}
-	l.noteQuorum(obs.Reading(), facts.Fresh.OK && !facts.Carried)
+	l.quorumClockMS += step
+	for i := range l.lastQuorum {
+		if q := &l.lastQuorum[i]; q.Price > 0 {
+			q.Published += step
+		}
+	}
+}
+
+// assess computes a tick's facts. A position without a quorum gets what is known of earlier readings.
+func (l *Loop) assess(obs *core.Observation, facts *core.Facts) {
+	*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	l.noteQuorum(obs.Reading(), facts.Fresh.OK)
+	if !facts.Fresh.OK && l.state.Holds() {
+		obs.LastQuorum, obs.LastMark = slices.Clone(l.lastQuorum), l.mark.Price
+		*facts = core.Assess(&l.boot.Params, &l.state, obs)
+	}
+}
+
+// expireQuorum runs the tick that sells for stale prices, unless one more reading finds a quorum: a
+// needless tick would age the position.
+func (l *Loop) expireQuorum(ctx context.Context) error {
+	if l.Check != nil {
+		if _, found := l.read(ctx); found.Fresh.OK {
+			return nil
+		}
+	}
+	return l.tick(ctx, core.Reading{})
 }
 
 // awaitQuorum delays the first tick while it would sell a position only for want of a quorum.

@@ -532,3 +532,27 @@ func TestTheStopIsKeptWhileTheMarketRejectsSells(t *testing.T) {
 	g.Idle(time.Minute)
 	g.expectSold()
 }
+
+func TestTheStopIsKeptWhileNoSellCouldFill(t *testing.T) {
+	g := startProtected(t)
+	g.showsBid = true
+	g.trade("50")
+	g.Lease.Command.Flatten = true
+	g.tick()
+	g.Idle(time.Minute)
+	g.expect(g.Protected() && g.LastTick().Denied == reason.BidTooLow && len(g.Sent) == 2, "the first stop, and no other order")
+}
+
+func TestAPositionIsKeptWithoutAStopThatTheVenueWouldReject(t *testing.T) {
+	g := startGuarded(t)
+	g.Stop()
+	g.Spec += withStop
+	g.stopBandBps = 200
+	g.Start()
+	g.Tick(2)
+	g.Idle(time.Minute)
+	g.expect(g.Holding() && len(g.Sent) == 1 && len(g.Anomalies(0)) == 0, "the position, and no other order")
+	g.stopBandBps = 500
+	g.tick()
+	g.expect(g.Protected(), "a stop once it fits")
+}

@@ -8,7 +8,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// bidTime is the longest that a reading waits for the venue's bid.
+// bidTime is the longest that an exit waits for a bid that its reading lacks.
 const bidTime = time.Second
 
 // Bid returns the venue's own bid, or 0 if it is unknown. A pool has a bid only for a quantity, and
@@ -18,12 +18,16 @@ func (e *Executor) Bid(ctx context.Context) fixed.Value {
 	if !ok || e.Params.Pool && e.State.Position.Qty == 0 {
 		return 0
 	}
-	ctx, cancel := e.Clock.WithTimeout(ctx, min(bidTime, e.orderTime()/4))
-	defer cancel()
 	bid, err := v.Bid(ctx, e.State.Position.Qty)
 	if err != nil {
 		e.Log.V(1).Info("the venue's bid is unknown", "error", err.Error())
 		return 0
 	}
 	return max(bid, 0)
+}
+
+// HasBid reports whether the venue has a bid of its own.
+func (e *Executor) HasBid() bool {
+	_, ok := e.Venue.(venue.Bidder)
+	return ok
 }

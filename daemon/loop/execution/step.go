@@ -61,7 +61,9 @@ func (e *Executor) decide(o core.StepObservation) (core.State, core.Step) {
 		o.Account = new(e.Venue.Account(ctx))
 		cancel()
 		if step.Exit != "" && o.Reading.Bid == 0 {
-			o.Reading.Bid = e.Bid(context.Background())
+			ctx, cancel = e.Clock.WithTimeout(context.Background(), min(bidTime, e.orderTime()/4))
+			o.Reading.Bid = e.Bid(ctx)
+			cancel()
 		}
 	}
 }

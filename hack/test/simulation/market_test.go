@@ -50,7 +50,7 @@ func (w *world) wick(bps int64) {
 // serveSource serves the price sources. Each has a latency and a price of its own.
 func (w *world) serveSource(rw http.ResponseWriter, r *http.Request) {
 	n := int64(r.Host[0] - 'a')
-	w.sleep(time.Duration(11+6*n) * time.Millisecond)
+	w.sleep(time.Duration(11+6*n)*time.Millisecond + w.sourceSlowness)
 	price, published, state := scale(w.price, (3+w.apart)*(n-1)), time.Now(), "ok"
 	if n == 0 {
 		state = w.firstSource

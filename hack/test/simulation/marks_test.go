@@ -54,6 +54,20 @@ func TestMarks(t *testing.T) {
 		// At the full speed, the bid can pass from above the stop to below the floor between two readings.
 		{name: "only the venue slides", trouble: func(w *world) { w.slide(func(bps int64) { w.moveVenue(bps * 3 / 4) }) }},
 		{name: "only the venue slides, with an exchange stop", traits: "stop", trouble: func(w *world) { w.slide(w.moveVenue) }},
+		{name: "only the venue slides, and responds slowly", trouble: func(w *world) {
+			w.slowness = 1200 * time.Millisecond
+			w.slide(func(bps int64) { w.moveVenue(bps / 4) })
+		}},
+		{name: "the market slides, and everything responds more slowly than a reading waits", trouble: func(w *world) {
+			w.slowness, w.sourceSlowness = time.Second, 2*time.Second
+			w.slide(func(bps int64) { w.move(bps / 4) })
+		}},
+		{name: "the clock is an hour ahead for 15 s", kept: true, trouble: func(w *world) {
+			w.clockError.Store(int64(time.Hour))
+			w.pass(15 * time.Second)
+			w.clockError.Store(0)
+			w.pass(time.Minute)
+		}},
 		{name: "the venue has a wick of 87 %", trouble: deepWick, kept: true},
 		{name: "the wick meets an exchange stop", traits: "stop", trouble: deepWick},
 		{name: "it slides and the daemon is dead", traits: "stop", trouble: func(w *world) {

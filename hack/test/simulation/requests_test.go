@@ -74,7 +74,7 @@ func (w *world) serveExchange(rw http.ResponseWriter, r *http.Request, body []by
 		return response
 	}
 
-	fault, delay := w.takeFault(class), latency
+	fault, delay := w.takeFault(class), latency+w.slowness
 	switch fault.name {
 	case "lostrequest":
 		w.wait(r.Context().Done())

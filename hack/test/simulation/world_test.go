@@ -37,8 +37,10 @@ type world struct {
 	price, depth fixed.Value
 	basis        int64 // the exchange's price over the sources', in basis points
 	apart        int64 // how far sources a and c are from b, beyond their usual 3 basis points
-	firstSource  string
-	want         core.Want
+	// slowness and sourceSlowness add to the time that the exchange and the sources take.
+	slowness, sourceSlowness time.Duration
+	firstSource              string
+	want                     core.Want
 
 	exchange      exchange
 	requestFaults []requestFault
