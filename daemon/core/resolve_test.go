@@ -88,3 +88,25 @@ func TestAResolutionMustFitTheBalance(t *testing.T) {
 		}
 	}
 }
+
+// The books hold a sell of 1 for 100.
+func TestTheVenuesReportBooksAGainOnlyIfTheQuantityWasRight(t *testing.T) {
+	for _, c := range []struct{ qty, notional, gain fixed.Value }{{1, 101, 1}, {1, 98, -2}, {2, 200, 0}, {0, 0, -100}} {
+		w := newWorld(t, ownStrategy())
+		w.state.Resolved = []core.ResolvedOrder{{
+			Resolution: core.Resolution{ID: "id"}, Action: core.Action{Side: core.Sell}, Booked: core.Booked{Qty: one, Notional: 100 * one},
+		}}
+		o := w.observe("100")
+		o.Verified, o.Reported = "id", &core.Booked{Qty: c.qty * one, Notional: c.notional * one}
+		if w.tick(o); w.state.RealizedPnL != c.gain*one || w.state.Cash != w.state.Capital+c.gain*one {
+			t.Errorf("%+v: got a PnL of %s and cash of %s", c, w.state.RealizedPnL, w.state.Cash)
+		}
+	}
+}
+
+func TestAWriteOffCancelsTheBurn(t *testing.T) {
+	s := core.State{Position: core.Position{Qty: one, Cost: one}, BurnArmed: true}
+	if s = core.ApplyCommand(s, &core.Command{WriteOff: core.Fill{Qty: one, Price: 2 * one}}); s.Position.Qty != 0 || s.BurnArmed {
+		t.Errorf("want no position and no burn, got %+v", s)
+	}
+}

@@ -3,10 +3,12 @@ package loop_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -178,4 +180,21 @@ func TestAQuorumThatReturnsBeforeTheExpiryCostsNoTick(t *testing.T) {
 	g.move("100")
 	g.Idle(time.Minute)
 	g.expect(g.Holding() && g.State().Tick == 1, "the position, and no tick")
+}
+
+func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
+	for age, sold := range map[int64]bool{0: true, 2000: false} {
+		g := newGuarded(t, "oracle: {minQuorum: 2}")
+		g.Edit = func(c *config.Config) { c.Oracle.VenueSource = "s0" }
+		g.showsBid = true
+		g.Start()
+		g.tick()
+		g.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
+			quotes := threeQuotes("100", ms)
+			quotes[0].Price, quotes[0].Published = 96*fixed.One, ms-age
+			return quotes
+		}
+		g.Idle(time.Minute)
+		g.expect(g.Flat() == sold && !slices.Contains(g.requests, "bid"), fmt.Sprint("no request for the bid, and a sale: ", sold))
+	}
 }

@@ -86,3 +86,33 @@ func TestAStopForMoreThanThePositionIsReplaced(t *testing.T) {
 	g.Idle(time.Minute)
 	g.expect(g.Protected() && g.State().Open.Qty == fixed.One*3/4 && g.stopsAtExchange() == 1, "one stop, for 0.75")
 }
+
+func TestAStepsOrderOutlivesASlowCommit(t *testing.T) {
+	g := startGuarded(t)
+	g.Disk.BeforeCommit = func() { g.Clock.Advance(3 * time.Second) }
+	g.tick()
+	g.move("96")
+	g.Idle(time.Minute)
+	g.expect(g.Flat() && len(g.Steps()) == 1, "a sale at the first try")
+}
+
+func TestAStepAsksForABidThatItsReadingLacks(t *testing.T) {
+	g := startGuarded(t)
+	g.move("96")
+	g.onAccount = func() { g.showsBid = true }
+	g.trade("90")
+	g.Idle(11 * time.Second)
+	g.expect(g.Flat() && g.Sent[1].Limit == fixed.MustParse("88.2"), "a sale at the first try, 2 % below the venue's bid")
+}
+
+// Without the flatten, the floor would be 95.06.
+func TestAFlattenAlsoLowersTheFloorBetweenTicks(t *testing.T) {
+	g := startGuarded(t)
+	g.showsBid = true
+	g.trade("50")
+	g.Lease.Command.Flatten = true
+	g.tick()
+	g.trade("90")
+	g.Idle(time.Second)
+	g.expectSold()
+}

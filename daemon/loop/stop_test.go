@@ -556,3 +556,15 @@ func TestAPositionIsKeptWithoutAStopThatTheVenueWouldReject(t *testing.T) {
 	g.tick()
 	g.expect(g.Protected(), "a stop once it fits")
 }
+
+func TestAStopThatIsListedAgainIsForgivenItsAbsence(t *testing.T) {
+	g := startProtected(t)
+	g.Idle(time.Minute)
+	for range 2 {
+		g.respondWith(notFound, "query")
+		g.tick()
+		g.fault = nil
+		g.Idle(time.Minute)
+	}
+	g.expect(g.Protected() && g.stopsAtExchange() == 1 && len(g.Sent) == 2, "the first stop, and no other")
+}

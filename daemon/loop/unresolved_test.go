@@ -336,3 +336,17 @@ func (s *longOnce) Ask(ctx context.Context, q *strategy.Request) core.Proposal {
 	}
 	return p
 }
+
+// If the stop still rests, it locks the coins that the exit must sell.
+func TestAResolvedStopIsCancelledAgainDuringAnExit(t *testing.T) {
+	a := newDenyingAgent(t, withStrategy, "risk: {stopLossBps: 200, exchangeStop: true}")
+	a.Strategy = &alwaysLong{}
+	a.Market.Foreign, a.Market.Venue = 0, paper.New(paper.Config{Now: a.Clock.Now}, 0, 1000*fixed.One)
+	a.Start()
+	a.Until("a working stop", 10, a.State().Protected)
+	a.venue.denies, a.Lease.Command.Flatten = true, true
+	a.Tick(10)
+	a.request(stated(a.State().Open.ID, "0", "0"), true, "not executed")
+	a.venue.denies = false
+	a.Until("the exit", 80, a.Flat)
+}

@@ -113,3 +113,17 @@ func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
 	}
 	l.CheckReplay()
 }
+
+func TestAHaltOvertakesAWriteOff(t *testing.T) {
+	l, data := soldByHand(t, "1"), t.TempDir()
+	inbox, err := command.Open(data)
+	l.Must(err)
+	l.Loop.Local = inbox
+	l.Tick(70)
+	request(l.Agent, data, command.Request{Release: true, Incident: l.State().Quarantine.Incident})
+	request(l.Agent, data, command.Request{Halt: "stop"})
+	haltOrderedBy(t, l.TryTick(1), "stop")
+	if held := l.State().Position.Qty; held != fixed.One {
+		t.Errorf("expected the position to stay, found %s", held)
+	}
+}

@@ -115,7 +115,9 @@ func TestFiltersAreReadEveryMinuteAndAfterARejection(t *testing.T) {
 	m := newMarket(t)
 	m.Account(t.Context())
 	m.With(func(s *state) { s.Tick = val("7") })
-	m.mentions(m.do(m.sell(), core.Rejected).Reason, "PRICE_FILTER")
+	if got := m.do(m.sell(), core.Rejected); !got.Transient || !strings.Contains(got.Reason, "PRICE_FILTER") {
+		t.Errorf("want a transient rejection by PRICE_FILTER, got %+v", got)
+	}
 	m.do(m.sell(), core.Filled)
 	m.With(func(s *state) { s.Status = "BREAK" })
 	m.clock.Advance(time.Minute)

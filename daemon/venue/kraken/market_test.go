@@ -178,3 +178,14 @@ func TestAFeeInCoinsThatTheOrderFlags(t *testing.T) {
 		t.Errorf("want %+v, got %+v", want, got)
 	}
 }
+
+// Dust would write the position off.
+func TestAReplayIsNeverTakenForDust(t *testing.T) {
+	m := newMarket(t, nil)
+	m.server.UseNonce(5e18)
+	o := m.order(core.Sell, "0.1", "1990")
+	m.server.Fail(krakentest.Fault{Method: "AddOrder", Before: func() { m.server.Change(func(r *krakentest.Rules) { r.OrderMinimum = val("1") }) }})
+	if got := m.do(o); got.Result != core.Rejected || !got.Replay {
+		t.Errorf("want a rejection as a replay, got %+v", got)
+	}
+}

@@ -74,6 +74,15 @@ func TestRejectedStopNamesItsKind(t *testing.T) {
 	}
 }
 
+func TestPartlyFilledStopLocksOnlyItsRest(t *testing.T) {
+	v := paper.New(paper.Config{}, val("7"), 0)
+	o := stop
+	o.Booked.Qty = val("4")
+	v.Restore(o)
+	expectStatus(t, "a sell of another coin", v.Do(t.Context(), venue.Order{ID: "a", Action: sell("1", "100", "99")}), core.Filled,
+		core.Fill{Qty: val("1"), Price: val("100")})
+}
+
 func TestRestoredStopSellsWhatIsNotBooked(t *testing.T) {
 	v := paper.New(paper.Config{}, val("6"), 0)
 	o := stop
