@@ -77,7 +77,7 @@ func (h *holder) other() string { return filepath.Join(h.dir, "secrets", "other"
 // daemon then holds a position, and its reported decision.
 func (h *holder) run(ticks int, started func()) (held bool, decision string, err error) {
 	t := h.t
-	d := &daemon{level: new(slog.LevelVar), bootID: "boot", log: logr.Discard(), noSandbox: h.noSandbox}
+	d := &daemon{level: new(slog.LevelVar), bootID: "boot", log: logr.Discard(), noSandbox: h.noSandbox, stopLoop: func(error) {}}
 	d.load = func() (*config.Config, error) {
 		c, err := loader(h.dir)()
 		if err == nil {

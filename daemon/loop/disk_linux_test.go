@@ -102,7 +102,7 @@ func lowTicks(r *agenttest.Agent, from uint64) (low, bought, sold int) {
 		}
 		var tick core.Tick
 		r.Must(json.Unmarshal(rec.Body(), &tick))
-		for _, a := range tick.Anomalies {
+		for _, a := range tick.Facts.Warnings {
 			if a.Code == core.DiskLow {
 				low++
 			}
@@ -118,7 +118,7 @@ func lowTicks(r *agenttest.Agent, from uint64) (low, bought, sold int) {
 	return low, bought, sold
 }
 
-func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
+func TestADiskThatFillsWarnsThenBlocksBuysAndTheExitStillFits(t *testing.T) {
 	r, d := filling(t)
 	if low, _, _ := lowTicks(r, 0); low > 0 {
 		t.Fatalf("%d ticks call an empty disk low", low)
@@ -129,10 +129,7 @@ func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
 	d.leave(600 << 10) // below the warning threshold
 	r.Tick(3)
 	if low, _, _ := lowTicks(r, from); low != 1 {
-		t.Errorf("below the warning threshold: expected one anomaly, found %d", low)
-	}
-	if a := r.State().Quarantine; a.Reason != core.DiskLow {
-		t.Errorf("expected a quarantine of it, found %+v", a)
+		t.Errorf("below the warning threshold: expected one warning, found %d", low)
 	}
 	r.Tick(20)
 	if low, bought, _ := lowTicks(r, from); low != 1 || bought == 0 || r.State().Quarantine.Active {
@@ -144,8 +141,8 @@ func TestADiskThatFillsIsToldThenQuarantinesAndTheExitStillFits(t *testing.T) {
 	d.leave(100 << 10) // below the stop threshold
 	r.Tick(20)
 	low, bought, sold := lowTicks(r, from)
-	if low != 20 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 || r.State().Quarantine.Reason != core.DiskLow {
-		t.Errorf("below the stop threshold: expected an anomaly at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
+	if low != 20 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 || r.State().Quarantine.Active {
+		t.Errorf("below the stop threshold: expected a warning at each of 20 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought,
 			sold, r.State().Position.Qty)
 	}
 	d.leave(0)
@@ -167,7 +164,7 @@ func TestADiskThatIsFullAtOnceLeavesRoomForTheExitAndTheShutdown(t *testing.T) {
 	d.leave(0)
 	r.Tick(10)
 	if low, bought, sold := lowTicks(r, from); low != 10 || bought != 0 || sold == 0 || r.State().Position.Qty != 0 {
-		t.Errorf("expected an anomaly at each of 10 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought, sold,
+		t.Errorf("expected a warning at each of 10 ticks, no buy and the exit, found %d, %d, %d, holding %s", low, bought, sold,
 			r.State().Position.Qty)
 	}
 	r.Stop()
