@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/contract"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/loop/replay"
@@ -17,11 +18,12 @@ import (
 // errEarlierSpecs is why a daemon that runs the earlier specs does not buy.
 var errEarlierSpecs = errors.New("the specs have changed, and the earlier ones run until their position and its cooldown have ended")
 
-// keepEarlierSpecs replaces d.Texts with the specs that the ledger's position needs, if they differ.
-func (d *daemon) keepEarlierSpecs(recovered *replay.Replayer) {
+// specsToRun returns the configured specs, or those that the ledger's position needs. The RiskPolicy and
+// the proof judge only the configured ones, because no others can buy.
+func (d *daemon) specsToRun(recovered *replay.Replayer) [contract.Count]core.Spec {
 	s := &recovered.State
 	if s.Position.Qty == 0 && s.Open == nil || s.Specs == core.SpecDigests(d.Texts) {
-		return
+		return d.Texts
 	}
 	earlier, err := engine.Embedded(recovered.Boot.Specs)
 	if err == nil {
@@ -29,10 +31,11 @@ func (d *daemon) keepEarlierSpecs(recovered *replay.Replayer) {
 	}
 	if err != nil {
 		d.log.Error(err, "the specs that opened the position can't run with this version and these settings, so it is sold")
-		return
+		return d.Texts
 	}
-	d.Texts, d.earlierSpecs = recovered.Boot.Specs, true
+	d.earlierSpecs = true
 	d.log.Info("the specs have changed; the position keeps those that opened it")
+	return recovered.Boot.Specs
 }
 
 // startOverWhenFlat returns the observer that ends a run with the earlier specs. New specs reset the

@@ -78,7 +78,7 @@ type daemon struct {
 	lastBoot *core.Boot
 	// noSandbox is the result of sandbox.Check.
 	noSandbox error
-	// earlierSpecs is true if Texts are those of the last boot record: see specs.go.
+	// earlierSpecs is true if the specs of the last boot record run in place of Texts: see specs.go.
 	earlierSpecs bool
 	// stopLoop shuts the loop down gracefully.
 	stopLoop context.CancelCauseFunc
@@ -241,9 +241,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err := d.requirePosition(&recovered.State); err != nil {
 		return nil, err
 	}
-	d.keepEarlierSpecs(recovered)
+	texts := d.specsToRun(recovered)
 	//nolint:contextcheck // the binary runs until Close
-	nine, err := engine.Start(c, d.Texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
+	nine, err := engine.Start(c, texts, &recovered.State, runDir(c), slog.New(logr.ToSlogHandler(d.log.WithName("tau"))))
 	if err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltEngineState, Err: err}
 	}
@@ -264,7 +264,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		return nil, &loop.HaltError{Reason: loop.HaltOrdered, Err: errors.New(why)}
 	}
 	boot := core.Boot{Version: d.version, Name: c.Name, PodUID: d.podUID, BootID: d.bootID, Mode: string(c.Mode), Market: c.Venue.Market(),
-		Specs: d.Texts}
+		Specs: texts}
 	if d.api != nil {
 		boot.LeaseMS = c.Report.LeaseDuration.Milliseconds()
 	}
