@@ -19,7 +19,7 @@ import (
 )
 
 // TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback has an operator of its own, by a class. The
-// image with the tag "rules" has the next rules version, and one more comment in a bundled spec: see
+// images with the tag "rules" have the next rules version, and one more comment in a bundled spec: see
 // hack/test/e2e/run.
 func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
 	t.Parallel()
@@ -94,7 +94,7 @@ func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
 			t.Fatalf("%s: expected today's PnL of %s, found %s", image, before.Status.Position.PnLToday, today)
 		}
 	}
-	release("upgrade", "charts/taudaemon", "--reset-then-reuse-values", "--set", "agentImage.tag=rules")
+	release("upgrade", "charts/taudaemon", "--reset-then-reuse-values", "--set", "image.tag=rules,agentImage.tag=rules")
 	restart("localhost/taud:rules", core.Rules, core.Rules+1)
 	release("rollback")
 	restart(before.Status.Daemon.Image, core.Rules, core.Rules+1, core.Rules)
