@@ -188,11 +188,14 @@ func (w *world) buysForbidden() bool {
 }
 
 // exitBlocked reports whether a fault rules out a sell. A blocked log, a silent connection and a
-// wrong clock do not.
+// wrong clock alone do not.
 func (w *world) exitBlocked() bool {
 	const emergencySlippageBps = 200
 	down := w.process == nil || w.process.stopping || w.halted || w.cluster.commands.Halt != ""
-	return down || w.basis <= -emergencySlippageBps ||
+	// Without a market, nothing is sold more than 15 % below the last mark. A wrong clock hides the market.
+	noMarket := w.during(noQuorum) || w.clockError.Load() != 0
+	belowFloor := w.basis <= -emergencySlippageBps || noMarket && w.price < scale(w.exchange.books().entry(), -1500)
+	return down || belowFloor ||
 		slices.ContainsFunc([]condition{outage, noQueries, closed, diskBroken, diskSlow, noAPI}, w.during)
 }
 
