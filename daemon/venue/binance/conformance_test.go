@@ -44,7 +44,7 @@ func (m *market) books() (b venuetest.Books) {
 func (m *market) agent() *venuetest.Venue {
 	t, a, price := m.t, agenttest.New(m.t), val("2000")
 	m.With(func(s *state) { s.FeeInQuote = true }) // until the fault FeeInCoins
-	a.Spec, a.Clock, a.Time.Within = liveSpec, m.clock, nil
+	a.Spec, a.Clock, a.Time.Within = liveSpec, m.clock, context.WithTimeout
 	a.Wait = func() { a.Clock.Advance(5 * time.Second) }
 	a.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {
 		account := *c.Venue.Live.(*config.ExchangeVenue)

@@ -52,7 +52,7 @@ type trader struct {
 func newTrader(t *testing.T, change func(*krakentest.Options)) *trader {
 	m := newMarket(t, change)
 	d := &trader{Agent: agenttest.New(t), server: m.server}
-	d.Spec, d.Clock, d.Time.Within = liveSpec, m.clock, nil
+	d.Spec, d.Clock, d.Time.Within = liveSpec, m.clock, context.WithTimeout
 	d.Wait = func() { d.Clock.Advance(5 * time.Second) }
 	d.Log = funcr.New(func(prefix, args string) { d.log.WriteString(prefix + args + "\n") }, funcr.Options{Verbosity: 9})
 	d.NewVenue = func(c *config.Config, _ *core.State) (venue.Venue, error) {

@@ -71,7 +71,8 @@ type Agent struct {
 	// Clock is the fake clock.
 	Clock *Clock
 	// Time is the loop's clock. By default it reads Clock, and its timeouts never fire. Set
-	// Time.Within to nil for real timeouts.
+	// Time.Within to context.WithTimeout for real timeouts. With nil, the venue is also read while
+	// Sources runs, which therefore must not move the venue's prices.
 	Time loop.Clock
 	// Wait runs before each tick. By default it advances Clock by a second.
 	Wait func()
