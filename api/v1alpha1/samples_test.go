@@ -140,12 +140,23 @@ func TestAManifestMovesToServerSideApply(t *testing.T) {
 			all = append(all, string(document))
 		}
 	}
-	const simulated = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: simulated},
-  spec: {economics: {tradeQuantity: "1"}, oracle: {sources: [{name: walk, simulated: {%s}}]}}}`
+	// Each of these objects selects something by being there, and may be empty.
+	const choices = `{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: kraken}, spec: {economics: {tradeQuantity: "1"},
+  oracle: {sources: [{name: walk, simulated: {%s}}]}, strategy: {signal: {%s}}, venue: {kraken: {%s}}, market: ETH/USD}}
+---
+{apiVersion: taudaemon.io/v1alpha1, kind: TauDaemon, metadata: {name: binance}, spec: {economics: {tradeQuantity: "1"},
+  oracle: {exchanges: [Binance]}, venue: {binance: {%s}}, market: ETH/USDT}}`
+	filled := fmt.Sprintf(choices, "seed: 7", "bandBps: 1", "secretRef: {name: key}", "secretRef: {name: key}")
+	emptied := fmt.Sprintf(choices, "", "", "", "")
 	ns, text := envtest.Namespace(t), strings.Join(all, "---\n")+"---\n"
-	apply(t, ns, text+fmt.Sprintf(simulated, "seed: 7"))
-	apply(t, ns, text+fmt.Sprintf(simulated, "seed: 7"), "--server-side")
-	apply(t, ns, text+fmt.Sprintf(simulated, ""), "--server-side")
+	apply(t, ns, text+filled)
+	apply(t, ns, text+filled, "--server-side")
+	apply(t, ns, text+emptied, "--server-side")
+
+	ns = envtest.Namespace(t)
+	for _, text := range []string{filled, emptied, emptied} {
+		apply(t, ns, text, "--server-side")
+	}
 }
 
 // ourResources returns the TauDaemons and RiskPolicies of a manifest.

@@ -136,3 +136,18 @@ func TestALossOfAFillAfterADaysLastTickCountsForTheNextDay(t *testing.T) {
 		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
 	}
 }
+
+// The tick at midnight shows the gain of the last day's last candle.
+func TestAGainBeforeADaysFirstTickIsNotLostOnTopOfTheLimit(t *testing.T) {
+	p := ownStrategy()
+	p.Risk.MaxDailyLossBps = 1
+	w := newWorld(t, p)
+	w.ms = 1_700_000_000_000
+	w.long("100")
+	w.settle(core.Filled, one)
+	w.ms += day
+	w.long("120")
+	if risk := w.long("109").Facts.Risk; risk.Reason != reason.MaxDailyLoss {
+		t.Fatalf("expected a breach of the daily limit, found %+v", risk)
+	}
+}

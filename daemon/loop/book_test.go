@@ -198,3 +198,21 @@ func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 		g.expect(g.Flat() == sold && !slices.Contains(g.requests, "bid"), fmt.Sprint("no request for the bid, and a sale: ", sold))
 	}
 }
+
+// The mission's file has ticks of 250 ms, and prices that are stale after 1500 ms.
+func TestTheMissionsPricesExpireWithinATick(t *testing.T) {
+	g := startGuarded(t, "tick: {interval: 250ms, deadline: 250ms}", "oracle: {maxAge: 1500ms, maxAgeHeld: 1500ms}")
+	g.Price = agenttest.At("")
+	for _, wait := range []time.Duration{250, 250, 250, 250, 250, 247} {
+		g.Clock.Advance(wait * time.Millisecond)
+		g.Tick(1)
+	}
+	if !g.Holding() {
+		t.Fatalf("want the position kept at an age of 1497 ms, got %+v", g.LastTick().Act)
+	}
+	g.Clock.Advance(250 * time.Millisecond)
+	g.Tick(1)
+	if act := g.LastTick().Act; g.Holding() || act.Reason != reason.StalePrices {
+		t.Fatalf("want a sale for stale prices at the next tick, got %+v", act)
+	}
+}
