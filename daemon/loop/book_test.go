@@ -13,6 +13,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 	"github.com/taudaemon/taudaemon/daemon/venue/paper"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -214,5 +215,55 @@ func TestTheMissionsPricesExpireWithinATick(t *testing.T) {
 	g.Tick(1)
 	if act := g.LastTick().Act; g.Holding() || act.Reason != reason.StalePrices {
 		t.Fatalf("want a sale for stale prices at the next tick, got %+v", act)
+	}
+}
+
+func TestAStepOfTheClockDoesNotMoveTheExpiryOfTheLastQuorum(t *testing.T) {
+	for _, step := range []time.Duration{time.Hour, -time.Hour} {
+		g := startGuarded(t, "oracle: {maxAgeHeld: 45s}")
+		var offset time.Duration
+		g.Time.Wall = func() time.Time { return g.Clock.Now().Add(offset) }
+		g.Stop()
+		g.Start()
+		g.Tick(1)
+		g.Price, offset = agenttest.At(""), step
+		g.Idle(44 * time.Second)
+		g.expect(g.Holding(), "the position")
+		g.Idle(2 * time.Second)
+		g.expectSold()
+	}
+}
+
+func TestEachFallOfFreeSpaceIsReportedOnce(t *testing.T) {
+	g := startGuarded(t)
+	for i, c := range []struct{ low, reported bool }{{true, true}, {true, false}, {false, false}, {true, true}} {
+		g.Disk.Low = c.low
+		g.Tick(1)
+		if events := g.LastTick().Obs.Events; (len(events) == 1) != c.reported {
+			t.Fatalf("tick %d: want a warning: %t, got %+v", i, c.reported, events)
+		}
+	}
+}
+
+func TestTheFallbackExitSellsOnlyWhatTheStopHasLeft(t *testing.T) {
+	g := startGuarded(t, "risk: {exchangeStop: true}")
+	g.exchange.Market.Cancel(t.Context(), g.Sent[1])
+	g.respondWith(venue.OrderStatus{Result: core.Partial, Fills: []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("96")}}}, "query")
+	g.Disk = agenttest.Disk{FailAt: 1}
+	g.expect(ledgerFailed(g.TryTick(1)), "a failed ledger")
+	if last := g.Sent[len(g.Sent)-1]; last.Reason != reason.LedgerFailed || last.Qty != fixed.MustParse("0.6") {
+		t.Fatalf("want a fallback exit of 0.6, got %+v", last)
+	}
+}
+
+func TestAPartlyFilledOrderIsShownWithItsWholeQuantity(t *testing.T) {
+	g := newGuarded(t)
+	g.respondWith(venue.OrderStatus{Result: core.Pending, Fills: []core.Fill{{Qty: fixed.MustParse("0.4"), Price: fixed.MustParse("100")}}}, "buy")
+	g.Start()
+	g.Until("a part of the position", 1, g.Holding)
+	g.respondWith(venue.OrderStatus{Result: core.Ambiguous, Reason: "down"}, "query", "cancel")
+	g.Tick(2)
+	if u := g.Loop.Executor.Unresolved(); u == nil || u.Qty != fixed.One {
+		t.Fatalf("want an unresolved order of 1, got %+v", u)
 	}
 }

@@ -271,3 +271,15 @@ func TestStopChecksResumeAfterSourcesFailedInALongInterval(t *testing.T) {
 		t.Error("want the stop to sell within a minute of one failed reading, not at tomorrow's tick")
 	}
 }
+
+func TestCandlesBeyondTheRecordedOnesCountAsWarmUp(t *testing.T) {
+	a := newCandleAgent(t, core.Flat, "strategy: {history: 100}")
+	a.Tick(1)
+	a.Clock.Advance(40 * time.Minute)
+	a.Restart()
+	a.Tick(1)
+	c := a.LastTick().Obs.Candles
+	if ends := c.WarmUp.From + int64(c.WarmUp.Count)*60_000; len(c.Missed) != core.MaxMissedCandles || ends != c.Missed[0].MS {
+		t.Fatalf("want a warm-up that ends where 32 recorded candles begin, got %+v and %+v", c.WarmUp, c.Missed)
+	}
+}

@@ -322,3 +322,12 @@ func TestStopsLimitIsNeverAboveItsTrigger(t *testing.T) {
 		t.Errorf("expected a trigger and a limit of 1880, found %s", sent)
 	}
 }
+
+func TestAStopThatWasRejectedForAnEarlierTickSizeIsTriedAgain(t *testing.T) {
+	m := newMarket(t, nil)
+	m.do(m.order(core.Buy, "0.01", "2100")) // the client now knows the market
+	m.server.Change(func(r *rules) { r.TickSize = val("7") })
+	if got := m.do(m.stop("1", "1920")); got.Result != core.Rejected || !got.Transient {
+		t.Errorf("expected a transient rejection, found %+v", got)
+	}
+}

@@ -164,3 +164,11 @@ func TestAfterARefusalTheSameIDStaysRefused(t *testing.T) {
 		t.Fatalf("%+v", left)
 	}
 }
+
+func TestASellNeedNotMakeUpForANegativeBalance(t *testing.T) {
+	v := paper.New(paper.Config{}, val("1"), val("-500"))
+	sell := core.Action{Side: core.Sell, Qty: val("1"), Reference: val("100"), Limit: val("99")}
+	if got := v.Do(t.Context(), venue.Order{ID: "id", Action: sell}); got.Result != core.Filled {
+		t.Fatalf("expected a fill, found %+v", got)
+	}
+}

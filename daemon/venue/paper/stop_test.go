@@ -41,7 +41,7 @@ func TestStopRestsAndThenFillsAtItsLimitOrBetter(t *testing.T) {
 			t.Fatalf("expected the stop to be listed, found %+v", got)
 		}
 		v.SetPrice(val(price), val(price))
-		v.SetPrice(val("100"), val("100"))
+		v.SetPrice(val("94"), val("94"))
 		expectStatus(t, "a cancel after "+price, v.Cancel(t.Context(), stop), core.Filled, fill)
 	}
 }

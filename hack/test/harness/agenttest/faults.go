@@ -36,8 +36,8 @@ type Disk struct {
 	FailAt, Commits int
 	// Kept writes the first failed record nevertheless.
 	Kept bool
-	// Full reports free space below the stop threshold.
-	Full bool
+	// Low and Full report free space below the warning threshold and the stop threshold.
+	Low, Full bool
 	// BeforeCommit and AfterCommit, if set, run before every commit and after every successful one.
 	BeforeCommit, AfterCommit func()
 }
@@ -74,8 +74,8 @@ func (l faultyLedger) Commit(kind ledger.Kind, ms int64, epoch uint64, body []by
 }
 
 func (l faultyLedger) Space() (ledger.Space, error) {
-	if l.agent.Disk.Full {
-		return ledger.Space{Stop: true}, nil
+	if d := l.agent.Disk; d.Low || d.Full {
+		return ledger.Space{Warn: d.Low, Stop: d.Full}, nil
 	}
 	return l.Ledger.Space()
 }
