@@ -73,3 +73,15 @@ func newSource(c config.Source, files map[string]*series.Series) (Source, error)
 	}
 	return nil, errors.New("found no supported kind of source")
 }
+
+// Streamer is a Source that also receives its price without asking for it. Poll starts the stream,
+// responds from it while it is live, and fetches the price otherwise.
+type Streamer interface {
+	Source
+	// Latest returns the streamed quote, or false unless the stream is live. It never waits, and is
+	// safe for concurrent use.
+	Latest(nowMS int64) (Quote, bool)
+	// Notify registers a function that is called after each change of the bid. It must be registered
+	// before the first Poll, and must not block.
+	Notify(func())
+}
