@@ -53,6 +53,9 @@ var mayImport = map[string][]string{
 	"daemon/market/oracle/moment": nil,
 	"daemon/market/oracle/series": {"daemon/fixed", "daemon/market/candle"},
 	"daemon/market/oracle/remote": {"daemon/core/guard", "daemon/sys/httpx"},
+	"daemon/market/oracle/stream": {
+		"daemon/core/guard", "daemon/fixed", "daemon/market/oracle/moment", "daemon/market/oracle/remote", "daemon/sys/httpx",
+	},
 	"daemon/market/oracle": {
 		"daemon/config", "daemon/core/guard", "daemon/fixed", "daemon/sys/credential", "daemon/sys/evm", "daemon/sys/httpx",
 	},

@@ -46,6 +46,8 @@
 //	market/oracle/moment       parses the times that sources report
 //	market/oracle/remote       failures, backoff and streams of remote sources
 //	market/oracle/series       plays recorded prices
+//	market/oracle/stream       the WebSocket feeds of Kraken, Binance, Coinbase and Bitstamp
+//	market/oracle/streamtest   those feeds simulated, for tests
 //
 //	config                     the configuration, derived from the manifest
 //	config/agentspec           the checks of a spec that the operator shares

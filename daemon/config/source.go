@@ -39,6 +39,9 @@ type Source struct {
 	Replay    *ReplaySource
 	Simulated *SimulatedSource
 
+	// Stream is set for an entry of oracle.exchanges. HTTP is then its fallback.
+	Stream *Stream
+
 	// path locates the source in the spec, for errors.
 	path string
 }
@@ -67,6 +70,23 @@ type HTTPSource struct {
 	Secret                             credential.Dir
 	Headers                            map[string]string
 	URL, Price, Bid, Ask, Time, Volume string
+}
+
+// Stream is an exchange's WebSocket feed of a market's best bid and ask.
+type Stream struct {
+	// Exchange is the exchange's name in lower case, which selects the protocol.
+	Exchange string
+	URL      string
+	// Market is such as ETH/USD.
+	Market string
+}
+
+// streamURLs all have port 443, like the tickers, so that the same egress rule allows both.
+var streamURLs = map[v1alpha1.Exchange]string{
+	v1alpha1.ExchangeBinance:  "wss://stream.binance.com/ws",
+	v1alpha1.ExchangeBitstamp: "wss://ws.bitstamp.net",
+	v1alpha1.ExchangeCoinbase: "wss://ws-feed.exchange.coinbase.com",
+	v1alpha1.ExchangeKraken:   "wss://ws.kraken.com/v2",
 }
 
 // PythSource asks a Hermes server for a feed of the Pyth network.
@@ -135,7 +155,11 @@ type SimulatedSource struct {
 // so that appliers do not fight over them. Those defaults are set here.
 func newSources(s *v1alpha1.TauDaemonSpec, m *Machine) (all []Source) {
 	for _, exchange := range s.Oracle.Exchanges {
-		all = append(all, Source{Name: strings.ToLower(string(exchange)), MaxAge: duration(s.Oracle.MaxAge), HTTP: ticker(exchange, s.Market)})
+		name := strings.ToLower(string(exchange))
+		all = append(all, Source{
+			Name: name, MaxAge: duration(s.Oracle.MaxAge), HTTP: ticker(exchange, s.Market),
+			Stream: &Stream{Exchange: name, URL: streamURLs[exchange], Market: string(s.Market)},
+		})
 	}
 	listed := s.Oracle.Sources
 	if len(all)+len(listed) == 0 {

@@ -59,6 +59,9 @@ func newSource(c config.Source, files map[string]*series.Series) (Source, error)
 		if err != nil {
 			return nil, err
 		}
+		if c.Stream != nil {
+			return newStreamed(c, remote.New(fetcher))
+		}
 		return remote.New(fetcher), nil
 	case c.Pyth != nil:
 		return newPyth(c.Name, *c.Pyth)

@@ -28,6 +28,8 @@ const (
 // is quiet for longer is dead.
 const quietFor = 15 * time.Second
 
+var hermesBackoff = remote.Backoff{First: 500 * time.Millisecond, Longest: 30 * time.Second, Growth: 2, Jitter: 0.5}
+
 // pyth reads one Pyth feed from a Hermes server.
 type pyth struct {
 	name, feed string
@@ -55,7 +57,7 @@ func newPyth(name string, c config.PythSource) (Source, error) {
 	at.RawQuery = query.Encode()
 	p := &pyth{name: name, feed: c.Feed, url: at.String(), maxBps: c.MaxConfidenceBps, token: c.TokenFile, client: httpx.NewClient()}
 	if c.Stream {
-		return remote.NewStream(p), nil
+		return remote.NewStream(p, hermesBackoff), nil
 	}
 	return remote.New(p), nil
 }

@@ -10,12 +10,16 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 )
 
-// The reconnect backoff of a stream. It grows until data arrives.
-const (
-	firstReconnect   = 500 * time.Millisecond
-	longestReconnect = 30 * time.Second
-	reconnectGrowth  = 2
-)
+// Backoff sets the pauses between the connections of a stream.
+type Backoff struct {
+	// First is the mean of the first pause. Each further one is Growth times as long, up to Longest.
+	First, Longest time.Duration
+	Growth         float64
+	// Jitter is the share of its mean by which a pause may be shorter or longer, 0 to 1.
+	Jitter float64
+	// Stable is how long a connection must deliver data for the pauses to start over.
+	Stable time.Duration
+}
 
 // Listener is a source that pushes prices.
 type Listener interface {
@@ -35,7 +39,7 @@ type Listener interface {
 // anything other than a price arrives.
 type Stream struct {
 	listener Listener
-	jitter   float64
+	backoff  Backoff
 	start    sync.Once
 	stop     context.CancelFunc
 	ended    chan struct{}
@@ -49,8 +53,8 @@ type Stream struct {
 }
 
 // NewStream returns a source that uses l.
-func NewStream(l Listener) *Stream {
-	return &Stream{listener: l, jitter: jitter, responded: make(chan struct{}), ended: make(chan struct{})}
+func NewStream(l Listener, b Backoff) *Stream {
+	return &Stream{listener: l, backoff: b, responded: make(chan struct{}), ended: make(chan struct{})}
 }
 
 // Name returns the name of the listener.
@@ -64,8 +68,16 @@ func (s *Stream) Poll(ctx context.Context, _ uint64, nowMS int64) guard.Quote {
 	case <-ctx.Done():
 		return guard.Quote{Source: s.Name(), Received: nowMS, Err: string(Deadline)}
 	}
+	return s.Last(nowMS)
+}
+
+// Last is Poll without connecting or waiting.
+func (s *Stream) Last(nowMS int64) guard.Quote {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.arrived.IsZero() {
+		return guard.Quote{Source: s.Name(), Received: nowMS, Err: (&Failure{Code: Deadline, Detail: "no price has arrived yet"}).Error()}
+	}
 	q := s.quote
 	q.Source, q.Received = s.Name(), nowMS-time.Since(s.arrived).Milliseconds()
 	if s.failure != nil {
@@ -95,18 +107,20 @@ func (s *Stream) run() {
 }
 
 func (s *Stream) listen(ctx context.Context) {
-	pauses := &backoff.ExponentialBackOff{
-		InitialInterval: firstReconnect, RandomizationFactor: s.jitter, Multiplier: reconnectGrowth, MaxInterval: longestReconnect,
-	}
+	b := s.backoff
+	pauses := &backoff.ExponentialBackOff{InitialInterval: b.First, RandomizationFactor: b.Jitter, Multiplier: b.Growth, MaxInterval: b.Longest}
 	for ctx.Err() == nil {
+		began := time.Now()
 		f := s.once(ctx, func(q guard.Quote, f *Failure) {
-			pauses.Reset()
+			if time.Since(began) >= b.Stable {
+				pauses.Reset()
+			}
 			s.setQuote(q, f, true)
 		})
 		s.lost(f)
 		pause := pauses.NextBackOff()
-		if f != nil && f.After > 0 {
-			pause = f.After
+		if f != nil {
+			pause = max(pause, f.After)
 		}
 		select {
 		case <-time.After(pause):

@@ -1,0 +1,55 @@
+package stream
+
+import (
+	"encoding/json"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+)
+
+// binance reads the stream bookTicker of https://developers.binance.com/docs/binance-spot-api-docs.
+// That has no time, so the one-second candles date it.
+func binance(base, quote string) protocol {
+	name := strings.ToLower(base + quote)
+	return protocol{
+		subscribe: `{"method":"SUBSCRIBE","id":1,"params":[` + quoted(name+"@bookTicker") + `,` + quoted(name+"@kline_1s") + `]}`,
+		spread:    5 * time.Second, maxBytes: remote.MaxDocumentBytes,
+		parse: func(data []byte) (message, *remote.Failure) { return parseBinance(base+quote, data) },
+	}
+}
+
+func parseBinance(symbol string, data []byte) (message, *remote.Failure) {
+	var m struct {
+		Event    string    `json:"e"`
+		Time     timestamp `json:"E"`
+		Symbol   string    `json:"s"`
+		UpdateID int64     `json:"u"`
+		Bid      price     `json:"b"`
+		Ask      price     `json:"a"`
+		// Without these two, encoding/json would read the quantities as the prices: it ignores case.
+		BidQty string `json:"B"`
+		AskQty string `json:"A"`
+		// An error has one of these.
+		Code  *int
+		Error *struct{}
+	}
+	switch err := json.Unmarshal(data, &m); {
+	case err != nil:
+		return message{}, malformed
+	case m.Code != nil || m.Error != nil:
+		return message{}, rejected
+	case m.Event == "serverShutdown":
+		return message{reconnect: true}, nil
+	case m.Symbol == "":
+		return message{}, nil
+	case m.Symbol != symbol:
+		return message{}, otherMarket
+	case m.Event == "kline":
+		return message{timeMS: int64(m.Time)}, nil
+	case m.Event == "":
+		return message{hasPrice: true, bid: fixed.Value(m.Bid), ask: fixed.Value(m.Ask), sequence: m.UpdateID}, nil
+	}
+	return message{}, nil
+}

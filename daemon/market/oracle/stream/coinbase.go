@@ -1,0 +1,150 @@
+package stream
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+)
+
+// A snapshot has the whole book in one message.
+const (
+	maxSnapshotBytes = 8 << 20
+	maxLevels        = 250_000
+)
+
+// coinbase keeps the book of the channel level2_batch of https://docs.cdp.coinbase.com/exchange. The
+// channel ticker follows only trades, and level2 needs a key.
+func coinbase(base, quote string) protocol {
+	b := &coinbaseBook{product: base + "-" + quote}
+	return protocol{
+		subscribe: `{"type":"subscribe","channels":["level2_batch","heartbeat"],"product_ids":[` + quoted(b.product) + `]}`,
+		// Coinbase allows an address eight connections a second.
+		spread:   20 * time.Second,
+		maxBytes: maxSnapshotBytes, parse: b.parse,
+	}
+}
+
+// coinbaseBook has the prices at which there are orders. Sizes are not needed.
+type coinbaseBook struct {
+	product     string
+	hasSnapshot bool
+	bids, asks  side
+}
+
+func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
+	var m struct {
+		Type       string
+		Product    string `json:"product_id"`
+		Time       timestamp
+		Bids, Asks [][1]level
+		Changes    [][3]string // side, price, size
+	}
+	switch err := json.Unmarshal(data, &m); {
+	case m.Type == "error":
+		return message{}, rejected
+	case !slices.Contains([]string{"", "heartbeat", "snapshot", "l2update"}, m.Type):
+		return message{}, nil
+	case err != nil || m.Type == "":
+		return message{}, malformed
+	case m.Product != b.product:
+		return message{}, otherMarket
+	case m.Type == "heartbeat":
+		return message{timeMS: int64(m.Time)}, nil
+	case m.Type == "snapshot": // it is current, however long ago it changed
+		b.bids, b.asks, b.hasSnapshot = newSide(m.Bids, 1), newSide(m.Asks, -1), true
+		return b.top(0)
+	case !b.hasSnapshot:
+		return message{}, nil
+	}
+	for _, change := range m.Changes {
+		if !b.change(change[0], change[1], change[2]) {
+			return message{}, malformed
+		}
+	}
+	return b.top(int64(m.Time))
+}
+
+// change applies one change, and reports whether it is well-formed.
+func (b *coinbaseBook) change(direction, price, size string) bool {
+	at, err := parseLevel(price)
+	if err != nil || size == "" || strings.Trim(size, "0123456789.") != "" {
+		return false
+	}
+	hasOrders := strings.Trim(size, "0.") != ""
+	switch direction {
+	case "buy":
+		b.bids.set(at, hasOrders)
+	case "sell":
+		b.asks.set(-at, hasOrders)
+	default:
+		return false
+	}
+	return true
+}
+
+func (b *coinbaseBook) top(timeMS int64) (message, *remote.Failure) {
+	if len(b.bids)+len(b.asks) > maxLevels {
+		return message{}, &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
+	}
+	return message{hasPrice: true, bid: b.bids.best(), ask: -b.asks.best(), timeMS: timeMS, sequence: timeMS}, nil
+}
+
+// level is the price of a level. It is zero if the price is too large for an amount: people leave
+// such asks in a book.
+type level fixed.Value
+
+func (l *level) UnmarshalJSON(data []byte) (err error) {
+	*l, err = parseLevel(string(bytes.Trim(data, `"`)))
+	return err
+}
+
+// parseLevel rejects a price with more than nine decimals. Truncated, two levels would become one.
+func parseLevel(text string) (level, error) {
+	v, err := fixed.ParseJSONNumber(text)
+	switch {
+	case errors.Is(err, fixed.ErrOverflow):
+		return 0, nil
+	case err != nil || v < 0:
+		return 0, malformed
+	}
+	return level(v), nil
+}
+
+// side is the levels of one side in ascending order, asks negated. So the best is last, where a change
+// is cheap.
+type side []level
+
+func newSide(levels [][1]level, sign level) side {
+	s := make(side, 0, len(levels))
+	for _, l := range levels {
+		if l[0] != 0 {
+			s = append(s, sign*l[0])
+		}
+	}
+	slices.Sort(s)
+	return slices.Compact(s)
+}
+
+func (s *side) set(at level, hasOrders bool) {
+	switch i, found := slices.BinarySearch(*s, at); {
+	case hasOrders && !found && at != 0:
+		*s = slices.Insert(*s, i, at)
+	case !hasOrders && found:
+		*s = slices.Delete(*s, i, i+1)
+	}
+}
+
+// best returns zero for an empty side.
+func (s *side) best() fixed.Value {
+	if len(*s) == 0 {
+		return 0
+	}
+	return fixed.Value((*s)[len(*s)-1])
+}

@@ -1,0 +1,70 @@
+package stream
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+)
+
+// kraken reads the ticker channel of https://docs.kraken.com/api/docs/websocket-v2/ticker. Without
+// the trigger bbo, that would follow only trades.
+func kraken(base, quote string) protocol {
+	p := &krakenParser{symbol: base + "/" + quote}
+	params := `"params":{"channel":"ticker","event_trigger":"bbo","symbol":[` + quoted(p.symbol) + `]}}`
+	return protocol{
+		subscribe: `{"method":"subscribe",` + params, unsubscribe: `{"method":"unsubscribe",` + params, ping: `{"method":"ping"}`,
+		// Kraken allows an address one poll a second, so a fleet must be back before it would poll.
+		spread:   time.Second,
+		maxBytes: remote.MaxDocumentBytes, parse: p.parse,
+	}
+}
+
+type krakenParser struct {
+	symbol string
+	// pongs counts those since the subscription last sent something.
+	pongs int
+}
+
+func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
+	var m struct {
+		Method, Channel, Type, Error string
+		TimeOut                      timestamp `json:"time_out"`
+		Data                         []struct {
+			Symbol, System string
+			Bid, Ask       price
+			Timestamp      timestamp
+		}
+	}
+	if json.Unmarshal(data, &m) != nil {
+		return message{}, malformed
+	}
+	switch {
+	case m.Error != "":
+		return message{}, rejected
+	case m.Method == "subscribe":
+		return message{timeMS: int64(m.TimeOut)}, nil
+	case m.Method == "pong": // a heartbeat has no time, and a pong needs no subscription: it takes both
+		p.pongs++
+		if p.pongs <= 2 {
+			return message{timeMS: int64(m.TimeOut)}, nil
+		}
+	case m.Channel == "heartbeat":
+		p.pongs = 0
+	case m.Channel == "status" && len(m.Data) > 0 && m.Data[0].System == "maintenance":
+		return message{}, &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
+	case m.Channel == "ticker" && len(m.Data) > 0:
+		t := m.Data[len(m.Data)-1]
+		if t.Symbol != p.symbol {
+			return message{}, otherMarket
+		}
+		p.pongs = 0
+		out := message{hasPrice: true, bid: fixed.Value(t.Bid), ask: fixed.Value(t.Ask)}
+		if m.Type != "snapshot" { // a snapshot is current, however long ago it changed
+			out.timeMS, out.sequence = int64(t.Timestamp), int64(t.Timestamp)
+		}
+		return out, nil
+	}
+	return message{}, nil
+}

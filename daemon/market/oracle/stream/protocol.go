@@ -1,0 +1,75 @@
+package stream
+
+import (
+	"bytes"
+	"encoding/json"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/moment"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
+)
+
+// protocols returns each exchange's protocol, for one connection to one market.
+var protocols = map[string]func(base, quote string) protocol{
+	"binance": binance, "bitstamp": bitstamp, "coinbase": coinbase, "kraken": kraken,
+}
+
+// protocol is what differs between the exchanges.
+type protocol struct {
+	subscribe string
+	// unsubscribe is set if a subscription is renewed on a quiet market.
+	unsubscribe string
+	// ping, if set, is sent once a second.
+	ping string
+	// spread is the time over which agents reconnect that were disconnected together.
+	spread   time.Duration
+	maxBytes int64
+	// parse returns a zero message for one that it does not know, because exchanges add new kinds.
+	parse func(data []byte) (message, *remote.Failure)
+}
+
+// message is what an exchange's message means. One with a time and no price is a heartbeat.
+type message struct {
+	hasPrice bool
+	bid, ask fixed.Value
+	// timeMS is the exchange's time in Unix milliseconds, and sequence orders the prices. Each is zero
+	// if the message has none.
+	timeMS, sequence int64
+	// reconnect is set if the exchange is about to close the connection.
+	reconnect bool
+}
+
+// The failures of the parsers. None quotes the server.
+var (
+	malformed   = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
+	rejected    = &remote.Failure{Code: remote.Status, Detail: "the exchange rejected the subscription; check spec.market"}
+	otherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}
+)
+
+// price is a JSON number, or a string with one. It is truncated like a polled price.
+type price fixed.Value
+
+func (p *price) UnmarshalJSON(data []byte) error {
+	v, err := fixed.ParseTruncate(string(bytes.Trim(data, `"`)))
+	*p = price(v)
+	return err
+}
+
+// timestamp is a time that moment.Parse accepts, in Unix milliseconds.
+type timestamp int64
+
+func (t *timestamp) UnmarshalJSON(data []byte) error {
+	ms, ok := moment.Parse(string(bytes.Trim(data, `"`)))
+	if !ok {
+		return malformed
+	}
+	*t = timestamp(ms)
+	return nil
+}
+
+// quoted returns text as a JSON string.
+func quoted(text string) string {
+	data, _ := json.Marshal(text) // a string never fails
+	return string(data)
+}
