@@ -38,6 +38,7 @@ var mayImport = map[string][]string{
 	"daemon/sys/durable":          nil,
 	"daemon/ledger":               nil,
 	"daemon/sys/logging":          nil,
+	"daemon/sys/ratelimit":        nil,
 	"daemon/sys/terminal":         nil,
 	"daemon/tau/lang":             nil,
 	"daemon/tau":                  nil,
@@ -52,7 +53,7 @@ var mayImport = map[string][]string{
 	"daemon/explain":              {"daemon/core/...", "daemon/fixed"},
 	"daemon/market/oracle/moment": nil,
 	"daemon/market/oracle/series": {"daemon/fixed", "daemon/market/candle"},
-	"daemon/market/oracle/remote": {"daemon/core/guard", "daemon/sys/httpx"},
+	"daemon/market/oracle/remote": {"daemon/core/guard", "daemon/sys/httpx", "daemon/sys/ratelimit"},
 	"daemon/market/oracle/stream": {
 		"daemon/core/guard", "daemon/fixed", "daemon/market/oracle/moment", "daemon/market/oracle/remote", "daemon/sys/httpx",
 	},
@@ -71,11 +72,11 @@ var mayImport = map[string][]string{
 	"daemon/venue":        {"daemon/core", "daemon/fixed"},
 	"daemon/venue/paper":  {"daemon/config", "daemon/core", "daemon/fixed", "daemon/venue"},
 	"daemon/venue/kraken": {
-		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/venue",
+		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/sys/ratelimit", "daemon/venue",
 	},
 	// Only this package knows Binance's client library.
 	"daemon/venue/binance": {
-		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/venue",
+		"daemon/config", "daemon/core", "daemon/fixed", "daemon/sys/credential", "daemon/sys/httpx", "daemon/sys/ratelimit", "daemon/venue",
 	},
 	// A strategy is asked by the loop, and knows only what a proposal is.
 	"daemon/strategy": {

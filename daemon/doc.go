@@ -76,6 +76,7 @@
 //	sys/evm                    JSON-RPC and amounts of EVM chains
 //	sys/httpx                  the hardened HTTP client, server limits and root certificates
 //	sys/logging                the log
+//	sys/ratelimit              recognizes each exchange's "too many requests"
 //	sys/sandbox                Landlock and seccomp for programs that the daemon does not trust
 //	sys/terminal               escapes untrusted text where it is printed
 //

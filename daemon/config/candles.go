@@ -17,6 +17,8 @@ type CandleSource struct {
 	// Market is spec.market, and Symbol the exchange's name for it.
 	Market, Symbol string
 	Interval       time.Duration
+	// Offset is Tick.CandleOffset.
+	Offset time.Duration
 }
 
 // CandlesAt returns the candles of the agent's market and interval at an exchange, whose name may be
@@ -40,7 +42,7 @@ func (c *Config) CandlesAt(exchange string) (*CandleSource, error) {
 		if !strings.EqualFold(s.Exchange, exchange) {
 			continue
 		}
-		s.Market, s.Interval = string(c.market), c.Tick.Interval
+		s.Market, s.Interval, s.Offset = string(c.market), c.Tick.Interval, c.Tick.CandleOffset()
 		return &s, agentspec.CheckCandleInterval(v1alpha1.Exchange(s.Exchange), s.Interval)
 	}
 	return nil, fmt.Errorf("exchange: expected Binance, Bitstamp, Coinbase or Kraken, got %q", exchange)

@@ -78,6 +78,8 @@ type Tick struct {
 	Deadline time.Duration
 	// StopCheck is the interval of the stop checks between ticks; 0 for none.
 	StopCheck time.Duration
+	// Phase spreads the ticks of different agents.
+	Phase Phase
 }
 
 // Engine configures what runs the specs.

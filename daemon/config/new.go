@@ -59,6 +59,10 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Resource: agentspec.ForDaemon(td),
 		origin:   origin,
 	}
+	c.Tick.Phase = newPhase(c.Name, s)
+	if v, ok := c.Venue.Live.(*ExchangeVenue); ok {
+		v.Phase = c.Tick.Phase
+	}
 	c.Params = newParams(s, c.Strategy.Kind())
 	if err := c.setCandles(s, e.Strategy.Candles); err != nil {
 		return nil, err

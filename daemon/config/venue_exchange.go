@@ -51,6 +51,8 @@ type ExchangeVenue struct {
 	Market string
 	// BuysFile records the day's buys.
 	BuysFile string
+	// Phase spreads the periodic requests of different agents.
+	Phase Phase
 }
 
 // Budget returns the limits that the key's owner sets on buys.

@@ -30,7 +30,7 @@ type LiveCandles interface {
 }
 
 const (
-	// closeDelay is the time from a candle's close to its tick.
+	// closeDelay is the time from a candle's close to its tick, besides the agent's offset.
 	closeDelay = 2 * time.Second
 	// candleWait is how long a tick waits for a late candle, if it has nothing to sell. So a slow
 	// exchange does not add ticks, which the cooldown counts.
@@ -45,12 +45,13 @@ func (l *Loop) NextTick() time.Duration {
 	if !ok {
 		return l.lastBoot + interval
 	}
-	at := l.lastBoot + l.lastWall.Truncate(interval).Add(interval+closeDelay).Sub(l.lastWall)
+	delay := closeDelay + l.Config.Tick.CandleOffset()
+	at := l.lastBoot + l.lastWall.Truncate(interval).Add(interval+delay).Sub(l.lastWall)
 	switch wall := l.Clock.Wall(); {
 	case live.Ready() && l.countsDown():
 		return at
 	case live.Ready():
-		return min(at, l.Clock.Boot()+wall.Truncate(interval).Add(closeDelay).Sub(wall))
+		return min(at, l.Clock.Boot()+wall.Truncate(interval).Add(delay).Sub(wall))
 	case l.Executor.Exposed() || l.Executor.Reconciling() != "":
 		return at
 	}

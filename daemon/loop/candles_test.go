@@ -57,6 +57,7 @@ func newCandleAgent(t *testing.T, want core.Want, spec ...string) *candleAgent {
 	}))
 	t.Cleanup(server.Close)
 	a.Strategy = a
+	a.Edit = func(c *config.Config) { c.Tick.Phase, c.Strategy.Candles.Offset = 0, 0 }
 	a.NewCandles = func(c *config.Config, s *core.State) loop.Candles {
 		c.Strategy.Candles.URL = server.URL
 		a.feed, a.warm = candles.NewFeed(candles.NewClient(c.Strategy.Candles), c.Strategy.History, s.Strategy.CandleMS, logr.Discard()), false
@@ -211,11 +212,12 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 		feed := arrivals{make(chan candle.Candle, 1), make(chan struct{}, 1)}
 		a.Time = loop.Clock{Wall: time.Now, Boot: func() time.Duration { return time.Since(midnight) }}
 		a.Strategy, a.NewCandles = &keeper{}, func(*config.Config, *core.State) loop.Candles { return feed }
+		a.Edit = func(c *config.Config) { c.Tick.Phase = 1 << 15 } // 7.5 s
 		a.Start()
 		ctx, stop := context.WithTimeout(t.Context(), 250*time.Second)
 		defer stop()
 		go func() { // on time, late, not at all, and on time
-			for _, at := range []time.Duration{61 * time.Second, 129 * time.Second, 241 * time.Second} {
+			for _, at := range []time.Duration{68 * time.Second, 136 * time.Second, 248 * time.Second} {
 				time.Sleep(at - time.Since(midnight))
 				c, _ := candletest.Wave(time.Now().Truncate(time.Minute).Add(-time.Minute).UnixMilli())
 				feed.candle <- c
@@ -230,7 +232,7 @@ func TestRunTicksOnceForEachCandle(t *testing.T) {
 				seconds = append(seconds, r.UnixMilli/1000-midnight.Unix())
 			}
 		}
-		if got, want := fmt.Sprint(seconds), "[0 62 129 212 242]"; got != want {
+		if got, want := fmt.Sprint(seconds), "[0 69 136 219 249]"; got != want {
 			t.Errorf("want ticks at the seconds %s, got %s", want, got)
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
@@ -85,6 +86,14 @@ func (s *situation) guards() bool { return s.state.Position.Qty > 0 && s.state.E
 // no later than the check's second reading.
 func (s *situation) checks() bool {
 	return s.checksStops && s.guards() && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
+}
+
+// ChecksPerTick returns how many stop checks lie between two ticks while they find no breach.
+func ChecksPerTick(t *config.Tick) int64 {
+	if t.StopCheck == 0 {
+		return 0
+	}
+	return max(int64((t.Interval-confirmPause-1)/t.StopCheck), 0)
 }
 
 // first returns the task that is due first, counting none as due before now.

@@ -88,7 +88,7 @@ type OpenOrder struct {
 //
 // Before Cancel gives up a stop, it reads the market's status and all else that the next sell needs,
 // so that Do can submit that sell at once. If the sell would be rejected, it only queries the stop:
-// the status in Account may be a minute old.
+// the status in Account may be minutes old.
 type StopOrders interface {
 	// OpenOrders returns the account's open orders in the agent's market, including those that
 	// other clients placed, in any order.

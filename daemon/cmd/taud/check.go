@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -133,6 +134,11 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	}
 	if kind := c.Strategy.Kind(); kind == "exec" || kind == "http" {
 		lines = slices.Insert(lines, 4, [2]string{"bars", bars(c)})
+	}
+	loads := agent.Loads(c)
+	for _, exchange := range slices.Sorted(maps.Keys(loads)) {
+		lines = append(lines, [2]string{"requests", fmt.Sprintf("%s: %.1f a minute with a position, or %.1f while the streams are down",
+			exchange, loads[exchange].Streaming, loads[exchange].Polling)})
 	}
 	if c.Hours != nil {
 		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})

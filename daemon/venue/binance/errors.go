@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/ratelimit"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 // The exchange's error codes that the venue acts on.
 const (
-	codeRateLimit     = -1003
 	codeTimestamp     = -1021
 	codeUnknownSymbol = -1121
 	codeOrderRejected = -2010
@@ -58,19 +58,15 @@ func hasCode(err error, code int64) bool { return err != nil && failureOf(err).c
 
 // explained replaces messages that cannot be quoted, or that do not tell the user what to do.
 var explained = map[int64]string{
-	codeRateLimit: "too much request weight was used",
 	-1007:         "the matching engine did not respond in time",
-	-1015:         "too many new orders",
 	codeTimestamp: "the request arrived outside its recvWindow",
 	-1022:         "invalid signature: private-key must be the secret key of an HMAC API key",
 	-2015:         "the API key is unknown, lacks a permission, or does not allow this IP address; the testnet has its own keys",
 }
 
-// blocked are the statuses with which the exchange's gateway turns a request away.
+// blocked are the statuses with which the exchange's gateway turns a request away, besides rate limits.
 var blocked = map[int]string{
 	http.StatusForbidden:                  "the exchange's firewall blocked the request",
-	http.StatusTeapot:                     "this IP address is banned",
-	http.StatusTooManyRequests:            "rate limit exceeded",
 	http.StatusUnavailableForLegalReasons: "the exchange does not serve the country of this IP address",
 }
 
@@ -90,12 +86,13 @@ func classify(status int, body []byte) *failure {
 	if e.Code != 0 {
 		f.text += fmt.Sprintf(", code %d", e.Code)
 	}
-	if why := cmp.Or(blocked[status], explained[e.Code], e.Message); why != "" {
+	limit := ratelimit.Name(status, body)
+	if why := cmp.Or(blocked[status], limit, explained[e.Code], e.Message); why != "" {
 		f.text += ": " + why
 	}
 	if status/100 == 4 { // after a 5xx the execution status is unknown, whatever the code
-		f.code, f.rejected = e.Code, blocked[status] != "" || definitive(e.Code)
-		f.limited = e.Code == codeRateLimit || blocked[status] != "" && status != http.StatusUnavailableForLegalReasons
+		f.code, f.rejected = e.Code, blocked[status] != "" || limit != "" || definitive(e.Code)
+		f.limited = limit != "" || status == http.StatusForbidden
 	}
 	return f
 }
@@ -103,7 +100,7 @@ func classify(status int, body []byte) *failure {
 // definitive reports whether a documented code guarantees that nothing was executed.
 func definitive(code int64) bool {
 	switch code {
-	case -1002, codeRateLimit, -1013, -1014, -1015, -1020, codeTimestamp, -1022, codeOrderRejected, -2014, -2015:
+	case -1002, -1013, -1014, -1020, codeTimestamp, -1022, codeOrderRejected, -2014, -2015:
 		return true
 	}
 	return -1199 <= code && code <= -1100 // a malformed request

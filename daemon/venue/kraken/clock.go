@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
 )
 
 // slowReading is the round trip above which a reading of the clock is too coarse to replace an
@@ -12,7 +14,21 @@ const slowReading = time.Second
 
 // reading relates the exchange's clock to ours: at our monotonic time at, the exchange's was at least server.
 // The zero value means that the clock was never read.
-type reading struct{ server, at time.Time }
+type reading struct {
+	server, at time.Time
+	took       time.Duration
+}
+
+// reportClock sets the account's clock as if the latest reading had just arrived. So it shows a step of
+// our wall clock without a request. It reads the clock if that is due, and sets none after a failure.
+func (v *Venue) reportClock(ctx context.Context, a *core.Account) {
+	if v.due(v.lastClock.at, clockAge) && v.readClock(ctx) != nil {
+		return
+	}
+	r, wall := v.lastClock, v.client.machine.Wall()
+	a.Asked, a.Received = wall.Add(-r.took).UnixMilli(), wall.UnixMilli()
+	a.Server = r.server.Add(v.client.now().Sub(r.at)).UnixMilli()
+}
 
 // serverTime returns the earliest time that the exchange's clock can show now. Until that clock was
 // read, our own has to do.
@@ -23,25 +39,27 @@ func (v *Venue) serverTime() time.Time {
 	return v.clock.server.Add(v.client.now().Sub(v.clock.at))
 }
 
-// readClock returns the exchange's time, which has whole seconds, and updates v.clock.
-func (v *Venue) readClock(ctx context.Context) (time.Time, error) {
+// readClock reads the exchange's time, which has whole seconds.
+func (v *Venue) readClock(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 	defer cancel()
 	var t serverTime
 	asked := v.client.now()
 	if f := v.paused(v.client.public(ctx, "Time", nil, &t)); f != nil {
-		return time.Time{}, fmt.Errorf("time: %w", f)
+		return fmt.Errorf("time: %w", f)
 	}
 	const farthest = 1 << 33 // the year 2242
 	if t.UnixTime <= 0 || t.UnixTime > farthest {
-		return time.Time{}, fmt.Errorf("time: expected Unix seconds, found %d", t.UnixTime)
+		return fmt.Errorf("time: expected Unix seconds, found %d", t.UnixTime)
 	}
-	r := reading{server: time.Unix(t.UnixTime, 0), at: v.client.now()}
-	took, ahead := r.at.Sub(asked), v.serverTime().Sub(r.server)
-	if v.clock.at.IsZero() || took <= slowReading || ahead < 0 || ahead >= took+time.Second {
+	now := v.client.now()
+	r := reading{server: time.Unix(t.UnixTime, 0), at: now, took: now.Sub(asked)}
+	ahead := v.serverTime().Sub(r.server)
+	if v.clock.at.IsZero() || r.took <= slowReading || ahead < 0 || ahead >= r.took+time.Second {
 		v.clock = r
 	}
-	return r.server, nil
+	v.lastClock = r
+	return nil
 }
 
 // deadline returns the time on the exchange's clock from which it must reject the order. In real

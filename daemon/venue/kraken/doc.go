@@ -26,7 +26,7 @@
 // A deadline is counted on the exchange's clock. The estimate of that clock is a lower bound, so in
 // real time an order does not outlive Order.Expires, whichever clock is wrong (see clock.go).
 //
-// The pair's description is fetched again every minute, after every rejection, and before a stop is
+// The pair's description is fetched again every 5 minutes, after every rejection, and before a stop is
 // cancelled. The stop is kept while the pair rejects sells or the key is rate limited. The
 // description decides whether a sell is dust; the wording of the rejection does not (see market.go).
 //

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/sys/ratelimit"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -74,12 +75,6 @@ var (
 		// Errors of these categories concern the key, the account or the request, and precede matching.
 		"EAPI:", "EAccount:", unknownName, "ETrade:",
 	}
-	// limits are rate-limit errors. Further calls would prolong the limit.
-	limits = []string{
-		"EAPI:Rate limit exceeded", "EAuth:Rate limit exceeded", "EAuth:Too many requests", "EGeneral:Temporary lockout",
-		"EGeneral:Too many requests",
-		"EOrder:Domain rate limit exceeded", "EOrder:Rate limit exceeded", throttled,
-	}
 	// gone are returned when canceling an order that is closed or never existed.
 	gone = []string{"EOrder:Invalid order", "EOrder:Unknown order"}
 	// uncertain come from a layer in front of the matching engine, which may have executed the
@@ -95,7 +90,6 @@ const (
 	lateDeadline   = "EGeneral:Invalid arguments:deadline" // as after a slow request
 	restrictedMode = "EService:Market in"
 	unknownName    = "EQuery:"
-	throttled      = "EService:Throttled"
 )
 
 // errorCode matches the severity and the category with which the exchange's errors begin.
@@ -112,14 +106,14 @@ func classify(list []string) *failure {
 			continue
 		}
 		each = strings.ReplaceAll(each, ": ", ":") // the exchange writes both
-		text := begins(each, limits)
+		text := ratelimit.Kraken(each)
 		switch {
 		case strings.Contains(each, "uplicate"): // the order exists
 			texts, f.rejected, f.replay = append(texts, "a duplicate client order ID"), false, true
 			continue
 		case text != "":
 			f.limited = true
-			if seconds, err := strconv.ParseUint(strings.TrimPrefix(each, throttled+":"), 10, 33); err == nil {
+			if seconds, err := strconv.ParseUint(strings.TrimPrefix(each, ratelimit.KrakenThrottled+":"), 10, 33); err == nil {
 				f.until = time.Unix(int64(seconds), 0)
 			}
 		case begins(each, gone) != "":

@@ -16,11 +16,28 @@ import (
 )
 
 const (
-	// pairAge is how long the description of an online pair is used, and assetsAge that of its
-	// assets. Public calls do not count against the key's rate limit.
-	pairAge   = time.Minute
+	// pairAge is how long the description of an online pair is used, assetsAge that of its assets, and
+	// clockAge a reading of the clock. These calls are public, and all agents behind one IP address
+	// share about one such call a second.
+	pairAge   = 5 * time.Minute
 	assetsAge = time.Hour
+	clockAge  = 10 * time.Minute
 )
+
+// RequestsPerMinute returns how many public calls the ticks make, besides those for the bid.
+func RequestsPerMinute(interval time.Duration) (requests float64) {
+	for _, age := range []time.Duration{pairAge, assetsAge, clockAge} {
+		requests += float64(time.Minute) / float64(max(age, interval))
+	}
+	return requests
+}
+
+// due reports whether a public call that last succeeded at t must be repeated. That is so once in each
+// period, at the agent's phase.
+func (v *Venue) due(t time.Time, period time.Duration) bool {
+	start := v.begun.Add(-v.config.Phase.Of(period))
+	return t.IsZero() || t.Sub(start)/period != v.client.now().Sub(start)/period
+}
 
 // online is the status of a pair that accepts every order.
 const online = "online"
@@ -42,11 +59,8 @@ func (v *Venue) learnPair(ctx context.Context) error {
 // refreshPair fetches the known description again if it is old, or if the pair is restricted. It
 // gives up early, because the earlier description still serves.
 func (v *Venue) refreshPair(ctx context.Context) {
-	age := pairAge
-	if v.pair.Status != online {
-		age = balanceAge
-	}
-	if !v.within(v.pairAt, age) {
+	restricted := v.pair.Status != online && !v.within(v.pairAt, balanceAge)
+	if restricted || v.due(v.pairAt, pairAge) {
 		ctx, cancel := context.WithTimeout(ctx, optionalTimeout)
 		defer cancel()
 		_ = v.fetchPair(ctx)

@@ -61,7 +61,7 @@ func (v *Venue) prepare(ctx context.Context, o venue.Order) (url.Values, venue.O
 		return unsent(err, true)
 	}
 	if v.clock.at.IsZero() {
-		_, _ = v.readClock(ctx) // otherwise our own clock has to do
+		_ = v.readClock(ctx) // otherwise our own clock has to do
 	}
 	if lot := step(v.pair.LotDecimals); o.Side == core.Sell && 0 < o.Qty && o.Qty < lot {
 		return nil, dust(o, fmt.Sprintf("below the exchange's quantity step of %s", lot))
@@ -92,7 +92,7 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, form url.Values, f *f
 	if err := v.fetchPair(ctx); err != nil {
 		return status
 	}
-	_, _ = v.readClock(ctx) // otherwise the earlier reading applies
+	_ = v.readClock(ctx) // otherwise the earlier reading applies
 	if o.Side != core.Sell || f.replay {
 		return status
 	}
@@ -249,7 +249,7 @@ func (v *Venue) search(ctx context.Context, o venue.Order) (txid string, status 
 // that it is not found.
 func (v *Venue) absent(ctx context.Context, o venue.Order) venue.OrderStatus {
 	if o.Expires != 0 {
-		if _, err := v.readClock(ctx); err != nil && v.clock.at.IsZero() {
+		if err := v.readClock(ctx); err != nil && v.clock.at.IsZero() {
 			return venue.OrderStatus{Result: core.Ambiguous, Reason: "the exchange does not list the order, and its server time is unknown: " +
 				err.Error()}
 		}

@@ -94,6 +94,9 @@ func (c *Client) page(ctx context.Context, from, to int64) ([]candle.Candle, err
 	if len(body) > maxPageBytes {
 		return nil, fmt.Errorf("expected a response of at most %d bytes, found more", maxPageBytes)
 	}
+	if failure := remote.Limited(response, body); failure != nil {
+		return nil, failure
+	}
 	rows, err := c.api.rows(body)
 	if err != nil {
 		return nil, err

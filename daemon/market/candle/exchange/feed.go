@@ -15,7 +15,8 @@ import (
 )
 
 const (
-	// fetchDelay is the time from a close to the first request. The tick follows a second later.
+	// fetchDelay is the time from a close to the first request, besides the agent's offset. The tick
+	// follows a second later.
 	fetchDelay = time.Second
 	// firstRetry is the first pause after a request without the candle. It grows to maxRetry.
 	firstRetry = 500 * time.Millisecond
@@ -85,7 +86,7 @@ func (f *Feed) Poll(ctx context.Context, ms int64) time.Duration {
 	f.mu.Unlock()
 
 	step := f.client.step
-	untilNext := time.Duration(step-ms%step)*time.Millisecond + fetchDelay
+	untilNext := time.Duration(step-f.shifted(ms)%step)*time.Millisecond + fetchDelay
 	if !overdue {
 		f.retry = 0
 		return untilNext
@@ -133,9 +134,12 @@ func (f *Feed) since(ctx context.Context, from, ms int64) (all []candle.Candle, 
 	return all, nil
 }
 
-// overdue reports whether the candle after the newest should have closed by ms.
+// shifted returns a Unix time in milliseconds less the agent's offset. Candles are due by that time.
+func (f *Feed) shifted(ms int64) int64 { return ms - f.client.source.Offset.Milliseconds() }
+
+// overdue reports whether the candle after the newest is due by ms.
 func (f *Feed) overdue(ms int64) bool {
-	return max(f.newest, f.seen)+2*f.client.step <= ms
+	return max(f.newest, f.seen)+2*f.client.step <= f.shifted(ms)
 }
 
 // Arrived returns a channel that fires when Ready may have become true.
@@ -166,10 +170,10 @@ func (f *Feed) Closed(ms int64) (closed []candle.Candle, stale bool, err error) 
 		}
 		return closed, ms-closedAt > limit, nil
 	}
-	if f.started == 0 || !f.overdue(ms) || f.reported == ms/step {
+	if f.started == 0 || !f.overdue(ms) || f.reported == f.shifted(ms)/step {
 		return nil, false, nil
 	}
-	f.reported = ms / step
+	f.reported = f.shifted(ms) / step
 	if f.failure != nil {
 		return nil, false, fmt.Errorf("the candle of %s is late: %w", f.client.source.Exchange, f.failure)
 	}

@@ -110,12 +110,8 @@ func krakenRows(body []byte) ([]row, error) {
 		return nil, errShape
 	}
 	for _, text := range response.Error {
-		detail := fmt.Sprintf("%.80q", text)
-		switch {
-		case strings.Contains(text, "Too many requests"), strings.Contains(text, "Rate limit"):
-			return nil, &remote.Failure{Code: remote.RateLimit, Detail: detail, After: remote.DefaultWait}
-		case strings.HasPrefix(text, "E"): // a warning begins with W
-			return nil, &remote.Failure{Code: remote.Status, Detail: detail, Passing: strings.HasPrefix(text, "EService")}
+		if strings.HasPrefix(text, "E") { // a warning begins with W
+			return nil, &remote.Failure{Code: remote.Status, Detail: fmt.Sprintf("%.80q", text), Passing: strings.HasPrefix(text, "EService")}
 		}
 	}
 	if delete(response.Result, "last"); len(response.Result) == 1 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/sys/ratelimit"
 )
 
 // MaxDocumentBytes is the largest response that is read.
@@ -44,7 +45,27 @@ func Get(ctx context.Context, client *http.Client, address string, header http.H
 	if len(body) > MaxDocumentBytes {
 		return nil, serverMS, &Failure{Code: Size, Detail: fmt.Sprintf("expected at most %d bytes, found more", MaxDocumentBytes)}
 	}
+	if f := Limited(response, body); f != nil {
+		return nil, serverMS, f
+	}
 	return body, serverMS, nil
+}
+
+// Limited returns the failure for a response that reports a rate limit, or nil. Some exchanges do so
+// with status 200, so a caller of Open must ask it once it has the body.
+func Limited(r *http.Response, body []byte) *Failure {
+	name := ratelimit.Name(r.StatusCode, body)
+	if name == "" {
+		return nil
+	}
+	wait, asked := retryAfter(r.Header)
+	if !asked {
+		wait = DefaultWait
+	}
+	if r.StatusCode != http.StatusOK {
+		name = fmt.Sprintf("expected 200, found %d", r.StatusCode)
+	}
+	return &Failure{Code: RateLimit, Detail: name, After: min(max(wait, 0), LongestWait)}
 }
 
 // Open is Get without reading the body. The response has status 200, ends with ctx, and must be
@@ -65,7 +86,7 @@ func Open(ctx context.Context, client *http.Client, address string, header http.
 	}
 	serverMS := serverClock(response.Header)
 	if response.StatusCode != http.StatusOK {
-		_ = response.Body.Close()
+		defer func() { _ = response.Body.Close() }()
 		return nil, serverMS, statusFailure(response)
 	}
 	return response, serverMS, nil
@@ -85,13 +106,16 @@ func serverClock(h http.Header) int64 {
 
 // statusFailure returns the failure for a status other than 200.
 func statusFailure(r *http.Response) *Failure {
+	var body []byte
+	if r.StatusCode == http.StatusBadRequest { // the only other status whose meaning depends on the body
+		body, _ = io.ReadAll(io.LimitReader(r.Body, MaxDocumentBytes)) // a part of it names no limit
+	}
+	if f := Limited(r, body); f != nil {
+		return f
+	}
 	f := &Failure{Code: Status, Detail: fmt.Sprintf("expected 200, found %d", r.StatusCode),
 		Passing: r.StatusCode >= http.StatusInternalServerError}
-	wait, asked := retryAfter(r.Header)
-	if r.StatusCode == http.StatusTooManyRequests && !asked {
-		wait, asked = DefaultWait, true
-	}
-	if asked {
+	if wait, asked := retryAfter(r.Header); asked {
 		f.Code, f.Passing, f.After = RateLimit, false, min(max(wait, 0), LongestWait)
 	}
 	return f

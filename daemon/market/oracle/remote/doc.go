@@ -6,8 +6,8 @@
 //
 //   - Transient failures, such as a broken connection or a server error, are retried within the
 //     same tick, with exponential backoff and jitter. Retries stop at the tick's deadline.
-//   - A server may request a delay, with HTTP 429 or Retry-After. The source then waits that long,
-//     but at most [LongestWait].
+//   - A server may request a delay, with Retry-After or in a way that package ratelimit knows. The
+//     source then waits that long, but at most [LongestWait].
 //
 // Nothing else rests a source, because a position is blind without its prices. A source that hangs
 // costs at most the time that the caller allows.

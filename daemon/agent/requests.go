@@ -1,0 +1,46 @@
+package agent
+
+import (
+	"strings"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue/binance"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken"
+)
+
+// Load is how many requests a minute an agent that holds a position sends to an exchange. It counts
+// those that the exchange limits by IP address, and leaves out the start, orders and retries.
+type Load struct {
+	// Streaming applies while the streams are live, and Polling while they are down.
+	Streaming, Polling float64
+}
+
+// Loads returns the load on each exchange, by its name in lower case.
+func Loads(c *config.Config) map[string]Load {
+	loads := map[string]Load{}
+	add := func(exchange string, streaming, polling float64) {
+		name := strings.ToLower(exchange)
+		loads[name] = Load{loads[name].Streaming + streaming, loads[name].Polling + polling}
+	}
+	ticks := float64(time.Minute) / float64(c.Tick.Interval)
+	readings := ticks * float64(1+loop.ChecksPerTick(&c.Tick))
+	for _, exchange := range c.Resource.Spec.Oracle.Exchanges {
+		add(string(exchange), 0, readings)
+	}
+	if candles := c.Strategy.Candles; candles != nil {
+		add(candles.Exchange, ticks, ticks)
+	}
+	if v, ok := c.Venue.Live.(*config.ExchangeVenue); ok {
+		requests := kraken.RequestsPerMinute(c.Tick.Interval)
+		if v.Name == "binance" {
+			requests = binance.RequestsPerMinute(c.Tick.Interval, c.Params.StopOffsetBps > 0)
+		}
+		if c.Oracle.VenueSource == "" { // each reading asks for the bid
+			requests += readings
+		}
+		add(v.Name, requests, requests)
+	}
+	return loads
+}
