@@ -214,6 +214,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	c := d.Config
 	d.notifier = notify.New(c, d.log) //nolint:contextcheck // the last notifications are sent after the signal to stop
 	riskPolicy := d.pollPolicy(ctx)   // first, so that the first tick has a copy without waiting for it
+	oracle.OnSwitch(d.Sources, d.logSwitch)
 	recovery, err := d.waitForLedger(ctx)
 	if err != nil {
 		return nil, err
@@ -308,6 +309,15 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 		d.log.Error(err, "signing a checkpoint at startup failed")
 	}
 	return l, nil
+}
+
+// logSwitch logs that a source has switched between its stream and its ticker.
+func (d *daemon) logSwitch(source, why string) {
+	if why == "" {
+		d.log.Info("a price source is streaming", "source", source)
+		return
+	}
+	d.log.Info("a price source is polled until its stream is live", "source", source, "reason", why)
 }
 
 func (d *daemon) gather(ctx context.Context, tick uint64, ms int64) []guard.Quote {

@@ -154,6 +154,7 @@ var (
 	policyDesc      = desc("taud_policy", "1 for a Live daemon's verdict on the RiskPolicy. Violated, Required and Unreadable block buys.", "verdict")
 	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")
+	streamedDesc    = desc("taud_oracle_source_streamed", "1 if the source's price came from an exchange's stream at the last tick.", "source")
 	priceDesc       = desc("taud_oracle_source_price", "Price that the source gave at the last tick, in quote units.", "source")
 	confidenceDesc  = desc("taud_oracle_source_confidence", "Confidence interval that the source reports for its price, in quote units.",
 		"source")
@@ -182,7 +183,7 @@ func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{
 		tickedDesc, haltedDesc, exitPendingDesc, unresolvedDesc, manualDesc, anomalyDesc, diskDesc, preflightDesc, killSwitchDesc, policyDesc,
 		tickDesc, healthDesc, quarantineDesc, freshDesc, sourceDesc, priceDesc, confidenceDesc, ageDesc, skewDesc, positionDesc, realizedPnLDesc,
-		equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
+		streamedDesc, equityDesc, capitalDesc, exposureDesc, pnlTodayDesc, dailyLimitDesc, maxLossDesc, recordsDesc, marginDesc, epochDesc,
 	} {
 		ch <- d
 	}
@@ -251,6 +252,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	set(freshDesc, bit(r.OracleFresh))
 	for _, src := range st.Sources {
 		set(sourceDesc, bit(src.OK), src.Name)
+		set(streamedDesc, bit(src.Streamed), src.Name)
 		decimal(priceDesc, src.Price, src.Name)
 		decimal(confidenceDesc, src.Confidence, src.Name)
 		seconds(ageDesc, src.AgeMillis, src.Name)

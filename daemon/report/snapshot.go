@@ -54,6 +54,8 @@ type Source struct {
 	// ClockAheadMillis is how far the clock of the source's server is ahead of ours, as far as that
 	// is certain. It is absent if the server states no time.
 	ClockAheadMillis *int64 `json:"clockAheadMs,omitempty"`
+	// Streamed is set if the price came from an exchange's WebSocket feed, and not from a request.
+	Streamed bool `json:"streamed,omitempty"`
 	// Why is the reason that it was not OK.
 	Why string `json:"why,omitempty"`
 }

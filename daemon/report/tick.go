@@ -165,7 +165,7 @@ func (r *Reporter) sources(e *loop.TickEvent) []Source {
 	for i := range obs.Quotes {
 		q := &obs.Quotes[i]
 		why := explain.Source(&freshness, i, q, obs.MS)
-		out[i] = Source{Name: q.Source, OK: why == "", Why: why, ReceivedMillis: q.Received}
+		out[i] = Source{Name: q.Source, OK: why == "", Why: why, ReceivedMillis: q.Received, Streamed: q.Streamed}
 		if q.Server != 0 {
 			out[i].ClockAheadMillis = new(q.Clock().AheadMS())
 		}

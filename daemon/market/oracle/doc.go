@@ -15,6 +15,9 @@
 // handling. A new kind is a type that is a remote.Fetcher, a remote.Listener or a Source, and a
 // case in New. Its credentials are credential.Files.
 //
+// An entry of oracle.exchanges is a [Streamer]: the feed of package stream, with an http source as its
+// fallback.
+//
 // The package does not evaluate prices. Age, median, quorum and freshness belong to
 // daemon/core/guard.
 package oracle

@@ -21,6 +21,8 @@ type kind struct {
 	weight int
 	// live kinds need an exchange, and cluster kinds a Lease. Without that they do nothing.
 	live, cluster bool
+	// streams kinds need the trait of that name.
+	streams bool
 	// harmless kinds give the agent no reason to sell.
 	harmless bool
 	apply    func(w *world, arg string)
@@ -46,6 +48,10 @@ var kinds = []kind{
 	{name: "source", args: "ok down hung frozen wrong garbage", harmless: true, apply: func(w *world, how string) { w.firstSource = how }},
 	lasting(noQuorum, kind{args: "3s 20s 20s 90s", harmless: true}), // until maxAgeHeld: see world.note
 	lasting(noStrategy, kind{args: "20s 90s", harmless: true}),
+
+	// The streams of all sources. Their tickers keep working.
+	{name: "stream", args: "ok ok silent late crossed denied", streams: true, harmless: true, apply: func(w *world, how string) { w.streamFault = how }},
+	{name: "drop", streams: true, harmless: true, apply: func(w *world, _ string) { w.dropStreams() }},
 
 	// The exchange, and the way to it.
 	once("lostrequest", anyRequest),
@@ -160,7 +166,7 @@ func kindOf(name string) *kind {
 }
 
 func (k *kind) fits(s *script) bool {
-	return (!k.live || s.venue != "paper") && (!k.cluster || s.has("cluster"))
+	return (!k.live || s.venue != "paper") && (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams"))
 }
 
 func duration(text string) time.Duration { return must(time.ParseDuration(text)) }

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -28,7 +29,10 @@ func (w *world) move(bps int64) {
 }
 
 // quote refills the exchange's book at the current price.
-func (w *world) quote() { w.exchange.quote(scale(w.price, w.basis), w.depth, w.status()) }
+func (w *world) quote() {
+	w.exchange.quote(scale(w.price, w.basis), w.depth, w.status())
+	w.quoteStreams()
+}
 
 // status returns the market's status, as Kraken names it.
 func (w *world) status() string {
@@ -47,16 +51,28 @@ func (w *world) wick(bps int64) {
 	w.quote()
 }
 
-// serveSource serves the price sources. Each has a latency and a price of its own.
-func (w *world) serveSource(rw http.ResponseWriter, r *http.Request) {
-	n := int64(r.Host[0] - 'a')
-	w.sleep(time.Duration(11+6*n)*time.Millisecond + w.sourceSlowness)
-	price, published, state := scale(w.price, (3+w.apart)*(n-1)), time.Now(), "ok"
+// source returns the price of source n, and its state as the event "source" names it.
+func (w *world) source(n int64) (price fixed.Value, state string) {
+	price, state = scale(w.price, (3+w.apart)*(n-1)), "ok"
 	if n == 0 {
-		state = w.firstSource
+		state = cmp.Or(w.firstSource, "ok")
 	} else if w.during(noQuorum) {
 		state = "down"
 	}
+	switch state {
+	case "frozen":
+		price = 2000 * fixed.One
+	case "wrong":
+		price = scale(price, -1000)
+	}
+	return price, state
+}
+
+// serveSource serves source n. Each has a latency and a price of its own.
+func (w *world) serveSource(rw http.ResponseWriter, r *http.Request, n int64) {
+	w.sleep(time.Duration(11+6*n)*time.Millisecond + w.sourceSlowness)
+	price, state := w.source(n)
+	published := time.Now()
 	switch state {
 	case "down":
 		rw.WriteHeader(http.StatusServiceUnavailable)
@@ -68,9 +84,11 @@ func (w *world) serveSource(rw http.ResponseWriter, r *http.Request) {
 		_, _ = io.WriteString(rw, "<html>")
 		return
 	case "frozen":
-		price, published = 2000*fixed.One, w.begun.Add(-time.Minute)
-	case "wrong":
-		price = scale(price, -1000)
+		published = w.begun.Add(-time.Minute)
+	}
+	if w.streams != nil {
+		w.streams[n].ServeHTTP(rw, r)
+		return
 	}
 	fmt.Fprintf(rw, `{"price": "%s", "time": %d}`, price, published.UnixMilli())
 }

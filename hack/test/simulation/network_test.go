@@ -9,19 +9,23 @@ import (
 	"crypto/x509"
 	"io"
 	"log"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
 )
 
 // certificate is that of every server, and the daemon's only root.
 var certificate = func() tls.Certificate {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	template := &x509.Certificate{
-		DNSNames: []string{"a.example", "b.example", "c.example", "strategy.example", "api.kraken.com", "api.binance.com"},
+		DNSNames: slices.AppendSeq([]string{"a.example", "b.example", "c.example", "strategy.example"}, maps.Keys(streamtest.Hosts)),
 		NotAfter: time.Date(2100, time.January, 1, 0, 0, 0, 0, time.UTC),
 	}
 	der := must(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))
@@ -45,7 +49,7 @@ func (p *process) dial(_ context.Context, _, address string) (net.Conn, error) {
 	w := p.world
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if p.dead() || w.during(outage) && strings.HasPrefix(address, "api.") {
+	if p.dead() || w.during(outage) && strings.HasPrefix(address, "api."+w.venue) {
 		return nil, syscall.ECONNREFUSED
 	}
 	l := new(link)

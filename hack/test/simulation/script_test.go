@@ -41,6 +41,7 @@ var traits = []trait{
 	{name: "trailing", percent: 50, spec: "risk: {stopLossBps: null, trailingStopBps: 300}"},
 	{name: "signal", percent: 10, spec: "strategy: null\n" + configtest.Eager},
 	{name: "allin", spec: "economics: {capital: '202'}\nrisk: {maxDailyLossBps: 200}"}, // never drawn: see TestMarks
+	{name: "streams"},                                        // the sources are exchanges: see addStreams
 	{name: "cluster", percent: 50},                           // in a pod, with a Lease and a RiskPolicy
 	{name: "foreign", percent: 60, venues: "kraken binance"}, // the account has coins of its owner
 	{name: "lowtier", percent: 30, venues: "kraken"},         // the lowest rate limit
@@ -77,6 +78,9 @@ func (s *script) spec() []string {
 			spec = append(spec, t.spec)
 		}
 	}
+	if s.has("streams") {
+		spec = append(spec, s.streamsSpec())
+	}
 	return spec
 }
 
@@ -105,6 +109,9 @@ func draw(seed uint64) script {
 	for range 10 + r.IntN(30) {
 		k := pick(r, mix...)
 		s.events = append(s.events, event{k.name, pick(r, strings.Split(k.args, " ")...)})
+	}
+	if seed%streamsEvery == 0 {
+		s.addStreams(r)
 	}
 	return s
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
 )
 
 // world is everything around the daemon.
@@ -41,6 +42,8 @@ type world struct {
 	slowness, sourceSlowness time.Duration
 	firstSource              string
 	want                     core.Want
+	streams                  []*streamtest.Server // of sources a, b and c; nil without the trait
+	streamFault              string
 
 	exchange      exchange
 	requestFaults []requestFault
@@ -99,6 +102,7 @@ func runWith(t *testing.T, s script, trace io.Writer, ending func(*world)) (r re
 			price: 2000 * fixed.One, depth: fullDepth, want: core.Long, manifest: s.spec(), listener: newListener(),
 		}
 		w.exchange, w.cluster = newExchange(w), newCluster()
+		w.streams = s.newStreams()
 		w.buysAllowed, w.quorumSeen = w.begun, w.begun
 		if s.has("cluster") {
 			w.podUID = "pod"
@@ -272,10 +276,14 @@ func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch r.Host {
-	case "a.example", "b.example", "c.example":
-		w.serveSource(rw, r)
-	case "strategy.example":
+	switch n := w.sourceAt(r.Host); {
+	case n >= 0 && streamtest.IsHandshake(r):
+		w.mu.Unlock()
+		defer w.mu.Lock()
+		w.streams[n].ServeHTTP(rw, r)
+	case n >= 0:
+		w.serveSource(rw, r, n)
+	case r.Host == "strategy.example":
 		w.serveStrategy(rw, r, body)
 	default:
 		w.serveExchange(rw, r, body)

@@ -55,6 +55,8 @@ func (r *radio) Listen(ctx context.Context, heard func(guard.Quote, *Failure)) *
 	return c.end
 }
 
+var doubling = Backoff{First: 500 * time.Millisecond, Longest: 30 * time.Second, Growth: 2}
+
 func TestAStream(t *testing.T) {
 	refused := &Failure{Code: Connect, Detail: "connection refused", Passing: true}
 	cut := &Failure{Code: Connect, Detail: "the response was truncated", Passing: true}
@@ -100,8 +102,7 @@ func TestAStream(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := &radio{connections: c.connections}
-				s := NewStream(r)
-				s.jitter = 0
+				s := NewStream(r, doubling)
 				began := time.Now()
 				var found []string
 				for _, at := range c.at {
@@ -129,7 +130,7 @@ func TestAStream(t *testing.T) {
 
 func TestAStreamedQuoteWasReceivedWhenItCame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := NewStream(&radio{connections: []connection{{events: []event{{price: 1}}, end: broken}}})
+		s := NewStream(&radio{connections: []connection{{events: []event{{price: 1}}, end: broken}}}, doubling)
 		defer func() { _ = s.Close() }()
 		s.Poll(t.Context(), 1, 1000)
 		time.Sleep(300 * time.Millisecond)
@@ -141,7 +142,7 @@ func TestAStreamedQuoteWasReceivedWhenItCame(t *testing.T) {
 
 func TestTheFirstPollOfAStreamWaitsNoLongerThanItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := NewStream(&radio{})
+		s := NewStream(&radio{}, doubling)
 		defer func() { _ = s.Close() }()
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
 		defer cancel()
@@ -153,7 +154,7 @@ func TestTheFirstPollOfAStreamWaitsNoLongerThanItsDeadline(t *testing.T) {
 }
 
 func TestAStreamThatWasNeverPolledHasNothingToClose(t *testing.T) {
-	if err := NewStream(&radio{}).Close(); err != nil {
+	if err := NewStream(&radio{}, doubling).Close(); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -19,11 +19,12 @@ import (
 // MaxLag is how far a feed may be behind, by silence or by delay. Heartbeats come once a second.
 const MaxLag = 3 * time.Second
 
-// After renewAfter seconds without a usable price, the subscription is renewed where that brings a
-// snapshot. After closeAfter seconds, the connection is closed.
+// What happens after so many seconds without a usable price. A feed that has lost its prices but not
+// its heartbeats looks like a quiet market.
 const (
-	renewAfter = 10
-	closeAfter = 30
+	renewAfter = 8  // the subscription is renewed, where that brings a snapshot
+	doubtAfter = 10 // heartbeats no longer date the price
+	closeAfter = 30 // the connection is closed
 )
 
 var errNoPrice = fmt.Errorf("no usable price for %d s", closeAfter)
@@ -95,7 +96,8 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 		if top.apply(m) {
 			quiet.Store(0)
 		}
-		if !m.hasPrice && m.timeMS == 0 || !top.known() {
+		heartbeat := m.timeMS != 0 && quiet.Load() < doubtAfter
+		if !(m.hasPrice || heartbeat) || !top.known() {
 			continue
 		}
 		q := top.quote()

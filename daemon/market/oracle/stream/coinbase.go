@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -91,7 +90,7 @@ func (b *coinbaseBook) change(direction, price, size string) bool {
 
 func (b *coinbaseBook) top(timeMS int64) (message, *remote.Failure) {
 	if len(b.bids)+len(b.asks) > maxLevels {
-		return message{}, &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
+		return message{}, tooDeep
 	}
 	return message{hasPrice: true, bid: b.bids.best(), ask: -b.asks.best(), timeMS: timeMS, sequence: timeMS}, nil
 }

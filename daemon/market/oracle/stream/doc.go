@@ -11,7 +11,7 @@
 //	Coinbase  the market's heartbeat
 //	Bitstamp  none: it responds to a heartbeat without any subscription
 //
-// Heartbeats alone keep a connection for at most 30 s. A price that is crossed, late or out of order
-// is withdrawn, and no heartbeat brings it back. A malformed or oversized message ends the
-// connection.
+// Heartbeats alone date a price for at most 10 s, and keep a connection for 30 s. A price that is
+// crossed, late or out of order is withdrawn, and no heartbeat brings it back. A malformed or oversized
+// message ends the connection.
 package stream

@@ -23,8 +23,8 @@ func kraken(base, quote string) protocol {
 
 type krakenParser struct {
 	symbol string
-	// pongs counts those since the subscription last sent something.
-	pongs int
+	// responses counts those since the subscription last sent something.
+	responses int
 }
 
 func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
@@ -43,23 +43,22 @@ func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 	switch {
 	case m.Error != "":
 		return message{}, rejected
-	case m.Method == "subscribe":
-		return message{timeMS: int64(m.TimeOut)}, nil
-	case m.Method == "pong": // a heartbeat has no time, and a pong needs no subscription: it takes both
-		p.pongs++
-		if p.pongs <= 2 {
+	case m.Method == "pong" || m.Method == "subscribe":
+		// A heartbeat has no time, and a response needs no subscription. So it takes both.
+		p.responses++
+		if p.responses <= 2 {
 			return message{timeMS: int64(m.TimeOut)}, nil
 		}
 	case m.Channel == "heartbeat":
-		p.pongs = 0
+		p.responses = 0
 	case m.Channel == "status" && len(m.Data) > 0 && m.Data[0].System == "maintenance":
-		return message{}, &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
+		return message{}, maintenance
 	case m.Channel == "ticker" && len(m.Data) > 0:
 		t := m.Data[len(m.Data)-1]
 		if t.Symbol != p.symbol {
 			return message{}, otherMarket
 		}
-		p.pongs = 0
+		p.responses = 0
 		out := message{hasPrice: true, bid: fixed.Value(t.Bid), ask: fixed.Value(t.Ask)}
 		if m.Type != "snapshot" { // a snapshot is current, however long ago it changed
 			out.timeMS, out.sequence = int64(t.Timestamp), int64(t.Timestamp)

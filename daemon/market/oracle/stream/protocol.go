@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -44,6 +45,8 @@ type message struct {
 var (
 	malformed   = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
 	rejected    = &remote.Failure{Code: remote.Status, Detail: "the exchange rejected the subscription; check spec.market"}
+	maintenance = &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
+	tooDeep     = &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
 	otherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}
 )
 

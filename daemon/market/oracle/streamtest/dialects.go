@@ -52,7 +52,7 @@ func (k kraken) respond(s *Server, c *client, request []byte) {
 	case r.Method == "subscribe" && known && !c.channels["ticker"]:
 		c.channels["ticker"], c.channels["bbo"] = true, r.Params.Trigger == "bbo"
 		reply(r.Method, accepted)
-		if !s.fault.Frozen {
+		if s.sendsPrices() {
 			k.send(s, c, "snapshot")
 		}
 	case r.Method == "unsubscribe" && known && c.channels["bbo"] == (r.Params.Trigger == "bbo"):
@@ -145,7 +145,7 @@ func (coinbase) respond(s *Server, c *client, request []byte) {
 		channels = append(channels, fmt.Sprintf(`{"name":%q,"product_ids":[%q]}`, name, product))
 	}
 	s.send(c, `{"type":"subscriptions","channels":[`+strings.Join(channels, ",")+`]}`)
-	if c.channels["level2_batch"] && !s.fault.Frozen {
+	if c.channels["level2_batch"] && s.sendsPrices() {
 		c.bid, c.ask = s.streamed()
 		s.send(c, fmt.Sprintf(`{"type":"snapshot","product_id":%q,"bids":[["%s","1.5"]],"asks":[["%s","2.5"]]}`, product, c.bid, c.ask))
 	}
@@ -195,14 +195,13 @@ func (bitstamp) update(s *Server, c *client) {
 	}
 	bid, ask := s.streamed()
 	s.send(c, fmt.Sprintf(`{"data":{"timestamp":"%d","microtimestamp":"%d","bids":[%s],"asks":[%s]},"channel":%q,"event":"data"}`,
-		time.Now().Unix(), time.Now().UnixMicro(), levels(bid, -bid/1000), levels(ask, ask/1000), channel))
+		time.Now().Unix(), time.Now().UnixMicro(), s.levels(bid, -bid/1000), s.levels(ask, ask/1000), channel))
 }
 
 func (bitstamp) heartbeat(*Server, *client) {}
 
-// levels returns the hundred levels that Bitstamp sends of each side.
-func levels(best, step fixed.Value) string {
-	all := make([]string, 100)
+func (s *Server) levels(best, step fixed.Value) string {
+	all := make([]string, s.Levels)
 	for i := range all {
 		all[i] = `["` + (best + fixed.Value(i)*step).String() + `","1.50000000"]`
 	}

@@ -3,6 +3,7 @@ package streamtest
 import (
 	"context"
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"sync"
@@ -27,6 +28,8 @@ type Fault struct {
 	Silent bool
 	// Frozen streams send heartbeats, but no prices.
 	Frozen bool
+	// Unsubscribed streams respond to requests, but send neither prices nor heartbeats.
+	Unsubscribed bool
 	// Crossed streams swap bid and ask.
 	Crossed bool
 	// Delay is how long each message is on its way.
@@ -37,6 +40,9 @@ type Fault struct {
 
 // Server is one market of one exchange. It is safe for concurrent use.
 type Server struct {
+	// Levels is how many levels of each side Bitstamp sends. Change it before the first request.
+	Levels int
+
 	dialect     dialect
 	base, quote string
 
@@ -50,6 +56,7 @@ type Server struct {
 
 // client is one connection.
 type client struct {
+	conn     *websocket.Conn
 	outgoing chan message
 	close    context.CancelFunc
 	channels map[string]bool
@@ -64,7 +71,7 @@ type message struct {
 // New returns a server. The exchange is a value of Hosts, and the market is one such as ETH/USD.
 func New(exchange, market string, bid, ask fixed.Value) *Server {
 	base, quote, _ := strings.Cut(market, "/")
-	return &Server{dialect: dialects[exchange], base: base, quote: quote, bid: bid, ask: ask, clients: map[*client]bool{}}
+	return &Server{Levels: 100, dialect: dialects[exchange], base: base, quote: quote, bid: bid, ask: ask, clients: map[*client]bool{}}
 }
 
 // Set sets the best bid and ask, and sends them to all subscribers.
@@ -74,7 +81,7 @@ func (s *Server) Set(bid, ask fixed.Value) {
 	s.bid, s.ask = bid, ask
 	s.sequence++
 	for c := range s.clients {
-		if !s.fault.Frozen {
+		if s.sendsPrices() {
 			s.dialect.update(s, c)
 		}
 	}
@@ -94,6 +101,19 @@ func (s *Server) Send(text string) {
 	for c := range s.clients {
 		s.send(c, text)
 	}
+}
+
+// Ping sends a ping frame on every connection, and returns how many responded with a pong.
+func (s *Server) Ping(ctx context.Context) (pongs int) {
+	s.mu.Lock()
+	clients := maps.Clone(s.clients)
+	s.mu.Unlock()
+	for c := range clients {
+		if c.conn.Ping(ctx) == nil {
+			pongs++
+		}
+	}
+	return pongs
 }
 
 // Drop closes every connection.
@@ -147,14 +167,14 @@ func (s *Server) serve(ctx context.Context, conn *websocket.Conn) {
 	defer func() { _ = conn.CloseNow() }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	c := &client{outgoing: make(chan message, 1024), close: cancel, channels: map[string]bool{}}
+	c := &client{conn: conn, outgoing: make(chan message, 1024), close: cancel, channels: map[string]bool{}}
 	s.locked(func() { s.clients[c] = true })
 	defer s.locked(func() { delete(s.clients, c) })
 
-	running.Go(func() { c.write(ctx, conn) })
+	running.Go(func() { c.write(ctx) })
 	running.Go(func() {
 		for sleep(ctx, time.Second) {
-			s.locked(func() { s.dialect.heartbeat(s, c) })
+			s.heartbeat(c)
 		}
 	})
 	for {
@@ -166,12 +186,12 @@ func (s *Server) serve(ctx context.Context, conn *websocket.Conn) {
 	}
 }
 
-func (c *client) write(ctx context.Context, conn *websocket.Conn) {
+func (c *client) write(ctx context.Context) {
 	defer c.close()
 	for {
 		select {
 		case m := <-c.outgoing:
-			if !sleep(ctx, time.Until(m.due)) || conn.Write(ctx, websocket.MessageText, []byte(m.text)) != nil {
+			if !sleep(ctx, time.Until(m.due)) || c.conn.Write(ctx, websocket.MessageText, []byte(m.text)) != nil {
 				return
 			}
 		case <-ctx.Done():
@@ -179,6 +199,16 @@ func (c *client) write(ctx context.Context, conn *websocket.Conn) {
 		}
 	}
 }
+
+func (s *Server) heartbeat(c *client) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.fault.Unsubscribed {
+		s.dialect.heartbeat(s, c)
+	}
+}
+
+func (s *Server) sendsPrices() bool { return !s.fault.Frozen && !s.fault.Unsubscribed }
 
 func (s *Server) locked(f func()) {
 	s.mu.Lock()
