@@ -298,6 +298,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 			return paperVenue(c, s, d.host.clock()), nil
 		},
 	}
+	if watcher := oracle.Watch(d.Sources); watcher != nil {
+		parts.Streams = watcher
+	}
 	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.guardOnly, Unproven: d.gateSpecs(ctx, runProver)}).Result
 	l, err := loop.New(ctx, parts, recovered)
 	if err != nil {

@@ -29,7 +29,7 @@ func (l *Loop) gather(ctx context.Context, obs *core.Observation, now time.Durat
 		return reply
 	})
 	if sale.IsZero() {
-		obs.Quotes = l.Gather(queryCtx, l.state.Tick+1, obs.MS)
+		obs.Quotes = l.pollSources(queryCtx, obs.MS, func(ctx context.Context) []guard.Quote { return l.Gather(ctx, l.state.Tick+1, obs.MS) })
 	} else {
 		obs.MS, obs.Quotes, obs.Unlock = sale.MS, sale.Quotes, true
 	}

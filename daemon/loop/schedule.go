@@ -21,6 +21,7 @@ const (
 	Retry        Work = "retry"
 	ExpireQuorum Work = "tick for the expired quorum"
 	CheckStops   Work = "check the stops"
+	CheckStreams Work = "check the streamed prices"
 )
 
 // Never is the time of work that is not wanted.
@@ -43,6 +44,8 @@ type situation struct {
 	quorumExpires time.Duration
 	// checksStops is true if prices are read between ticks.
 	checksStops bool
+	// watchesStreams is true if a streamed price can begin an exit.
+	watchesStreams bool
 	// resolved is true if every order has a final status, other than a working exchange stop.
 	resolved bool
 	// newPolicy is true if a changed RiskPolicy may be recorded.
@@ -57,8 +60,9 @@ func (s *situation) next() Task {
 		Task{RecordPolicy, when(s.newPolicy, s.lastTick)},
 		Task{Unlock, when(s.unlocks(), s.lastTick)},
 		Task{Retry, when(s.retries(), s.due.retryAt)},
-		Task{ExpireQuorum, when(s.guards(), s.quorumExpires)},
+		Task{ExpireQuorum, when(guards(s.state), s.quorumExpires)},
 		Task{CheckStops, when(s.checks(), s.due.checkAt)},
+		Task{CheckStreams, when(s.watchesStreams, s.due.watch.dueAt())},
 	)
 }
 
@@ -80,12 +84,12 @@ func (s *situation) retries() bool {
 }
 
 // guards reports whether a position is held that need not be sold yet.
-func (s *situation) guards() bool { return s.state.Position.Qty > 0 && s.state.Exit == "" }
+func guards(s *core.State) bool { return s.Position.Qty > 0 && s.Exit == "" }
 
 // checks reports whether a stop check is scheduled. None begins just before a tick, which would act
 // no later than the check's second reading.
 func (s *situation) checks() bool {
-	return s.checksStops && s.guards() && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
+	return s.checksStops && guards(s.state) && (!s.due.breach.IsZero() || s.due.checkAt+confirmPause < s.nextTick)
 }
 
 // ChecksPerTick returns how many stop checks lie between two ticks while they find no breach.

@@ -1,6 +1,7 @@
 package prove
 
 import (
+	"cmp"
 	"slices"
 	"testing"
 
@@ -242,6 +243,9 @@ func TestAFaultInTheCoordinatorIsRefuted(t *testing.T) {
 			stepping(func(_ *core.State, o *core.StepObservation) { o.Reconciling = "" }), Nonce, small},
 		{"a step acts on one breach", stepping(func(_ *core.State, o *core.StepObservation) {
 			o.First = core.Reading{MS: o.Reading.MS - core.ConfirmMS, Quotes: o.Reading.Quotes}
+		}), Stops, small},
+		{"a step takes the market for the venue's bid", stepping(func(_ *core.State, o *core.StepObservation) {
+			o.Reading.Bid = cmp.Or(o.Reading.Bid, o.Reading.Quotes[0].Price)
 		}), Stops, small},
 		{"a step ignores a breach", stepping(func(_ *core.State, o *core.StepObservation) { o.First = core.Reading{} }), Stops, small},
 		{"a step counts as a tick", stepping(func(s *core.State, _ *core.StepObservation) { s.Tick++ }), Stops, small},

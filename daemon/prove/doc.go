@@ -30,7 +30,7 @@
 //   - The user may order flatten, or release the quarantine.
 //   - The venue may report any status for every order and burn, immediately or later. See
 //     responses.
-//   - Any number of execution steps may happen between two ticks, with one or two breaches, a risen
+//   - Any number of execution steps may happen between two ticks, with or without a confirmed breach, a risen
 //     trailing stop, and any balance and Lease. Each may place an exchange stop or not, so one proof
 //     covers agents with and without one. See step.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.

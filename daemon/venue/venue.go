@@ -103,6 +103,12 @@ type Bidder interface {
 	Bid(ctx context.Context, qty fixed.Value) (fixed.Value, error)
 }
 
+// Warmer is a venue that can open the connection for an order before it is needed.
+type Warmer interface {
+	// Warm keeps that connection open, if it is called at least every 5 s. It does not wait.
+	Warm()
+}
+
 // Simulator is a venue without a market of its own. The loop gives it the market's price
 // at ticks and between them, so that it can trigger its stop orders.
 type Simulator interface {

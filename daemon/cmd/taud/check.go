@@ -20,6 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/solver"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/loop/engine"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -217,10 +218,17 @@ func stopCheck(s *agent.Setup) string {
 	switch {
 	case slices.ContainsFunc(s.Sources, oracle.SteppedByTick):
 		return "only at ticks, because the sources advance by tick"
+	case tick.StopCheck > 0 && mostStream(s.Config):
+		return fmt.Sprintf("at each change of a streamed price, and every %v", min(tick.StopCheck, tick.Interval))
 	case tick.StopCheck == 0 || tick.StopCheck >= tick.Interval:
 		return "only at ticks"
 	}
 	return fmt.Sprintf("every %v", tick.StopCheck)
+}
+
+// mostStream reports whether enough sources have a stream for a stop check.
+func mostStream(c *config.Config) bool {
+	return len(c.Resource.Spec.Oracle.Exchanges) >= loop.StreamsNeeded(&c.Params.Freshness)
 }
 
 // exchangeStop describes what guards a position while no daemon runs.

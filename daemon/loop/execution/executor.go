@@ -70,6 +70,13 @@ func (e *InconsistentError) Unwrap() error { return e.error }
 // Exposed reports whether a position is held or an order is open.
 func (e *Executor) Exposed() bool { return e.State.Position.Qty > 0 || e.State.Open != nil }
 
+// Warm keeps the connection for an exit open while there may be one. It does not wait.
+func (e *Executor) Warm() {
+	if v, ok := e.Venue.(venue.Warmer); ok && e.Exposed() {
+		v.Warm()
+	}
+}
+
 // Resolved reports whether every order has a final status, other than a working exchange stop.
 func (e *Executor) Resolved() bool {
 	return (e.State.Open == nil || e.State.Protected() && !e.StopUnlisted()) && e.Reconciling() == ""

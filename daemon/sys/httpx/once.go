@@ -24,6 +24,7 @@ const (
 type Once struct {
 	transport *http.Transport
 	limit     int64
+	standby   standby
 }
 
 // NewOnce returns a Once with a connection of its own, which reads at most limit bytes of a body.
@@ -47,6 +48,25 @@ type Reply struct {
 // Send sends a request for JSON. The error is why Reply.Body is missing or incomplete. It quotes
 // neither the URL nor the server.
 func (o *Once) Send(r *http.Request) (Reply, error) {
+	conn := o.standby.take()
+	if conn == nil {
+		reply, err := o.send(o.transport, r)
+		o.standby.used(err == nil)
+		return reply, err
+	}
+	o.transport.CloseIdleConnections() // they are older, and no likelier to work if conn does not
+	reply, err := o.send(conn, r)
+	reply.Sent = true
+	o.standby.used(err == nil)
+	if err != nil {
+		_ = conn.Close() // the request's error matters more
+		return reply, err
+	}
+	o.standby.put(conn)
+	return reply, nil
+}
+
+func (o *Once) send(via http.RoundTripper, r *http.Request) (Reply, error) {
 	var connected atomic.Bool
 	ctx, cancel := context.WithTimeout(r.Context(), orderTimeout)
 	defer cancel()
@@ -55,7 +75,7 @@ func (o *Once) Send(r *http.Request) (Reply, error) {
 	}))
 	r.Header.Set("Accept", "application/json")
 	r.Header.Set("User-Agent", "taud")
-	response, err := o.transport.RoundTrip(r)
+	response, err := via.RoundTrip(r)
 	if err != nil {
 		return Reply{Sent: connected.Load()}, readable(err)
 	}

@@ -81,6 +81,8 @@ type Agent struct {
 	Price func(tick uint64) string
 	// Sources, if set, replaces Price.
 	Sources func(ctx context.Context, tick uint64, ms int64) []guard.Quote
+	// Streams, if set, delivers streamed prices while the loop runs.
+	Streams loop.Streams
 	// Readings counts how often the sources were read between ticks: see Idle.
 	Readings int
 	// Strategy or Inbox replaces the built-in signal, and selects the long-hold kernel. Spec must
@@ -221,6 +223,7 @@ func (a *Agent) TryStart() error {
 	parts := loop.Parts{
 		Config: cfg, Specs: engines, Gather: a.gather, Check: a.check, Strategy: a.Strategy, Bars: bars, Inbox: a.Inbox, Local: a.Local, Policy: a.Policy,
 		Ledger: faultyLedger{led, a}, Leadership: leadership, WatchDisk: true, Clock: a.Time, Log: a.Log, Boot: boot, ReportedBooks: a.ReportedBooks,
+		Streams:   a.Streams,
 		NewVenue:  func(s *core.State) (venue.Venue, error) { return a.NewVenue(cfg, s) },
 		Observers: append([]loop.Observer{{Tick: func(e *loop.TickEvent) { a.event = e }}, a.reporter.Observer()}, a.Observers...),
 	}
