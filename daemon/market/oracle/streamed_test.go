@@ -146,11 +146,16 @@ func (f *feed) expectPolled(bid fixed.Value, why string) {
 	}
 }
 
-// expectRecovery expects the stream to be live again soon after its fault has ended.
+// expectRecovery expects the stream to be live again after its fault, within the longest pause.
 func (f *feed) expectRecovery() {
 	f.t.Helper()
 	f.SetFault(streamtest.Fault{})
-	f.quote(1950, 125)
+	for range 630 {
+		f.quote(1950, 1)
+		if q, _ := f.source.Latest(f.nowMS()); q.Price == 1950*fixed.One {
+			break
+		}
+	}
 	f.expectStreamed(1950)
 }
 
@@ -203,9 +208,7 @@ func TestABadStreamIsNeverFreshAndPollingTakesOver(t *testing.T) {
 				withLiveFeed(t, exchange, func(f *feed) {
 					c.cause(f)
 					f.expectPolled(1900, c.why)
-					f.SetFault(streamtest.Fault{})
-					f.quote(1950, 700) // a denied connection may have drawn the longest pause
-					f.expectStreamed(1950)
+					f.expectRecovery()
 				})
 			})
 		}

@@ -34,7 +34,7 @@ market: ETH/USD
 tick: {interval: 1m}
 oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
 economics: {tradeQuantity: "0.1"}
-strategy: {http: {url: "http://localhost"}}
+strategy: {candles: Sampled, http: {url: "http://localhost"}}
 risk: {stopLossBps: 300}
 `
 

@@ -36,7 +36,11 @@ func (s *script) exchanges() []string {
 }
 
 func (s *script) streamsSpec() string {
-	return fmt.Sprintf("oracle: {sources: null, exchanges: [%s]}", strings.Join(s.exchanges(), ", "))
+	spec := fmt.Sprintf("oracle: {sources: null, exchanges: [%s]}", strings.Join(s.exchanges(), ", "))
+	if !s.has("signal") {
+		spec += "\nstrategy: {candles: Sampled}"
+	}
+	return spec
 }
 
 func (s *script) newStreams() (streams []*streamtest.Server) {

@@ -36,20 +36,20 @@ func parseBinance(symbol string, data []byte) (message, *remote.Failure) {
 		Error *struct{}
 	}
 	switch err := json.Unmarshal(data, &m); {
+	case m.Event == "serverShutdown":
+		return message{reconnect: true}, nil
+	case m.Event != "" && m.Event != "kline": // its members may have other types
+		return message{}, nil
 	case err != nil:
 		return message{}, malformed
 	case m.Code != nil || m.Error != nil:
 		return message{}, rejected
-	case m.Event == "serverShutdown":
-		return message{reconnect: true}, nil
 	case m.Symbol == "":
 		return message{}, nil
 	case m.Symbol != symbol:
 		return message{}, otherMarket
 	case m.Event == "kline":
 		return message{timeMS: int64(m.Time)}, nil
-	case m.Event == "":
-		return message{hasPrice: true, bid: fixed.Value(m.Bid), ask: fixed.Value(m.Ask), sequence: m.UpdateID}, nil
 	}
-	return message{}, nil
+	return message{hasPrice: true, bid: fixed.Value(m.Bid), ask: fixed.Value(m.Ask), sequence: m.UpdateID}, nil
 }

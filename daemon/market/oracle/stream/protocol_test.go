@@ -31,6 +31,7 @@ var examples = []struct {
 	{"binance", `{"s":"BTCUSD","b":"1","a":"2"}`, message{}, otherMarket},
 	{"binance", `{"e":"kline","E":1700000000123,"s":"ETHUSD","k":{}}`, message{timeMS: 1700000000123}, nil},
 	{"binance", `{"error":{"code":2,"msg":"no"},"id":1}`, message{}, rejected},
+	{"binance", `{"e":"new","s":"ETHUSD","b":[]}`, message{}, nil},
 	{"binance", `{"code":0,"msg":"no"}`, message{}, rejected},
 	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.0","0"],["sell","11","0.00"]]}`, book("8", "12"), nil},
 	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.5","10"],["sell","10","0.01"]]}`, book("9.5", "10"), nil},
