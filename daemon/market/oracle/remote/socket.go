@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -16,8 +17,9 @@ const handshakeTimeout = 10 * time.Second
 // Socket is a WebSocket connection. It responds to pings while it is read. Its failures quote neither
 // the URL nor the server. One goroutine may read while another writes.
 type Socket struct {
-	conn  *websocket.Conn
-	limit int64
+	conn    *websocket.Conn
+	limit   int64
+	message bytes.Buffer
 }
 
 // Dial opens a WebSocket through the client, so with its proxy, roots and rules for redirects. A
@@ -30,7 +32,7 @@ func Dial(ctx context.Context, client *http.Client, address string, limit int64)
 	switch {
 	case err == nil:
 		conn.SetReadLimit(limit)
-		return &Socket{conn, limit}, nil
+		return &Socket{conn: conn, limit: limit}, nil
 	case response == nil:
 		return nil, Worded(err)
 	}
@@ -39,12 +41,20 @@ func Dial(ctx context.Context, client *http.Client, address string, limit int64)
 	return nil, f
 }
 
-// Read returns the next message. The end of ctx closes the connection.
-func (s *Socket) Read(ctx context.Context) ([]byte, *Failure) {
-	_, data, err := s.conn.Read(ctx)
+// Read returns the next message, which is valid until the next call. Close ends a Read. It takes no
+// context, because watching one for each message shows in the CPU time of an idle agent.
+func (s *Socket) Read() ([]byte, *Failure) {
+	if s.message.Cap() > MaxDocumentBytes {
+		s.message = bytes.Buffer{} // frees a book's snapshot
+	}
+	s.message.Reset()
+	_, reader, err := s.conn.Reader(context.Background())
+	if err == nil {
+		_, err = s.message.ReadFrom(reader)
+	}
 	switch {
 	case err == nil:
-		return data, nil
+		return s.message.Bytes(), nil
 	case errors.Is(err, websocket.ErrMessageTooBig):
 		return nil, &Failure{Code: Size, Detail: fmt.Sprintf("a message exceeds %d bytes", s.limit)}
 	}

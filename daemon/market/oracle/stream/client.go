@@ -69,16 +69,18 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 	}
 	var writer sync.WaitGroup
 	defer writer.Wait()
-	defer socket.Close()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var quiet atomic.Int64 // seconds without a usable price
-	writer.Go(func() { cancel(p.write(ctx, socket, &quiet)) })
+	writer.Go(func() {
+		defer socket.Close()
+		cancel(p.write(ctx, socket, &quiet))
+	})
 
 	var top top
 	var lastBid fixed.Value
 	for {
-		data, failure := socket.Read(ctx)
+		data, failure := socket.Read()
 		if errors.Is(context.Cause(ctx), errNoPrice) {
 			return remote.Failed(remote.Deadline, errNoPrice)
 		}
@@ -97,7 +99,8 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 			quiet.Store(0)
 		}
 		heartbeat := m.timeMS != 0 && quiet.Load() < doubtAfter
-		if !(m.hasPrice || heartbeat) || !top.known() {
+		news := m.hasPrice || heartbeat
+		if !news || !top.known() {
 			continue
 		}
 		q := top.quote()

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -80,4 +81,16 @@ func FuzzParsers(f *testing.F) {
 			}
 		}
 	})
+}
+
+func BenchmarkBitstampsBook(b *testing.B) {
+	levels := strings.Repeat(`["2000.01","1.50000000"],`, 99) + `["2000.01","1.50000000"]`
+	data := []byte(`{"data":{"timestamp":"1700000000","microtimestamp":"1700000000123456","bids":[` + levels + `],"asks":[` + levels +
+		`]},"channel":"order_book_ethusd","event":"data"}`)
+	parse := parser("bitstamp")
+	for b.Loop() {
+		if m, failure := parse(data); !m.hasPrice {
+			b.Fatal(failure)
+		}
+	}
 }
