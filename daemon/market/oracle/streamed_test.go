@@ -159,6 +159,21 @@ func (f *feed) expectRecovery() {
 	f.expectStreamed(1950)
 }
 
+// expectFewReconnects closes every connection within two seconds, for ten minutes.
+func (f *feed) expectFewReconnects() {
+	for range 300 {
+		f.quote(1900, 2)
+		f.Drop()
+	}
+	if n := f.handshakes(); n > 20 { // from the fifth on, a pause is drawn from 0 to 10 minutes
+		f.t.Errorf("expected few connections in ten minutes, found %d", n)
+	}
+}
+
+func TestAShortConnectionDoesNotResetThePauses(t *testing.T) {
+	withLiveFeed(t, "Kraken", (*feed).expectFewReconnects)
+}
+
 func TestAStreamNotifiesOfEachNewBid(t *testing.T) {
 	for _, exchange := range streamingExchanges {
 		withLiveFeed(t, exchange, func(f *feed) {
@@ -291,6 +306,9 @@ func TestAWrongClockStillShows(t *testing.T) {
 		withLiveFeed(t, "Kraken", func(f *feed) {
 			f.clockOff = off
 			q := f.poll()
+			if q.Streamed != (off.Abs() <= 3*time.Second) {
+				f.t.Errorf("expected a stream only within 3s of our clock, found %+v at %v", q, off)
+			}
 			if wrong := time.Duration(q.Clock().AheadMS())*time.Millisecond + off; wrong.Abs() > time.Second {
 				f.t.Errorf("expected a quote that shows our clock %v ahead, found %+v", off, q)
 			}
@@ -399,15 +417,7 @@ func TestWhatOthersReported(t *testing.T) {
 				f.t.Errorf("expected a pong, found %d", pongs)
 			}
 		}},
-		{"Binance", "is disconnected at once, every time", func(f *feed) {
-			for range 300 {
-				f.quote(1900, 2)
-				f.Drop()
-			}
-			if n := f.handshakes(); n > 20 { // soon each pause is drawn from 0 to 10 minutes
-				f.t.Errorf("expected few connections in ten minutes, found %d", n)
-			}
-		}},
+		{"Binance", "is disconnected at once, every time", (*feed).expectFewReconnects},
 		{"Bitstamp", "keeps an order that crosses the book", func(f *feed) {
 			f.SetFault(streamtest.Fault{Crossed: true})
 			f.quote(1900, 1)

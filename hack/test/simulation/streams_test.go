@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/streamtest"
@@ -81,5 +82,15 @@ func (w *world) quoteStreams() {
 func (w *world) dropStreams() {
 	for _, server := range w.streams {
 		server.Drop()
+	}
+}
+
+// TestNoFaultOfTheStreamsSellsOrHidesAFall lets each fault outlast maxAgeHeld, and the final fall.
+func TestNoFaultOfTheStreamsSellsOrHidesAFall(t *testing.T) {
+	for _, fault := range []string{"stream=silent", "stream=late", "stream=crossed", "stream=denied drop"} {
+		s := must(parse("paper 1m streams: hold " + fault + " wait=90s"))
+		if f := run(t, s, nil).failure; f != nil {
+			t.Errorf("%s\n%s", f, s.command())
+		}
 	}
 }
