@@ -30,9 +30,9 @@
 //   - The user may order flatten, or release the quarantine.
 //   - The venue may report any status for every order and burn, immediately or later. See
 //     responses.
-//   - Any number of execution steps may happen between two ticks, with or without a confirmed breach, a risen
-//     trailing stop, and any balance and Lease. Each may place an exchange stop or not, so one proof
-//     covers agents with and without one. See step.go.
+//   - Any number of execution steps may happen between two ticks, with or without a confirmed
+//     breach, a risen trailing stop, and any balance and Lease. Each may place an exchange stop or
+//     not, so one proof covers agents with and without one. See step.go.
 //   - The process may crash after any record. Its state is then encoded, decoded and booted from.
 //     The fallback exit may turn out to have been submitted, and startup reconciliation may still
 //     be in progress at any tick.

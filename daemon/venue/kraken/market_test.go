@@ -58,6 +58,20 @@ func TestTheDescriptionIsReadAgainAsItAges(t *testing.T) {
 	}
 }
 
+func TestTheClockIsReadAtTheAgentsPhaseAndCarriedOnBetween(t *testing.T) {
+	m := newMarket(t, nil)
+	m.config.Phase = 3 << 14 // a quarter of the period is left
+	m.restart()
+	m.venue.Account(m.ctx())
+	m.server.Change(func(r *krakentest.Rules) { r.Skew = time.Hour })
+	for minute, want := range []time.Duration{0, 0, time.Hour} {
+		m.clock.Advance(time.Minute)
+		if got := m.venue.Account(m.ctx()); got.Server-got.Received != want.Milliseconds() || got.Received != m.clock.Now().UnixMilli() {
+			t.Errorf("after %d minutes: want a skew of %v, got %+v", minute+1, want, got)
+		}
+	}
+}
+
 func TestDustIsDecidedByTheDescriptionNotByTheWords(t *testing.T) {
 	for words, large := range map[string]core.Result{
 		"EOrder:Order minimum not met": core.Rejected, "ETrade:User Locked": core.Rejected, "EQuery:Invalid asset pair": core.Rejected,

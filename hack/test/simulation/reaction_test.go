@@ -204,6 +204,26 @@ func TestCheckPrintsTheRequestsThatAnAgentSends(t *testing.T) {
 	}
 }
 
+// TestAStreamedFallIsSoldBeforeTheNextPoll: the venue is no source here, so the market is the only witness.
+func TestAStreamedFallIsSoldBeforeTheNextPoll(t *testing.T) {
+	for _, setup := range []string{"paper 1h streams", "kraken 1h streams stop", "binance 1h streams"} {
+		r := runWith(t, must(parse(setup+": hold")), nil, func(w *world) {
+			w.pass(2 * time.Second)
+			w.disturbed = true
+			w.move(-350)
+			w.pass(900 * time.Millisecond)
+			early := w.holding()
+			w.pass(600 * time.Millisecond)
+			if !early || w.holding() {
+				t.Errorf("%s: want a position after 0.9 s and none after 1.5 s, got %t and %t", setup, early, w.holding())
+			}
+		})
+		if r.failure != nil {
+			t.Errorf("%s: %s", setup, r.failure)
+		}
+	}
+}
+
 // BenchmarkReaction measures the time from a fall through the stop to the sell's arrival at the exchange.
 // Each sample starts agent.Run, with TLS on loopback and a synced ledger in TMPDIR. If only the venue
 // falls, the breach needs two readings.

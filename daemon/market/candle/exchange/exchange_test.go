@@ -150,6 +150,24 @@ func TestFeedPacesItsRequests(t *testing.T) {
 	}
 }
 
+func TestACandleIsDueAtTheAgentsOffset(t *testing.T) {
+	m := newMarket(t, "Kraken")
+	server := httptest.NewServer(m)
+	defer server.Close()
+	source := &config.CandleSource{Exchange: "Kraken", URL: server.URL, Symbol: "ETHUSD", Interval: time.Minute, Offset: 10 * time.Second}
+	feed := exchange.NewFeed(exchange.NewClient(source), 0, 0, logr.Discard())
+	m.now = midnight + 20_000
+	if pause := feed.Poll(t.Context(), m.now); pause != 51*time.Second {
+		t.Errorf("want the next request 11 s after the close, in 51s, got %v", pause)
+	}
+	_, _, _ = feed.Closed(m.now)
+	_, _, early := feed.Closed(midnight + minute + 9000)
+	_, _, late := feed.Closed(midnight + minute + 12_000)
+	if early != nil || late == nil {
+		t.Errorf("want the candle to be late only after the offset, got %v and %v", early, late)
+	}
+}
+
 func TestResponsesAreReadExactlyOrRefused(t *testing.T) {
 	const later = ",[1700006400,1,1,1,1,1]]"
 	for _, c := range []struct{ exchange, body, want string }{
@@ -161,6 +179,7 @@ func TestResponsesAreReadExactlyOrRefused(t *testing.T) {
 		{"Bitstamp", `{"errors":[]}`, "expected a list of candles"},
 		{"Kraken", `{"error":["EQuery:Unknown asset pair"]}`, "Unknown asset pair"},
 		{"Kraken", `{"error":["EGeneral:Too many requests"]}`, "ratelimit"},
+		{"Kraken", `{"error":["EService:Throttled: 1700006400"]}`, "ratelimit"},
 	} {
 		m := newMarket(t, c.exchange)
 		m.fail = func(w http.ResponseWriter) bool { _, _ = io.WriteString(w, c.body); return true }

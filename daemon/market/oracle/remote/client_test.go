@@ -39,6 +39,26 @@ func TestTheServersClockIsItsDateUnlessTheAnswerIsOld(t *testing.T) {
 	}
 }
 
+func TestARateLimitInTheBodyIsRecognized(t *testing.T) {
+	for _, c := range []struct {
+		status       int
+		body, detail string
+	}{
+		{200, `{"error":["EGeneral:Too many requests"]}`, "EGeneral:Too many requests"},
+		{400, `{"response_code":"400.002"}`, "expected 200, found 400"},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(c.status)
+			fmt.Fprint(w, c.body)
+		}))
+		_, _, f := Get(t.Context(), httpx.NewClient(), server.URL, nil)
+		server.Close()
+		if want := (Failure{Code: RateLimit, Detail: c.detail, After: DefaultWait}); f == nil || *f != want {
+			t.Errorf("%s: expected %+v, found %+v", c.body, want, f)
+		}
+	}
+}
+
 // TestHowLongToWait: what each answer asks for, from a real server.
 func TestHowLongToWait(t *testing.T) {
 	for _, c := range []struct {
