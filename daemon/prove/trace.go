@@ -191,7 +191,7 @@ var stepMarketNames = [stepMarkets]string{
 	quiet: "no breach", noQuorum: "a breach without a quorum", risen: "the trailing stop has risen", oneBreach: "one breach",
 	twoBreaches: "two breaches in a row", disagreeing: "two breaches by sources that disagree", bidOnly: "two breaches by the venue's bid",
 	atOwnStop: "two breaches of the strategy's stop", atOwnTarget: "two readings at the strategy's target",
-	oneWitness: "one breach, by the market alone", twoWitnesses: "one breach, by the market and the venue's bid",
+	twoWitnesses: "one breach, by the market and the venue's bid",
 }
 
 func (r *runner) response(a *response, fallback bool) (Step, error) {

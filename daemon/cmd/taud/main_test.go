@@ -100,10 +100,6 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 			"burn            none", "position limit  1\n", "unless you release the drawdown limit",
 			"stops           sell at 2 % below the highest equity",
 		}, nil},
-		"exchanges": {"market: ETH/USD\ntick: {interval: 1m}\noracle: {sources: null, exchanges: [Kraken, Coinbase]}", nil, []string{
-			"stop check      at each change of a streamed price, and every 10s",
-			"requests        kraken: 0.0 a minute with a position, or 6.0 while the streams are down",
-		}, nil},
 		"an amount in the wrong unit": {`economics: {tradeQuantity: "0.000000001"}`, nil, []string{"order size      0.000000001, worth 0.00000009"},
 			[]string{"spec.economics.tradeQuantity: the order size is below the minimum of any exchange: 0.000000001"}},
 		"a quantity and gas": { // 2 % and a round trip of 0.3 + 0.1 + 2 + 0.3 % of the capital, and gas twice
@@ -138,6 +134,19 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 				t.Errorf("expected exit 0 and no other warning, found exit %d, %s", code, stderr)
 			}
 		})
+	}
+}
+
+func TestCheckSaysWhatExchangesAreAskedFor(t *testing.T) {
+	dir := folder(t, "market: ETH/USD\ntick: {interval: 1m}\noracle: {sources: null, exchanges: [Kraken, Coinbase]}")
+	_, stdout, _ := command(t, "check", "--config", filepath.Join(dir, "agent.yaml"))
+	for _, want := range []string{
+		"stop check      at each change of a streamed price, and every 10s",
+		"requests        kraken: 0.0 a minute with a position, or 6.0 while the streams are down",
+	} {
+		if !strings.Contains(stdout, want) {
+			t.Errorf("expected %q, found\n%s", want, stdout)
+		}
 	}
 }
 
