@@ -41,13 +41,13 @@ func parseBinance(symbol string, data []byte) (message, *remote.Failure) {
 	case m.Event != "" && m.Event != "kline": // its members may have other types
 		return message{}, nil
 	case err != nil:
-		return message{}, malformed
+		return message{}, errMalformed
 	case m.Code != nil || m.Error != nil:
-		return message{}, rejected
+		return message{}, errRejected
 	case m.Symbol == "":
 		return message{}, nil
 	case m.Symbol != symbol:
-		return message{}, otherMarket
+		return message{}, errOtherMarket
 	case m.Event == "kline":
 		return message{timeMS: int64(m.Time)}, nil
 	}

@@ -32,13 +32,13 @@ func parseBitstamp(channel string, data []byte) (message, *remote.Failure) {
 	case m.Event == "bts:request_reconnect": // its data is a string, which is no error here
 		return message{reconnect: true}, nil
 	case m.Event == "bts:error":
-		return message{}, rejected
+		return message{}, errRejected
 	case m.Event != "" && m.Event != "data":
 		return message{}, nil
 	case err != nil || m.Data.Micros < 1000:
-		return message{}, malformed
+		return message{}, errMalformed
 	case m.Channel != channel:
-		return message{}, otherMarket
+		return message{}, errOtherMarket
 	}
 	d := m.Data
 	return message{hasPrice: true, bid: fixed.Value(d.Bids[0][0]), ask: fixed.Value(d.Asks[0][0]), timeMS: d.Micros / 1000, sequence: d.Micros}, nil

@@ -80,7 +80,7 @@ func (c *Client) Listen(ctx context.Context, onQuote func(guard.Quote, *remote.F
 	var top top
 	var lastBid fixed.Value
 	for {
-		data, failure := socket.Read()
+		data, failure := socket.Read() //nolint:contextcheck // the writer closes the socket when ctx ends
 		if errors.Is(context.Cause(ctx), errNoPrice) {
 			return remote.Failed(remote.Deadline, errNoPrice)
 		}
@@ -182,5 +182,6 @@ func (t *top) quote() guard.Quote {
 	if t.failure != nil {
 		return guard.Quote{}
 	}
-	return guard.Quote{Price: t.bid, Ask: t.ask, Published: t.timeMS, Server: t.timeMS, Streamed: true}
+	server := t.timeMS / 1000 * 1000 // a guard.Clock has whole seconds
+	return guard.Quote{Price: t.bid, Ask: t.ask, Published: t.timeMS, Server: server, Streamed: true}
 }

@@ -47,13 +47,13 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 	}
 	switch err := json.Unmarshal(data, &m); {
 	case m.Type == "error":
-		return message{}, rejected
+		return message{}, errRejected
 	case !slices.Contains([]string{"", "heartbeat", "snapshot", "l2update"}, m.Type):
 		return message{}, nil
 	case err != nil || m.Type == "":
-		return message{}, malformed
+		return message{}, errMalformed
 	case m.Product != b.product:
-		return message{}, otherMarket
+		return message{}, errOtherMarket
 	case m.Type == "heartbeat":
 		return message{timeMS: int64(m.Time)}, nil
 	case m.Type == "snapshot": // it is current, however long ago it changed
@@ -64,7 +64,7 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 	}
 	for _, change := range m.Changes {
 		if !b.change(change[0], change[1], change[2]) {
-			return message{}, malformed
+			return message{}, errMalformed
 		}
 	}
 	return b.top(int64(m.Time))
@@ -90,7 +90,7 @@ func (b *coinbaseBook) change(direction, price, size string) bool {
 
 func (b *coinbaseBook) top(timeMS int64) (message, *remote.Failure) {
 	if len(b.bids)+len(b.asks) > maxLevels {
-		return message{}, tooDeep
+		return message{}, errTooDeep
 	}
 	return message{hasPrice: true, bid: b.bids.best(), ask: -b.asks.best(), timeMS: timeMS, sequence: timeMS}, nil
 }
@@ -111,7 +111,7 @@ func parseLevel(text string) (level, error) {
 	case errors.Is(err, fixed.ErrOverflow):
 		return 0, nil
 	case err != nil || v < 0:
-		return 0, malformed
+		return 0, errMalformed
 	}
 	return level(v), nil
 }

@@ -38,11 +38,11 @@ func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 		}
 	}
 	if json.Unmarshal(data, &m) != nil {
-		return message{}, malformed
+		return message{}, errMalformed
 	}
 	switch {
 	case m.Error != "":
-		return message{}, rejected
+		return message{}, errRejected
 	case m.Method == "pong" || m.Method == "subscribe":
 		// A heartbeat has no time, and a response needs no subscription. So it takes both.
 		p.responses++
@@ -52,11 +52,11 @@ func (p *krakenParser) parse(data []byte) (message, *remote.Failure) {
 	case m.Channel == "heartbeat":
 		p.responses = 0
 	case m.Channel == "status" && len(m.Data) > 0 && m.Data[0].System == "maintenance":
-		return message{}, maintenance
+		return message{}, errMaintenance
 	case m.Channel == "ticker" && len(m.Data) > 0:
 		t := m.Data[len(m.Data)-1]
 		if t.Symbol != p.symbol {
-			return message{}, otherMarket
+			return message{}, errOtherMarket
 		}
 		p.responses = 0
 		out := message{hasPrice: true, bid: fixed.Value(t.Bid), ask: fixed.Value(t.Ask)}

@@ -43,11 +43,11 @@ type message struct {
 
 // The failures of the parsers. None quotes the server.
 var (
-	malformed   = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
-	rejected    = &remote.Failure{Code: remote.Status, Detail: "the exchange rejected the subscription; check spec.market"}
-	maintenance = &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
-	tooDeep     = &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
-	otherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}
+	errMalformed   = &remote.Failure{Code: remote.JSON, Detail: "a message does not have the documented form"}
+	errRejected    = &remote.Failure{Code: remote.Status, Detail: "the exchange rejected the subscription; check spec.market"}
+	errMaintenance = &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
+	errTooDeep     = &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
+	errOtherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}
 )
 
 // price is a JSON number, or a string with one. It is truncated like a polled price.
@@ -65,7 +65,7 @@ type timestamp int64
 func (t *timestamp) UnmarshalJSON(data []byte) error {
 	ms, ok := moment.Parse(string(bytes.Trim(data, `"`)))
 	if !ok {
-		return malformed
+		return errMalformed
 	}
 	*t = timestamp(ms)
 	return nil

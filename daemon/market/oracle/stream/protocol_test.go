@@ -23,29 +23,29 @@ var examples = []struct {
 }{
 	{"kraken", `{"channel":"ticker","type":"snapshot","data":[{"symbol":"ETH/USD","bid":1.2e-5,"ask":2,"timestamp":"2020-01-01T00:00:00Z"}]}`,
 		book("0.000012", "2"), nil},
-	{"kraken", `{"channel":"ticker","type":"update","data":[{"symbol":"BTC/USD","bid":1,"ask":2}]}`, message{}, otherMarket},
-	{"kraken", `{"channel":"ticker","type":"update","data":[{"symbol":"ETH/USD","bid":"x","ask":2}]}`, message{}, malformed},
-	{"kraken", `{"method":"subscribe","success":false,"error":"no such pair"}`, message{}, rejected},
+	{"kraken", `{"channel":"ticker","type":"update","data":[{"symbol":"BTC/USD","bid":1,"ask":2}]}`, message{}, errOtherMarket},
+	{"kraken", `{"channel":"ticker","type":"update","data":[{"symbol":"ETH/USD","bid":"x","ask":2}]}`, message{}, errMalformed},
+	{"kraken", `{"method":"subscribe","success":false,"error":"no such pair"}`, message{}, errRejected},
 	{"kraken", `{"channel":"status","data":[{"system":"cancel_only"}]}`, message{}, nil},
-	{"kraken", `{"channel":"status","data":[{"system":"maintenance"}]}`, message{}, maintenance},
+	{"kraken", `{"channel":"status","data":[{"system":"maintenance"}]}`, message{}, errMaintenance},
 	{"binance", `{"s":"ETHUSD","b":"1","B":"70","a":"2","A":"80"}`, book("1", "2"), nil},
-	{"binance", `{"s":"BTCUSD","b":"1","a":"2"}`, message{}, otherMarket},
+	{"binance", `{"s":"BTCUSD","b":"1","a":"2"}`, message{}, errOtherMarket},
 	{"binance", `{"e":"kline","E":1700000000123,"s":"ETHUSD","k":{}}`, message{timeMS: 1700000000123}, nil},
-	{"binance", `{"error":{"code":2,"msg":"no"},"id":1}`, message{}, rejected},
+	{"binance", `{"error":{"code":2,"msg":"no"},"id":1}`, message{}, errRejected},
 	{"binance", `{"e":"new","s":"ETHUSD","b":[]}`, message{}, nil},
-	{"binance", `{"code":0,"msg":"no"}`, message{}, rejected},
+	{"binance", `{"code":0,"msg":"no"}`, message{}, errRejected},
 	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.0","0"],["sell","11","0.00"]]}`, book("8", "12"), nil},
 	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.5","10"],["sell","10","0.01"]]}`, book("9.5", "10"), nil},
 	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["sell","99999999999","1"]]}`, book("9", "11"), nil},
-	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.0000000001","0"]]}`, message{}, malformed},
-	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9"]]}`, message{}, malformed},
-	{"coinbase", `{"type":"heartbeat","product_id":"BTC-USD","time":"2020-01-01T00:00:00Z"}`, message{}, otherMarket},
-	{"coinbase", `{"type":"error","message":"no"}`, message{}, rejected},
+	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9.0000000001","0"]]}`, message{}, errMalformed},
+	{"coinbase", `{"type":"l2update","product_id":"ETH-USD","changes":[["buy","9"]]}`, message{}, errMalformed},
+	{"coinbase", `{"type":"heartbeat","product_id":"BTC-USD","time":"2020-01-01T00:00:00Z"}`, message{}, errOtherMarket},
+	{"coinbase", `{"type":"error","message":"no"}`, message{}, errRejected},
 	{"coinbase", `{"type":"new","changes":7}`, message{}, nil},
-	{"bitstamp", `{"event":"data","channel":"order_book_btcusd","data":{"microtimestamp":"1700000000123456"}}`, message{}, otherMarket},
-	{"bitstamp", `{"event":"data","channel":"order_book_ethusd","data":{"bids":[["1"]],"asks":[["2"]]}}`, message{}, malformed},
+	{"bitstamp", `{"event":"data","channel":"order_book_btcusd","data":{"microtimestamp":"1700000000123456"}}`, message{}, errOtherMarket},
+	{"bitstamp", `{"event":"data","channel":"order_book_ethusd","data":{"bids":[["1"]],"asks":[["2"]]}}`, message{}, errMalformed},
 	{"bitstamp", `{"event":"bts:heartbeat","channel":"","data":{}}`, message{}, nil},
-	{"bitstamp", `{"event":"bts:error","channel":"","data":{}}`, message{}, rejected},
+	{"bitstamp", `{"event":"bts:error","channel":"","data":{}}`, message{}, errRejected},
 }
 
 func parser(exchange string) func([]byte) (message, *remote.Failure) {
@@ -72,7 +72,7 @@ func FuzzParsers(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for exchange := range protocols {
 			m, failure := parser(exchange)(data)
-			if !slices.Contains([]*remote.Failure{nil, malformed, rejected, otherMarket, maintenance, tooDeep}, failure) {
+			if !slices.Contains([]*remote.Failure{nil, errMalformed, errRejected, errOtherMarket, errMaintenance, errTooDeep}, failure) {
 				t.Fatalf("%s: expected a fixed failure, found %v", exchange, failure)
 			}
 			var top top
