@@ -53,7 +53,7 @@ func TestEachExchangesRecipe(t *testing.T) {
 	}{
 		"kraken": {"2466.8", "2466.9", 0, []refusal{
 			{200, "", `{"error":["EQuery:Unknown asset pair"]}`, "price: expected a value at $.result, found nothing"},
-			{200, "", `{"error":["EAPI:Rate limit exceeded"]}`, "price: expected a value at $.result, found nothing"},
+			{200, "", `{"error":["EAPI:Rate limit exceeded"]}`, "ratelimit: EAPI:Rate limit exceeded"},
 		}},
 		"coinbase": {"2466.83", "2466.91", 1_724_826_309_833, []refusal{
 			{200, "", `{"bids":[],"asks":[]}`, "price: expected a value at $.bids[0], found nothing"},
