@@ -228,7 +228,7 @@ func TestAStreamedFallIsSoldBeforeTheNextPoll(t *testing.T) {
 // Each sample starts agent.Run, with TLS on loopback and a synced ledger in TMPDIR. If only the venue
 // falls, the breach needs two readings.
 //
-//	go test ./hack/test/simulation -run '^$' -bench Reaction -benchtime 1x
+//	go test ./hack/test/simulation -run '^$' -bench Reaction -benchtime 1x -timeout 30m
 func BenchmarkReaction(b *testing.B) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(runtime.NumCPU()))
 	defer debug.SetGCPercent(debug.SetGCPercent(100))
