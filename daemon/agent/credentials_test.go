@@ -392,6 +392,7 @@ venue:
 			put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
 			put(t, secretOf(dir), credential.AllowedChain, "1")
 			put(t, secretOf(dir), credential.AllowedRouter, "0x0000000000000000000000000000000000000010")
+			put(t, secretOf(dir), credential.TokenDecimals, "18 0x0000000000000000000000000000000000000030")
 			put(t, secretOf(dir), credential.MaxOrder, "1000000 0x0000000000000000000000000000000000000030")
 			put(t, secretOf(dir), credential.AllowedMarkets, "0x0000000000000000000000000000000000000020/0x0000000000000000000000000000000000000030")
 			out := showAll(t, dir, 5)

@@ -173,7 +173,7 @@ func TestAWalletGuardsAPositionOnlyIfItMaySwap(t *testing.T) {
 	const router, base, quote = "0x0000000000000000000000000000000000000010", "0x0000000000000000000000000000000000000020",
 		"0x0000000000000000000000000000000000000030"
 	for emptied, guards := range map[string]bool{
-		credential.AllowedMarkets: true, credential.MaxOrder: true, credential.AllowedBurnAddress: true,
+		credential.AllowedMarkets: true, credential.MaxOrder: true, credential.AllowedBurnAddress: true, credential.TokenDecimals: true,
 		credential.AllowedHosts: false, credential.AllowedChain: false, credential.AllowedRouter: false, "node": false,
 	} {
 		dir := folder(t, configtest.Live, fmt.Sprintf(`tick: {interval: 1m, deadline: 30s}
@@ -184,7 +184,7 @@ venue: {uniswapV2: {secretRef: {name: secret}, rpcURL: $(node), chainID: 1, rout
 		for name, text := range map[string]string{
 			"node": "https://node.test", credential.Key: accountPK, credential.AllowedHosts: "node.test", credential.AllowedChain: "1",
 			credential.AllowedRouter: router, credential.AllowedBurnAddress: quote, credential.AllowedMarkets: base + "/" + quote,
-			credential.MaxOrder: "1000 " + quote,
+			credential.MaxOrder: "1000 " + quote, credential.TokenDecimals: "6 " + quote,
 		} {
 			put(t, secretOf(dir), name, text)
 		}

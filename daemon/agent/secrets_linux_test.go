@@ -161,6 +161,7 @@ oracle:
 			put(t, secret, credential.Key, k.wallet)
 			put(t, secret, credential.AllowedChain, "1")
 			put(t, secret, credential.AllowedRouter, fmt.Sprintf("0x%040x", 0x10))
+			put(t, secret, credential.TokenDecimals, fmt.Sprintf("18 0x%040x", 0x30))
 			put(t, secret, credential.MaxOrder, fmt.Sprintf("1000000 0x%040x", 0x30))
 			put(t, secret, credential.AllowedMarkets, fmt.Sprintf("0x%040x/0x%040x", 0x20, 0x30))
 			return configtest.Live + fmt.Sprintf(`venue:

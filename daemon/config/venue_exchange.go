@@ -76,5 +76,9 @@ func (e *ExchangeVenue) credentials(*core.Params) []Credential {
 	sendable := apiKey.Check
 	apiKey.Check = func() error { return cmp.Or(sendable(), e.KeyFile.NoWallet(), e.Budget().Check()) }
 	apiKey.CheckExit = sendable
-	return []Credential{apiKey, token(key, e.SecretFile, e.URL, e.Host)}
+	privateKey := token(key, e.SecretFile, e.URL, e.Host)
+	if e.Name == "binance" {
+		privateKey.Check = func() error { _, err := e.SecretFile.SigningKey(e.URL, e.Host); return err }
+	}
+	return []Credential{apiKey, privateKey}
 }

@@ -139,6 +139,7 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 	wallet := map[string]string{
 		"allowed-hosts": "node.example", "allowed-chain": "1", "allowed-router": "0x1111111111111111111111111111111111111111",
 		"max-order":            "1000 0x3333333333333333333333333333333333333333",
+		"token-decimals":       "6 0x3333333333333333333333333333333333333333",
 		"allowed-markets":      "0x2222222222222222222222222222222222222222/0x3333333333333333333333333333333333333333",
 		"allowed-burn-address": "0x000000000000000000000000000000000000dEaD",
 	}
@@ -171,6 +172,7 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 		"a wallet on another chain": {uniswap("chainID: 5"), wallet,
 			[]string{"expected 5 in allowed-chain"}},
 		"a wallet without a most for an order": {onUniswap, without("max-order"), []string{"in max-order next to it, found no such file"}},
+		"a wallet without decimals":            {onUniswap, without("token-decimals"), []string{"token-decimals: expected the quote token's decimals"}},
 		"a wallet that burns elsewhere": {burn("0x6666666666666666666666666666666666666666"), wallet,
 			[]string{"expected 0x6666666666666666666666666666666666666666 in allowed-burn-address"}},
 		"a wallet that burns nothing, and may not": {onUniswap, without("allowed-burn-address"), nil},

@@ -85,7 +85,11 @@ func (u *UniswapV2Venue) checkKey(burns bool) error {
 	if err := u.checkSwap(); err != nil {
 		return err
 	}
-	if err := u.KeyFile().WalletBudget(u.Base, u.Quote, u.BuysFile).Check(); err != nil {
+	budget := u.KeyFile().WalletBudget(u.Base, u.Quote, u.BuysFile)
+	if err := budget.Check(); err != nil {
+		return err
+	}
+	if _, err := budget.Decimals(); err != nil {
 		return err
 	}
 	if !burns {

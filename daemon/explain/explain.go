@@ -177,6 +177,11 @@ func (v *values) lookup(name string) string {
 		return amount(a.Qty)
 	case "found":
 		return amount(a.Found)
+	case "free":
+		if a.Held > 0 {
+			return amount(a.Found) + " besides " + amount(a.Held) + " that another order locks"
+		}
+		return amount(a.Found)
 	case "price":
 		return amount(a.Price)
 	case "reference":

@@ -2,6 +2,7 @@ package venue
 
 import (
 	"context"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
@@ -21,6 +22,14 @@ type StopValidator interface {
 	// ValidateStop returns why the venue would reject the stop, or "". It places no order, and is
 	// called after Inspect.
 	ValidateStop(ctx context.Context, stop Order) Fact[string]
+}
+
+// ExitReader is a venue that can try the reads that an exit depends on.
+type ExitReader interface {
+	// TryExitReads makes each read that a sell, the query of its status and the reconciliation after a
+	// restart need, unless Account or Inspect has made it. It is called after those, with the same
+	// probe, which the venue has never executed. The error names the first read that failed.
+	TryExitReads(ctx context.Context, probe Order) error
 }
 
 // Fact is something that a venue may know. The zero value means that the venue cannot tell, and
@@ -47,6 +56,10 @@ type Facts struct {
 	Rights []Right
 	// MayWithdraw is whether the key can move funds out of the account.
 	MayWithdraw Fact[bool]
+	// KeyExpires is when the key, or its permission to trade, expires; zero if never or unknown.
+	KeyExpires time.Time
+	// NeedsAllowlist is set if the exchange may disable the key because it has no IP allowlist.
+	NeedsAllowlist bool
 	// Market is the market's status.
 	Market Fact[MarketStatus]
 	// Fee is the account's taker fee in this market.

@@ -81,10 +81,15 @@ func (f File) line() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if text == "" || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) {
+	if !isLine(text) {
 		return "", fmt.Errorf("%s: expected one line of printable characters, found %d bytes of another form", f, len(text))
 	}
 	return text, nil
+}
+
+// isLine reports whether text is one line of printable characters, without spaces.
+func isLine(text string) bool {
+	return text != "" && !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
 // leastExpected is the minimum length of a token that clients must present, and leastVariety its
@@ -110,7 +115,7 @@ func (f File) Expected() (Hidden[string], error) {
 	if err != nil {
 		return Hidden[string]{}, err
 	}
-	if len(text) < leastExpected || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) {
+	if len(text) < leastExpected || !isLine(text) {
 		return Hidden[string]{}, fmt.Errorf("%s: expected one line of at least %d printable characters, found %d bytes of another form",
 			f, leastExpected, len(text))
 	}

@@ -13,10 +13,11 @@
 //	allowed-markets       markets as BASE/QUOTE, in which a buy pays QUOTE for BASE
 //	max-order             most that one buy or burn may cost, with its asset: 5000 USD
 //	max-daily-buys        most that the buys of a UTC day may cost, with its asset
+//	token-decimals        decimals of a wallet's quote token, with its address: 6 0xA0b8...
 //
 // Each file holds one or more values, separated by spaces, commas or newlines. A limit that is
-// missing allows nothing, except for the default hosts that a caller supplies, and for the last
-// three: see [Budget].
+// missing allows nothing, except for the default hosts that a caller supplies, and for markets and
+// amounts: see [Budget].
 //
 // A [Dir] is a whole Secret. The configuration inserts its keys into URLs and headers as $(KEY).
 //

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 )
 
 // The names of the limits.
@@ -18,11 +20,12 @@ const (
 	AllowedMarkets     = "allowed-markets"
 	MaxOrder           = "max-order"
 	MaxDailyBuys       = "max-daily-buys"
+	TokenDecimals      = "token-decimals"
 )
 
 // Limits returns the names of all limits.
 func Limits() []string {
-	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedMarkets, MaxOrder, MaxDailyBuys}
+	return []string{AllowedHosts, AllowedChain, AllowedRouter, AllowedBurnAddress, AllowedMarkets, MaxOrder, MaxDailyBuys, TokenDecimals}
 }
 
 // Transaction holds the fields of a transaction that the key's owner can restrict.
@@ -52,6 +55,17 @@ func (f File) WalletBudget(base, quote, journal string) Budget {
 	return Budget{Key: f, Market: base + "/" + quote, Required: true, Journal: journal}
 }
 
+// Decimals returns the decimals of a wallet's quote token, as the key's owner states them. They are
+// the unit of the owner's amounts, so they must not come from a node.
+func (b Budget) Decimals() (int64, error) {
+	n, err := b.amount(TokenDecimals, true)
+	if err != nil || n%fixed.One != 0 {
+		return 0, fmt.Errorf("%s: expected the quote token's decimals once, followed by its address, such as 6 %s",
+			b.Key.sibling(TokenDecimals), b.quote())
+	}
+	return int64(n / fixed.One), nil
+}
+
 // holds returns an error if the limit does not list the value. Case is ignored, because it only
 // encodes an address's checksum.
 func (f File) holds(limit, value string) error {
@@ -73,7 +87,7 @@ func (f File) has(limit string) bool {
 
 // NoWallet returns an error if the owner has set a limit that only a wallet can enforce.
 func (f File) NoWallet() error {
-	for _, limit := range []string{AllowedChain, AllowedRouter, AllowedBurnAddress} {
+	for _, limit := range []string{AllowedChain, AllowedRouter, AllowedBurnAddress, TokenDecimals} {
 		if f.has(limit) {
 			return fmt.Errorf("%s: expected no such limit, because this venue cannot enforce it: remove it", f.sibling(limit))
 		}
@@ -94,7 +108,7 @@ func (f File) Terms(usual ...string) string {
 	for _, name := range Limits()[1:] {
 		if values, err := f.limit(name); err == nil {
 			separator := ", "
-			if name == MaxOrder || name == MaxDailyBuys {
+			if name == MaxOrder || name == MaxDailyBuys || name == TokenDecimals {
 				separator = " " // between an amount and its asset
 			}
 			terms += "; " + name + " " + strings.Join(values, separator)

@@ -2,6 +2,7 @@ package evm
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -34,13 +35,13 @@ type ErrorKind string
 const (
 	// NotSent means that the request was never sent.
 	NotSent ErrorKind = "not sent"
-	// HTTPError means an HTTP status from 300 to 499, such as 401 or 429. The node did not process
-	// the request.
+	// HTTPError means an HTTP status from 300 to 499, such as 401 or 429, unless it is an RPCError.
+	// The node did not process the request.
 	HTTPError ErrorKind = "HTTP error"
 	// NoResponse means that the request may have arrived, but no usable response did. Whether the
 	// node acted on it is not known.
 	NoResponse ErrorKind = "no response"
-	// RPCError means that the node returned a JSON-RPC error.
+	// RPCError means that the node returned a JSON-RPC error, with status 200 or 400.
 	RPCError ErrorKind = "rejected"
 )
 
@@ -75,6 +76,16 @@ func KindOf(err error) ErrorKind {
 		return e.Kind
 	}
 	return NoResponse
+}
+
+// Refused reports whether the node turned a request down, so that a smaller one may succeed. Status
+// 429 does not count: more requests would make it worse.
+func Refused(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	if !ok {
+		return false
+	}
+	return e.Kind == RPCError || e.Kind == HTTPError && e.Code >= http.StatusBadRequest && e.Code != http.StatusTooManyRequests
 }
 
 // MatchMessage returns the first of these phrases that the node's message contains, and "" if it
@@ -128,7 +139,8 @@ type Call struct {
 }
 
 // Do sends all calls in one batch, and sets each one's Err. It returns the first error, in the
-// order of the calls.
+// order of the calls. A batch that is too large for the node is sent again in halves, so it must
+// hold only reads.
 func (c *Client) Do(ctx context.Context, calls ...*Call) error {
 	for _, call := range calls {
 		call.Err = &Error{Method: call.Method, Kind: NoResponse, Text: "the batch response omits this call"}
@@ -139,12 +151,25 @@ func (c *Client) Do(ctx context.Context, calls ...*Call) error {
 			call.Err = e
 		}
 	}
+	if half := len(calls) / 2; half > 0 && batchTooLarge(calls[0].Err) {
+		return cmp.Or(c.Do(ctx, calls[:half]...), c.Do(ctx, calls[half:]...))
+	}
 	for _, call := range calls {
 		if call.Err != nil {
 			return call.Err
 		}
 	}
 	return nil
+}
+
+// batchTooLarge reports whether the node rejected a batch for its size. There is no standard code or
+// status for that.
+func batchTooLarge(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	if !ok || e.Code == http.StatusTooManyRequests {
+		return false
+	}
+	return e.Code == http.StatusRequestEntityTooLarge || strings.Contains(e.message, "batch")
 }
 
 // request is a call on the wire (JSON-RPC 2.0).
@@ -159,11 +184,22 @@ type request struct {
 type response struct {
 	ID     int             `json:"id"`
 	Result json.RawMessage `json:"result"`
-	Error  *struct {
-		Code    int             `json:"code"`
-		Message string          `json:"message"`
-		Data    json.RawMessage `json:"data"`
-	} `json:"error"`
+	Error  *nodeError      `json:"error"`
+}
+
+// nodeError is a JSON-RPC error on the wire.
+type nodeError struct {
+	Code    int             `json:"code"`
+	Message string          `json:"message"`
+	Data    json.RawMessage `json:"data"`
+}
+
+// describe returns the error of a call of that method.
+func (n *nodeError) describe(method string) *Error {
+	return &Error{
+		Method: method, Kind: RPCError, Code: n.Code, Text: fmt.Sprintf("error %d, with a message of %d bytes", n.Code, len(n.Message)),
+		message: strings.ToLower(n.Message), data: n.Data,
+	}
 }
 
 // roundTrip sends one request and decodes the responses. An error applies to all calls.
@@ -199,15 +235,10 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 		return failure(err)
 	}
 	defer func() { _ = resp.Body.Close() }()
-	if status := resp.StatusCode; status != http.StatusOK {
-		e := &Error{Kind: NoResponse, Code: status, Text: fmt.Sprintf("expected HTTP status 200, found %d", status)}
-		if 300 <= status && status < 500 && status != http.StatusRequestTimeout {
-			e.Kind = HTTPError
-		}
-		return e
-	}
 	body, err = io.ReadAll(io.LimitReader(resp.Body, MaxResponseBytes+1))
 	switch {
+	case resp.StatusCode != http.StatusOK:
+		return statusError(resp.StatusCode, body)
 	case err != nil:
 		return failure(err)
 	case len(body) > MaxResponseBytes:
@@ -216,12 +247,43 @@ func (c *Client) roundTrip(ctx context.Context, calls []*Call) *Error {
 	return decode(body, calls)
 }
 
+// statusError describes a response whose status is not 200. Some providers send the node's own errors
+// with status 400. With any other status, the status says more than the body.
+func statusError(status int, body []byte) *Error {
+	e := &Error{Kind: NoResponse, Code: status, Text: fmt.Sprintf("expected HTTP status 200, found %d", status)}
+	if 300 <= status && status < 500 && status != http.StatusRequestTimeout {
+		e.Kind = HTTPError
+	}
+	first := firstError(body)
+	if first == nil {
+		return e
+	}
+	if status == http.StatusBadRequest {
+		return first.describe("")
+	}
+	e.message = strings.ToLower(first.Message)
+	return e
+}
+
+// firstError returns the error of the first response in a body, or nil.
+func firstError(body []byte) *nodeError {
+	var r response
+	first := bytes.TrimPrefix(bytes.TrimSpace(body), []byte("["))
+	if json.NewDecoder(bytes.NewReader(first)).Decode(&r) != nil {
+		return nil
+	}
+	return r.Error
+}
+
 // decode matches each call with its response. It decodes no more responses than there are calls.
 func decode(body []byte, calls []*Call) *Error {
 	malformed := &Error{Kind: NoResponse, Text: fmt.Sprintf("expected a JSON-RPC response to each call, found %d malformed bytes", len(body))}
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	list := bytes.HasPrefix(bytes.TrimSpace(body), []byte("["))
 	if !list && len(calls) > 1 {
+		if ofBatch := firstError(body); ofBatch != nil {
+			return ofBatch.describe("")
+		}
 		return malformed
 	}
 	if list {
@@ -245,11 +307,7 @@ func decode(body []byte, calls []*Call) *Error {
 func (call *Call) setResult(r *response) {
 	switch {
 	case r.Error != nil:
-		call.Err = &Error{
-			Method: call.Method, Kind: RPCError, Code: r.Error.Code, Text: fmt.Sprintf("error %d, with a message of %d bytes", r.Error.Code,
-				len(r.Error.Message)),
-			message: strings.ToLower(r.Error.Message), data: r.Error.Data,
-		}
+		call.Err = r.Error.describe(call.Method)
 	case r.Result == nil || json.Unmarshal(r.Result, call.Result) != nil:
 		call.Err = &Error{Method: call.Method, Kind: NoResponse,
 			Text: fmt.Sprintf("expected a result of the method's type, found %d malformed bytes", len(r.Result))}
@@ -272,7 +330,7 @@ func failure(err error) *Error {
 	case errors.As(err, &lookup):
 		return &Error{Kind: NotSent, Text: "the host's name is not resolved"}
 	case errors.As(err, &cert):
-		return &Error{Kind: NotSent, Text: "the host's certificate is not trusted"}
+		return &Error{Kind: NotSent, Text: httpx.ErrCertificate.Error()}
 	case errors.As(err, &dial) && dial.Op == "dial":
 		text := "no connection"
 		if errors.As(err, &number) {

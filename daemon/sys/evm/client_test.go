@@ -2,6 +2,7 @@ package evm_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -9,6 +10,7 @@ import (
 	"net/http/httptest"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -87,6 +89,8 @@ func TestAnErrorReportsWhetherTheNodeMayHaveActed(t *testing.T) {
 		{"the response has another form", node(t, 200, `[{"jsonrpc":"2.0","id":1,"result":[]}]`), time.Minute, evm.NoResponse,
 			"expected a result of the method's type, found 2 malformed bytes"},
 		{"the key is not accepted", node(t, 401, `{}`), time.Minute, evm.HTTPError, "expected HTTP status 200, found 401"},
+		{"an error with status 400", node(t, 400, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute, evm.RPCError, "error -32600"},
+		{"an error with status 401", node(t, 401, `{"id":1,"error":{"code":-32600,"message":"nope"}}`), time.Minute, evm.HTTPError, "found 401"},
 		{"too many requests", node(t, 429, `{}`), time.Minute, evm.HTTPError, "found 429"},
 		{"sent elsewhere", node(t, 307, ``), time.Minute, evm.HTTPError, "found 307"},
 		{"a gateway gave up", node(t, 502, `{}`), time.Minute, evm.NoResponse, "found 502"},
@@ -267,5 +271,53 @@ func TestANodeNeedsTLSUnlessOnLoopback(t *testing.T) {
 		if _, err := evm.Dial(address, ""); (err == nil) != good {
 			t.Errorf("%s: expected it to be taken: %t, found %v", address, good, err)
 		}
+	}
+}
+
+func TestABatchThatIsTooLargeIsSplit(t *testing.T) {
+	const refusal = `{"id":1,"error":{"code":31,"message":"Batch is over the limit"}}`
+	for name, c := range map[string]struct {
+		status   int
+		body     string
+		requests int64
+		fails    bool
+	}{
+		"one error":           {200, refusal, 7, false},
+		"a list of one error": {200, "[" + refusal + "]", 7, false},
+		"with status 400":     {400, refusal, 7, false},
+		"with status 500":     {500, "[" + refusal + "," + refusal + "]", 7, false},
+		"only status 413":     {413, "", 7, false},
+		"a rate limit":        {429, refusal, 1, true},
+		"an outage":           {502, "", 1, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var requests atomic.Int64
+			client := dial(t, httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				requests.Add(1)
+				var batch []struct{ ID, Params any }
+				if err := json.NewDecoder(r.Body).Decode(&batch); err != nil || len(batch) > 3 {
+					w.WriteHeader(c.status)
+					_, _ = io.WriteString(w, c.body)
+					return
+				}
+				var responses []any
+				for _, call := range batch {
+					responses = append(responses, map[string]any{"id": call.ID, "result": call.Params})
+				}
+				_ = json.NewEncoder(w).Encode(responses)
+			})))
+			var results [9][1]int
+			var calls []*evm.Call
+			for i := range results {
+				calls = append(calls, &evm.Call{Method: "echo", Args: []any{i}, Result: &results[i]})
+			}
+			err := client.Do(t.Context(), calls...)
+			if (err != nil) != c.fails || requests.Load() != c.requests {
+				t.Fatalf("expected %d requests and failure %t, found %d and %v", c.requests, c.fails, requests.Load(), err)
+			}
+			if want := [9][1]int{{0}, {1}, {2}, {3}, {4}, {5}, {6}, {7}, {8}}; !c.fails && results != want {
+				t.Errorf("expected %v, found %v", want, results)
+			}
+		})
 	}
 }

@@ -2,6 +2,7 @@ package httpx
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -39,6 +40,7 @@ func NewTransport() *http.Transport {
 	return &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
 		DialContext:            Dial,
+		TLSClientConfig:        &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
 		TLSHandshakeTimeout:    connectTimeout,
 		MaxResponseHeaderBytes: maxHeaderBytes,
 		MaxIdleConns:           1,
@@ -46,6 +48,9 @@ func NewTransport() *http.Transport {
 		Protocols:              http1,
 	}
 }
+
+// ErrCertificate is the Cause of a failed verification of a server's certificate.
+var ErrCertificate = errors.New("the host's certificate is not trusted; a private CA belongs in " + EnvCADir)
 
 // ErrRedirect is wrapped by the error for a redirect that a client does not follow.
 var ErrRedirect = errors.New("redirect")
@@ -81,6 +86,8 @@ func Cause(err error) error {
 		return context.DeadlineExceeded
 	case errors.As(err, new(*net.DNSError)):
 		return errors.New("the host's name is not resolved")
+	case errors.As(err, new(*tls.CertificateVerificationError)):
+		return ErrCertificate
 	case errors.As(err, &number):
 		return number
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

@@ -10,32 +10,49 @@ import (
 	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
-// EnvCADir names a folder with certificates that are trusted besides the public ones. The
-// operator sets it.
+// EnvCADir names a folder with certificates that are trusted besides the machine's. The operator
+// sets it.
 const EnvCADir = "TAUD_CA_DIR"
 
-// SetRoots sets the process's root certificates: the public ones, and those in dir if it is not
-// empty. The image is empty, so the public ones are embedded in the program. These roots are used
-// only if the machine has none of its own.
+// roots are the root certificates of every transport; nil means the machine's.
+var roots *x509.CertPool
+
+// SetRoots sets the root certificates of each client that is created from now on: the machine's, and
+// those in dir if it is not empty. On a machine without any, such as our image, the public ones that
+// are embedded in the program stand in. Call it once.
 func SetRoots(dir string) error {
-	roots := x509.NewCertPool()
+	public := x509.NewCertPool()
 	for root := range bundle.Roots() {
 		certificate, err := x509.ParseCertificate(root.Certificate)
 		if err != nil {
 			return fmt.Errorf("public root certificates: %w", err)
 		}
 		if root.Constraint == nil {
-			roots.AddCert(certificate)
+			public.AddCert(certificate)
 		} else {
-			roots.AddCertWithConstraint(certificate, root.Constraint)
+			public.AddCertWithConstraint(certificate, root.Constraint)
 		}
 	}
-	if dir != "" {
-		if err := addCertificates(roots, dir); err != nil {
-			return fmt.Errorf("%s: %w", EnvCADir, err)
-		}
+	x509.SetFallbackRoots(public)
+	if dir == "" {
+		return nil
 	}
-	x509.SetFallbackRoots(roots)
+	if err := extendRoots(dir); err != nil {
+		return fmt.Errorf("%s: %w", EnvCADir, err)
+	}
+	return nil
+}
+
+// extendRoots sets roots to the machine's and those in dir.
+func extendRoots(dir string) error {
+	pool, err := x509.SystemCertPool()
+	if err != nil {
+		return err
+	}
+	if err := addCertificates(pool, dir); err != nil {
+		return err
+	}
+	roots = pool
 	return nil
 }
 

@@ -3,6 +3,8 @@ package httpx
 import (
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -35,5 +37,42 @@ func TestCertificatesOfAFolderAreTrusted(t *testing.T) {
 	put("broken", []byte("no certificate"))
 	if err := addCertificates(roots, dir); err == nil || !strings.Contains(err.Error(), "broken: expected certificates in PEM") {
 		t.Errorf("a file of another kind: expected an error with its name, found %v", err)
+	}
+}
+
+func TestAFolderAddsToTheMachinesRoots(t *testing.T) {
+	server := httptest.NewTLSServer(http.NotFoundHandler())
+	t.Cleanup(server.Close)
+	get := func() error {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = NewOnce(100).Send(request)
+		return err
+	}
+	if err := get(); !errors.Is(err, ErrCertificate) {
+		t.Errorf("without the folder: expected %v, found %v", ErrCertificate, err)
+	}
+
+	dir := t.TempDir()
+	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	if err := os.WriteFile(filepath.Join(dir, "corp.crt"), text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { roots = nil })
+	if err := extendRoots(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := get(); err != nil {
+		t.Errorf("with the folder: expected a response, found %v", err)
+	}
+	want, err := x509.SystemCertPool()
+	if err != nil {
+		t.Fatal(err)
+	}
+	want.AddCert(server.Certificate())
+	if !want.Equal(NewTransport().TLSClientConfig.RootCAs) {
+		t.Error("expected the machine's roots and the folder's, found others")
 	}
 }

@@ -128,8 +128,8 @@ func TestFiltersAreReadEveryMinuteAndAfterARejection(t *testing.T) {
 
 func TestSelfTradePreventionEndsAnOrder(t *testing.T) {
 	m := newMarket(t)
-	m.With(func(s *state) { s.SelfTrade, s.Depth = true, val("0.04") })
-	m.mentions(m.do(m.sell(), core.Partial, core.Fill{Qty: val("0.04"), Price: val("1999.5"), Fee: val("0.07998")}).Reason, "this account")
+	m.With(func(s *state) { s.OwnOrder, s.AheadOfOwn = true, val("0.04") })
+	m.mentions(m.do(m.buy(), core.Partial, core.Fill{Qty: val("0.04"), Price: val("2000.5"), BaseFee: val("0.00004")}).Reason, "this account")
 }
 
 func TestFeeInBNBIsValuedInQuote(t *testing.T) {

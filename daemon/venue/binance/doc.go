@@ -9,7 +9,11 @@
 // up. The filters are read every minute, and after every rejection.
 //
 // A sell with a trigger is a good-till-cancelled STOP_LOSS_LIMIT order. Where a filter requires it,
-// its limit is raised, at most to the trigger. No order of another client is ever cancelled.
+// its limit is raised, at most to the trigger.
+//
+// Self-trade prevention lets an exit through: a sell or a stop that meets a resting buy of the same
+// account expires that buy. A buy that meets a resting sell expires itself. No other order of another
+// client is ever cancelled. See selfTradeModes for symbols that do not allow these modes.
 //
 // Before a stop is cancelled, the symbol's status, the clock and the price band are read. The stop
 // is kept if a sell would be rejected. Otherwise that sell is the next request after the cancel.
@@ -37,9 +41,9 @@
 // # Limitations
 //
 // The exchange requires client order IDs to be unique among open orders only. It would execute a
-// closed order's ID again. Only the ledger prevents that. The exchange cannot burn. Only HMAC keys
-// are supported. In a fast fall, the price band may allow no limit as low as the bid. Sells then
-// expire until the average price has followed, because no market order is ever sent.
+// closed order's ID again. Only the ledger prevents that. The exchange cannot burn. RSA keys and
+// Binance.US are not supported. In a fast fall, the price band may allow no limit as low as the bid.
+// Sells then expire until the average price has followed, because no market order is ever sent.
 //
 // The package was tested against a local server (binancetest), never against the exchange.
 package binance

@@ -60,7 +60,7 @@ func hasCode(err error, code int64) bool { return err != nil && failureOf(err).c
 var explained = map[int64]string{
 	-1007:         "the matching engine did not respond in time",
 	codeTimestamp: "the request arrived outside its recvWindow",
-	-1022:         "invalid signature: private-key must be the secret key of an HMAC API key",
+	-1022:         "invalid signature: private-key must be the Ed25519 key or the HMAC secret of this api-key",
 	-2015:         "the API key is unknown, lacks a permission, or does not allow this IP address; the testnet has its own keys",
 }
 

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
 
 	sdk "github.com/adshao/go-binance/v2"
 
@@ -25,6 +28,10 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) 
 		f.MayWithdraw = venue.Known(false)
 	} else if key, err := call(ctx, v.client, v.api.NewGetAPIKeyPermission().Do); err == nil && key != nil {
 		f.MayWithdraw = venue.Known(key.EnableWithdrawals || key.EnableInternalTransfer || key.PermitsUniversalTransfer)
+		f.NeedsAllowlist = v.secret.Reveal().HMAC != "" && !key.IPRestrict
+		if ms := int64(key.TradingAuthorityExpirationTime); ms > 0 {
+			f.KeyExpires = time.UnixMilli(ms)
+		}
 		f.Rights = []venue.Right{
 			{Name: "Enable Reading", Granted: venue.Known(key.EnableReading)},
 			{Name: "Enable Spot & Margin Trading", Granted: venue.Known(key.EnableSpotAndMarginTrading)},
@@ -38,6 +45,25 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) 
 		f.Rejection = v.validate(ctx, probe)
 	}
 	return f
+}
+
+// TryExitReads implements venue.ExitReader.
+func (v *Venue) TryExitReads(ctx context.Context, probe venue.Order) error {
+	if _, err := v.Bid(ctx, probe.Qty); err != nil {
+		return fmt.Errorf("bid: %w", err)
+	}
+	if v.symbol.sellFloor > 0 && v.readAverage(ctx) == 0 {
+		return errors.New("the price band's average price could not be read")
+	}
+	if _, err := v.find(ctx, probe); err != nil && !hasCode(err, codeNoSuchOrder) {
+		return fmt.Errorf("order status: %w", err)
+	}
+	const anyOrder = 1 // the exchange lists only this account's trades
+	if _, err := v.trades(ctx, anyOrder); err != nil && !hasCode(err, codeNoSuchOrder) {
+		return fmt.Errorf("trades: %w", err)
+	}
+	_, err := v.list(ctx, v.clock.Wall().UnixMilli())
+	return err
 }
 
 // fee returns the account's taker fee. It omits the discount for paying in BNB, which ends when the

@@ -140,7 +140,18 @@ func (v *Venue) prepareOrder(ctx context.Context, o venue.Order) (*sdk.CreateOrd
 // request returns the order, fitted to the symbol's filters.
 func (v *Venue) request(o venue.Order) (*sdk.CreateOrderService, error) {
 	s, r := &v.symbol, v.api.NewCreateOrderService().Symbol(v.config.Pair)
+	mode := s.selfTrade.sell
+	if o.Side == core.Buy {
+		mode = s.selfTrade.buy
+	}
+	if mode != "" {
+		r.SelfTradePreventionMode(mode)
+	}
 	switch {
+	case o.Side == core.Buy && !s.permits(v.permissions):
+		return nil, errors.New("the account lacks a permission in the symbol's permissionSets, as for a coin that is not offered in its country")
+	case o.Side == core.Buy && s.selfTrade.noBuy:
+		return nil, errors.New("the symbol allows no self-trade prevention that keeps a buy from cancelling another order")
 	case o.Side == core.Burn:
 		return nil, errors.New("the exchange cannot burn: economics.burnShareBps must be 0")
 	case o.Side == core.Buy && o.Trigger == 0:
@@ -228,7 +239,12 @@ func (v *Venue) failed(ctx context.Context, o venue.Order, f *failure) venue.Ord
 	if dust, ok := v.dust(ctx, o); ok {
 		return dust
 	}
-	if s := &v.symbol; s.status != trading || s.tick != before.tick || s.lot != before.lot || s.stops != before.stops {
+	if o.Side == core.Sell && v.earn > 0 && strings.Contains(f.text, "insufficient balance") {
+		status.Reason += fmt.Sprintf(" Simple Earn holds %s as LD%s: redeem it", v.earn, v.base)
+	}
+	s := &v.symbol
+	changed := s.tick != before.tick || s.lot != before.lot || s.stops != before.stops || s.selfTrade != before.selfTrade
+	if s.status != trading || changed {
 		status.Transient = true
 	} else if o.Trigger > 0 && f.code == codeOrderRejected {
 		bid, err := v.bid(ctx, v.config.Pair) // the exchange compares with its last trade, which may be lower

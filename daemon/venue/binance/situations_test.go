@@ -2,9 +2,11 @@ package binance_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
@@ -123,13 +125,17 @@ func TestTinyPriceIsTradedExactlyOrNotAtAll(t *testing.T) {
 			return []guard.Quote{{Source: "feed", Price: bid, Ask: bid, Published: ms, Received: ms}}
 		}
 		v.Start()
-		v.Until("a buy or its denial", 30, func() bool { return v.Holding() || want != "" && v.State().Tick > 0 && v.LastTick().Blocked == want })
 		if want != "" {
+			v.Tick(10)
+			if r := v.Report(v1alpha1.PhaseRunning); r.Preflight != v1alpha1.PreflightFailed || !strings.Contains(r.PreflightFindings, string(want)) {
+				t.Errorf("%s: want the preflight to fail with %s, got %s: %s", price, want, r.Preflight, r.PreflightFindings)
+			}
 			if orders := m.books().Orders; len(orders) > 0 {
 				t.Errorf("%s: want no order, got %+v", price, orders)
 			}
 			continue
 		}
+		v.Until("a buy", 30, v.Holding)
 		bid = val("0.00000315")
 		v.Until("the exit", 1, v.Flat)
 		v.Books().Check(v.Agent)

@@ -3,6 +3,7 @@ package binance
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -39,6 +40,52 @@ type symbol struct {
 	sellFloor           fixed.Value // a sell's lowest limit, as a share of the average price
 	stops               bool        // whether it accepts STOP_LOSS_LIMIT orders
 	weightPerMinute     int64
+	// An account needs one permission of each of the permissionSets.
+	permissionSets [][]string
+	selfTrade      selfTradeModes
+}
+
+// selfTradeModes are the modes of self-trade prevention for our orders. An empty one leaves the
+// symbol's default.
+type selfTradeModes struct {
+	buy, sell sdk.SelfTradePreventionMode
+	// noBuy is set if every mode that the symbol allows would let a buy cancel another order.
+	noBuy bool
+}
+
+// parseSelfTradeModes chooses among the modes in an exchangeInfo response, which the library omits.
+// A buy must cancel no other order, and a sell must go through. NONE does both, by trading with the
+// other order, so it is the second choice.
+func parseSelfTradeModes(body []byte) selfTradeModes {
+	var info struct {
+		Symbols [1]struct {
+			Allowed []sdk.SelfTradePreventionMode `json:"allowedSelfTradePreventionModes"`
+		} `json:"symbols"`
+	}
+	_ = json.Unmarshal(body, &info) // without the list, the defaults apply
+	allowed := info.Symbols[0].Allowed
+	choose := func(best sdk.SelfTradePreventionMode) sdk.SelfTradePreventionMode {
+		for _, mode := range []sdk.SelfTradePreventionMode{best, sdk.SelfTradePreventionModeNone} {
+			if slices.Contains(allowed, mode) {
+				return mode
+			}
+		}
+		return ""
+	}
+	buy := choose(sdk.SelfTradePreventionModeExpireTaker)
+	return selfTradeModes{buy: buy, sell: choose(sdk.SelfTradePreventionModeExpireMaker), noBuy: buy == "" && len(allowed) > 0}
+}
+
+// permits reports whether an account with these permissions may trade the symbol. An account that
+// lists none is left to the exchange.
+func (s *symbol) permits(permissions []string) bool {
+	granted := func(p string) bool { return slices.Contains(permissions, p) }
+	for _, set := range s.permissionSets {
+		if len(permissions) > 0 && len(set) > 0 && !slices.ContainsFunc(set, granted) {
+			return false
+		}
+	}
+	return true
 }
 
 // amounts parses the exchange's decimals, and keeps the first error.
@@ -101,6 +148,7 @@ func (v *Venue) fetchSymbol(ctx context.Context) error {
 			s.weightPerMinute = l.Limit
 		}
 	}
+	s.permissionSets, s.selfTrade = info.Symbols[0].PermissionSets, parseSelfTradeModes(v.body)
 	s.readAt = v.now()
 	v.symbol = s
 	return nil

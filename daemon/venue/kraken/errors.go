@@ -134,7 +134,7 @@ func classify(list []string) *failure {
 		if errorCode.MatchString(each) && venue.Quotable(each) {
 			text = each
 		}
-		texts = append(texts, text)
+		texts = append(texts, text+cause(each))
 	}
 	f.undocumented = unknown == len(texts)
 	if texts == nil {
@@ -146,6 +146,17 @@ func classify(list []string) *failure {
 	}
 	f.text = strings.Join(texts, ", ")
 	return f
+}
+
+// cause returns what to add to an error whose own words would mislead, or "".
+func cause(text string) string {
+	switch {
+	case strings.HasPrefix(text, "EAccount:") && strings.Contains(text, " trading restricted for "):
+		return " (the coin is not offered in the account's country)"
+	case strings.HasPrefix(text, "EAPI:Invalid signature"):
+		return " (private-key is wrong, or the key has a two-factor password, which is not supported)"
+	}
+	return ""
 }
 
 // begins returns the first list entry that is a prefix of text, or "".

@@ -2,17 +2,21 @@ package kraken
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
 var (
 	_ venue.Inspector     = (*Venue)(nil)
+	_ venue.ExitReader    = (*Venue)(nil)
 	_ venue.StopValidator = (*Venue)(nil)
 )
 
@@ -29,13 +33,17 @@ var neededRights = []struct{ id, name string }{
 func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) {
 	// The response also holds the key itself, which is never decoded.
 	key := ask[struct {
-		Permissions []string `json:"permissions"`
+		Permissions []string        `json:"permissions"`
+		ValidUntil  json.RawMessage `json:"validUntil"` // Unix seconds, as text or as a number; 0 for never
 	}](ctx, v, "GetApiKeyInfo", nil)
 	granted := func(id string) venue.Fact[bool] {
 		return venue.Fact[bool]{Value: slices.Contains(key.Value.Permissions, id), Known: key.Known && key.Value.Permissions != nil, Err: key.Err}
 	}
 	for _, right := range neededRights {
 		f.Rights = append(f.Rights, venue.Right{Name: right.name, Granted: granted(right.id)})
+	}
+	if seconds, err := strconv.ParseInt(strings.Trim(string(key.Value.ValidUntil), `"`), 10, 64); err == nil && seconds > 0 {
+		f.KeyExpires = time.Unix(seconds, 0)
 	}
 	f.MayWithdraw, f.Market, f.Fee = granted("withdraw-funds"), v.marketStatus(ctx), v.takerFee(ctx)
 	if open, err := v.OpenOrders(ctx); err != nil {
@@ -47,6 +55,26 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) (f venue.Facts) 
 		f.Rejection = v.validate(ctx, probe)
 	}
 	return f
+}
+
+// unknownTxID has the form of the exchange's order IDs.
+const unknownTxID = "OAAAAA-AAAAA-AAAAAA"
+
+// TryExitReads implements venue.ExitReader. It costs three calls of the rate limit.
+func (v *Venue) TryExitReads(ctx context.Context, probe venue.Order) error {
+	if _, err := v.Bid(ctx, probe.Qty); err != nil { // it also fails during a rate limit's pause
+		return err
+	}
+	byID := url.Values{"cl_ord_id": {probe.ID}, "without_count": {"true"}}
+	if f := v.paused(v.client.private(ctx, "ClosedOrders", byID, new(closedOrders))); f != nil {
+		return fmt.Errorf("closed orders: %w", f)
+	}
+	f := v.paused(v.client.private(ctx, "QueryOrders", url.Values{"txid": {unknownTxID}}, new(map[string]order)))
+	// The exchange does not document its response to an unknown ID. Any that is about the ID will do.
+	if f == nil || f.gone || f.unlisted || strings.HasPrefix(f.text, "EGeneral:Invalid arguments") {
+		return nil
+	}
+	return fmt.Errorf("order status: %w", f)
 }
 
 // refused reports whether the exchange rejected a request for a reason that will last.

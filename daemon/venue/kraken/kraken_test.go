@@ -179,7 +179,7 @@ func TestAnOrderSaysEverythingThatBoundsIt(t *testing.T) {
 	o := m.order(core.Buy, "0.1", "2005.019")
 	m.do(o)
 	want := "AddOrder cl_ord_id=" + o.ID +
-		"&deadline=2023-11-14T22%3A13%3A41.000Z&oflags=fciq&ordertype=limit&pair=XETHZUSD&price=2005.01&timeinforce=IOC&type=buy&volume=0.1"
+		"&deadline=2023-11-14T22%3A13%3A41.000Z&oflags=fciq&ordertype=limit&pair=XETHZUSD&price=2005.01&stptype=cancel-newest&timeinforce=IOC&type=buy&volume=0.1"
 	if got := m.server.Log()[0]; got != want {
 		t.Errorf("expected %s\nfound    %s", want, got)
 	}

@@ -115,12 +115,13 @@ func dust(o venue.Order, why string) venue.OrderStatus {
 // form returns the order as AddOrder parameters, without a deadline. An error means that it must
 // not be submitted.
 func (v *Venue) form(o venue.Order) (url.Values, error) {
-	round := floorTo // for a buy's limit; a sell's is rounded up
+	// Against another order of the account, a buy gives way, and a sell goes through.
+	round, selfTrade := floorTo, "cancel-newest"
 	switch {
 	case o.Side == core.Burn:
 		return nil, fmt.Errorf("the exchange cannot burn: economics.burnShareBps must be 0")
 	case o.Side == core.Sell:
-		round = ceilTo
+		round, selfTrade = ceilTo, "cancel-oldest"
 	case o.Side != core.Buy:
 		return nil, fmt.Errorf("expected buy or sell, found %q", o.Side)
 	}
@@ -143,7 +144,7 @@ func (v *Venue) form(o venue.Order) (url.Values, error) {
 	}
 	form := url.Values{
 		"pair": {v.pair.name}, "type": {string(o.Side)}, "ordertype": {"limit"}, "timeinforce": {"IOC"}, "oflags": {"fciq"},
-		"volume": {qty.String()}, "price": {limit.String()}, "cl_ord_id": {o.ID},
+		"volume": {qty.String()}, "price": {limit.String()}, "cl_ord_id": {o.ID}, "stptype": {selfTrade},
 	}
 	if o.Trigger != 0 {
 		err = v.setStop(form, o, limit)

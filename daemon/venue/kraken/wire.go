@@ -167,7 +167,7 @@ func decode(body []byte, into any) *failure {
 		return f
 	}
 	switch into.(type) {
-	case *balances, *map[string]pair:
+	case *balances, *map[string]pair, *map[string]order:
 		if !hasResult && len(*envelope.Errors) == 0 {
 			return nil // an empty list
 		}

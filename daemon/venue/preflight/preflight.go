@@ -9,6 +9,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -80,6 +81,7 @@ func Live(ctx context.Context, a Agent, v venue.Venue) Result {
 		facts.Market = venue.Known(venue.MarketStatus{Status: account.MarketStatus})
 	}
 	r.key(&facts)
+	r.keyLifetime(&facts)
 	r.market(facts.Market)
 	r.fee(facts.Fee)
 	r.dust(facts.Fee.Value, qty, account.Lot.Step)
@@ -89,7 +91,24 @@ func Live(ctx context.Context, a Agent, v venue.Venue) Result {
 	if a.Params.StopOffsetBps > 0 && qty > 0 {
 		r.stop(ctx, v, &account, qty)
 	}
+	if reader, ok := v.(venue.ExitReader); ok {
+		r.exitReads(ctx, reader, probe)
+	}
 	return r.result
+}
+
+// exitReads comes last. A failing preflight is repeated, and must stay within Kraken's rate limit.
+func (r *run) exitReads(ctx context.Context, v venue.ExitReader, probe venue.Order) {
+	const name = "exit reads"
+	if r.result.Has(Fail) {
+		r.add(name, Unknown, "they are tried once no other check fails")
+		return
+	}
+	if err := v.TryExitReads(ctx, probe); err != nil {
+		r.add(name, Fail, "%v; an exit needs this read, so check the key's permissions, the venue's URL and any proxy", err)
+		return
+	}
+	r.add(name, Pass, "the venue served every read that an exit needs")
 }
 
 // known reports whether f has a value. If not, it adds the check, with advice for a venue that
@@ -123,11 +142,16 @@ func (r *run) prices() {
 		r.add("prices", Fail, "%s, and %d must; check spec.oracle and the network", text, limits.MinQuorum)
 		return
 	}
-	if r.price, r.ask = fresh.Median, fresh.Median+fresh.Spread; len(stale) > 0 {
+	r.price, r.ask = fresh.Median, fresh.Median+fresh.Spread
+	switch {
+	case r.Params.PriceTooSmall(r.price):
+		r.add("prices", Fail, "%s: rounding would move an order's limit too far at a price of %s; "+
+			"raise spec.economics.slippageBpsLimit, or trade another market", reason.PriceTooSmall, r.price)
+	case len(stale) > 0:
 		r.add("prices", Warn, "%s; fix or replace that in spec.oracle.sources", text)
-		return
+	default:
+		r.add("prices", Pass, "%s on %s", text, amount(r.price))
 	}
-	r.add("prices", Pass, "%s on %s", text, amount(r.price))
 }
 
 func (r *run) clock(c guard.Clock) {
@@ -263,6 +287,17 @@ func (r *run) key(f *venue.Facts) {
 		r.add("withdrawals", Warn, "the key may withdraw, which the agent never does; remove that permission at the exchange")
 	default:
 		r.add("withdrawals", Pass, "the key can't withdraw")
+	}
+}
+
+// keyLifetime warns of a key that may stop working while a position is held.
+func (r *run) keyLifetime(f *venue.Facts) {
+	if !f.KeyExpires.IsZero() {
+		r.add("key expiry", Warn, "the key expires on %s UTC, and can't sell from then on; replace it before that",
+			f.KeyExpires.UTC().Format(time.DateTime))
+	}
+	if f.NeedsAllowlist {
+		r.add("key type", Warn, "the exchange may disable an HMAC key without an IP allowlist; use an Ed25519 key")
 	}
 }
 

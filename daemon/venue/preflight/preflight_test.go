@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/guard"
@@ -15,14 +16,16 @@ import (
 
 var val = fixed.MustParse
 
-// scene is an agent and its venue. Any call other than Account and Inspect panics.
+// scene is an agent and its venue. Any call other than those below panics.
 type scene struct {
 	venue.Venue
 	preflight.Agent
 	account core.Account
 	facts   venue.Facts
+	readErr error
 }
 
+func (s *scene) TryExitReads(context.Context, venue.Order) error  { return s.readErr }
 func (s *scene) Account(context.Context) core.Account             { return s.account }
 func (s *scene) Inspect(context.Context, venue.Order) venue.Facts { return s.facts }
 
@@ -89,6 +92,11 @@ func TestEachFindingHasItsVerdictAndRemedy(t *testing.T) {
 		"fee unread":      {func(s *scene) { s.facts.Fee = venue.Failed[venue.Fee](errors.New("timeout")) }, "fee", fail, "timeout"},
 		"a foreign order": {func(s *scene) { s.facts.OpenOrders.Value = []venue.OpenOrder{{ID: "x"}} }, "open orders", warn, "cancel them"},
 		"rejected":        {func(s *scene) { s.facts.Rejection.Value = "no agreement" }, "test order", fail, "no agreement"},
+		"a tiny price":    {func(s *scene) { s.Quotes[0].Price = val("0.00000025") }, "prices", fail, "PriceTooSmall"},
+		"a read fails":    {func(s *scene) { s.readErr = errors.New("trades: status 403") }, "exit reads", fail, "trades: status 403"},
+		"reads work":      {func(*scene) {}, "exit reads", pass, "every read"},
+		"the key expires": {func(s *scene) { s.facts.KeyExpires = time.Unix(1_900_000_000, 0) }, "key expiry", warn, "2030-03-17"},
+		"no allowlist":    {func(s *scene) { s.facts.NeedsAllowlist = true }, "key type", warn, "Ed25519"},
 		"no gas": {func(s *scene) {
 			s.facts.Reserves = []venue.Reserve{{Name: "gas", Have: venue.Known(val("0.1")), Need: val("0.2"), Remedy: "send some"}}
 		}, "gas", fail, "send some"},

@@ -1,6 +1,7 @@
 package uniswapv2
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -212,15 +213,35 @@ func (v *Venue) allowed(o *venue.Order, m *orderTx) error {
 	if err := v.config.KeyFile.Sign(t); err != nil || o.Side == core.Sell {
 		return err
 	}
+	budget := v.budget()
+	if err := cmp.Or(budget.Check(), v.checkDecimals()); err != nil {
+		return err
+	}
 	cost, err := evm.FromUnits(m.maxIn, v.market.quoteDecimals, fixed.Ceil)
 	if err != nil {
 		return err
 	}
-	budget := v.config.KeyFile.WalletBudget(v.market.base.Hex(), v.market.quote.Hex(), v.config.BuysFile)
 	if o.Side == core.Burn {
 		return budget.Allow(cost)
 	}
 	return budget.Spend(v.config.Now(), credential.Buy{ID: o.ID, Cost: cost})
+}
+
+func (v *Venue) budget() credential.Budget {
+	return v.config.KeyFile.WalletBudget(v.market.base.Hex(), v.market.quote.Hex(), v.config.BuysFile)
+}
+
+// checkDecimals returns an error unless the node and the key's owner agree on the quote token's
+// decimals. A node that overstated them would lift the owner's limits.
+func (v *Venue) checkDecimals() error {
+	stated, err := v.budget().Decimals()
+	if err != nil {
+		return err
+	}
+	if found := v.market.quoteDecimals; stated != int64(found) {
+		return fmt.Errorf("expected a quote token of %d decimals, as in %s, but the node reports %d", stated, credential.TokenDecimals, found)
+	}
+	return nil
 }
 
 // transaction returns a swap through the router, for checking against the key owner's limits.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/big"
 
+	"github.com/ethereum/go-ethereum/common"
 	"github.com/ethereum/go-ethereum/common/hexutil"
 
 	"github.com/taudaemon/taudaemon/daemon/fixed"
@@ -12,7 +13,10 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-var _ venue.Inspector = (*Venue)(nil)
+var (
+	_ venue.Inspector  = (*Venue)(nil)
+	_ venue.ExitReader = (*Venue)(nil)
+)
 
 // Inspect implements venue.Inspector. Account has verified the chain ID and found the pool. A
 // pool's fee is in its bytecode, so it is unknown. Nothing is signed.
@@ -36,6 +40,9 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
 	default:
 		f.Market = venue.Known(venue.MarketStatus{Open: true, Status: fmt.Sprintf("pool %s on chain %d", v.pair.Hex(), v.config.ChainID)})
 	}
+	if err := v.checkDecimals(); err != nil {
+		f.Rejection = venue.Known(err.Error())
+	}
 	if mined.Err == nil && waiting.Err == nil && pending == nonce { // a pending transaction may or may not be an order
 		f.OpenOrders = venue.Known([]venue.OpenOrder(nil))
 	}
@@ -53,6 +60,42 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
 		{Name: "base allowance", Have: amountOf(base.Uint, m.baseDecimals), Need: probe.Qty, Remedy: "run taud approve --base AMOUNT"},
 	}
 	return f
+}
+
+// probeBlocks is the range of the preflight's log query. It exceeds the 10 blocks that some providers
+// allow, so that their way of refusing a range is tried too.
+const probeBlocks = 20
+
+// TryExitReads implements venue.ExitReader. Its batch is as large as that before a sell.
+func (v *Venue) TryExitReads(ctx context.Context, probe venue.Order) error {
+	var head *evm.Head
+	if err := v.client.Do(ctx, evm.HeadCall(evm.Latest, &head)); err != nil {
+		return err
+	}
+	if err := v.current(head); err != nil {
+		return err
+	}
+	final, ok := v.final(head)
+	if !ok {
+		return fmt.Errorf("expected a block with %d confirmations, found the chain at block %d", v.config.Confirmations, head.Number)
+	}
+	m, unknown := &v.market, common.Hash{1}
+	number := func() *hexutil.Uint64 { return new(hexutil.Uint64) }
+	if err := v.client.Do(ctx,
+		evm.ChainIDCall(number()), evm.HeadCall(evm.Tag(final), new(*evm.Head)),
+		v.nonceCall(evm.Tag(final), number()), v.nonceCall("pending", number()),
+		receiptCall(unknown, new(*receipt)), &evm.Call{Method: "eth_getTransactionByHash", Args: []any{unknown}, Result: new(*struct{})},
+		&evm.ContractCall(*v.pair, evm.Token0).Call, &v.allowanceCall(m.base).Call,
+		v.estimateCall(m.base, evm.BalanceOf.Pack(m.account), number()),
+	); err != nil {
+		return err
+	}
+	from := final - min(final, probeBlocks-1)
+	if err := v.transfers(ctx, m.base, from, final, func(common.Hash) {}, func(uint64) {}); err != nil {
+		return err
+	}
+	_, err := v.Bid(ctx, probe.Qty)
+	return err
 }
 
 // amountOf converts what read returns from a token's units. An amount beyond the fixed point, such

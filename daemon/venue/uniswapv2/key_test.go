@@ -99,7 +99,7 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 		"key": strings.Repeat("46", 32), credential.AllowedHosts: "127.0.0.1", credential.AllowedChain: "1",
 		credential.AllowedRouter: m.router.Hex(), credential.AllowedBurnAddress: m.burnTo.Hex(),
 		credential.AllowedMarkets: m.base.Hex() + "/" + m.quote.Hex(), credential.MaxOrder: "3000 " + m.quote.Hex(),
-		credential.MaxDailyBuys: "3500 " + m.quote.Hex(),
+		credential.MaxDailyBuys: "3500 " + m.quote.Hex(), credential.TokenDecimals: "6 " + m.quote.Hex(),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -119,6 +119,9 @@ func TestAnOrderIsSubmittedOnlyAsTheKeysOwnerAllows(t *testing.T) {
 		{"a buy of more than an order may take", core.Buy, "2", "2000", nil, "in max-order"},
 		{"a second buy, of more than the day has left", core.Buy, "0.9", "2000", nil, "in max-daily-buys"},
 		{"a buy with base and quote swapped", core.Buy, "1", "9", func(m *market) { m.base, m.quote = m.quote, m.base }, "in allowed-markets"},
+		{"a buy on a node that overstates decimals", core.Buy, "1", "9", func(m *market) { m.quoteDecimals = 12 }, "the node reports 12"},
+		{"a burn on that node", core.Burn, "10", "0", func(m *market) { m.quoteDecimals = 12 }, "the node reports 12"},
+		{"a sale on that node", core.Sell, "1", "9", func(m *market) { m.quoteDecimals = 12 }, ""},
 		{"a buy of the editor's token", core.Buy, "1", "9", func(m *market) { m.base = common.Address{6} }, "in allowed-markets"},
 		{"a sale in a market that is no longer allowed", core.Sell, "1", "9", func(m *market) { m.base = common.Address{6} }, ""},
 		{"a sale of more than that", core.Sell, "2", "2000", nil, ""},

@@ -273,7 +273,7 @@ func (v *Venue) transfers(ctx context.Context, token common.Address, from, final
 			"fromBlock": evm.Tag(from), "toBlock": evm.Tag(to), "address": token,
 			"topics": []common.Hash{transferTopic, common.BytesToHash(v.market.account[:])},
 		}}})
-		if err != nil && evm.KindOf(err) == evm.RPCError && span > 1 {
+		if evm.Refused(err) && span > 1 {
 			span /= 10
 			continue
 		}

@@ -104,6 +104,7 @@ func liveUniswap(s story, _ *internet) {
 		"--from-literal=allowed-hosts=mainnet.infura.io --from-literal=allowed-chain=1 " +
 		"--from-literal=allowed-markets=0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2/0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=max-order=5000,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
+		"--from-literal=token-decimals=6,0xA0b86991c6218b36c1d19D4a2e9Eb0cE3606eB48 " +
 		"--from-literal=allowed-router=0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D")
 	s.run("kubectl apply -f agent.yaml")
 	s.eventually("halted for the wrong key", func(td v1alpha1.TauDaemon) bool {

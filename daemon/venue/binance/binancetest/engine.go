@@ -22,7 +22,8 @@ type Order struct {
 	// Time is in Unix milliseconds.
 	Time int64
 
-	inBook bool // it has triggered, and did not fill completely
+	selfTradeMode string
+	inBook        bool // it has triggered, and did not fill completely
 }
 
 // Trade is one execution of an order.
@@ -67,6 +68,7 @@ func (s *State) parse(p url.Values) (*Order, any) {
 		}
 		*into, _ = fixed.Parse(p.Get(name)) // 0 if it is absent
 	}
+	o.selfTradeMode = cmp.Or(p.Get("selfTradePreventionMode"), s.SelfTradeModes[0])
 	lowest := min(o.Price, cmp.Or(o.Trigger, o.Price))
 	var filter string
 	switch {
@@ -74,6 +76,8 @@ func (s *State) parse(p url.Values) (*Order, any) {
 		return nil, apiError{-1116, "Invalid orderType."}
 	case !p.Has("price") || !p.Has("timeInForce") || (o.Type == "LIMIT") == p.Has("stopPrice"):
 		return nil, apiError{-1128, "Combination of optional parameters invalid."}
+	case !slices.Contains(s.SelfTradeModes, o.selfTradeMode):
+		return nil, apiError{-1013, "This symbol does not allow the specified self-trade prevention mode."}
 	case o.Price%s.Tick != 0 || o.Trigger%s.Tick != 0 || o.Price == 0:
 		filter = "PRICE_FILTER"
 	case o.Qty%s.Step != 0 || o.Qty < s.MinQty || o.Qty > s.MaxQty:
@@ -143,6 +147,14 @@ func (s *State) match(o *Order) {
 		price = o.Price
 	}
 	o.inBook = o.TimeInForce == "GTC"
+	meetsOwn := s.OwnOrder && left > s.AheadOfOwn
+	if meetsOwn && o.selfTradeMode != "EXPIRE_TAKER" {
+		s.OwnOrder = false // it expires, or trades in mode NONE
+	}
+	prevented := meetsOwn && (o.selfTradeMode == "EXPIRE_TAKER" || o.selfTradeMode == "EXPIRE_BOTH")
+	if prevented {
+		left = s.AheadOfOwn
+	}
 	for left > 0 {
 		qty := min(left, cmp.Or(s.Slice, left))
 		left -= qty
@@ -151,7 +163,7 @@ func (s *State) match(o *Order) {
 	switch {
 	case o.Executed == o.Qty:
 		o.Status = "FILLED"
-	case s.SelfTrade:
+	case prevented:
 		o.Status = "EXPIRED_IN_MATCH"
 	case o.TimeInForce != "GTC":
 		o.Status = "EXPIRED"
@@ -185,7 +197,8 @@ func (s *State) describe(o *Order, more object) object {
 	all := object{
 		"symbol": s.Base + s.Quote, "orderId": s.number(o), "orderListId": -1, "clientOrderId": o.ClientID, "price": text(o.Price),
 		"origQty": text(o.Qty), "executedQty": text(o.Executed), "cummulativeQuoteQty": text(o.Cost), "origQuoteOrderQty": text(0),
-		"status": o.Status, "timeInForce": cmp.Or(o.TimeInForce, "GTC"), "type": o.Type, "side": o.Side, "selfTradePreventionMode": "EXPIRE_MAKER",
+		"status": o.Status, "timeInForce": cmp.Or(o.TimeInForce, "GTC"), "type": o.Type, "side": o.Side,
+		"selfTradePreventionMode": cmp.Or(o.selfTradeMode, s.SelfTradeModes[0]),
 	}
 	if o.Status == "EXPIRED" {
 		all["expiryReason"] = "UNFILLED_IOC_QUANTITY_EXPIRED"

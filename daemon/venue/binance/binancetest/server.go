@@ -4,8 +4,10 @@
 package binancetest
 
 import (
+	"crypto/ed25519"
 	"crypto/hmac"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -24,6 +26,8 @@ import (
 // State is the exchange. A test reads and changes it through Server.With.
 type State struct {
 	Key, Secret string
+	// PublicKey, if set, makes Key an Ed25519 key, without Secret.
+	PublicKey   ed25519.PublicKey
 	Base, Quote string
 	Now         func() time.Time
 	// Skew is added to Now.
@@ -32,6 +36,13 @@ type State struct {
 	Testnet bool
 	// MayTrade and MayWithdraw are the key's permissions.
 	MayTrade, MayWithdraw bool
+	// AnyAddress is set for a key without an IP allowlist. Expires is the end of its permission to
+	// trade in Unix milliseconds, or 0.
+	AnyAddress bool
+	Expires    int64
+	// The account must have one of its Permissions in each of the symbol's PermissionSets.
+	Permissions    []string
+	PermissionSets [][]string
 
 	// Status is the symbol's. With "" the exchange does not know the symbol.
 	Status                                  string
@@ -45,8 +56,11 @@ type State struct {
 	NoStops bool
 	// The book has Depth at Bid and at Ask. An order is filled in trades of at most Slice, if set.
 	Bid, Ask, Depth, Slice fixed.Value
-	// SelfTrade makes an order meet one of the same account after Depth.
-	SelfTrade bool
+	// OwnOrder is set while another order of the account rests in the book. An order meets it after
+	// trading AheadOfOwn. SelfTradeModes are the modes that the symbol allows; the first is its default.
+	OwnOrder       bool
+	AheadOfOwn     fixed.Value
+	SelfTradeModes []string
 
 	// Balances include what stop orders lock.
 	Balances map[string]fixed.Value
@@ -104,6 +118,7 @@ func New(key, secret string, now func() time.Time) *Server {
 		Key: key, Secret: secret, Base: "ETH", Quote: "USDT", Now: now, MayTrade: true, Status: "TRADING",
 		Tick: val("0.01"), Step: val("0.0001"), MinQty: val("0.0001"), MaxQty: val("9000"), MinNotional: val("5"), SellFloor: val("0.2"),
 		Bid: val("1999.5"), Ask: val("2000.5"), Depth: val("5"), FeeBps: 10, WeightLimit: 6000,
+		Permissions: []string{"SPOT"}, PermissionSets: [][]string{{"SPOT"}}, SelfTradeModes: []string{"EXPIRE_MAKER", "EXPIRE_TAKER"},
 		Balances: map[string]fixed.Value{"USDT": val("1000")},
 	}}
 }
@@ -199,14 +214,12 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 		return http.StatusTooManyRequests, apiError{-1003, fmt.Sprintf("Too much request weight used; current limit is %d.", s.WeightLimit)}
 	}
 	p, _ := url.ParseQuery(payload)
-	signed, signature, _ := strings.Cut(payload, "&signature=")
-	mac := hmac.New(sha256.New, []byte(s.Secret))
-	_, _ = mac.Write([]byte(signed))
+	signed, _, _ := strings.Cut(payload, "&signature=")
 	age, window := s.ms()-integer(p, "timestamp", 0), integer(p, "recvWindow", 5000)
 	switch symbol := p.Get("symbol"); {
 	case e.signed && (r.Header.Get("X-Mbx-Apikey") != s.Key || r.Method != http.MethodGet && !s.MayTrade):
 		return http.StatusUnauthorized, apiError{-2015, "Invalid API-key, IP, or permissions for action."}
-	case e.signed && signature != hex.EncodeToString(mac.Sum(nil)):
+	case e.signed && !s.verify(signed, p.Get("signature")):
 		result = apiError{-1022, "Signature for this request is not valid."}
 	case window > 60_000:
 		result = apiError{-1131, "recvWindow must be less than 60000."}
@@ -221,6 +234,16 @@ func (s *State) serve(header http.Header, r *http.Request, payload string) (stat
 		return http.StatusBadRequest, result
 	}
 	return http.StatusOK, result
+}
+
+func (s *State) verify(payload, signature string) bool {
+	if s.PublicKey != nil {
+		decoded, err := base64.StdEncoding.DecodeString(signature)
+		return err == nil && ed25519.Verify(s.PublicKey, []byte(payload), decoded)
+	}
+	mac := hmac.New(sha256.New, []byte(s.Secret))
+	_, _ = mac.Write([]byte(payload))
+	return signature == hex.EncodeToString(mac.Sum(nil))
 }
 
 func integer(p url.Values, name string, absent int64) int64 {
@@ -248,8 +271,8 @@ func (s *State) exchangeInfo(url.Values) any {
 			"baseAssetPrecision": 8, "quotePrecision": 8, "quoteAssetPrecision": 8, "baseCommissionPrecision": 8, "quoteCommissionPrecision": 8,
 			"icebergAllowed": true, "ocoAllowed": true, "otoAllowed": true, "quoteOrderQtyMarketAllowed": true, "allowTrailingStop": true,
 			"cancelReplaceAllowed": true, "isSpotTradingAllowed": true, "isMarginTradingAllowed": false,
-			"permissions": []string{}, "permissionSets": [][]string{{"SPOT"}},
-			"defaultSelfTradePreventionMode": "EXPIRE_MAKER", "allowedSelfTradePreventionModes": []string{"EXPIRE_TAKER", "EXPIRE_MAKER"},
+			"permissions": []string{}, "permissionSets": s.PermissionSets,
+			"defaultSelfTradePreventionMode": s.SelfTradeModes[0], "allowedSelfTradePreventionModes": s.SelfTradeModes,
 			"filters": []object{
 				{"filterType": "PRICE_FILTER", "minPrice": text(s.Tick), "maxPrice": "1000000.00000000", "tickSize": text(s.Tick)},
 				{"filterType": "LOT_SIZE", "minQty": text(s.MinQty), "maxQty": text(s.MaxQty), "stepSize": text(s.Step)},
@@ -304,7 +327,7 @@ func (s *State) account(url.Values) any {
 	return object{
 		"makerCommission": s.FeeBps, "takerCommission": s.FeeBps, "buyerCommission": 0, "sellerCommission": 0, "commissionRates": rates(s.FeeBps),
 		"canTrade": true, "canWithdraw": true, "canDeposit": true, "brokered": false, "requireSelfTradePrevention": false, "preventSor": false,
-		"updateTime": s.ms(), "accountType": "SPOT", "balances": balances, "permissions": []string{"SPOT"}, "uid": 7,
+		"updateTime": s.ms(), "accountType": "SPOT", "balances": balances, "permissions": s.Permissions, "uid": 7,
 	}
 }
 
@@ -320,8 +343,8 @@ func (s *State) commission(p url.Values) any {
 
 func (s *State) restrictions(url.Values) any {
 	return object{
-		"ipRestrict": true, "createTime": 1_700_000_000_000, "enableReading": true, "enableSpotAndMarginTrading": s.MayTrade,
+		"ipRestrict": !s.AnyAddress, "createTime": 1_700_000_000_000, "enableReading": true, "enableSpotAndMarginTrading": s.MayTrade,
 		"enableWithdrawals": s.MayWithdraw, "enableInternalTransfer": false, "permitsUniversalTransfer": false, "enableMargin": false,
-		"enableFutures": false, "enableVanillaOptions": false, "enablePortfolioMarginTrading": false, "tradingAuthorityExpirationTime": 0,
+		"enableFutures": false, "enableVanillaOptions": false, "enablePortfolioMarginTrading": false, "tradingAuthorityExpirationTime": s.Expires,
 	}
 }

@@ -86,6 +86,10 @@ func (s *Server) addOrder(form url.Values) (any, []string) {
 		}
 	}
 	o := &Order{ClientID: id, Side: side, Type: kind, Flags: form.Get("oflags"), Volume: volume, Limit: limit, Trigger: trigger}
+	o.selfTrade = cmp.Or(form.Get("stptype"), "cancel-newest")
+	if !slices.Contains([]string{"cancel-newest", "cancel-oldest", "cancel-both"}, o.selfTrade) {
+		return invalid("stptype")
+	}
 	if need, asset := s.need(o); s.balances[asset]-s.held(asset) < need {
 		return nil, []string{"EOrder:Insufficient funds"}
 	}
@@ -153,6 +157,9 @@ func (s *Server) execute(o *Order) {
 		if qty <= 0 || !crosses(l.Price) {
 			continue
 		}
+		if s.preventSelfTrade(o, l.Price) {
+			return
+		}
 		l.Qty -= qty
 		paid := cost(qty, l.Price)
 		if o.inBook {
@@ -182,6 +189,26 @@ func (s *Server) execute(o *Order) {
 	default:
 		o.inBook = true
 	}
+}
+
+// preventSelfTrade applies o's stptype to the account's resting orders that o meets before it trades at
+// that price. It reports whether o was cancelled.
+func (s *Server) preventSelfTrade(o *Order, price fixed.Value) bool {
+	for _, own := range s.orders {
+		rests := own.Foreign && own.Status == "open" && own.Type == "limit" && own.Pair == o.Pair
+		ahead := o.Side == "sell" && own.Limit >= price || o.Side == "buy" && own.Limit <= price
+		if !rests || own.Side == o.Side || !ahead {
+			continue
+		}
+		if o.selfTrade != "cancel-newest" {
+			s.end(own, "canceled", "Self trade prevention")
+		}
+		if o.selfTrade != "cancel-oldest" {
+			s.end(o, "canceled", "Self trade prevention")
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Server) cancelOrder(form url.Values) (any, []string) {

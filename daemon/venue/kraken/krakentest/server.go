@@ -92,7 +92,8 @@ type Order struct {
 	// Foreign is set for an order of another client. See Place.
 	Foreign bool
 
-	inBook bool // it has triggered, and did not fill completely
+	selfTrade string // its stptype
+	inBook    bool   // it has triggered, and did not fill completely
 }
 
 // Fault is a failure to inject into calls.
@@ -161,8 +162,8 @@ func (s *Server) SetStatus(status string) {
 }
 
 // Place adds an order of another client to the account, and returns its TxID. It is listed and
-// locks coins like any other, but never executes. Pair, Type and Status default to an open limit
-// order in the server's pair.
+// locks coins like any other, but never executes. An order that meets it is subject to self-trade
+// prevention. Pair, Type and Status default to an open limit order in the server's pair.
 func (s *Server) Place(o Order) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -243,6 +243,7 @@ func (c *chain) keyFile(key *ecdsa.PrivateKey) credential.File {
 		credential.AllowedChain:  fmt.Sprint(simulatedChainID),
 		credential.AllowedRouter: c.router.Hex(), credential.AllowedBurnAddress: dead + " " + c.quote.Hex(),
 		credential.AllowedMarkets: c.base.Hex() + "/" + c.quote.Hex(), credential.MaxOrder: "1000000 " + c.quote.Hex(),
+		credential.TokenDecimals: fmt.Sprint(c.quoteDecimals, " ", c.quote.Hex()),
 	} {
 		c.must(os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}

@@ -24,6 +24,9 @@ func TestInspectReportsThePoolGasAndAllowances(t *testing.T) {
 			t.Errorf("expected only the base allowance to be too small, found %+v", r)
 		}
 	}
+	if err := v.v.TryExitReads(v.ctx, v.order(core.Buy, "1", "101")); err != nil || facts.Rejection.Value != "" {
+		t.Errorf("expected every read of an exit to work, and no rejection, found %v and %q", err, facts.Rejection.Value)
+	}
 	if facts := v.v.Inspect(v.ctx, v.order(core.Buy, "1000000000", "1")); facts.Market.Value.Open {
 		t.Errorf("expected a pool that can't fill the buy, found %+v", facts.Market)
 	}

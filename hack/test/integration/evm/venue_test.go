@@ -184,6 +184,7 @@ func TestTheWrappedCoinForATokenThatBurnsItself(t *testing.T) {
 	c.factory = c.deploy("Factory", word(addressOf(c.owner)))
 	c.router = c.deploy("Router", word(c.factory), word(c.weth))
 	c.base, c.quote = c.weth, c.deploy("Token", word(uint8(18)), word(times(1_000_000_000, ether)))
+	c.quoteDecimals = 18
 	c.mines(c.owner, &c.weth, times(500, ether), deposit.Pack())
 	c.pool(times(500, ether), times(1_000_000, ether)) // a price of 2000
 	c.sends(c.owner, c.quote, transfer.Pack(addressOf(c.trader), times(10_000, ether)))
