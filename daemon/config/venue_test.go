@@ -1,6 +1,9 @@
 package config_test
 
 import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"maps"
 	"os"
@@ -149,6 +152,14 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 		return m
 	}
 	burn := func(to string) string { return uniswap("burnAddress: '"+to+"'") + "economics: {burnShareBps: 1000}" }
+	const onBinance = live + "market: ETH/USDT\nvenue: {binance: {secretRef: {name: account}}}\n"
+	der, err := x509.MarshalPKCS8PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	privateKey := func(kind string) map[string]string {
+		return map[string]string{"private-key": string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))}
+	}
 	for name, test := range map[string]struct {
 		src    string
 		limits map[string]string
@@ -159,6 +170,8 @@ func TestACredentialThatItsOwnerDoesNotAllowThereIsRefusedBeforeTheStart(t *test
 			[]string{"api-key: expected kraken.evil.example in allowed-hosts", "private-key: expected kraken.evil.example"}},
 		"kraken elsewhere, as its owner wants": {kraken("url: 'https://kraken.example'"),
 			map[string]string{"allowed-hosts": "kraken.example"}, nil},
+		"binance with an Ed25519 key":        {onBinance, privateKey("PRIVATE KEY"), nil},
+		"binance with an RSA key":            {onBinance, privateKey("RSA PRIVATE KEY"), []string{"found an RSA key, which is not supported"}},
 		"kraken with limits":                 {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-order": "0 USD"}, nil},
 		"kraken with an amount in no market": {onKraken, map[string]string{"max-order": "100 USD"}, []string{"expected ETH/USD in allowed-markets"}},
 		"kraken with an amount of another asset": {onKraken, map[string]string{"allowed-markets": "ETH/USD", "max-daily-buys": "100 EUR"},

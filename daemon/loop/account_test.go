@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -129,6 +130,16 @@ func TestAShortfallBelowTheLastPlaceIsBooked(t *testing.T) {
 	l.account = lacks(unit)
 	if tick := l.step(); tick.Quarantine.Reason != core.BalanceLow {
 		t.Errorf("with a whole unit missing: expected %s, found %s", core.BalanceLow, explain.Tick(&tick))
+	}
+}
+
+func TestALowBalanceNamesTheCoinsThatAnotherOrderLocks(t *testing.T) {
+	l := holding(t)
+	l.account = func(a *core.Account) { a.Base, a.Held = 0, a.Base }
+	tick := l.step()
+	const want = "the account holds 0 besides 1 that another order locks, but the position is 1"
+	if found := explain.Tick(&tick); !strings.Contains(found, want) {
+		t.Errorf("expected %q, found %q", want, found)
 	}
 }
 

@@ -3023,10 +3023,10 @@ spec:
                     properties:
                       secretRef:
                         description: |-
-                          secretRef names a Secret with the keys api-key and private-key, which is the secret key of an
-                          HMAC API key. In a cluster it also needs allowed-hosts, with the host of url. Mode Live requires
-                          it; mode Paper does not mount it. Only one Live agent may use an account, and a second one
-                          becomes Stalled. So does a second one with the same API key.
+                          secretRef names a Secret with the keys api-key and private-key, which is an Ed25519 key in PEM
+                          or an HMAC secret. In a cluster it also needs allowed-hosts, with the host of url. Mode Live
+                          requires it; mode Paper does not mount it. Only one Live agent may use an account, and a second
+                          one becomes Stalled. So does a second one with the same API key.
                         properties:
                           name:
                             description: name of the Secret.
@@ -3274,9 +3274,9 @@ spec:
                           entries.
 
                           The Secret also restricts what the account may do. Trading requires its keys allowed-hosts,
-                          allowed-chain, allowed-router, allowed-markets and max-order, and burning requires
-                          allowed-burn-address. See docs/security.md. Mode Live requires secretRef; mode Paper does
-                          not mount it.
+                          allowed-chain, allowed-router, allowed-markets, max-order and token-decimals, and burning
+                          requires allowed-burn-address. See docs/security.md. Mode Live requires secretRef; mode Paper
+                          does not mount it.
                         properties:
                           name:
                             description: name of the Secret.

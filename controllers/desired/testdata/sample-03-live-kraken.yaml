@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 4b3d72eb7e18f41bebdcbe24b789ca61579c63ff7f03b9000e8c0925a896b359
+    taudaemon.io/template-digest: 66184eac8cac0ef13552d46644536c25a3feb476c2cf0578426f62bf7cb61867
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -180,5 +180,7 @@ spec:
             path: kraken/max-order
           - key: max-daily-buys
             path: kraken/max-daily-buys
+          - key: token-decimals
+            path: kraken/token-decimals
           name: kraken
           optional: true

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 2226e7a1f38be9d13b19cf1ca7268e5ad2c780ab26d991d34c7c9b55495c5677
+    taudaemon.io/template-digest: 3d31662b6d42774b3cc2a71d22ebd9409ca939d3bfc900b9a84ffaf26798bafb
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -180,6 +180,8 @@ spec:
             path: wallet/max-order
           - key: max-daily-buys
             path: wallet/max-daily-buys
+          - key: token-decimals
+            path: wallet/token-decimals
           - key: password
             path: wallet/password
           name: wallet

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: cf301b4bfb4de33d1d5bc401f6a68978775431330cab7da71f37759a8df90fe8
+    taudaemon.io/template-digest: 62e9d6e8ab4a1c8930a56af872f1b369a1d1838ac4e73d5ac3cd63c59fab2a0b
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -185,5 +185,7 @@ spec:
             path: tradingview/max-order
           - key: max-daily-buys
             path: tradingview/max-daily-buys
+          - key: token-decimals
+            path: tradingview/token-decimals
           name: tradingview
           optional: true

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: d8aea05913a5c519fbfa8a78133b298cb2d45734bbe998ccf6f225e6fe8a7f40
+    taudaemon.io/template-digest: 2f5073eac17e3f1c6e34d419ace403602389635c7e2f82b5ff8fb31ea03cdee1
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -195,6 +195,8 @@ spec:
             path: feed/max-order
           - key: max-daily-buys
             path: feed/max-daily-buys
+          - key: token-decimals
+            path: feed/token-decimals
           name: feed
           optional: true
       - secret:
@@ -219,5 +221,7 @@ spec:
             path: pyth/max-order
           - key: max-daily-buys
             path: pyth/max-daily-buys
+          - key: token-decimals
+            path: pyth/token-decimals
           name: pyth
           optional: true
