@@ -68,6 +68,11 @@ var kinds = []kind{
 	lasting(limitOnly, kind{args: "40s", live: true}),
 	{name: "lag", args: "0s 3s 8s", live: true, apply: func(w *world, d string) { w.exchange.lag(duration(d)) }},
 	{name: "usercancel", live: true, harmless: true, apply: func(w *world, _ string) { w.exchange.cancelStops() }},
+	{name: "userbid", live: true, harmless: true, apply: func(w *world, _ string) {
+		if w.holding() {
+			w.exchange.placeBid()
+		}
+	}},
 	{name: "silence", apply: func(w *world, _ string) { w.silence() }},
 
 	// The machine.

@@ -35,6 +35,8 @@ type exchange interface {
 	lag(time.Duration)
 	// cancelStops cancels the open orders, as the user would on the website.
 	cancelStops()
+	// placeBid places a buy of the user at the top of the book, in the way of the agent's exit.
+	placeBid()
 	books() books
 }
 
@@ -120,9 +122,16 @@ func (k kraken) cancelStops() {
 	}
 }
 
+func (k kraken) placeBid() {
+	k.Place(krakentest.Order{Side: "buy", Volume: fixed.One, Limit: fixed.Max})
+}
+
 func (k kraken) books() books {
 	b := books{coins: k.Balance("XETH") - k.foreign, cash: k.Balance("ZUSD") - deposit}
 	for _, o := range k.Orders() {
+		if o.Foreign {
+			continue
+		}
 		b.orders = append(b.orders, order{
 			submission: submission{o.ClientID, core.Side(o.Side), o.Trigger > 0},
 			open:       o.Status == "open", qty: o.Volume, cost: o.Cost, total: core.Fill{Qty: o.Executed, Fee: o.Fee},
@@ -158,6 +167,8 @@ func (x binance) cancelStops() {
 	})
 }
 
+func (x binance) placeBid() { x.With(func(s *binancetest.State) { s.OwnOrder = true }) }
+
 func (x binance) books() (b books) {
 	inQuote := func(bnb fixed.Value) fixed.Value { return must(bnb.Mul(bnbPrice, fixed.Floor)) }
 	x.With(func(s *binancetest.State) {
@@ -187,6 +198,7 @@ type paper struct {
 func (*paper) quote(_, _ fixed.Value, _ string) {}
 func (*paper) lag(time.Duration)                {}
 func (*paper) cancelStops()                     {}
+func (*paper) placeBid()                        {}
 func (p *paper) books() books                   { return p.kept }
 
 // book adds an outcome. The fallback exit is the only order that has one without being listed.
