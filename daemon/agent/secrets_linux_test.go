@@ -133,6 +133,7 @@ oracle:
 				Key: k.apiKey, Secret: k.apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 26,
 				Balances: map[string]fixed.Value{"XETH": 0, "ZUSD": value("100000")},
 			})
+			s.SetBook([]krakentest.Level{{Price: value("1999"), Qty: value("50")}}, nil)
 			s.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true,
 				Errors: []string{"EOrder:Insufficient funds of " + k.apiKey + guesses()}})
 			exchange.Store(new(http.Handler(s)))

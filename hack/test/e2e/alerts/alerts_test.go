@@ -208,14 +208,15 @@ func newOutside(t *testing.T) *outside {
 	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
 	t.Cleanup(o.denying.Close)
 	restricted := krakentest.New(options)
-	o.switched, o.forbidden = httptest.NewTLSServer(krakentest.New(options)), httptest.NewTLSServer(krakentest.New(options))
+	switched, forbidden := krakentest.New(options), krakentest.New(options)
+	o.switched, o.forbidden = httptest.NewTLSServer(switched), httptest.NewTLSServer(forbidden)
 	t.Cleanup(o.switched.Close)
 	t.Cleanup(o.forbidden.Close)
 	options.FeeBps = 500
 	costly := krakentest.New(options)
 	o.costly = httptest.NewTLSServer(costly)
 	t.Cleanup(o.costly.Close)
-	for _, s := range []*krakentest.Server{o.kraken, restricted, costly} {
+	for _, s := range []*krakentest.Server{o.kraken, restricted, switched, forbidden, costly} {
 		s.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}}, []krakentest.Level{{Price: price("2001"), Qty: price("50")}})
 	}
 	o.restricted = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
