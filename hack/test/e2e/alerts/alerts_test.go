@@ -203,8 +203,9 @@ func newOutside(t *testing.T) *outside {
 		Balances: map[string]fixed.Value{"ZUSD": price("100000")},
 	}
 	o, denying := &outside{kraken: krakentest.New(options)}, krakentest.New(options)
-	denying.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true, Status: 520})
-	denying.Fail(krakentest.Fault{Method: "ClosedOrders", Times: -1, Errors: []string{"EGeneral:Permission denied"}})
+	denying.Fail(krakentest.Fault{Method: "AddOrder", Times: -1, Unexecuted: true, Status: 520, Before: func() { // after the preflight
+		denying.Fail(krakentest.Fault{Method: "ClosedOrders", Times: -1, Errors: []string{"EGeneral:Permission denied"}})
+	}})
 	o.denying = httptest.NewTLSServer(denying) // with the same certificate as the other exchange
 	t.Cleanup(o.denying.Close)
 	restricted := krakentest.New(options)
@@ -216,7 +217,7 @@ func newOutside(t *testing.T) *outside {
 	costly := krakentest.New(options)
 	o.costly = httptest.NewTLSServer(costly)
 	t.Cleanup(o.costly.Close)
-	for _, s := range []*krakentest.Server{o.kraken, restricted, switched, forbidden, costly} {
+	for _, s := range []*krakentest.Server{o.kraken, denying, restricted, switched, forbidden, costly} {
 		s.SetBook([]krakentest.Level{{Price: price("1999"), Qty: price("50")}}, []krakentest.Level{{Price: price("2001"), Qty: price("50")}})
 	}
 	o.restricted = httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
