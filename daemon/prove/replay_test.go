@@ -338,7 +338,9 @@ func seesBetweenTicks(d Discipline, last *Step, before, after *core.State) bool 
 		return d == Stops
 	}
 	first := s.Obs.First
-	confirmed := breached(before) && !first.IsZero() && (first.Quotes[1].Err == "" || first.Bid > 0)
+	lasted := !first.IsZero() && s.Obs.Reading.MS-first.MS >= core.ConfirmMS && (first.Quotes[1].Err == "" || first.Bid > 0)
+	twoWitnesses := !first.IsZero() && first.Quotes[1].Err == "" && first.Bid > 0
+	confirmed := breached(before) && (lasted || twoWitnesses)
 	return d == Stops && (after.Tick != before.Tick || s.Began != confirmed || after.Open == nil && after.Exit == "" && !s.Obs.NoStop)
 }
 
