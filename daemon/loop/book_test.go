@@ -204,8 +204,8 @@ func TestTheVenuesTickerIsItsBidWhileThatIsFresh(t *testing.T) {
 func TestTheMissionsPricesExpireWithinATick(t *testing.T) {
 	g := startGuarded(t, "tick: {interval: 250ms, deadline: 250ms}", "oracle: {maxAge: 1500ms, maxAgeHeld: 1500ms}")
 	g.Price = agenttest.At("")
-	for _, wait := range []time.Duration{250, 250, 250, 250, 250, 247} {
-		g.Clock.Advance(wait * time.Millisecond)
+	for _, ms := range []int{250, 250, 250, 250, 250, 247} {
+		g.Clock.Advance(time.Duration(ms) * time.Millisecond)
 		g.Tick(1)
 	}
 	if !g.Holding() {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 // crossover signals long on the second of walk's candles, and flat on the fifth.
@@ -83,20 +84,16 @@ func TestAnExceptionShowsTheUsersTraceback(t *testing.T) {
 }
 
 func TestAServiceRefusesWebPagesAndSurvivesBadRequests(t *testing.T) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, port, _ := net.SplitHostPort(free.Addr().String())
-	_ = free.Close()
+	address := port.Free(t)
+	_, number, _ := net.SplitHostPort(address)
 	command := program(t, crossover, long).Command
 	service := exec.CommandContext(t.Context(), command[0], "-B", command[1])
-	service.Env = append(os.Environ(), "HOST=127.0.0.1", "PORT="+port, "PYTHONPATH=../../config/samples/strategies")
+	service.Env = append(os.Environ(), "HOST=127.0.0.1", "PORT="+number, "PYTHONPATH=../../config/samples/strategies")
 	if err := service.Start(); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = service.Wait() })
-	url, bars := "http://127.0.0.1:"+port, walk(2)
+	url, bars := "http://"+address, walk(2)
 	s := strategy.NewHTTP(url, "", long)
 	defer s.Close()
 	for begun := time.Now(); s.Ask(t.Context(), &strategy.Request{Bar: bars[0]}).Want != core.Keep; time.Sleep(10 * time.Millisecond) {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 func TestMain(m *testing.M) {
@@ -33,7 +33,7 @@ func TestManagerAnswersItsProbesLeadsAndStopsInOrder(t *testing.T) {
 	config := envtest.Config(t)
 	o := options{
 		leaderNamespace: envtest.Namespace(t), image: "registry.test/taud:1",
-		metricsAddress: freeAddress(t), probeAddress: freeAddress(t),
+		metricsAddress: port.Free(t), probeAddress: port.Free(t),
 	}
 	mgr, err := newManager(t.Context(), config, o)
 	if err != nil {
@@ -89,16 +89,6 @@ func TestAgentsGetTheOperatorsProxyAndCertificatesAndTheClustersUser(t *testing.
 	if s, err = agentSettings(cluster, options{image: "taud:1"}); err != nil || !s.PlatformUser {
 		t.Errorf("expected OpenShift to choose the agents' user, found %+v, error %v", s, err)
 	}
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 func TestBadFlagsAreRefusedBeforeAnythingStarts(t *testing.T) {

@@ -3,13 +3,13 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"net"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -19,18 +19,7 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
 	const token = "a-token-of-enough-characters"
-	var addresses [2]string
-	var listeners [2]net.Listener
-	for i := range listeners {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		listeners[i], addresses[i] = l, l.Addr().String()
-	}
-	for _, l := range listeners {
-		_ = l.Close()
-	}
+	addresses := [2]string{port.Free(t), port.Free(t)}
 	// Slow ticks may cause an anomaly, which would deny the long. The test accepts either decision.
 	dir, empty := folder(t, "strategy: {signal: null, inbox: {secretRef: {name: inbox}}}"), t.TempDir()
 	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/hack/test/harness/invariants"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
 
@@ -196,12 +197,7 @@ func serviceTradesAndEnds(t *testing.T, python string, args ...string) {
 	tier.Long(t)
 	t.Parallel()
 	tier.Program(t, python)
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := free.Addr().String()
-	_ = free.Close()
+	address := port.Free(t)
 	start := func(attributes *syscall.SysProcAttr) (*exec.Cmd, error) {
 		c := exec.CommandContext(t.Context(), python, args...)
 		c.Env = append(os.Environ(), "PORT="+address[strings.LastIndex(address, ":")+1:])

@@ -1,25 +1,19 @@
 package main
 
 import (
-	"net"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 // TestAnAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
 // buy.
 func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	free := l.Addr().String()
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
+	free := port.Free(t)
 	dir := folder(t, `economics: {capital: "5"}`)
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
@@ -47,14 +41,7 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 
 func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 	t.Parallel()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	free := l.Addr().String()
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
+	free := port.Free(t)
 	dir := folder(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	config := filepath.Join(dir, "agent.yaml")
 	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)

@@ -8,6 +8,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 func TestAListenerBindsABusyAddressOnceItIsFree(t *testing.T) {
@@ -19,7 +20,7 @@ func TestAListenerBindsABusyAddressOnceItIsFree(t *testing.T) {
 		t.Cleanup(func() { _ = l.Close() })
 		return l
 	}
-	first := listen("127.0.0.1:0")
+	first := listen(port.Free(t))
 	address := first.Addr().String()
 	second, closed := listen(address), listen(address)
 	if first.Err() != nil || second.Err() == nil {

@@ -1,0 +1,26 @@
+// Package port finds a TCP port for a program that opens its listener itself.
+package port
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"testing"
+)
+
+// Free returns a loopback address on which nothing listens. Its port lies below the ephemeral
+// range, so the kernel does not give it to another test's socket before the program has bound it.
+func Free(t testing.TB) string {
+	t.Helper()
+	var err error
+	for range 100 {
+		address := fmt.Sprint("127.0.0.1:", 20_000+rand.IntN(10_000))
+		var listener net.Listener
+		if listener, err = net.Listen("tcp", address); err == nil {
+			_ = listener.Close()
+			return address
+		}
+	}
+	t.Fatalf("found no free port: %v", err)
+	return ""
+}
