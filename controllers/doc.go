@@ -12,16 +12,15 @@
 //
 //   - The operator never writes to an object that it did not create. An orphaned child is adopted
 //     if it carries our label and our field manager.
-//   - The pod template changes only after package config accepted the configuration and
-//     updatePolicy allows the change. A rollout deletes the old pod once, with its grace period,
-//     and never runs two.
-//   - A pod is replaced only after its successor has passed a dry run. If a Live agent's new pod
-//     does not tick in time, the last template that ticked comes back to guard the position.
+//   - The pod template changes only after package config accepted the configuration. A rollout
+//     deletes the old pod once, with its grace period, and never runs two.
+//   - A pod is replaced only after its successor has passed a dry run. Nothing is rolled back.
+//   - No drain, outage or upgrade sells a position. Only a sole guard makes a drain wait: see
+//     plan.Observed.SoleGuard.
 //   - Upgrading the operator restarts no agent, unless it renders a different pod template for the
 //     same spec. Like a new image, that counts as a new version of the daemon, and rolls out to a
-//     few agents at a time. With updatePolicy Automatic, an agent that holds a position is left
-//     alone for up to a day. Then it restarts and keeps the position. Before a pod is replaced, the
-//     daemon is set to reduce-only.
+//     few agents at a time. A sole guard is left alone for up to a day. Then it restarts and keeps
+//     the position. Before a pod is replaced, the daemon is set to reduce-only.
 //   - A user's specs trade Live only after a Job has proven them: see plan.Observed.RequireProof.
 //   - A running pod is not replaced by one that violates the namespace's RiskPolicy: see
 //     plan.Observed.RequirePolicy. Each daemon enforces the policy itself.
@@ -48,7 +47,7 @@
 // # User-supplied specs
 //
 // The operator copies the specs of spec.engine.specs into the agent's own ConfigMap. An edit
-// therefore produces a new template, subject to updatePolicy, and a pod never sees its specs
+// therefore produces a new template, and a pod never sees its specs
 // change. The operator does not watch the user's ConfigMap. It polls it when the resource changes
 // and every minute, or every ten seconds while the ConfigMap is missing or invalid.
 //

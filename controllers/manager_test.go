@@ -86,7 +86,7 @@ func startManager(t *testing.T, f *fleet, options ...func(*rest.Config)) *writes
 	}
 	r := &Reconciler{
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: mgr.GetEventRecorder(FieldOwner),
-		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(), ReadsNodes: true,
+		Clock: clock.RealClock{}, Settings: desired.Settings{Image: testImage}, Specs: specs.Bundled(),
 	}
 	if err := r.SetupWithManager(mgr); err != nil {
 		t.Fatal(err)
@@ -158,7 +158,7 @@ func (f *fleet) boot() {
 		td.Name = f.name(i)
 		// On a loaded machine a round of reports takes long. With the default, a report would
 		// become stale meanwhile, and the operator would write that.
-		td.Spec.Lease.Duration = "10m"
+		td.Spec.Tick.Deadline = "150s"
 		f.must(f.c.Create(f.ctx, td))
 	}
 	for i := range f.n {
@@ -341,43 +341,35 @@ func TestManagerSeesAForeignChildThatItsCacheDoesNotHold(t *testing.T) {
 // its cache shows it.
 func TestAConfigMapThatTheCacheDoesNotHoldHoldsNobodyUp(t *testing.T) {
 	t.Parallel()
-	for policy, what := range map[v1alpha1.UpdatePolicy]string{
-		v1alpha1.UpdateAutomatic: "replaced, since the agent needs its name",
-		v1alpha1.UpdateManual:    "deleted, since the agent needs it no more",
-	} {
-		t.Run(what, func(t *testing.T) {
-			t.Parallel()
-			f := newFleet(t, 2)
-			startManager(t, f)
-			f.boot()
-			change := func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy, s.UpdatePolicy = ptr.To(int32(0)), policy }
-			td := &v1alpha1.TauDaemon{}
-			f.must(f.c.Get(f.ctx, client.ObjectKey{Namespace: f.ns, Name: f.name(0)}, td))
-			change(&td.Spec)
-			next, err := desired.Render(td, desired.Settings{Image: testImage}, specs.Bundled())
-			f.must(err)
-			forged := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: next.Template.ConfigMap,
-				OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
-			f.must(f.c.Create(f.ctx, forged))
-			f.edit(change)
-			f.eventually("the forged ConfigMap to be gone", func(ctx context.Context) (bool, error) {
-				found := &corev1.ConfigMap{}
-				err := f.c.Get(ctx, client.ObjectKeyFromObject(forged), found)
-				return found.UID != forged.UID, client.IgnoreNotFound(err)
-			})
+	f := newFleet(t, 2)
+	startManager(t, f)
+	f.boot()
+	change := func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(0)) }
+	td := &v1alpha1.TauDaemon{}
+	f.must(f.c.Get(f.ctx, client.ObjectKey{Namespace: f.ns, Name: f.name(0)}, td))
+	change(&td.Spec)
+	next, err := desired.Render(td, desired.Settings{Image: testImage}, specs.Bundled())
+	f.must(err)
+	forged := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: next.Template.ConfigMap,
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
+	f.must(f.c.Create(f.ctx, forged))
+	f.edit(change)
+	f.eventually("the forged ConfigMap to be gone", func(ctx context.Context) (bool, error) {
+		found := &corev1.ConfigMap{}
+		err := f.c.Get(ctx, client.ObjectKeyFromObject(forged), found)
+		return found.UID != forged.UID, client.IgnoreNotFound(err)
+	})
 
-			set := &appsv1.StatefulSet{}
-			key := client.ObjectKey{Namespace: f.ns, Name: desired.ChildName(f.name(1))}
-			f.must(f.c.Get(f.ctx, key, set))
-			before := set.Generation
-			neighbour := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: f.name(1)}}
-			f.must(f.c.Patch(f.ctx, neighbour, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"economics":{"feeBpsBuy":0}}}`))))
-			f.eventually("the edit of another agent", func(ctx context.Context) (bool, error) {
-				err := f.c.Get(ctx, key, set)
-				return set.Generation > before, err
-			})
-		})
-	}
+	set := &appsv1.StatefulSet{}
+	key := client.ObjectKey{Namespace: f.ns, Name: desired.ChildName(f.name(1))}
+	f.must(f.c.Get(f.ctx, key, set))
+	before := set.Generation
+	neighbour := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: f.name(1)}}
+	f.must(f.c.Patch(f.ctx, neighbour, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"economics":{"feeBpsBuy":0}}}`))))
+	f.eventually("the edit of another agent", func(ctx context.Context) (bool, error) {
+		err := f.c.Get(ctx, key, set)
+		return set.Generation > before, err
+	})
 }
 
 // TestRightsOfTheManifestSuffice takes a resource from creation to deletion with the rights that

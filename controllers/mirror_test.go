@@ -141,15 +141,14 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	}
 }
 
-func TestAReportIsStaleByTheLeaseThatRunsAndNotByAHeldEdit(t *testing.T) {
+func TestALongLeaseDoesNotKeepAReportCurrent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy, s.Lease.Duration = v1alpha1.UpdateManual, "10m" })
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" })
-	w.later(3 * time.Minute)
+	w.running(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "10m" })
+	w.later(34 * time.Second)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
-	w.later(8 * time.Minute)
+	w.later(2 * time.Second)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
 }

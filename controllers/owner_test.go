@@ -343,37 +343,32 @@ func (w *world) refuseConfigMaps() *corev1.ResourceQuota {
 
 func TestAnEditThatTheAPIServerRefusesIsNotUpToDateAndStopsNoBuying(t *testing.T) {
 	t.Parallel()
-	for _, policy := range []v1alpha1.UpdatePolicy{v1alpha1.UpdateAutomatic, v1alpha1.UpdateOnQuiet} {
-		t.Run(string(policy), func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			said := w.goodReport(w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = policy }))
-			// step does a pass, and lets the daemon obey.
-			step := func() {
-				_, _ = w.tryPass() // the refusal is an error
-				orders, _ := w.commands()
-				said.ReduceOnly = orders.ReduceOnly
-				w.report(said)
-			}
-			quota := w.refuseConfigMaps()
-			w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
-			step()
-			step()
-			for range 3 {
-				step()
-				w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRejected)
-				if said.ReduceOnly {
-					t.Fatal("while the refusal lasts: expected no order to rest, found one")
-				}
-			}
-			w.must(w.c.Delete(w.ctx, quota))
-			for begin := time.Now(); w.pod().DeletionTimestamp == nil && time.Since(begin) < patience; {
-				step()
-			}
-			if w.pod().DeletionTimestamp == nil || !said.ReduceOnly {
-				t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
-			}
-		})
+	w := newWorld(t)
+	said := w.goodReport(w.running(nil))
+	// step does a pass, and lets the daemon obey.
+	step := func() {
+		_, _ = w.tryPass() // the refusal is an error
+		orders, _ := w.commands()
+		said.ReduceOnly = orders.ReduceOnly
+		w.report(said)
+	}
+	quota := w.refuseConfigMaps()
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
+	step()
+	step()
+	for range 3 {
+		step()
+		w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonApplyRejected)
+		if said.ReduceOnly {
+			t.Fatal("while the refusal lasts: expected no order to rest, found one")
+		}
+	}
+	w.must(w.c.Delete(w.ctx, quota))
+	for begin := time.Now(); w.pod().DeletionTimestamp == nil && time.Since(begin) < patience; {
+		step()
+	}
+	if w.pod().DeletionTimestamp == nil || !said.ReduceOnly {
+		t.Errorf("without the quota: expected the pod to rest and go, found %+v", w.condition(v1alpha1.ConditionUpToDate))
 	}
 }
 

@@ -179,25 +179,16 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchCloseOnly })
 }
 
-func TestAPolicyCoversEveryClassAndHasOneWriter(t *testing.T) {
+func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	td, policy := w.manifest(), policyFor(w.ns)
-	td.Labels, policy.Labels = map[string]string{LabelClass: "nobody"}, map[string]string{LabelClass: "blue"}
 	liveOnKraken(&td.Spec)
 	w.must(errors.Join(w.c.Create(w.ctx, td), w.c.Create(w.ctx, policy)))
-	// The cache holds no agent of another class.
-	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
-		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error { return nil },
-	})
-	for _, c := range []struct {
-		class  string
-		writes int
-	}{{"", 0}, {"blue", 1}, {"blue", 0}} {
-		w.r.Class = c.class
+	for _, want := range []int{1, 0} {
 		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(td)})
-		if wrote := w.writes.take(); err != nil || len(wrote) != c.writes {
-			t.Errorf("class %q: expected %d writes, found %v, %v", c.class, c.writes, wrote, err)
+		if wrote := w.writes.take(); err != nil || len(wrote) != want {
+			t.Errorf("expected %d writes, found %v, %v", want, wrote, err)
 		}
 	}
 	w.must(w.c.Get(w.ctx, policyKey(td), policy))

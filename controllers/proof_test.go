@@ -242,3 +242,21 @@ func TestAPositionWithoutAStatefulSetGetsAPodThatCannotBuy(t *testing.T) {
 	}
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonSpecsNotProven)
 }
+
+func TestTheProverRunsOnTheAgentsNodesIfThatIsAllowed(t *testing.T) {
+	t.Parallel()
+	w := withEditedKernel(t)
+	w.running(liveOnKraken)
+	w.edit(func(s *v1alpha1.TauDaemonSpec) {
+		withMySpecs(s)
+		s.Pod.NodeSelector, s.Pod.Tolerations = map[string]string{"pool": "trading"}, []corev1.Toleration{{Key: "trading"}}
+	})
+	if w.settle(); w.resource().Status.Proof.JobUID != "" {
+		t.Error("expected no Job with a toleration that is not allowed")
+	}
+	w.r.Allowed.Tolerations = []string{"trading"}
+	w.settle()
+	if pod := w.proofJob().Spec.Template.Spec; pod.NodeSelector["pool"] != "trading" || len(pod.Tolerations) != 1 {
+		t.Errorf("expected the agent's node selector and toleration, found %v and %v", pod.NodeSelector, pod.Tolerations)
+	}
+}

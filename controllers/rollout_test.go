@@ -85,8 +85,6 @@ func TestWhatNeverRollsDoesNot(t *testing.T) {
 			[]string{"apply Lease", "apply StatefulSet", "patch status TauDaemon"}},
 		"onStop": {func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
 			[]string{"patch TauDaemon", "apply Lease", "apply Role", "apply StatefulSet", "patch status TauDaemon"}},
-		"updatePolicy": {func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual },
-			[]string{"apply StatefulSet", "patch status TauDaemon"}},
 		"onDelete": {func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.OnDelete = v1alpha1.VolumeDelete },
 			[]string{"apply StatefulSet", "apply PersistentVolumeClaim", "patch status TauDaemon"}},
 	} {
@@ -103,25 +101,5 @@ func TestWhatNeverRollsDoesNot(t *testing.T) {
 				t.Error("expected the same pod, found it rolled")
 			}
 		})
-	}
-}
-
-func TestManualUpdateIsTakenByThePodThatComesAfterADelete(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual })
-	before := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Economics.FeeBpsBuy = ptr.To(int32(1)) })
-	w.settle()
-	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, v1alpha1.ReasonUpdateHeld)
-	w.expectNo(v1alpha1.ConditionReconciling)
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
-	if got := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]; got != before {
-		t.Error("expected the approved template, found the new one")
-	}
-	w.must(w.c.Delete(w.ctx, w.pod()))
-	w.settle()
-	if got := w.set().Spec.Template.Annotations[desired.AnnotationTemplateDigest]; got == before {
-		t.Error("while the pod terminates: expected the new template, found the approved one")
 	}
 }

@@ -322,7 +322,7 @@ func TestEventNamesTheExchangeStopThatADeletionLeaves(t *testing.T) {
 	w.must(w.c.Delete(w.ctx, w.resource()))
 	w.pass()
 	w.pass()
-	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "ExchangeStopLeft") || !strings.Contains(got[0], "3f9c") {
+	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "Warning PositionLeft") || !strings.Contains(got[0], "3f9c") {
 		t.Errorf("expected one Event that names the order, found %q", got)
 	}
 }

@@ -56,11 +56,11 @@ func TestTheStrategysPodFollowsTheDaemons(t *testing.T) {
 		return pod.DeletionTimestamp != nil
 	}
 
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { withModel("model:2")(s); s.UpdatePolicy = v1alpha1.UpdateManual })
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { withModel("model:2")(s); s.Pod.Image = "not-allowed" })
 	if w.expectStrategy("the update is held", "model:1", 1); terminating() {
 		t.Error("the update is held: expected the strategy's pod to stay, found it terminating")
 	}
-	w.must(w.c.Delete(w.ctx, w.pod()))
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Image = "" })
 	if w.expectStrategy("the daemon is replaced", "model:2", 1); !terminating() {
 		t.Error("the daemon is replaced: expected the strategy's pod to terminate, found it running")
 	}

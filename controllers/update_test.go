@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -30,7 +31,7 @@ func (w *world) upgradeOperator(image string) {
 func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	pod := w.running(nil)
+	pod := w.running(liveOnKraken)
 	holding := w.goodReport(pod)
 	holding.Position.Quantity = "10"
 	w.report(holding)
@@ -41,7 +42,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionUpToDate, metav1.ConditionFalse, plan.ReasonHoldsPosition)
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
-	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "HoldsPosition") || !strings.Contains(got[0], "position of 10") {
+	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "HoldsPosition") || !strings.Contains(got[0], "holds 10") {
 		t.Errorf("expected one Event that says why it waits, found %v", got)
 	}
 	if image := w.set().Spec.Template.Spec.Containers[0].Image; image != testImage {
@@ -139,13 +140,11 @@ func TestAVersionThatNeverReportsCanBeTakenBack(t *testing.T) {
 	}
 }
 
-// TestWhoPushesReachesAnAgentUntilItsPodIsReplaced: the update may wait for the very flat that is
-// pushed.
+// TestWhoPushesReachesAnAgentUntilItsPodIsReplaced: the old daemon trades until then.
 func TestWhoPushesReachesAnAgentUntilItsPodIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	pod := w.running(func(s *v1alpha1.TauDaemonSpec) {
-		s.UpdatePolicy = v1alpha1.UpdateOnQuiet
 		s.Strategy = &v1alpha1.StrategySpec{Inbox: &v1alpha1.InboxStrategy{SecretRef: v1alpha1.SecretReference{Name: "push"}}}
 	})
 	holding := w.goodReport(pod)
@@ -164,9 +163,7 @@ func TestWhoPushesReachesAnAgentUntilItsPodIsReplaced(t *testing.T) {
 	}
 	expectInbox("before the edit", true)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Strategy = nil })
-	expectInbox("the update waits for the position", true)
-	w.must(w.c.Delete(w.ctx, w.pod()))
-	w.settle()
+	expectInbox("the old pod still runs", true)
 	w.endPod()
 	w.startPod()
 	expectInbox("after the update", false)
@@ -478,7 +475,7 @@ func TestAnUpgradeRestartsOnlyAgentsAtRestAFewAtATime(t *testing.T) {
 		all = append(all, first.neighbour())
 	}
 	for i, w := range all {
-		pod := w.running(nil)
+		pod := w.running(plantest.OnKraken(fmt.Sprint("account-", i)))
 		if i < holding {
 			r := w.goodReport(pod)
 			r.Position.Quantity = "10"
@@ -574,7 +571,7 @@ func (w *world) expectReplaced(when string, expected bool) {
 func TestAnEditThatChangesNoPodTakesNoNewVersionAlong(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.holding(nil)
+	w.holding(liveOnKraken)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
 		s.LogLevel, s.OnStop, s.Ledger.Retention = "debug", v1alpha1.StopFlatten, "2h"
 	})
@@ -599,7 +596,7 @@ func TestAnEditThatWasStalledIsStillAnEditForTheNextOperator(t *testing.T) {
 func TestAnEditThatHasArrivedTakesNoLaterVersionAlong(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.holding(nil)
+	w.holding(liveOnKraken)
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Risk.StopLossBps = ptr.To(int32(300)) })
 	w.expectReplaced("a stop loss", true)
 	w.endPod()
@@ -616,7 +613,7 @@ func TestAnEditThatHasArrivedTakesNoLaterVersionAlong(t *testing.T) {
 func TestAStatefulSetOfAnEarlierOperatorGetsItsRecordWithoutARestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.holding(nil)
+	w.holding(liveOnKraken)
 	set := w.set()
 	delete(set.Annotations, desired.AnnotationInputs)
 	w.must(w.c.Update(w.ctx, set))

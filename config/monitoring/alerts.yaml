@@ -161,14 +161,12 @@ spec:
         description: 'Buys are blocked. A position is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
-      expr: >-
-        sum without (code) (increase(taud_anomalies_total{code="LeaseThin"}[10m])) > 0
-        or taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
+      expr: taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} is close to losing its Lease, or has lost it'
-        description: 'Without the Lease it cannot trade. With `lease.onRisk: Exit` it sells first.'
+        summary: 'The agent {{ $labels.pod }} has lost its Lease, or is waiting for it'
+        description: 'Without the Lease it submits no order. Only an exchange stop guards a position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLeaseThin.md
     - alert: TauDaemonDiskLow
       expr: 'taud_disk_low == 1'

@@ -6,10 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Allowed holds the operator's allow lists. The operator creates pods on behalf of editors who may
@@ -31,49 +28,39 @@ type Allowed struct {
 
 // Check returns an error with one line for each field of the spec that the lists don't allow.
 func (a *Allowed) Check(td *v1alpha1.TauDaemon, defaultImage string) error {
-	return a.strip(td.DeepCopy(), defaultImage)
-}
-
-// strip removes from td what the lists don't allow, and returns the error of Check.
-func (a *Allowed) strip(td *v1alpha1.TauDaemon, defaultImage string) error {
 	var errs []error
-	denied := func(field, entry, flag string, list []string) bool {
-		if entry == "" || slices.Contains(list, entry) {
-			return false
+	check := func(field, entry, flag string, list []string) {
+		if entry != "" && !slices.Contains(list, entry) {
+			errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
+				field, entry, flag, entry))
 		}
-		errs = append(errs, fmt.Errorf("spec.%s %s is not allowed by the operator: remove the field, or start the operator with --%s=%s",
-			field, entry, flag, entry))
-		return true
 	}
-	stripKeys := func(field string, pairs map[string]string, flag string, list []string) {
+	checkKeys := func(field string, pairs map[string]string, flag string, list []string) {
 		for _, key := range slices.Sorted(maps.Keys(pairs)) {
-			if !slices.Contains(list, key+"="+pairs[key]) && denied(field, key, flag, list) {
-				delete(pairs, key)
+			if !slices.Contains(list, key+"="+pairs[key]) {
+				check(field, key, flag, list)
 			}
 		}
 	}
 	s, p := &td.Spec, &td.Spec.Pod
-	if p.Image != defaultImage && denied("pod.image", p.Image, "allowed-images", a.Images) {
-		p.Image = ""
+	if p.Image != defaultImage {
+		check("pod.image", p.Image, "allowed-images", a.Images)
 	}
 	// Render rejects a spec whose Secrets cannot be determined.
 	if secrets, _ := secretsOf(s); len(secrets) > 0 && s.Engine.Tau != nil {
-		image, claim := denied("engine.tau.image", s.Engine.Tau.Image, "allowed-tau-images", a.TauImages), s.Engine.Tau.ClaimName
-		if claim != "" && denied("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims) || image {
-			s.Tick.Deadline = agentspec.Effective(s).Tick.Deadline // its default depends on the binary
-			s.Engine.Type, s.Engine.Tau = v1alpha1.EngineEmbedded, nil
+		check("engine.tau.image", s.Engine.Tau.Image, "allowed-tau-images", a.TauImages)
+		if claim := s.Engine.Tau.ClaimName; claim != "" {
+			check("engine.tau.claimName", td.Namespace+"/"+claim, "allowed-tau-claims", a.TauClaims)
 		}
 	}
-	if denied("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses) {
-		p.PriorityClassName = ""
-	}
-	p.Tolerations = slices.DeleteFunc(p.Tolerations, func(t corev1.Toleration) bool {
+	check("pod.priorityClassName", p.PriorityClassName, "allowed-priority-classes", a.PriorityClasses)
+	for _, t := range p.Tolerations {
 		if t.Key == "" {
 			errs = append(errs, errors.New("spec.pod.tolerations without a key is not allowed by the operator, because it matches every taint"))
 		}
-		return t.Key == "" || denied("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
-	})
-	stripKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
-	stripKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
+		check("pod.tolerations", t.Key, "allowed-tolerations", a.Tolerations)
+	}
+	checkKeys("pod.labels", p.Labels, "allowed-pod-labels", a.PodLabels)
+	checkKeys("pod.annotations", p.Annotations, "allowed-pod-annotations", a.PodAnnotations)
 	return errors.Join(errs...)
 }

@@ -30,19 +30,13 @@ type Agent struct {
 // mount, by file name. The result has passed the checks that the daemon makes at startup. An error
 // lists the spec's problems, one per line; no part of that spec may then reach a pod.
 func Render(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string) (*Agent, error) {
-	return renderWith(td, settings, specs, secretsOf)
-}
-
-// renderWith is Render with the Secrets that mounted returns.
-func renderWith(td *v1alpha1.TauDaemon, settings Settings, specs map[string]string,
-	mounted func(*v1alpha1.TauDaemonSpec) (secretKeys, error)) (*Agent, error) {
 	if settings.Image == "" && td.Spec.Pod.Image == "" {
 		return nil, errors.New("spec.pod.image: expected an image, since the operator was started without a default one")
 	}
 	if err := agentspec.Validate(&td.Spec).Err(agentspec.Origin{}); err != nil {
 		return nil, err
 	}
-	secrets, err := mounted(&td.Spec)
+	secrets, err := secretsOf(&td.Spec)
 	if err != nil {
 		return nil, err
 	}

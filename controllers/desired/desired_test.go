@@ -92,7 +92,6 @@ func TestWhatNeverRollsThePodReachesNeitherConfigMapNorTemplate(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.TauDaemonSpec){
 		"suspend":                      func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true },
 		"log level":                    func(s *v1alpha1.TauDaemonSpec) { s.LogLevel = "debug" },
-		"updatePolicy":                 func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy = v1alpha1.UpdateManual },
 		"onStop":                       func(s *v1alpha1.TauDaemonSpec) { s.OnStop = v1alpha1.StopFlatten },
 		"volume size":                  func(s *v1alpha1.TauDaemonSpec) { s.Ledger.Volume.Size = resource.MustParse("20Gi") },
 		"a derived value, written out": func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" },

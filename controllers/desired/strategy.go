@@ -32,7 +32,7 @@ const (
 	// Service selects by it, so that a new daemon never sends its history to the previous strategy.
 	labelRevision = "taudaemon.io/revision"
 	// annotationStrategy holds, on the daemon's pod, the digest of the strategy's pod spec. An edit of
-	// the strategy thus changes the daemon's template, and spec.updatePolicy applies to both pods.
+	// the strategy thus changes the daemon's template, and both pods are replaced together.
 	annotationStrategy = "taudaemon.io/strategy-digest"
 )
 

@@ -19,8 +19,8 @@ import (
 type scene = plantest.Scene
 
 // applied puts the new template into the StatefulSet, while the pod still has the old one.
-func applied(s *scene, p v1alpha1.UpdatePolicy) {
-	s.Policy(p)
+func applied(s *scene) {
+	s.ChangeEconomics()
 	s.Running, s.OldPod = s.TD.Spec.DeepCopy(), true
 }
 
@@ -30,9 +30,14 @@ func waiting(s *scene, d time.Duration) {
 		Reason: plan.ReasonHoldsPosition, LastTransitionTime: metav1.NewTime(s.Now.Add(-d))}}
 }
 
+func upgradeLive(s *scene) {
+	s.Live()
+	s.Upgrade()
+}
+
 func terminating(s *scene) { s.Pod.DeletionTimestamp = &metav1.Time{Time: s.Now} }
 
-func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
+func TestWhenTheTemplateChanges(t *testing.T) {
 	const (
 		wanted   = "wanted"
 		approved = "approved"
@@ -48,136 +53,108 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 		"nothing changed: the same, no delete": {func(*scene) {}, wanted, false, "", false},
 		"first template: at once": {func(s *scene) {
 			s.NoSet, s.NoPod = true, true
-			s.Policy(v1alpha1.UpdateManual)
+			s.ChangeEconomics()
 		}, wanted, false, "", false},
-		"Automatic: at once, and the pod stays for now": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateAutomatic)
+		"an edit: at once, and the pod stays for now": {func(s *scene) {
+			s.ChangeEconomics()
 		}, wanted, false, "", true},
-		"Automatic, position held: an edit is at once all the same": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateAutomatic)
+		"an edit, position held: an edit is at once all the same": {func(s *scene) {
+			s.ChangeEconomics()
 			s.Report.Position.Quantity = "1"
 		}, wanted, false, "", true},
-		"Automatic, template not seen by its controller": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic); s.Unseen = true },
+		"an edit, template not seen by its controller": {func(s *scene) { applied(s); s.Unseen = true },
 			wanted, false, "", true},
-		"Automatic, template seen: the pod goes": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic) }, wanted, true, "", true},
-		"Automatic, pod terminating already: no second delete": {func(s *scene) { applied(s, v1alpha1.UpdateAutomatic); terminating(s) },
+		"an edit, template seen: the pod goes": {func(s *scene) { applied(s) }, wanted, true, "", true},
+		"an edit, pod terminating already: no second delete": {func(s *scene) { applied(s); terminating(s) },
 			wanted, false, "", true},
-		"Automatic, suspended: the StatefulSet ends the pod": {func(s *scene) {
-			applied(s, v1alpha1.UpdateAutomatic)
+		"an edit, suspended: the StatefulSet ends the pod": {func(s *scene) {
+			applied(s)
 			s.TD.Spec.Suspend = true
 		}, wanted, false, "", true},
-		"Automatic, flattening before a stop: no delete": {func(s *scene) {
-			applied(s, v1alpha1.UpdateAutomatic)
+		"an edit, flattening before a stop: no delete": {func(s *scene) {
+			applied(s)
 			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
 		}, wanted, false, "", true},
-		"OnQuiet, quiet: it rests first": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet) }, approved, false, "reduce-only", true},
-		"OnQuiet, at rest": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.Report.ReduceOnly = true
-		}, wanted, false, "", true},
-		"OnQuiet, still at rest": {func(s *scene) {
-			applied(s, v1alpha1.UpdateOnQuiet)
-			s.Report.ReduceOnly = true
-		}, wanted, true, "", true},
-		"OnQuiet, no longer quiet, or the operator was away": {func(s *scene) {
-			applied(s, v1alpha1.UpdateOnQuiet)
+		"pod older than its ServiceAccount": {func(s *scene) { s.AccountAfterPod = time.Second }, wanted, true, "", false},
+		"pod older than its ServiceAccount, invalid edit": {func(s *scene) {
+			s.AccountAfterPod, s.TD.Spec.Economics.TradeQuantity = time.Second, "0"
+		}, approved, true, "", false},
+		"pod older than its ServiceAccount, claim being deleted": {func(s *scene) {
+			s.AccountAfterPod = time.Second
+			s.Claim = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: s.Now}}}
+		}, approved, false, "", false},
+
+		"new version, paper position": {func(s *scene) {
+			s.Upgrade()
 			s.Report.Position.Quantity = "1"
-		}, approved, false, "position of 1", false},
-		"OnQuiet, position held": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.Report.Position.Quantity = "0.5"
-		}, approved, false, "position of 0.5", false},
-		"OnQuiet, intent open": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Report.OpenIntent = true },
-			approved, false, "open order", false},
-		"OnQuiet, quarantine": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.Report.Quarantine.Active = true
-		}, approved, false, "quarantine", false},
-		"OnQuiet, no report of a pod that has a ledger": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Report = nil }, approved,
-			false, "report", false},
-		"OnQuiet, stale report": {func(s *scene) { s.Policy(v1alpha1.UpdateOnQuiet); s.Now = s.Now.Add(time.Hour) }, approved, false,
-			"report", false},
-		"OnQuiet, pod that never had a ledger": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.Report, s.TD.Status.Ledger = nil, nil
 		}, wanted, false, "", true},
-		"OnQuiet, suspended and gone": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.TD.Spec.Suspend, s.NoPod, s.Replicas = true, true, 0
-		}, wanted, false, "", false},
-		"OnQuiet, pod gone with its node": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateOnQuiet)
-			s.NoPod = true
-		}, approved, false, "report",
-			false},
-		"Manual, pod runs":            {func(s *scene) { s.Policy(v1alpha1.UpdateManual) }, approved, false, "delete pod", false},
-		"Manual, pod deleted by hand": {func(s *scene) { s.Policy(v1alpha1.UpdateManual); terminating(s) }, wanted, false, "", true},
-		"Manual, pod evicted": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateManual)
+		"new version, working exchange stop": {func(s *scene) {
+			upgradeLive(s)
+			s.Report.Position.Quantity, s.Report.ExchangeStop = "1", &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
+		}, wanted, false, "", true},
+		"new version, sole guard evicted": {func(s *scene) {
+			upgradeLive(s)
+			s.Report.Position.Quantity = "1"
 			terminating(s)
 			s.Pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue}}
-		}, approved, false, "delete pod", false},
-		"Manual, pod gone unseen": {func(s *scene) { s.Policy(v1alpha1.UpdateManual); s.NoPod = true }, approved, false,
-			"delete pod", false},
-
+		}, approved, false, "holds 1", false},
 		"new version, flat: it rests first": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 		}, approved, false, "reduce-only", true},
 		"new version, at rest": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.ReduceOnly = true
 		}, wanted, false, "", true},
 		"new version, it bought before it rested": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.ReduceOnly, s.Report.Position.Quantity = true, "1"
-		}, approved, false, "position of 1", false},
+		}, approved, false, "holds 1", false},
 		"new version, position held": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity = "1"
 		}, approved, false,
 			"at 2026-01-03T03:04:05Z the update proceeds anyway, and the position is kept", false},
 		"new version, position held for a day less a second": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity = "1"
 			waiting(s, plan.LongestWait-time.Second)
-		}, approved, false, "position of 1", false},
+		}, approved, false, "holds 1", false},
 		"new version, position held for a day": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity = "1"
 			waiting(s, plan.LongestWait)
 		}, wanted, false, "", true},
 		"new version, others are first": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.ReduceOnly, s.NoSlot = true, &plan.Problem{Reason: plan.ReasonWaitingForRolloutSlot, Message: "others are first"}
 		}, approved, false, "others are first", false},
 		"new version, halted with a position": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, "1"
 		}, wanted, false, "", true},
 		"new version, daemon that can't start": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report = nil
 			s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 		}, wanted, false, "", true},
 		"new version, not heard for an hour": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Now = s.Now.Add(time.Hour)
 		}, approved,
 			false, "report", false},
 		"new version, unhealthy with the one before": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity = "1"
 			waiting(s, time.Minute)
 			s.TD.Status.Conditions[0].Reason = plan.ReasonUpdateFailed
 		}, wanted, false, "", true},
 		"new version, pod deleted by hand": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity = "1"
 			terminating(s)
 		}, wanted, false, "", true},
-		"new version, Manual": {func(s *scene) { s.Upgrade(v1alpha1.UpdateManual) }, approved, false, "delete pod", false},
 		"new version and an edit: at once": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			upgradeLive(s)
 			s.Report.Position.Quantity, s.NewOperator = "1", false
 		}, wanted, false, "", true},
 
@@ -193,23 +170,23 @@ func TestTemplateChangesOnlyWhenUpdatePolicyAllows(t *testing.T) {
 			s.Leaving = []string{"StatefulSet x"}
 		}, none, false, "", false},
 		"Service taken: edits go on": {func(s *scene) {
-			applied(s, v1alpha1.UpdateAutomatic)
+			applied(s)
 			s.Taken = []string{"Service x"}
 		}, wanted, true, "", true},
 		"ServiceAccount taken: the pod stays": {func(s *scene) {
-			applied(s, v1alpha1.UpdateAutomatic)
+			applied(s)
 			s.Taken = []string{"ServiceAccount x"}
 		}, approved, false, "", false},
 		"name taken, nothing runs yet": {func(s *scene) { s.NoSet, s.NoPod = true, true; s.Taken = []string{"Service x"} },
 			none, false, "", false},
-		"image not allowed": {func(s *scene) { s.Policy(v1alpha1.UpdateAutomatic); s.NotAllowed = errors.New("evil") },
+		"image not allowed": {func(s *scene) { s.ChangeEconomics(); s.NotAllowed = errors.New("evil") },
 			approved, false, "", false},
 		"image not allowed, and the Service taken too": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateAutomatic)
+			s.ChangeEconomics()
 			s.NotAllowed, s.Taken = errors.New("evil"), []string{"Service x"}
 		}, approved, false, "", false},
 		"claim being deleted: the pod, which still holds it, stays": {func(s *scene) {
-			applied(s, v1alpha1.UpdateAutomatic)
+			applied(s)
 			s.Claim = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: s.Now}}}
 		}, approved, false, "", false},
 	} {
@@ -282,10 +259,6 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 			gone(s)
 			s.Unseen = true
 		}, 0, false, false, false, "the pod is stopping"},
-		"paper to live, Manual": {func(s *scene) {
-			toLive(s)
-			s.TD.Spec.UpdatePolicy = v1alpha1.UpdateManual
-		}, 1, false, false, false, "delete pod"},
 		"another market on paper": {func(s *scene) {
 			s.TD.Spec.Market = "BTC/USD"
 		}, 0, false, false, false, "the pod is stopping"},
@@ -589,20 +562,17 @@ func TestWithOnQuietAnEditReachesAnAgentThatCannotStart(t *testing.T) {
 		"the pod before was free to buy":      {func(s *scene) { s.Report.PodUID = "before" }, 4, true},
 		"the silent daemon took the Lease":    {silent, 5, true},
 		"it halted before it read its ledger": {halts(""), 4, false},
-		"it halted with a position":           {halts("1"), 4, true},
+		"it halted with a position":           {halts("1"), 4, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := plantest.New(t)
-			s.Policy(v1alpha1.UpdateOnQuiet)
+			upgradeLive(s)
 			test.given(s)
 			o := s.Observed()
 			o.Lease.Spec.LeaseTransitions = &test.lastEpoch
 			held := plan.Decide(o).Held
 			if (held != nil) != test.waits {
-				t.Fatalf("expected the edit to wait: %t, found %+v", test.waits, held)
-			}
-			if held != nil && !strings.Contains(held.Message, "delete pod") {
-				t.Errorf("expected a message that names the way out, found %q", held.Message)
+				t.Fatalf("expected the new version to wait: %t, found %+v", test.waits, held)
 			}
 		})
 	}
@@ -616,5 +586,39 @@ func TestANewDefaultOfTheCRDIsNoEdit(t *testing.T) {
 	o.StatefulSet.Annotations[desired.AnnotationInputs] = before.String()
 	if !o.NewVersion() {
 		t.Error("expected a new version, found an edit")
+	}
+}
+
+func TestOnlyASoleGuardHasABudgetAndKeepsItsVersion(t *testing.T) {
+	stop := func(state v1alpha1.ExchangeStopState) func(*scene) {
+		return func(s *scene) { s.Report.ExchangeStop = &v1alpha1.ExchangeStopReport{State: state} }
+	}
+	working := stop(v1alpha1.ExchangeStopWorking)
+	for name, test := range map[string]struct {
+		given func(*scene)
+		sole  bool
+	}{
+		"no exchange stop":         {func(*scene) {}, true},
+		"a working stop":           {working, false},
+		"a stop being cancelled":   {stop(v1alpha1.ExchangeStopPendingCancel), true},
+		"a stop, an unknown order": {func(s *scene) { working(s); s.Report.OpenIntent = true }, true},
+		"a stop, a stale report":   {func(s *scene) { working(s); s.Now = s.Now.Add(time.Minute) }, true},
+		"flat":                     {func(s *scene) { s.Report.Position.Quantity = "0" }, false},
+		"flat with an open buy":    {func(s *scene) { s.Report.Position.Quantity, s.Report.OpenIntent = "0", true }, true},
+		"flat, a stale report":     {func(s *scene) { s.Report.Position.Quantity, s.Now = "0", s.Now.Add(time.Minute) }, true},
+		"no report":                {func(s *scene) { s.Report = nil }, true},
+		"between two pods":         {func(s *scene) { s.NoPod = true }, true},
+		"halted":                   {func(s *scene) { s.Report.Phase = v1alpha1.PhaseHalted }, false},
+		"suspended":                {func(s *scene) { s.TD.Spec.Suspend, s.NoPod, s.Replicas = true, true, 0 }, false},
+	} {
+		s := plantest.New(t)
+		upgradeLive(s)
+		s.Report.Position.Quantity = "1"
+		test.given(s)
+		p := plan.Decide(s.Observed())
+		waits := p.Held != nil && p.Held.Reason == plan.ReasonHoldsPosition
+		if p.Budget != test.sole || waits != test.sole || p.Commands.Flatten {
+			t.Errorf("%s: expected a budget and a wait: %t, and no sale; found the budget %t, %+v and %+v", name, test.sole, p.Budget, p.Held, p.Commands)
+		}
 	}
 }

@@ -31,9 +31,9 @@ type Memory struct {
 	ResizeError, ResizeAttempt string
 	// Specs are the user's specs, as last read.
 	Specs UserSpecs
-	// WithStop is the resource with its last status, if that has an open exchange stop. With Keep
-	// there is no finalizer, so a deleted resource cannot be read again.
-	WithStop *v1alpha1.TauDaemon
+	// WithPosition is the resource with its last status, if its deletion would leave a live position.
+	// With Keep there is no finalizer, so a deleted resource cannot be read again.
+	WithPosition *v1alpha1.TauDaemon
 	// ImageVolume is the last dry run of a template with an image volume.
 	ImageVolume ImageVolumeCheck
 	// DryRun is the last dry run of a pod.

@@ -34,7 +34,7 @@ const (
 	ReasonBundled = "Bundled"
 	// ReasonAsReported: the condition reflects the daemon's last report.
 	ReasonAsReported = "AsReported"
-	// ReasonHoldsPosition: a new version of the daemon waits until the position is sold.
+	// ReasonHoldsPosition: a new version of the daemon waits for a sole guard.
 	ReasonHoldsPosition = "HoldsPosition"
 	// ReasonWaitingForRolloutSlot: a new version of the daemon waits for a rollout slot.
 	ReasonWaitingForRolloutSlot = "WaitingForRolloutSlot"

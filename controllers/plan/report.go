@@ -12,6 +12,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // LongestLease is the longest lease duration that a spec may ask for.
@@ -101,11 +102,11 @@ func judgeReport(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease, pod *corev
 	h := ReportState{Verdict: ReportCurrent, Report: report, Last: report}
 	holder := lease.Spec.HolderIdentity
 	h.LeaseHeld = holder != nil && *holder == report.PodUID+"/"+report.BootID
-	duration := runningLeaseDuration(td, lease)
-	limit := duration + StaleSlack
+	life := agentspec.ReportLife(runningLeaseDuration(td, lease), agentspec.Effective(&td.Spec).Tick.Deadline.Value())
+	limit := life + StaleSlack
 	if age := now.Sub(seen); age >= limit {
 		h.Verdict = ReportStale
-		h.Detail = fmt.Sprintf("no report for at least %s, expected one every %s", limit, duration/3)
+		h.Detail = fmt.Sprintf("no report for at least %s, expected one every %s", limit, min(life/3, v1alpha1.LongestRenewal))
 	} else {
 		h.Expires = limit - age
 	}
@@ -123,8 +124,8 @@ func whyNoReport(lease *coordinationv1.Lease) string {
 		ptr.Deref(lease.Spec.LeaseDurationSeconds, 0))
 }
 
-// runningLeaseDuration returns the lease duration of the running daemon, which reports three times
-// per duration. It is read from the Lease, because the spec may contain an edit that is still held.
+// runningLeaseDuration returns the lease duration of the running daemon. It is read from the
+// Lease, because the spec may contain an edit that is still held.
 func runningLeaseDuration(td *v1alpha1.TauDaemon, lease *coordinationv1.Lease) time.Duration {
 	if seconds := ptr.Deref(lease.Spec.LeaseDurationSeconds, 0); seconds > 0 {
 		return min(time.Duration(seconds)*time.Second, LongestLease)

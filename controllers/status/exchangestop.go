@@ -51,11 +51,21 @@ func stopLeft(before, after *v1alpha1.TauDaemonStatus) (Event, bool) {
 		"Until a daemon runs again, nothing moves or replaces it. Cancel it before you sell manually", is, after.ExchangeStop)}, true
 }
 
+// LeavesPosition reports whether deleting a resource with the status s may leave a live position or
+// a stop order behind.
+func LeavesPosition(s *v1alpha1.TauDaemonStatus) bool {
+	return s.Mode == v1alpha1.ModeLive && s.Position != nil && (s.Position.Quantity != "0" || s.ExchangeStop.Open())
+}
+
 // Deleted returns the Events for the deletion of a resource whose last status was s.
 func Deleted(s *v1alpha1.TauDaemonStatus) []Event {
-	if s.Mode != v1alpha1.ModeLive || !s.ExchangeStop.Open() {
+	if !LeavesPosition(s) {
 		return nil
 	}
-	return []Event{{corev1.EventTypeWarning, reasonStopLeft, "Delete", fmt.Sprintf("the resource is deleted. At its last report, %s. "+
-		"Cancel that order at the exchange, unless you create the agent again with its ledger", s.ExchangeStop)}}
+	stop := "no exchange stop guards it. Sell it manually"
+	if s.ExchangeStop.Open() {
+		stop = s.ExchangeStop.String() + ". Cancel that order before you sell manually"
+	}
+	return []Event{{corev1.EventTypeWarning, "PositionLeft", "Delete", fmt.Sprintf("the resource is deleted. At its last report, the "+
+		"position was %s, and %s, or create the agent again under this name: its volume claim is kept", s.Position.Quantity, stop)}}
 }

@@ -87,3 +87,22 @@ func TestPaperStopIsNotLeftAnywhere(t *testing.T) {
 		t.Errorf("expected no Event, found %+v and %+v", e, Deleted(suspended))
 	}
 }
+
+func TestADeletionNamesThePositionAndItsStop(t *testing.T) {
+	stop := &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopWorking}
+	for _, c := range []struct {
+		quantity string
+		stop     *v1alpha1.ExchangeStopReport
+		want     string
+	}{
+		{"0", nil, ""},
+		{"2", nil, "position was 2, and no exchange stop guards it"},
+		{v1alpha1.QuantityUnknown, nil, "position was unknown"},
+		{"2", stop, "position was 2, and " + stop.String()},
+	} {
+		got := Deleted(&v1alpha1.TauDaemonStatus{Mode: v1alpha1.ModeLive, Position: &v1alpha1.PositionReport{Quantity: c.quantity}, ExchangeStop: c.stop})
+		if (got == nil) != (c.want == "") || got != nil && !strings.Contains(got[0].Message, c.want) {
+			t.Errorf("a position of %s: expected an Event with %q, found %+v", c.quantity, c.want, got)
+		}
+	}
+}

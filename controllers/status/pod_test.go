@@ -3,12 +3,12 @@ package status
 import (
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
 )
@@ -19,11 +19,26 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		c.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
 	}
+	pending := func(s *scene) { s.Pod.Status = corev1.PodStatus{Phase: corev1.PodPending} }
+	after := func(d time.Duration, trouble func(*scene)) func(*scene) {
+		return func(s *scene) {
+			trouble(s)
+			s.Now = s.Now.Add(d)
+		}
+	}
 	for want, c := range map[string]struct {
 		given func(*scene)
 		done  Result
 	}{
 		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled, Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited":                           {after(119*time.Second, oomKilled), Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137":                 {after(2*time.Minute, oomKilled), Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending":                                       {after(9*time.Minute, pending), Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0 is Pending":                                           {after(10*time.Minute, pending), Result{}},
+		"Pending WaitingForPod: pod eth-usd-taud-0: container": {func(s *scene) { // an old pod's first crash
+			oomKilled(s)
+			s.Pod.CreationTimestamp.Time = s.Now.Add(-time.Hour)
+		}, Result{}},
 		"Stalled PodRejected: no pod runs, and the API server rejects the next one: quota": {
 			func(s *scene) { s.NoPod = true }, Result{PodRejected: "quota"}},
 		"Stalled PodRejected: the pod keeps its configuration": {(*scene).ChangeEconomics, Result{PodRejected: "quota"}},
@@ -38,16 +53,5 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		if got := string(status.State) + " " + ready.Reason + ": " + ready.Message; !strings.HasPrefix(got, want) || ready.Status != "False" {
 			t.Errorf("want Ready False with %q, got %s with %q", want, ready.Status, got)
 		}
-	}
-}
-
-func TestARolledBackVersionStillPausesTheRollout(t *testing.T) {
-	s := plantest.New(t)
-	s.Upgrade(v1alpha1.UpdateAutomatic)
-	s.TD.Status.Conditions[0].Type, s.TD.Status.Conditions[0].Reason = v1alpha1.ConditionUpToDate, plan.ReasonUpdating
-	o := s.Observed()
-	o.Guard = desired.GuardRolledBack
-	if c := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionUpToDate); c.Reason != plan.ReasonUpdateFailed {
-		t.Errorf("want UpToDate with the reason UpdateFailed, got %+v", c)
 	}
 }

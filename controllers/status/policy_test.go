@@ -13,9 +13,9 @@ import (
 
 // desk is a policy whose two agents run, and have been seen once. eth holds a position.
 type desk struct {
-	policy      v1alpha1.RiskPolicy
-	own, others []v1alpha1.TauDaemon
-	now         time.Time
+	policy v1alpha1.RiskPolicy
+	own    []v1alpha1.TauDaemon
+	now    time.Time
 }
 
 func newDesk() *desk {
@@ -27,7 +27,7 @@ func newDesk() *desk {
 	return d
 }
 
-func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.others, d.now) }
+func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.now) }
 
 func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string) (td v1alpha1.TauDaemon) {
 	td.Name, td.Spec.Mode, td.Spec.Market = name, v1alpha1.ModeLive, market
@@ -87,12 +87,6 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.refresh()
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
-		"flat when its status froze": {func(d *desk) { d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute) },
-			"Unguarded unknown 40 unknown 116"},
-		"stopped by another operator": {func(d *desk) {
-			silence(&d.own[btc], v1alpha1.StateSuspended)
-			d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute)
-		}, "Enforced 750 40 -12 116"},
 		"told to sell":           {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
 		"told not to buy":        {func(d *desk) { d.confirm(v1alpha1.KillSwitchCloseOnly) }, "Enforced 750 40 -12 116"},
 		"outside it and holding": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Unsold 750 40 -12 116"},
@@ -126,9 +120,6 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.own = append(d.own, d.agent("sol", "SOL/USD", "", ""))
 			d.own[2].Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateStalled}
 		}, "Enforced 750 40 -12 116"},
-		"served by another operator": {func(d *desk) { d.own, d.others = d.own[btc:], d.own[:btc] }, "Enforced 750 40 -12 116"},
-		"served by no operator": {func(d *desk) { d.own, d.others, d.now = d.own[btc:], d.own[:btc], d.now.Add(time.Minute) },
-			"Unguarded 750 40 -12 116"},
 		"yesterday's reports": {func(d *desk) { d.now = d.now.Add(time.Hour) }, "Enforced 750 40 unknown 116"},
 	} {
 		t.Run(name, func(t *testing.T) {

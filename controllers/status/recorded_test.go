@@ -27,7 +27,7 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 			unhealthy(s)
 		}, Result{}},
 		"suspended":    {func(s *scene) { s.TD.Spec.Suspend, s.NoPod = true, true }, Result{}},
-		"update-held":  {func(s *scene) { s.Policy(v1alpha1.UpdateManual) }, Result{}},
+		"update-held":  {func(s *scene) { s.Live(); s.Upgrade(); s.Report.Position.Quantity = "1" }, Result{}},
 		"apply-failed": {func(*scene) {}, Result{Err: errors.New("the API server did not answer")}},
 		"live-to-paper": {func(s *scene) {
 			s.Live()

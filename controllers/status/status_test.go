@@ -106,15 +106,13 @@ func TestStatusSaysWhatIs(t *testing.T) {
 		"rolling": {func(s *scene) {
 			s.ChangeEconomics()
 		}, Result{}, v1alpha1.StatePending, "Rolling", "Rolling", "True AsReported"},
-		"update held": {func(s *scene) {
-			s.Policy(v1alpha1.UpdateManual)
-		}, Result{}, v1alpha1.StateRunning, "Ready", "UpdateHeld", "True AsReported"},
 		"new version held by a position": {func(s *scene) {
-			s.Upgrade(v1alpha1.UpdateAutomatic)
+			s.Live()
+			s.Upgrade()
 			s.Report.Position.Quantity = "1"
 		}, Result{},
 			v1alpha1.StateRunning, "Ready", "HoldsPosition", "True AsReported"},
-		"new version, at rest": {func(s *scene) { s.Upgrade(v1alpha1.UpdateAutomatic); s.Report.ReduceOnly = true }, Result{},
+		"new version, at rest": {func(s *scene) { s.Upgrade(); s.Report.ReduceOnly = true }, Result{},
 			v1alpha1.StatePending, "Rolling", "Updating", "True AsReported"},
 		"new version runs, and is healthy": {func(s *scene) {
 			updated(s)

@@ -106,7 +106,7 @@ func TestAPodBuysOnlyWithTheSpecsThatTheOperatorProved(t *testing.T) {
 func TestTheOperatorProvesTheLimitsThatTheDaemonUses(t *testing.T) {
 	for _, spec := range []string{
 		"tick: {interval: 2s}",
-		"quarantine: {failHoldTicks: 7, clearTicks: 11, release: Manual}\nrisk: {cooldownTicks: 13, maxPositionTicks: 170}\nlease: {onRisk: Hold}",
+		"quarantine: {failHoldTicks: 7, clearTicks: 11, release: Manual}\nrisk: {cooldownTicks: 13, maxPositionTicks: 170}",
 		"strategy: {signal: null, http: {url: 'http://model/'}}\neconomics: {capital: '1000', tradeQuantity: null, tradeShareBps: 500}",
 	} {
 		td := configtest.Resource(configtest.Manifest(configtest.Simulated, spec))

@@ -17,7 +17,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/sys/credential"
@@ -150,7 +149,6 @@ func TestAFaultThatNoSellDependsOnTrapsNoPosition(t *testing.T) {
 				}
 			})
 		},
-		"the operator's reason": func(h *holder) { h.t.Setenv(agentspec.EnvGuardOnly, "the operator's reason") },
 	} {
 		t.Run(why, func(t *testing.T) {
 			h := newHolder(t)

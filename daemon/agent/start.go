@@ -287,7 +287,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.notifier.Resume(&recovered.State)
 	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,
-		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.Report.LeaseDuration / 2},
+		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.ReportLife() / 2},
 		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy, ReportedBooks: d.reporter.Books,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer(), d.startOverWhenFlat()},

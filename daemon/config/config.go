@@ -178,7 +178,7 @@ type Ledger struct {
 
 // Report configures how the daemon reports, and how it holds its Lease.
 type Report struct {
-	// Interval between two reports: a third of LeaseDuration.
+	// Interval between two reports: a third of LeaseDuration, and at most 10 s.
 	Interval time.Duration
 	// LeaseDuration, 5 s to 10 min, at least four tick deadlines: two tries of an exit must fit
 	// into half of it.

@@ -55,7 +55,7 @@ func TestEveryFieldReachesTheConfiguration(t *testing.T) {
 	c := configtest.New(t, m, `
 tick: {interval: 2s, deadline: 900ms}
 quarantine: {clearTicks: 7, failHoldTicks: 5, release: Manual}
-lease: {duration: 21s, onRisk: Hold}
+lease: {duration: 21s}
 ledger: {retention: 720h}
 logLevel: debug
 economics: {tradeQuantity: "1.5", feeBpsBuy: 26, feeBpsSell: 25, slippageBpsLimit: 15, gasUnitCost: "0.05", minProfit: "-0.25", burnShareBps: 9}

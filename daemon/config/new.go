@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// reportsPerLease is how often the daemon reports per lease duration. Changes of health and
+	// reportsPerLease is the fewest reports per lease duration. Changes of health and
 	// quarantine are reported immediately.
 	reportsPerLease = 3
 	snapshotTicks   = 1000
@@ -51,7 +51,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Venue:    newVenue(s, &m),
 		Ledger:   Ledger{SnapshotTicks: snapshotTicks, SegmentBytes: m.SegmentBytes},
 		Report: Report{
-			Interval:      (duration(e.Lease.Duration) / reportsPerLease).Truncate(time.Millisecond),
+			Interval:      min(duration(e.Lease.Duration)/reportsPerLease, v1alpha1.LongestRenewal).Truncate(time.Millisecond),
 			LeaseDuration: duration(e.Lease.Duration), Listen: m.Listen,
 		},
 		Log:      Log{Level: cmp.Or(m.LogLevel, s.LogLevel)},
@@ -187,4 +187,9 @@ func optional(n *int32) int64 {
 		return 0
 	}
 	return int64(*n)
+}
+
+// ReportLife is agentspec.ReportLife for this configuration.
+func (c *Config) ReportLife() time.Duration {
+	return agentspec.ReportLife(c.Report.LeaseDuration, c.Tick.Deadline)
 }

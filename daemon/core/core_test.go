@@ -29,9 +29,8 @@ func testParams() core.Params {
 		Freshness: guard.FreshnessLimits{MinQuorum: 2, ToleranceBps: 50, MaxAgeMS: []int64{1000, 1000, 1000}},
 		Costs:     guard.Costs{FeeBpsBuy: 10, FeeBpsSell: 10, SlippageBps: 10},
 		Capital:   100_000 * one, TradeQty: one, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000, CooldownTicks: 2,
-		Risk:            guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: one, MaxDrawdownBps: 5000},
-		Signal:          signal.Params{BandWindow: 2, BandBps: -100, TargetBps: 100, VolumeWindow: 1},
-		ExitOnLeaseRisk: true,
+		Risk:   guard.RiskLimits{MaxPositionTicks: 12, MaxPositionQty: one, MaxDrawdownBps: 5000},
+		Signal: signal.Params{BandWindow: 2, BandBps: -100, TargetBps: 100, VolumeWindow: 1},
 	}
 }
 
@@ -455,21 +454,13 @@ func TestNothingIsSubmittedWithoutALease(t *testing.T) {
 	wantAction(t, w.tick(w.observe("110")), core.Sell, false, reason.PriceTarget)
 }
 
-func TestAThinLeaseExitsWhileItStillMay(t *testing.T) {
+func TestAThinLeaseSellsNothing(t *testing.T) {
 	w := newWorld(t, testParams())
 	w.enter()
 	o := w.observe("100")
 	o.Lease = core.LeaseMarginThin
-	wantAction(t, w.tick(o), core.Sell, true, reason.FailureEcho)
-
-	p := testParams()
-	p.ExitOnLeaseRisk = false
-	w = newWorld(t, p)
-	w.enter()
-	o = w.observe("100")
-	o.Lease = core.LeaseMarginThin
 	if d := w.tick(o); d.Action != nil || !d.Healthy {
-		t.Fatalf("%+v", d)
+		t.Fatalf("expected a healthy tick without an order, found %+v", d)
 	}
 }
 

@@ -115,7 +115,6 @@ func record(t *testing.T) {
 		func() { r.tick(core.Keep, 0, nil); r.tick(core.Long, 100, nil) },
 		func() { r.tick(core.Keep, 150, nil); r.tick(core.Keep, 100, nil) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Bid = fixed.One }) },
-		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Lease = core.LeaseMarginThin }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Err = "timeout" }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Base = 0 }) },
 		func() { r.tick(core.Keep, 100, func(o *core.Observation) { o.Account.Server = o.MS + 9000 }) },
@@ -159,7 +158,7 @@ type recorder struct {
 func newRecorder(t *testing.T, dir string) *recorder {
 	t.Helper()
 	r := &recorder{t: t, ms: 1_700_000_000_000, params: core.Params{
-		FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 2, MaxMoveBps: 2000, ExitOnLeaseRisk: true,
+		FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 2, MaxMoveBps: 2000,
 		Freshness: guard.FreshnessLimits{MinQuorum: 1, ToleranceBps: 50, MaxAgeMS: []int64{1000}, MaxSkewMS: 2000},
 		Capital:   1000 * fixed.One, TradeQty: fixed.One, BurnShareBps: 1000, EmergencySlippageBps: 200, MostGainBps: 1000,
 		Risk: guard.RiskLimits{

@@ -1,6 +1,10 @@
 package lease
 
-import "time"
+import (
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
 
 // schedule remembers when the last writes to the Lease were sent.
 type schedule struct {
@@ -17,18 +21,19 @@ type wants struct {
 }
 
 // next returns when the next write is due, or false if nothing is pending. A renewal is due after a
-// third of the duration, a report after its interval, and an urgent write immediately. No write is
-// due within minGap of the last attempt, which also paces retries.
+// third of the duration or 10 s, a report after its interval, and an urgent write immediately. No
+// write is due within minGap of the last attempt, which also paces retries.
 func (s schedule) next(w wants, duration, interval time.Duration) (time.Duration, bool) {
 	var at time.Duration
+	renewal := s.renewed + min(duration/3, v1alpha1.LongestRenewal)
 	ok := w.renewal || w.report
 	switch {
 	case w.urgent:
 		at = s.tried
 	case w.renewal && w.report:
-		at = min(s.renewed+duration/3, s.reported+interval)
+		at = min(renewal, s.reported+interval)
 	case w.renewal:
-		at = s.renewed + duration/3
+		at = renewal
 	case w.report:
 		at = s.reported + interval
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -208,25 +207,26 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "3 failure echo while a position is held: it leaves", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.Lease.TimeLeft = time.Hour; tick == 4 {
-					l.Lease.TimeLeft = 3 * time.Second
+				l.engines[contract.LivenessMonitor].change = nil
+				if tick == 4 {
+					l.flip(contract.LivenessMonitor)
 				}
 			},
-			story:  bought + "; 04 LeaseThin; 04 sell FailureEcho; outcome sell filled",
-			reason: core.LeaseThin,
+			story:  bought + "; 04 Stalled; 05 sell FailureEcho; outcome sell filled",
+			reason: core.Stalled,
 		},
 		{
 			name: "3 a kernel that buys under a failure echo", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				l.engines[contract.Kernel].change, l.Lease.TimeLeft = nil, time.Hour
+				l.engines[contract.Kernel].change = nil
 				switch tick {
 				case 2:
-					l.Lease.TimeLeft = 3 * time.Second
+					l.Loop.Damage() <- errors.New("a bit is another")
 				case 3:
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: "02 LeaseThin; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
+			story: "02 LedgerDamaged; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
 				"04 InvariantBroken; 05 InvariantBroken; 06 InvariantBroken; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},

@@ -190,7 +190,6 @@ var faults = []fault{
 	{name: "a stall", code: core.Stalled, inject: func(l *lab) { l.flip(contract.LivenessMonitor) }},
 	{name: "half of the position is gone", code: core.BalanceLow, held: true,
 		inject: func(l *lab) { l.account = func(a *core.Account) { a.Base /= 2 } }},
-	{name: "a thin margin", code: core.LeaseThin, inject: func(l *lab) { l.Lease.TimeLeft = 3 * time.Second }},
 	{name: "a bit that turned", code: core.LedgerDamaged, inject: func(l *lab) { l.Loop.Damage() <- errors.New("a bit is another") }},
 	{name: "a loss", code: core.RiskHalted, held: true, inject: func(l *lab) { l.Price = agenttest.At("90") },
 		edit: []string{"risk: {maxDrawdownBps: 50}"}},

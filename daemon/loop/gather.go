@@ -124,11 +124,12 @@ func (l *Loop) clockStep(wall time.Time, now time.Duration) time.Duration {
 	return step.Round(time.Millisecond)
 }
 
-// thinMargin returns the remaining lease time below which the Lease is at risk: a third of the
-// lease duration, or the time for two exit attempts if that is longer.
+// thinMargin returns the remaining lease time below which nothing is bought. Buys stop as soon
+// after the last renewal with a long Lease as with a short one.
 func (l *Loop) thinMargin() time.Duration {
-	thin := max(l.Config.Report.LeaseDuration/3, 2*l.Config.Tick.Deadline)
-	return min(thin, l.Config.Report.LeaseDuration/2) // a renewal in flight must not trigger it
+	life := l.Config.ReportLife()
+	thin := min(max(life/3, 2*l.Config.Tick.Deadline), life/2) // a renewal in flight must not trigger it
+	return l.Config.Report.LeaseDuration - life + thin
 }
 
 // leaseState classifies the remaining lease time.

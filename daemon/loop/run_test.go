@@ -174,36 +174,30 @@ func TestALostLeaseEndsTheTickingWithAShutdownRecord(t *testing.T) {
 	})
 }
 
-// TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks: the API server goes away, and the next
-// tick is an hour off.
-func TestAPositionIsSoldBeforeTheLeaseEndsAlsoBetweenTicks(t *testing.T) {
-	for _, c := range []struct {
-		name       string
-		exit, sold bool
-		away       time.Duration
-	}{
-		{"the exchange answers", true, true, 0},
-		{"the exchange refuses the first tries", true, true, 25 * time.Second},
-		{"the position is to be kept", false, false, 0},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			e := &ending{Unfenced: lease.NewUnfenced(1)}
-			hourly(t, e, func(r *agenttest.Agent) {
-				r.Loop.Status().Boot.Params.ExitOnLeaseRisk = c.exit
-				e.until = time.Now().Add(30 * time.Second)
-				r.Loop.Executor.Venue = &away{r.Loop.Executor.Venue, time.Now().Add(c.away)}
-				stop := runInBackground(r)
-				time.Sleep(29 * time.Second)
-				r.Must(stop())
-				if left := e.until.Sub(time.UnixMilli(r.LastTick().Obs.MS)); c.sold && left > r.Loop.ThinMargin() {
-					t.Errorf("expected no sale before the margin is thin, found one with %v left", left)
-				}
-				if sold := r.Market.Held() == 0; sold != c.sold {
-					t.Errorf("a second before the Lease ends: expected sold %t, found %t", c.sold, sold)
-				}
-				r.CheckReplay()
-			})
-		})
+func TestALeaseThatEndsSellsNothing(t *testing.T) {
+	e := &ending{Unfenced: lease.NewUnfenced(1)}
+	hourly(t, e, func(r *agenttest.Agent) {
+		e.until = time.Now().Add(5 * time.Second)
+		stop := runInBackground(r)
+		time.Sleep(4 * time.Second)
+		r.Must(stop())
+		if r.Market.Held() == 0 {
+			t.Error("a second before the Lease ends: expected the position, found it sold")
+		}
+		r.CheckReplay()
+	})
+}
+
+func TestALongLeaseStopsBuysAsSoonAsAShortOne(t *testing.T) {
+	r := agenttest.New(t)
+	r.Start()
+	defer r.Crash()
+	r.Loop.Config.Tick.Deadline = 5 * time.Second
+	for _, duration := range []time.Duration{30 * time.Second, 5 * time.Minute} {
+		r.Loop.Config.Report.LeaseDuration = duration
+		if got := duration - r.Loop.ThinMargin(); got != 20*time.Second {
+			t.Errorf("a Lease of %v: expected buys to stop 20s after its renewal, found %v", duration, got)
+		}
 	}
 }
 

@@ -37,6 +37,6 @@ func (l Limits) check() error {
 func LimitsOf(p core.Params) Limits {
 	return Limits{
 		FailHoldTicks: p.FailHoldTicks, ClearTicks: p.ClearTicks, CooldownTicks: p.CooldownTicks, MaxPositionTicks: p.Risk.MaxPositionTicks,
-		ManualRelease: p.ManualRelease, HoldOnLeaseRisk: !p.ExitOnLeaseRisk, HoldIsProgress: p.HoldIsProgress, Share: p.TradeShareBps > 0,
+		ManualRelease: p.ManualRelease, HoldIsProgress: p.HoldIsProgress, Share: p.TradeShareBps > 0,
 	}
 }

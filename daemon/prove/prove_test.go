@@ -116,8 +116,8 @@ func TestEveryKernelIsProvenUnderEverySetting(t *testing.T) {
 			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 1, MaxPositionTicks: 2, HoldIsProgress: true, Share: true}},
 		{"a manual release", specs.KernelV35,
 			Limits{FailHoldTicks: 3, ClearTicks: 2, CooldownTicks: 1, MaxPositionTicks: 1, ManualRelease: true}},
-		{"a position that is held on Lease risk", specs.KernelV35,
-			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 1, HoldOnLeaseRisk: true}},
+		{"the shortest limits", specs.KernelV35,
+			Limits{FailHoldTicks: 2, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 1}},
 		{"a quarantine shorter than the echo", specs.KernelV35,
 			Limits{FailHoldTicks: 4, ClearTicks: 1, CooldownTicks: 0, MaxPositionTicks: 2}},
 	}) {

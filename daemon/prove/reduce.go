@@ -18,7 +18,6 @@ type situation struct {
 	holds                   bool // see core.State.Holds
 	quarantined, riskHalted bool
 	pending                 uint8
-	holdOnLeaseRisk         bool
 	whole                   bool // see explorer.whole
 	stopped                 bool // core remembers that a stop was hit; only if whole is set
 }
@@ -59,12 +58,9 @@ func reduce(s situation, o conditions, m market) (conditions, market) {
 	if o.balance == balanceUnknown {
 		o.noFunds, o.balance = true, balanceWhole
 	}
-	// A Lease about to expire blocks a buy, just as insufficient funds do. Depending on the
-	// settings, it is also an anomaly. It blocks nothing else, except the cancel of an exchange stop.
+	// A Lease about to expire blocks a buy, just as insufficient funds do. It blocks nothing
+	// else, except the cancel of an exchange stop.
 	if o.lease == leaseThin {
-		if !s.holdOnLeaseRisk && !s.working {
-			o.event = max(o.event, autoAnomaly)
-		}
 		if o.noFunds = true; !s.cancellable || o.flatten || o.reconciling {
 			o.lease = leaseHeld
 		}

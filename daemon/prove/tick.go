@@ -305,7 +305,7 @@ func (x *explorer) audit(id uint32) error {
 		return err
 	}
 	if !found {
-		ro, rm := reduce(n.situation(x.explored.limits.HoldOnLeaseRisk, x.whole), o, m)
+		ro, rm := reduce(n.situation(x.whole), o, m)
 		return fmt.Errorf("%w: in %+v the choice %+v %+v leads to %+v and breaks %b; expected what its representative (%+v %+v) does",
 			errAbstraction, meant, o, m, next, broken, ro, rm)
 	}

@@ -29,7 +29,7 @@ func named(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Name: name,
 // live returns a running Live agent whose status has a report of that age.
 func live(name string, age time.Duration) *v1alpha1.TauDaemon {
 	td := &v1alpha1.TauDaemon{ObjectMeta: named(name)}
-	td.Spec.Mode, td.Spec.Lease.Duration = v1alpha1.ModeLive, "10m" // a slow machine must not expire a report
+	td.Spec.Mode, td.Spec.Tick.Deadline = v1alpha1.ModeLive, "150s" // a slow machine must not expire a report
 	td.Status = v1alpha1.TauDaemonStatus{
 		State: v1alpha1.StateRunning, Mode: v1alpha1.ModeLive, Decision: "tick 7: holding", Position: &v1alpha1.PositionReport{Quantity: "2"},
 		Daemon:     &v1alpha1.DaemonStatus{ReportTime: &metav1.Time{Time: time.Now().Add(-age)}},
@@ -289,7 +289,7 @@ func TestRestartKeepsAPodWhoseSuccessorIsRejected(t *testing.T) {
 	quota := interceptor.Funcs{Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error {
 		return apierrors.NewBadRequest("exceeded quota")
 	}}
-	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, v1alpha1.ReasonGuardOnly: {}, "NotNoticed": quota} {
+	for reason, funcs := range map[string]interceptor.Funcs{v1alpha1.ReasonPodRejected: {}, "NotNoticed": quota} {
 		td, pod := live("eth", 0), &corev1.Pod{ObjectMeta: named(desired.PodName("eth"))}
 		td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionUpToDate, Reason: reason, Message: "exceeded quota"}}
 		p := clusterOf(t, funcs, td, pod, setOf("eth"))

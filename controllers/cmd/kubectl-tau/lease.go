@@ -14,6 +14,7 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // responseTime is how long a running operator may take to update a status. It includes a change of
@@ -23,11 +24,11 @@ const responseTime = 15 * time.Second
 // expired reports whether a report of that time is too old to describe the agent. It compares the
 // daemon's clock with this machine's.
 func expired(td *v1alpha1.TauDaemon, reported, now time.Time) bool {
-	duration := desired.LeaseDuration(td)
-	if e := td.Status.Effective; e != nil { // an edit of the spec may still be held
-		duration = max(duration, e.Lease.Duration.Value())
+	e := agentspec.Effective(&td.Spec)
+	if td.Status.Effective != nil { // an edit of the spec may still be held
+		e = *td.Status.Effective
 	}
-	return now.Sub(reported) > duration+responseTime
+	return now.Sub(reported) > agentspec.ReportLife(e.Lease.Duration.Value(), e.Tick.Deadline.Value())+responseTime
 }
 
 // stale reports whether the status presents an expired report as current. A running operator would

@@ -13,7 +13,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/yaml"
@@ -51,12 +50,9 @@ func teamsOperator(t *testing.T, namespace string) *rest.Config {
 	return config
 }
 
-func agent(t *testing.T, namespace, class string) *v1alpha1.TauDaemon {
+func agent(t *testing.T, namespace string) *v1alpha1.TauDaemon {
 	t.Helper()
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "agent-"}}
-	if class != "" {
-		td.Labels = map[string]string{controllers.LabelClass: class}
-	}
 	spec := `{onStop: Flatten, economics: {tradeQuantity: "1"}, oracle: {minQuorum: 1, sources: [{name: walk, simulated: {}}]},
 		venue: {paper: {}}}`
 	if err := yaml.Unmarshal([]byte(spec), &td.Spec); err != nil {
@@ -94,8 +90,8 @@ func TestAnOperatorServesItsNamespaceAndClassAlone(t *testing.T) {
 		leaderNamespace: team, image: "registry.test/taud:1", metricsAddress: "0", probeAddress: "0",
 		scope: controllers.Scope{Namespaces: []string{team}}, apiPorts: []int32{6443}, patience: patience,
 	}
-	foreign := []*v1alpha1.TauDaemon{agent(t, other, ""), agent(t, team, "blue")}
-	own := agent(t, team, "")
+	foreign := []*v1alpha1.TauDaemon{agent(t, other), agent(t, team, "blue")}
+	own := agent(t, team)
 
 	mgr, err := newManager(t.Context(), config, o)
 	if err != nil {
@@ -145,7 +141,7 @@ func TestAnOperatorServesItsNamespaceAndClassAlone(t *testing.T) {
 func TestANamespaceIsDeletedWithItsOperator(t *testing.T) {
 	team := envtest.Namespace(t)
 	config := teamsOperator(t, team)
-	own := agent(t, team, "")
+	own := agent(t, team)
 	o := options{
 		leaderNamespace: team, image: "registry.test/taud:1", metricsAddress: "0", probeAddress: "0",
 		scope: controllers.Scope{Namespaces: []string{team}},
@@ -174,30 +170,5 @@ func TestANamespaceIsDeletedWithItsOperator(t *testing.T) {
 	})
 	if served(t, own) {
 		t.Error("the namespace is being deleted: expected no finalizer after the operator's end, found one that nobody will remove")
-	}
-}
-
-func TestAnOperatorOfAClassServesThatClass(t *testing.T) {
-	namespace := envtest.Namespace(t)
-	blue, none := agent(t, namespace, "blue"), agent(t, namespace, "")
-	o := options{leaderNamespace: namespace, scope: controllers.Scope{Class: "blue", Namespaces: []string{namespace}}}
-	for _, td := range []*v1alpha1.TauDaemon{blue, none} {
-		controllerutil.AddFinalizer(td, controllers.Finalizer)
-		if err := envtest.Client(t).Update(t.Context(), td); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if err := uninstall(t.Context(), envtest.Config(t), o); err != nil {
-		t.Fatal(err)
-	}
-	if served(t, blue) || !served(t, none) {
-		t.Error("expected uninstall to let go of the TauDaemon of its class, and of no other")
-	}
-	lease := &coordinationv1.Lease{}
-	if err := envtest.Client(t).Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "taudaemon-blue-operator"}, lease); err != nil {
-		t.Errorf("expected a leader's Lease of its own for each class: %v", err)
-	}
-	if holder := ptr.Deref(lease.Spec.HolderIdentity, ""); holder != "" {
-		t.Errorf("expected the Lease to be free again, found the holder %s", holder)
 	}
 }

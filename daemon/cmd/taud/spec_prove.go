@@ -140,16 +140,13 @@ func printProof(w io.Writer, p timedReport, asJSON bool) error {
 	}
 	o := &printer{w: w}
 	l := p.Limits
-	release, risk := "auto", "exit"
+	release := "auto"
 	if l.ManualRelease {
 		release = "manual"
 	}
-	if l.HoldOnLeaseRisk {
-		risk = "hold"
-	}
 	o.line("kernel    %s %s", p.Kernel, p.Digests[len(p.Digests)-1])
-	o.line("limits    fail hold %d, clear %d, cooldown %d, position %d ticks; release %s; on Lease risk %s",
-		l.FailHoldTicks, l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks, release, risk)
+	o.line("limits    fail hold %d, clear %d, cooldown %d, position %d ticks; release %s",
+		l.FailHoldTicks, l.ClearTicks, l.CooldownTicks, l.MaxPositionTicks, release)
 	o.line("explored  %d states, %d transitions in %.1f s (%.1f s of CPU); the coordinator ran %d ticks, %d of them to audit",
 		p.States, p.Transitions, p.Seconds, p.CPUSeconds, p.Ticks, p.Audited)
 	o.line("reached   %s", cmp.Or(strings.Join(p.Reached, ", "), "nothing"))

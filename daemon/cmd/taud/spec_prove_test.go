@@ -145,9 +145,9 @@ func TestSpecProveTakesTheLimitsOfAConfiguration(t *testing.T) {
 	tier.Long(t)
 	race.Skip(t)
 	file := write(t, "agent.yaml", configtest.Manifest(fastSpec, "quarantine: {clearTicks: 1, failHoldTicks: 3, release: Manual}",
-		"risk: {cooldownTicks: 0, maxPositionTicks: 2}", "lease: {onRisk: Hold}"))
+		"risk: {cooldownTicks: 0, maxPositionTicks: 2}"))
 	code, stdout, stderr := command(t, "spec", "prove", specsFolder(t), "--config", file, "--max-position-ticks", "1")
-	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual; on Lease risk hold\n"; code != 0 ||
+	if want := "fail hold 3, clear 1, cooldown 0, position 1 ticks; release manual\n"; code != 0 ||
 		!strings.Contains(stdout, want) {
 		t.Errorf("expected exit 0 and %q, found exit %d, %s %s", want, code, stdout, stderr)
 	}

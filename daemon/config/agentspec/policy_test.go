@@ -94,8 +94,6 @@ func TestNoEditGetsAroundAPolicy(t *testing.T) {
 		"own specs": {edit: func(*agent) {}, ownSpecs: true, want: []string{"spec.engine.specs: expected the bundled specs, found others"}},
 		"own binary": {edit: func(a *agent) { a.Spec.Engine.Type = v1alpha1.EngineTau },
 			want: []string{"spec.engine.type: expected Embedded or Both, found Tau"}},
-		"holding without a Lease": {edit: func(a *agent) { a.Spec.Lease.OnRisk = v1alpha1.LeaseRiskHold },
-			want: []string{"spec.lease.onRisk: expected Exit, found Hold"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var policy v1alpha1.RiskPolicySpec

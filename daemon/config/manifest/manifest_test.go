@@ -233,7 +233,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 	ten, walk := fixed.MustParse("10"), &config.SimulatedSource{Start: fixed.MustParse("100"), StepBps: 20}
 	for _, pair := range [][2]any{
 		{c.Params, core.Params{
-			FailHoldTicks: 2, ClearTicks: 10, CooldownTicks: 8, TradeQty: ten, EmergencySlippageBps: 200, MostGainBps: 1000, ExitOnLeaseRisk: true,
+			FailHoldTicks: 2, ClearTicks: 10, CooldownTicks: 8, TradeQty: ten, EmergencySlippageBps: 200, MostGainBps: 1000,
 			Freshness: guard.FreshnessLimits{MinQuorum: 3, ToleranceBps: 50, MaxAgeMS: []int64{1500, 1500, 1500}},
 			Costs:     guard.Costs{FeeBpsBuy: 30, FeeBpsSell: 30, SlippageBps: 10},
 			Capital:   fixed.MustParse("100000"),

@@ -38,10 +38,8 @@ type Limits struct {
 	// time from a fill to the exit, at least 1 tick.
 	CooldownTicks    uint64 `json:"cooldown_ticks"`
 	MaxPositionTicks uint64 `json:"max_position_ticks"`
-	// ManualRelease means that every quarantine requires a manual release. HoldOnLeaseRisk means
-	// that a Lease about to expire is not an anomaly.
-	ManualRelease   bool `json:"manual_release,omitempty"`
-	HoldOnLeaseRisk bool `json:"hold_on_lease_risk,omitempty"`
+	// ManualRelease means that every quarantine requires a manual release.
+	ManualRelease bool `json:"manual_release,omitempty"`
 	// HoldIsProgress is the rule for 05 that applies with a user strategy. See core.Params.
 	HoldIsProgress bool `json:"hold_is_progress,omitempty"`
 	// Share means that a buy is sized as a share of equity.

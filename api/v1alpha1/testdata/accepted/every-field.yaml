@@ -18,7 +18,6 @@ engine:
   type: Both
 lease:
   duration: 30s
-  onRisk: Exit
 ledger:
   retention: 2160h
   volume:
@@ -29,9 +28,6 @@ ledger:
 logLevel: info
 market: ETH/USD
 mode: Paper
-onEviction:
-  action: WaitUntilFlat
-  timeout: 1h
 onStop: Keep
 oracle:
   exchanges:
@@ -166,7 +162,6 @@ suspend: false
 tick:
   deadline: 5s
   interval: 1m
-updatePolicy: Automatic
 venue:
   kraken:
     secretRef:

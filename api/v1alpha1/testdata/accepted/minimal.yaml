@@ -8,8 +8,7 @@ economics:
   tradeQuantity: "10"
 engine:
   type: Embedded
-lease:
-  onRisk: Exit
+lease: {}
 ledger:
   volume:
     accessMode: ReadWriteOncePod
@@ -35,7 +34,6 @@ risk:
   stopCheckInterval: 10s
 tick:
   interval: 1m
-updatePolicy: Automatic
 venue:
   paper:
     ambiguousBps: 0

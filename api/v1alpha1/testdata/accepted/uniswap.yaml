@@ -9,8 +9,7 @@ economics:
   tradeShareBps: 10000
 engine:
   type: Embedded
-lease:
-  onRisk: Exit
+lease: {}
 ledger:
   volume:
     accessMode: ReadWriteOncePod
@@ -52,7 +51,6 @@ strategy:
   silentTicks: 0
 tick:
   interval: 1m
-updatePolicy: Automatic
 venue:
   paper:
     ambiguousBps: 0

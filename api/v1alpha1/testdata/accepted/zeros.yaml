@@ -8,8 +8,7 @@ economics:
   tradeQuantity: "10"
 engine:
   type: Embedded
-lease:
-  onRisk: Exit
+lease: {}
 ledger:
   volume:
     accessMode: ReadWriteOncePod
@@ -50,7 +49,6 @@ strategy:
   silentTicks: 0
 tick:
   interval: 1m
-updatePolicy: Automatic
 venue:
   kraken:
     url: https://api.kraken.com

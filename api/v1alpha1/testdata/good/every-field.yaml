@@ -6,8 +6,6 @@ spec:
   market: ETH/USD
   suspend: false
   onStop: Keep
-  onEviction: {action: WaitUntilFlat, timeout: 1h}
-  updatePolicy: Automatic
   economics:
     tradeQuantity: "0.02"
     feeBpsBuy: 30
@@ -81,7 +79,6 @@ spec:
     volume: {size: 10Gi, storageClassName: fast, accessMode: ReadWriteOncePod, onDelete: Retain}
   lease:
     duration: 30s
-    onRisk: Exit
   logLevel: info
   pod:
     image: registry.example/taudaemon:1
