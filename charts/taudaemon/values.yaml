@@ -52,10 +52,6 @@ requirePolicy: false
 # watches all namespaces.
 watchNamespaces: []
 
-# Reconcile only TauDaemons with the label taudaemon.io/class set to this value; if empty, only
-# those without the label. Each class can have its own operator.
-class: ""
-
 crds:
   # Install and upgrade the CRDs, and the roles for viewers, editors and risk officers. Use false if
   # another release or an administrator installs them.

@@ -1,14 +1,6 @@
-{{- /* Objects are named after the class. So Helm refuses a second operator for the same TauDaemons. */}}
-{{- define "taudaemon.name" -}}
-taudaemon{{ with .Values.class }}-{{ . }}{{ end }}
-{{- end }}
-
 {{- define "taudaemon.selector" -}}
 app.kubernetes.io/name: taudaemon
 app.kubernetes.io/component: manager
-{{- with .Values.class }}
-taudaemon.io/class: {{ . }}
-{{- end }}
 {{- end }}
 
 {{- define "taudaemon.labels" -}}
@@ -74,8 +66,5 @@ securityContext:
 {{- define "taudaemon.scope" -}}
 {{- with .Values.watchNamespaces }}
 - --watch-namespaces={{ join "," . }}
-{{- end }}
-{{- with .Values.class }}
-- --class={{ . }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ include "taudaemon.name" . }}-manager
+  name: taudaemon-manager
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "taudaemon.labels" . | nindent 4 }}
@@ -18,7 +18,7 @@ spec:
       annotations: {{ toJson . }}
       {{- end }}
     spec:
-      serviceAccountName: {{ include "taudaemon.name" . }}-manager
+      serviceAccountName: taudaemon-manager
       terminationGracePeriodSeconds: 15
       {{- include "taudaemon.pod" . | nindent 6 }}
       {{- with .Values.topologySpreadConstraints }}
@@ -102,7 +102,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "taudaemon.name" . }}-manager
+  name: taudaemon-manager
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "taudaemon.labels" . | nindent 4 }}

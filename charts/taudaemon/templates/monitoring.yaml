@@ -6,7 +6,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "taudaemon.name" . }}-metrics
+  name: taudaemon-metrics
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "taudaemon.labels" . | nindent 4 }}
@@ -21,7 +21,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: {{ .Values.monitoring.monitorKind }}
 metadata:
-  name: {{ include "taudaemon.name" . }}-manager
+  name: taudaemon-manager
   namespace: {{ .Release.Namespace }}
   labels: {{ toJson $labels }}
 spec:
@@ -39,7 +39,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: {{ .Values.monitoring.monitorKind }}
 metadata:
-  name: {{ include "taudaemon.name" . }}-agents
+  name: taudaemon-agents
   namespace: {{ .Release.Namespace }}
   labels: {{ toJson $labels }}
 spec:
@@ -60,17 +60,17 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "taudaemon.name" . }}
+  name: taudaemon
   namespace: {{ .Release.Namespace }}
   labels: {{ toJson $labels }}
 {{- /* The alert about the operator is about this one, and not about any in the cluster. */}}
-{{- $rules := .Files.Get "files/monitoring/alerts.yaml" | replace "taudaemon-operator" (print (include "taudaemon.name" .) "-operator") }}
+{{- $rules := .Files.Get "files/monitoring/alerts.yaml" }}
 spec: {{ ($rules | replace (quote "taudaemon-system") (quote .Release.Namespace) | fromYaml).spec | toJson }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "taudaemon.name" . }}-dashboards
+  name: taudaemon-dashboards
   namespace: {{ .Release.Namespace }}
   # Grafana's sidecar looks for this label.
   labels: {{ merge (dict "grafana_dashboard" "1") $labels | toJson }}

@@ -2,7 +2,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "taudaemon.name" . }}-manager
+  name: taudaemon-manager
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "taudaemon.labels" . | nindent 4 }}

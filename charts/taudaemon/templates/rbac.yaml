@@ -1,9 +1,8 @@
 {{- /* hack/generate.sh copies the roles from config/rbac to files/rbac. A ClusterRole becomes a Role in each of watchNamespaces. */}}
 {{- if .Values.rbac.create }}
 {{- $labels := include "taudaemon.labels" . | fromYaml }}
-{{- $prefix := printf "%s-" (include "taudaemon.name" .) }}
 {{- range $path, $_ := .Files.Glob "files/rbac/*.yaml" }}
-{{- $object := $.Files.Get $path | replace "taudaemon-" $prefix | fromYaml }}
+{{- $object := $.Files.Get $path | fromYaml }}
 {{- $_ := set $object.metadata "labels" $labels }}
 {{- if and (eq $object.kind "ServiceAccount") $.Values.serviceAccount.annotations }}
 {{- $_ := set $object.metadata "annotations" $.Values.serviceAccount.annotations }}

@@ -2,14 +2,14 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  name: {{ include "taudaemon.name" . }}-test
+  name: taudaemon-test
   namespace: {{ .Release.Namespace }}
   {{- include "taudaemon.hookLabels" . | nindent 2 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 spec:
-  serviceAccountName: {{ include "taudaemon.name" . }}-manager
+  serviceAccountName: taudaemon-manager
   restartPolicy: Never
   {{- include "taudaemon.pod" . | nindent 2 }}
   containers:

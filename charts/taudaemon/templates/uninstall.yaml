@@ -1,6 +1,6 @@
 {{- /* After the operator is gone, this Job removes its finalizers and PodDisruptionBudgets, which would block deletions and drains. */}}
-{{- $name := printf "%s-uninstall" (include "taudaemon.name" .) }}
-{{- $lease := printf "%s-operator" (include "taudaemon.name" .) }}
+{{- $name := "taudaemon-uninstall" }}
+{{- $lease := "taudaemon-operator" }}
 {{- define "taudaemon.uninstalled" }}
   annotations:
     helm.sh/hook: post-delete
@@ -82,7 +82,7 @@ spec:
     metadata:
       {{- include "taudaemon.hookLabels" . | nindent 6 }}
     spec:
-      serviceAccountName: {{ ternary $name (printf "%s-manager" (include "taudaemon.name" .)) .Values.rbac.create }}
+      serviceAccountName: {{ ternary $name "taudaemon-manager" .Values.rbac.create }}
       restartPolicy: OnFailure
       {{- include "taudaemon.pod" . | nindent 6 }}
       containers:

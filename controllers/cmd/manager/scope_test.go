@@ -82,15 +82,15 @@ func eventually(t *testing.T, what string, is func() bool) {
 	}
 }
 
-// TestAnOperatorServesItsNamespaceAndClassAlone runs an operator with the rights of config/team.
-func TestAnOperatorServesItsNamespaceAndClassAlone(t *testing.T) {
+// TestAnOperatorServesItsNamespaceAlone runs an operator with the rights of config/team.
+func TestAnOperatorServesItsNamespaceAlone(t *testing.T) {
 	team, other := envtest.Namespace(t), envtest.Namespace(t)
 	config := teamsOperator(t, team)
 	o := options{
 		leaderNamespace: team, image: "registry.test/taud:1", metricsAddress: "0", probeAddress: "0",
 		scope: controllers.Scope{Namespaces: []string{team}}, apiPorts: []int32{6443}, patience: patience,
 	}
-	foreign := []*v1alpha1.TauDaemon{agent(t, other), agent(t, team, "blue")}
+	foreign := []*v1alpha1.TauDaemon{agent(t, other)}
 	own := agent(t, team)
 
 	mgr, err := newManager(t.Context(), config, o)

@@ -177,7 +177,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		`allowedTauImages=["tau:1"]`, `allowedTauClaims=["a/tau"]`, `allowedPriorityClasses=["high"]`, `allowedTolerations=["gpu"]`,
 		`allowedPodLabels=["team","mesh=off"]`, `allowedPodAnnotations=["note"]`, `scraperNamespace="monitoring"`, `logLevel="debug"`,
 		`agentNetworkPolicy={"enabled":false,"extraIngress":[{"ports":[{"port":15008}]}],"extraEgress":[{"ports":[{"port":15012}]}]}`,
-		`requirePolicy=true`, `class="blue"`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
+		`requirePolicy=true`, `watchNamespaces=["a","b"]`, `env=[{"name":"HTTPS_PROXY","value":"http://proxy:3128"}]`,
 		`extraArgs=["--api-server-ports=8443"]`, `agentCA="corp-ca"`, `priorityClassName="high"`, `labels={"team":"quant"}`, `podAnnotations={"note":"x"}`,
 		`monitoring={"enabled":true,"interval":"15s","labels":{"release":"prometheus"}}`, `serviceAccount.annotations={"role":"tau"}`,
 		`podLabels={"mesh":"off","app.kubernetes.io/name":"other"}`, `topologySpreadConstraints=[{"topologyKey":"zone"}]`,
@@ -196,20 +196,20 @@ func TestValuesReachTheirPlace(t *testing.T) {
 			t.Errorf("watchNamespaces without crds.install: expected nothing outside of namespaces, found %s", name)
 		}
 	}
-	for _, name := range []string{"Role a/taudaemon-blue-manager", "RoleBinding b/taudaemon-blue-manager",
-		"PodMonitor taudaemon-system/taudaemon-blue-agents", "PodDisruptionBudget taudaemon-system/taudaemon-blue-manager"} {
+	for _, name := range []string{"Role a/taudaemon-manager", "RoleBinding b/taudaemon-manager",
+		"PodMonitor taudaemon-system/taudaemon-agents", "PodDisruptionBudget taudaemon-system/taudaemon-manager"} {
 		if got[name] == nil {
 			t.Errorf("expected the chart to make %s", name)
 		}
 	}
-	deployment := got["Deployment taudaemon-system/taudaemon-blue-manager"]
+	deployment := got["Deployment taudaemon-system/taudaemon-manager"]
 	if deployment == nil {
-		t.Fatal("expected a Deployment that is named after the class")
+		t.Fatal("expected the operator's Deployment")
 	}
 	pod, manager := podSpec(t, deployment), container(t, deployment)
 	template := deployment.Object["spec"].(map[string]any)["template"].(map[string]any)["metadata"].(map[string]any)
-	ingress := got["NetworkPolicy taudaemon-system/taudaemon-blue-manager"].Object["spec"].(map[string]any)["ingress"]
-	monitor := got["PodMonitor taudaemon-system/taudaemon-blue-manager"]
+	ingress := got["NetworkPolicy taudaemon-system/taudaemon-manager"].Object["spec"].(map[string]any)["ingress"]
+	monitor := got["PodMonitor taudaemon-system/taudaemon-manager"]
 	for _, c := range []struct {
 		name      string
 		got, want any
@@ -217,7 +217,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"replicas", deployment.Object["spec"].(map[string]any)["replicas"], int64(2)},
 		{"image", manager["image"], "registry.example/tau@" + digest},
 		{"pull policy", manager["imagePullPolicy"], "Always"},
-		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b", "--class=blue",
+		{"arguments", manager["args"].([]any)[2:], []any{"--watch-namespaces=a,b",
 			"--allowed-images=registry.example/tau:1,registry.example/tau:2", "--allowed-tau-images=tau:1", "--allowed-tau-claims=a/tau",
 			"--allowed-priority-classes=high", "--allowed-tolerations=gpu", "--allowed-pod-labels=team,mesh=off", "--allowed-pod-annotations=note",
 			"--require-policy", "--scraper-namespace=monitoring", "--no-agent-network-policy", `--agent-extra-ingress=[{"ports":[{"port":15008}]}]`,
@@ -241,7 +241,7 @@ func TestValuesReachTheirPlace(t *testing.T) {
 		{"label of the pods alone", []any{template["labels"].(map[string]any)["mesh"], deployment.GetLabels()["mesh"]}, []any{"off", ""}},
 		{"label that the selector needs", template["labels"].(map[string]any)["app.kubernetes.io/name"], "taudaemon"},
 		{"spread of the pods", pod["topologySpreadConstraints"], []any{map[string]any{"topologyKey": "zone"}}},
-		{"annotation of the ServiceAccount", got["ServiceAccount taudaemon-system/taudaemon-blue-manager"].GetAnnotations()["role"], "tau"},
+		{"annotation of the ServiceAccount", got["ServiceAccount taudaemon-system/taudaemon-manager"].GetAnnotations()["role"], "tau"},
 		{"monitors with the interval", strings.Count(text, "\n    interval: 15s\n"), 2},
 	} {
 		if !equality.Semantic.DeepEqual(c.got, c.want) {
@@ -283,8 +283,8 @@ func TestEveryObjectAndPodHasTheLabels(t *testing.T) {
 }
 
 func TestEachOperatorHasAnAlertOfItsOwn(t *testing.T) {
-	text := template(t, "team-a", `class="blue"`, `monitoring.enabled=true`)
-	for _, expected := range []string{`{name=\"taudaemon-blue-operator\", namespace=\"team-a\"}`, `{"namespace":"team-a","severity"`} {
+	text := template(t, "team-a", `monitoring.enabled=true`)
+	for _, expected := range []string{`{name=\"taudaemon-operator\", namespace=\"team-a\"}`, `{"namespace":"team-a","severity"`} {
 		if !strings.Contains(text, expected) {
 			t.Errorf("expected a rule with %s, found none", expected)
 		}
@@ -305,7 +305,7 @@ func TestAWrongValueIsRefusedByItsName(t *testing.T) {
 	for value, name := range map[string]string{
 		`replicas="two"`: "replicas", `image.tagg="x"`: "tagg", `image.digest="sha256:1"`: "digest",
 		`logLevel="loud"`: "logLevel", `image.tag=""`: "image.tag", `agentImage.tag=""`: "agentImage.tag", `crd={}`: "crd",
-		`watchNamespaces=["A"]`: "watchNamespaces", `class="a b"`: "class", `monitoring.interval="15"`: "interval",
+		`watchNamespaces=["A"]`: "watchNamespaces", `monitoring.interval="15"`: "interval",
 	} {
 		_, said, err := helm(t, "template", "taudaemon", chart, "--set-json", value)
 		if err == nil || !strings.Contains(said, name) {
