@@ -17,7 +17,6 @@ spec:
     type: Embedded
   lease:
     duration: 30s
-    onRisk: Exit
   mode: Paper
   oracle:
     maxAge: 1.5s

@@ -17,7 +17,6 @@ spec:
     type: Embedded
   lease:
     duration: 30s
-    onRisk: Exit
   market: ETH/USD
   mode: Live
   oracle:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 66184eac8cac0ef13552d46644536c25a3feb476c2cf0578426f62bf7cb61867
+    taudaemon.io/template-digest: 77d89d091eb96cfeee39091554d294476b64120f6a0c679951107fbdf20b9527
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -129,7 +129,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-f04f817250
+      name: eth-usd-taud-f646e59c87
     name: config
   - name: data
     persistentVolumeClaim:

@@ -16,8 +16,7 @@ spec:
   engine:
     type: Embedded
   lease:
-    duration: 2m
-    onRisk: Exit
+    duration: 5m
   market: ETH/USD
   mode: Live
   oracle:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: live-ETH-USD
-    taudaemon.io/template-digest: 3d31662b6d42774b3cc2a71d22ebd9409ca939d3bfc900b9a84ffaf26798bafb
+    taudaemon.io/template-digest: 999698bdf8ca9e2d0c15ef5ee5060b3f390a1afbc442c14dd0b3cb0b9285975f
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -118,7 +118,7 @@ spec:
     seccompProfile:
       type: RuntimeDefault
   serviceAccountName: eth-usdc-taud
-  terminationGracePeriodSeconds: 150
+  terminationGracePeriodSeconds: 330
   topologySpreadConstraints:
   - labelSelector:
       matchLabels:
@@ -129,7 +129,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usdc-taud-7ec0b5bceb
+      name: eth-usdc-taud-ad8c9f24f3
     name: config
   - name: data
     persistentVolumeClaim:

@@ -2,7 +2,7 @@ metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
     taudaemon.io/strategy-digest: cc3f7c096486bd2dda7079648a459649c67453c1d3e07b079f76f0f04a8214e7
-    taudaemon.io/template-digest: b8f0a4d3464689e9e1dd80c1f10d429d106863e147a31b426e4feca1b66e0e3b
+    taudaemon.io/template-digest: 413e1170e1c0d3103a96aa14a0475611d228d12468acbe66b4aef2dde4142667
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -127,7 +127,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-model-taud-22b25d8a05
+      name: eth-model-taud-3c8213e878
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: 62e9d6e8ab4a1c8930a56af872f1b369a1d1838ac4e73d5ac3cd63c59fab2a0b
+    taudaemon.io/template-digest: e0ed80e23f30357de0dbf52a429a7fc6846a10e2e8109cc6107e9daff4f3591e
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -134,7 +134,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-alerts-taud-9b7e6d7d65
+      name: eth-alerts-taud-5d740ed61e
     name: config
   - name: data
     persistentVolumeClaim:

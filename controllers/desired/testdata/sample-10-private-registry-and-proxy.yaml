@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper-ETH-USD
-    taudaemon.io/template-digest: eeb321552d7adc64c1cee32206bf8b6f591e14770d315c0ee8bf7ac43805b988
+    taudaemon.io/template-digest: a07fd7004a22405f385d91652bf3a2129c25849fe0aa9a446eeb697fbb451a68
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -135,7 +135,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-9e453e53af
+      name: eth-usd-taud-8fd02d0605
     name: config
   - name: data
     persistentVolumeClaim:

@@ -1,7 +1,7 @@
 metadata:
   annotations:
     taudaemon.io/ledger: paper
-    taudaemon.io/template-digest: 2f5073eac17e3f1c6e34d419ace403602389635c7e2f82b5ff8fb31ea03cdee1
+    taudaemon.io/template-digest: 898e5b5e25793dae7ef4b4c4a41b4368a9d02f14eaf39997310ac40fe3a23c5c
   labels:
     app.kubernetes.io/managed-by: taudaemon-operator
     app.kubernetes.io/name: taudaemon
@@ -138,7 +138,7 @@ spec:
   volumes:
   - configMap:
       defaultMode: 292
-      name: eth-usd-taud-4ff4687a84
+      name: eth-usd-taud-e6c2e087cd
     name: config
   - name: data
     persistentVolumeClaim:

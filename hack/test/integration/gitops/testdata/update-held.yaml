@@ -5,7 +5,7 @@ metadata:
   name: eth-usd
 status:
   conditions:
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
+  - lastTransitionTime: null
     message: all invariants hold, no anomaly
     observedGeneration: 3
     reason: AsReported
@@ -25,6 +25,12 @@ status:
     status: "True"
     type: OracleFresh
   - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: no Live daemon has reported yet
+    observedGeneration: 3
+    reason: Pending
+    status: Unknown
+    type: PreflightPassed
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: no quarantine
     observedGeneration: 3
     reason: AsReported
@@ -37,9 +43,11 @@ status:
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'updatePolicy Manual: delete pod eth-usd-taud-0 to run the new configuration'
+    message: 'a new version waits while the daemon is the sole guard of a position:
+      the agent holds 1; at 2026-01-03T03:04:05Z the update proceeds anyway, and the
+      position is kept'
     observedGeneration: 3
-    reason: UpdateHeld
+    reason: HoldsPosition
     status: "False"
     type: UpToDate
   observedGeneration: 3
