@@ -31,7 +31,7 @@ func TestReportIsMirroredByOneStatusWriteAndNothingElse(t *testing.T) {
 		d.ReportTime == nil || d.Image != testImage || !strings.HasPrefix(d.ConfigMap, agentName) {
 		t.Errorf("expected who reported, found %+v", d)
 	}
-	if m := w.condition(v1alpha1.ConditionOracleFresh).Message; m != "fresh: simulated" {
+	if m := w.condition(v1alpha1.ConditionHealthy).Message; !strings.HasSuffix(m, "fresh: simulated") {
 		t.Errorf("expected the fresh sources by name, found %q", m)
 	}
 }
@@ -75,8 +75,8 @@ func TestStaleReportTurnsReadyToUnknownWithoutAnEvent(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 	w.clock.SetTime(w.clock.Now().Add(time.Second))
 	w.pass()
-	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionQuarantined,
-		v1alpha1.ConditionLedgerConsistent, v1alpha1.ConditionOracleFresh} {
+	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionCanBuy,
+		v1alpha1.ConditionLedgerConsistent} {
 		w.expectCondition(kind, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
 	}
 	if s := w.resource().Status; s.State != v1alpha1.StateUnknown || s.Ledger.Size != 9 {
@@ -116,7 +116,7 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	pod := w.running(nil)
 	w.events()
 	bad := w.goodReport(pod)
-	bad.Healthy = false
+	bad.Healthy, bad.Blocks = false, []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}
 	bad.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 8,
 		Release: v1alpha1.ReleaseAuto}
 	for tick := range int64(3) {
@@ -127,8 +127,8 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "Quarantined") {
 		t.Errorf("expected one Event Quarantined, found %v", got)
 	}
-	w.expectCondition(v1alpha1.ConditionQuarantined, metav1.ConditionTrue, "OracleStale")
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonQuarantined)
+	w.expectCondition(v1alpha1.ConditionCanBuy, metav1.ConditionFalse, "Quarantined")
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
 	if q := w.resource().Status.Quarantine; q == nil || q.Incident != "i-1" || q.SinceTick != 8 {
 		t.Errorf("expected the quarantine in status, found %+v", q)
 	}

@@ -39,6 +39,9 @@ func (w *world) reportPolicy(seen v1alpha1.PolicyReport) {
 	w.t.Helper()
 	r := w.goodReport(w.pod())
 	r.Position.Quantity, r.Policy = "10", &seen
+	if seen.KillSwitch != "" {
+		r.Blocks = []v1alpha1.Block{{Code: "KillSwitch", Kind: v1alpha1.BlockPause}}
+	}
 	w.report(r)
 	w.settle()
 }
@@ -53,7 +56,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.expectNo(v1alpha1.ConditionStalled)
 
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchCloseOnly})
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonRestricted)
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated, Message: "total loss"})
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant})

@@ -25,11 +25,12 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 	}
 	td.Status = v1alpha1.TauDaemonStatus{
 		ObservedGeneration: 1,
-		State:              v1alpha1.StateQuarantined,
+		State:              v1alpha1.StatePaused,
 		Mode:               v1alpha1.ModePaper,
 		Environment:        "Paper",
 		Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonQuarantined, LastTransitionTime: metav1.Now()},
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonPaused, LastTransitionTime: metav1.Now()},
+			{Type: v1alpha1.ConditionCanBuy, Status: metav1.ConditionFalse, Reason: "Quarantined", LastTransitionTime: metav1.Now()},
 			{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionFalse, Reason: "OracleStale", LastTransitionTime: metav1.Now()},
 		},
 		Tick:      42,
@@ -53,8 +54,8 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		}
 		return rows
 	}
-	headings := []string{"NAME", "MODE", "STATE", "HEALTHY", "POSITION", "TICK", "LEDGER", "HEAD", "AGE"}
-	row := []string{"eth-usd", "Paper", "Quarantined", "False", "10", "42", "57", "0123456789ab"}
+	headings := []string{"NAME", "MODE", "STATE", "HEALTHY", "BUYS", "POSITION", "TICK", "LEDGER", "HEAD", "AGE"}
+	row := []string{"eth-usd", "Paper", "Paused", "False", "Quarantined", "10", "42", "57", "0123456789ab"}
 	for _, name := range []string{"taudaemons", "taudaemon", "td", "tau"} {
 		t.Run("kubectl get "+name, func(t *testing.T) {
 			rows := get(t, name)
@@ -78,7 +79,7 @@ func TestKubectlGetShowsTheColumns(t *testing.T) {
 		}
 	})
 	t.Run("the state is selectable", func(t *testing.T) {
-		rows := get(t, "td", "--field-selector", "status.state=Quarantined", "--no-headers")
+		rows := get(t, "td", "--field-selector", "status.state=Paused", "--no-headers")
 		if len(rows) != 1 || rows[0][0] != "eth-usd" {
 			t.Errorf("expected eth-usd alone, found %q", rows)
 		}

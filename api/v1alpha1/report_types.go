@@ -77,6 +77,10 @@ type Report struct {
 	Books string `json:"books,omitempty"`
 	// decision summarizes the last tick in one sentence: the signal and its outcome.
 	Decision string `json:"decision,omitempty"`
+	// blocks lists everything that blocks buys, ordered by kind. It is absent until the first tick.
+	Blocks []Block `json:"blocks,omitempty"`
+	// sales are the last few of this process, oldest first. The operator records each as an Event.
+	Sales []Sale `json:"sales,omitempty"`
 	// anomaly is the first one of the last tick, or else its first warning that blocks buys. It is
 	// absent after a healthy tick.
 	Anomaly *AnomalyReport `json:"anomaly,omitempty"`
@@ -218,6 +222,7 @@ type PositionReport struct {
 	// +optional
 	StopPrice string `json:"stopPrice,omitempty"`
 	// ignoredBid is the venue's bid while it is below the floor, and so too far from the market to count.
+	// It is "unknown" while the venue does not return its bid.
 	// +optional
 	IgnoredBid string `json:"ignoredBid,omitempty"`
 	// pnl since the start of the ledger, realized and unrealized, net of all costs, in quote units.

@@ -56,9 +56,6 @@ const (
 // daemon, is outside the namespace's RiskPolicy.
 const ReasonPolicyViolated = "PolicyViolated"
 
-// ReasonRestricted is the reason of a TauDaemon's Ready condition in the state Restricted.
-const ReasonRestricted = "Restricted"
-
 // RiskPolicySpec divides a budget among the Live agents of a namespace, and sets ceilings for their
 // limits. Under any policy, an agent must also use the bundled specs, and engine.type Embedded or
 // Both. An agent outside the policy sells its position and buys nothing.

@@ -82,9 +82,15 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.refresh()
 			d.own = d.own[:btc]
 		}, "Unguarded unknown 40 unknown 116"},
-		"deleted under the kill switch": {func(d *desk) {
-			d.own[btc].Status.State = v1alpha1.StateRestricted
+		"deleted in a pause that could have ended": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StatePaused
 			d.refresh()
+			d.own = d.own[:btc]
+		}, "Unguarded unknown 40 unknown 116"},
+		"deleted under the kill switch": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StatePaused
+			d.refresh()
+			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
 		"told to sell":           {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},

@@ -24,6 +24,7 @@ func TestTheStatusOfEachStateIsRecorded(t *testing.T) {
 		"running": {func(*scene) {}, Result{}},
 		"quarantined": {func(s *scene) {
 			s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 5}
+			s.Report.Blocks = inQuarantine
 			unhealthy(s)
 		}, Result{}},
 		"suspended":    {func(s *scene) { s.TD.Spec.Suspend, s.NoPod = true, true }, Result{}},

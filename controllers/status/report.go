@@ -122,14 +122,6 @@ func leaseNotHeld(v view) (string, string, bool) {
 	return plan.ReasonLeaseNotHeld, "the reporting daemon does not hold the Lease, so it may not trade", !v.o.ReportState.LeaseHeld
 }
 
-func quarantined(v view) (string, string, bool) {
-	r := v.o.ReportState.Current()
-	if r == nil || !r.Quarantine.Active {
-		return "", "", false
-	}
-	return v1alpha1.ReasonQuarantined, "running as specified, with buys blocked: " + quarantineMessage(v.o.TauDaemon, r.Quarantine), true
-}
-
 // noQuorum: a flat agent waits for a quorum, which is no quarantine.
 func noQuorum(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()

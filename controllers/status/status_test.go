@@ -25,6 +25,8 @@ import (
 
 type scene = plantest.Scene
 
+var inQuarantine = []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}
+
 func TestStatusSaysWhatIs(t *testing.T) {
 	quarantine := v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 5,
 		Release: v1alpha1.ReleaseManual}
@@ -37,8 +39,8 @@ func TestStatusSaysWhatIs(t *testing.T) {
 		health   string // status and reason of Healthy
 	}{
 		"ticking": {func(*scene) {}, Result{}, v1alpha1.StateRunning, "Ready", "UpToDate", "True AsReported"},
-		"quarantined": {func(s *scene) { s.Report.Quarantine = quarantine; unhealthy(s) }, Result{},
-			v1alpha1.StateQuarantined, "Quarantined", "UpToDate", "False OracleStale"},
+		"quarantined": {func(s *scene) { s.Report.Quarantine, s.Report.Blocks = quarantine, inQuarantine; unhealthy(s) }, Result{},
+			v1alpha1.StatePaused, "Paused", "UpToDate", "False OracleStale"},
 		"halted": {func(s *scene) {
 			s.Report.Phase, s.Report.Reason, s.Report.Message = v1alpha1.PhaseHalted, "LedgerDamaged", "segment 3"
 		}, Result{}, v1alpha1.StateHalted, "Halted", "UpToDate", "Unknown Halted"},
@@ -190,7 +192,7 @@ func TestStatusSaysWhatIs(t *testing.T) {
 			}
 			// The table of docs/running.md, which kstatus, Flux and Argo CD read.
 			want := map[v1alpha1.State]string{
-				"Running": "True", "Quarantined": "True", "Suspended": "True", "Unknown": "Unknown",
+				"Running": "True", "Paused": "True", "Suspended": "True", "Unknown": "Unknown",
 				"Pending": "False Reconciling", "Deleting": "False Reconciling", "Stalled": "False Stalled", "Halted": "False Stalled",
 			}[test.state]
 			got := string(found(v1alpha1.ConditionReady).Status)
@@ -246,8 +248,8 @@ func TestNoConditionIsTrueOfWhatAStaleReportSaid(t *testing.T) {
 		}
 		o := s.Observed()
 		status := Compute(o, plan.Decide(o), Result{})
-		for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionQuarantined,
-			v1alpha1.ConditionLedgerConsistent, v1alpha1.ConditionOracleFresh} {
+		for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionCanBuy,
+			v1alpha1.ConditionLedgerConsistent} {
 			if meta.IsStatusConditionTrue(status.Conditions, kind) {
 				rt.Errorf("%s: expected Unknown or False, found True", kind)
 			}
@@ -350,6 +352,7 @@ func TestTransitionsAreWhatChangedOfConsequence(t *testing.T) {
 	good := status(func(*scene) {})
 	quarantined := status(func(s *scene) {
 		s.Report.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale"}
+		s.Report.Blocks = inQuarantine
 	})
 	again := quarantined.DeepCopy()
 	again.Quarantine.Incident = "i-2"

@@ -41,8 +41,13 @@ func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (err
 			shown.Name += " on the testnet"
 		}
 		c := d.Config
+		shown.Market = c.Venue.Symbol()
+		if shown.Market != "" {
+			shown.Name += ", " + shown.Market
+		}
+		shown.RealMoney = c.Mode == config.ModeLive && !c.Venue.Testnet
 		shown.History = history.New(history.Agent{
-			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: c.Mode == config.ModeLive && !c.Venue.Testnet,
+			Name: c.Name, Market: cmp.Or(c.Venue.Symbol(), "unknown"), Mode: string(c.Mode), RealMoney: shown.RealMoney,
 			IntervalMillis: tick.Interval.Milliseconds(), Inbox: c.Strategy.Inbox != nil,
 		})
 	}

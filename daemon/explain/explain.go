@@ -87,6 +87,15 @@ func Amount(decimal string) string {
 	return decimal
 }
 
+// Burned returns a clause to append about the burned amount. It is empty for 0, because most venues
+// cannot burn.
+func Burned(decimal string) string {
+	if decimal == "" || decimal == "0" {
+		return ""
+	}
+	return "; burned " + Amount(decimal)
+}
+
 // Proviso is the condition under which a day costs at most its maximum loss.
 const Proviso = "provided that the price at your venue does not fall through your stop by more than emergencySlippageBps " +
 	"before the daemon or the exchange can sell"
@@ -101,10 +110,12 @@ func Gap(exposure string) string {
 }
 
 // Mark describes a position's mark with its age, its stop price, and the venue's bid if that is
-// ignored. The last two may be empty.
+// ignored or "unknown". The last two may be empty.
 func Mark(mark string, ageMS int64, stopPrice, ignoredBid string) string {
 	text := fmt.Sprintf("%s, %d s old; stop price %s", Amount(mark), max(ageMS, 0)/1000, cmp.Or(Amount(stopPrice), "none"))
-	if ignoredBid != "" {
+	if ignoredBid == "unknown" {
+		text += "; the venue's bid is unknown"
+	} else if ignoredBid != "" {
 		text += "; the venue's bid of " + Amount(ignoredBid) + " is far below the market, and ignored"
 	}
 	return text

@@ -21,6 +21,9 @@ func Tick(t *core.Tick) string {
 		}
 		text += fmt.Sprintf("; warning %s: %s", w.Code, Anomaly(w))
 	}
+	if failed := failedSources(t.Obs); failed != "" && !t.Facts.Fresh.OK {
+		text += "; failed sources: " + failed
+	}
 	return text
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -17,11 +18,16 @@ const reportWithoutProof = 512
 // textWithBooks is how many bytes of each other free-text field take priority over the books.
 const textWithBooks = 64
 
-// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the ends of
-// the free-text fields, then the books, then the free-text fields other than the message, then the
-// proof, then the rest of the message. The operator keeps its copy of books that were dropped, and
-// waits for a proof. encode fails if the report is still too long.
+// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the older
+// sales and the texts of all blocks but the first, then the ends of the free-text fields, then the
+// books, then the free-text fields other than the message, then the proof, then the rest of the
+// message. The operator keeps its copy of books that were dropped, and waits for a proof. encode
+// fails if the report is still too long.
 func encode(r v1alpha1.Report) (string, error) {
+	if b, err := marshal(r); err != nil || len(b) <= v1alpha1.MaxReportBytes {
+		return string(b), err
+	}
+	r.Blocks, r.Sales = withoutTexts(r.Blocks, 1), r.Sales[max(0, len(r.Sales)-2):]
 	if r.Books != "" {
 		for _, withBooks := range []v1alpha1.Report{r, shortened(r)} {
 			if s, _, err := fit(withBooks, reportWithoutProof); s != "" || err != nil {
@@ -35,6 +41,7 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
+		r.Blocks = withoutTexts(r.Blocks, 0)
 		if r.Policy != nil {
 			r.Policy = new(*r.Policy)
 			r.Policy.Message = ""
@@ -52,9 +59,19 @@ func encode(r v1alpha1.Report) (string, error) {
 	return s, err
 }
 
+// withoutTexts returns a copy of the blocks in which only the first keep have a message and a remedy.
+func withoutTexts(blocks []v1alpha1.Block, keep int) []v1alpha1.Block {
+	blocks = slices.Clone(blocks)
+	for i := keep; i < len(blocks); i++ {
+		blocks[i].Message, blocks[i].Remedy = "", ""
+	}
+	return blocks
+}
+
 // shortened returns the report with its longest free-text fields cut to textWithBooks.
 func shortened(r v1alpha1.Report) v1alpha1.Report {
 	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening}
+	r.Blocks = withoutTexts(r.Blocks, 0)
 	if r.Anomaly != nil {
 		r.Anomaly = new(*r.Anomaly)
 		texts = append(texts, &r.Anomaly.Detail)
@@ -127,6 +144,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		policyChanged(sent.Policy, next.Policy) ||
 		sent.Preflight != next.Preflight ||
 		sent.Healthy != next.Healthy ||
+		(sent.Blocked().Kind == v1alpha1.BlockPause) != (next.Blocked().Kind == v1alpha1.BlockPause) ||
 		(sent.StrategyDown == "") != (next.StrategyDown == "") ||
 		sent.Quarantine.Active != next.Quarantine.Active ||
 		sent.Quarantine.Incident != next.Quarantine.Incident ||

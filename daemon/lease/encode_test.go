@@ -2,6 +2,7 @@ package lease
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -55,7 +56,7 @@ func TestEncodedReportFitsAndKeepsAllButItsMessage(t *testing.T) {
 			t.Fatalf("expected a beginning of the message and …, found %q", out.Message)
 		}
 		out.Message, in.Message = "", ""
-		if out != in {
+		if !reflect.DeepEqual(out, in) {
 			t.Fatalf("got %+v, want %+v", out, in)
 		}
 	})

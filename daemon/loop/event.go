@@ -27,6 +27,8 @@ type Status struct {
 	DiskLow bool
 	// Mark is zero without a position, and until a reading has shown one.
 	Mark Mark
+	// BidUnknown is set if the venue has a bid of its own, and the reading of Mark lacks it.
+	BidUnknown bool
 	// Blocks are those of the last tick.
 	Blocks []core.Block
 	// EngineFailure is why the Tau binary is not running; nil if it runs, or during its first start.
@@ -86,6 +88,7 @@ func (l *Loop) Status() Status {
 	}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
+		s.BidUnknown = s.Mark.Price > 0 && s.Mark.Bid == 0 && l.Executor.HasBid()
 	}
 	s.Reconciling = s.Reconciling || l.unconfirmed // reported books must not prove that the agent is flat
 	return s

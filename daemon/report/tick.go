@@ -44,6 +44,7 @@ type Reporter struct {
 	log        logr.Logger
 
 	last         lastTick
+	sales        []v1alpha1.Sale
 	quarantined  bool   // at the last tick, or in the recovered state
 	missed       string // why the strategy last missed a response
 	ignored      string // the last part of a response that had no effect
@@ -57,6 +58,7 @@ type lastTick struct {
 	warnings       []core.Anomaly
 	breakEven      *breakEvenView
 	equity         string
+	decision       *core.Decision
 	record         *core.Tick // nil until this process has ticked
 }
 
@@ -70,7 +72,8 @@ func (r *Reporter) Observer() loop.Observer {
 	metrics := r.server.metrics
 	return loop.Observer{
 		Tick: r.Tick, Idle: r.Publish, Commit: metrics.LedgerCommit,
-		Outcome: func(_ venue.Order, out *core.Outcome) {
+		Outcome: func(order venue.Order, out *core.Outcome) {
+			r.noteSale(order, out)
 			metrics.Order(string(out.Side), string(out.Result))
 			for _, f := range out.Fills {
 				metrics.Fill(f)
@@ -83,10 +86,11 @@ func (r *Reporter) Observer() loop.Observer {
 func (r *Reporter) Tick(e *loop.TickEvent) {
 	obs, d, metrics := e.Obs.Clone(), new(*e.Decision), r.server.metrics // /statusz reads the copies later
 	warnings := Warnings(e)
-	r.noteWarnings(e.State.Tick, warnings)
+	sources := r.sources(e)
+	r.noteWarnings(e.State.Tick, warnings, sources)
 	r.last = lastTick{
-		healthy: d.Healthy, fresh: d.Facts.Fresh.OK, equity: d.Facts.Equity.String(), sources: r.sources(e),
-		breakEven: newBreakEvenView(e), record: new(core.NewTick(obs, &e.Verdicts, e.State, d)), warnings: warnings,
+		healthy: d.Healthy, fresh: d.Facts.Fresh.OK, equity: d.Facts.Equity.String(), sources: sources,
+		breakEven: newBreakEvenView(e), record: new(core.NewTick(obs, &e.Verdicts, e.State, d)), warnings: warnings, decision: d,
 	}
 	r.noteQuarantine(e)
 	r.noteFunds(e)
@@ -114,10 +118,14 @@ func (r *Reporter) noteIgnored(p *core.Proposal) {
 }
 
 // noteWarnings logs the warnings that the last tick did not have, and those that have ended.
-func (r *Reporter) noteWarnings(tick uint64, warnings []core.Anomaly) {
+func (r *Reporter) noteWarnings(tick uint64, warnings []core.Anomaly, sources []Source) {
 	for i := range warnings {
 		if w := &warnings[i]; !hasCode(r.last.warnings, w.Code) {
-			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick, "detail", explain.Anomaly(w))
+			detail := explain.Anomaly(w)
+			if w.Code == core.OracleStale {
+				detail += "; fresh: " + freshSources(sources)
+			}
+			logging.Warn(r.log, "warning", "code", string(w.Code), "tick", tick, "detail", detail)
 		}
 	}
 	for _, w := range r.last.warnings {
@@ -230,7 +238,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 	}
 	out.Preflight, out.PreflightFindings = preflightReport(r.Preflight())
 	r.noteBooks(status, out.UnixMilli)
-	out.Books = r.Books
+	out.Books, out.Sales = r.Books, r.sales
 	if r.last.record == nil { // no tick yet in this process
 		return out
 	}
@@ -238,7 +246,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		out.Capital, out.MaxLossPerDay = s.Capital.String(), pnl.MaxLoss.String()
 		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
-	out.Decision = clip(r.why(status))
+	out.Blocks, out.Decision = r.blocks(s, &out), clip(r.why(status))
 	if i := slices.IndexFunc(status.Blocks, func(b core.Block) bool { return b.Detail != "" }); i >= 0 {
 		out.Decision = clip("buys are denied: " + strings.ReplaceAll(status.Blocks[i].Detail, "\n", "; "))
 	}
@@ -357,6 +365,8 @@ func Position(status loop.Status) v1alpha1.PositionReport {
 	}
 	if bid := IgnoredBid(status); bid > 0 {
 		p.IgnoredBid = bid.String()
+	} else if status.BidUnknown {
+		p.IgnoredBid = v1alpha1.QuantityUnknown
 	}
 	return p
 }

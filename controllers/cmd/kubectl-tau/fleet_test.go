@@ -196,7 +196,7 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 			return err
 		}
 		td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
-		if td.Status.State = v1alpha1.StateRestricted; td.Annotations[v1alpha1.AnnotationStop] != "" {
+		if td.Status.State = v1alpha1.StatePaused; td.Annotations[v1alpha1.AnnotationStop] != "" {
 			td.Status.State, td.Status.Position.Quantity = v1alpha1.StateSuspended, "0"
 		}
 		return c.Update(ctx, td)

@@ -33,7 +33,7 @@ func quarantined() *v1alpha1.TauDaemon {
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: "eth", Namespace: "agents"}}
 	td.Spec.Market = "ETH/USD"
 	td.Status = v1alpha1.TauDaemonStatus{
-		ObservedGeneration: 7, State: v1alpha1.StateQuarantined, Mode: v1alpha1.ModeLive, Tick: 4711,
+		ObservedGeneration: 7, State: v1alpha1.StatePaused, Mode: v1alpha1.ModeLive, Tick: 4711,
 		Decision: "tick 4711: the strategy wanted long; nothing was bought: quarantined",
 		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, RealizedPnL: "3.1", Burned: "0",
 			Value: "60.123456789", PnLToday: "-4.2"},
@@ -43,9 +43,8 @@ func quarantined() *v1alpha1.TauDaemon {
 		Ledger: &v1alpha1.LedgerReport{Size: 9423, Head: "11a275302db9a0f1"},
 		Daemon: &v1alpha1.DaemonStatus{Pod: "eth-taud-0", Node: "worker-1", ReportTime: &metav1.Time{Time: reportTime}},
 		Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Quarantined"},
-			{Type: v1alpha1.ConditionQuarantined, Status: metav1.ConditionTrue, Reason: "RiskHalted"},
-			{Type: v1alpha1.ConditionOracleFresh, Status: metav1.ConditionFalse, Reason: "NoQuorum", Message: "fresh: kraken"},
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Paused"},
+			{Type: v1alpha1.ConditionCanBuy, Status: metav1.ConditionFalse, Reason: "Quarantined", Message: "Quarantined: q4709\nStalePrices: a (refused)"},
 		},
 	}
 	return td
@@ -90,11 +89,13 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	if err := describe(&out, td, reportTime.Add(9*time.Second)); err != nil {
 		t.Fatal(err)
 	}
-	const expected = `eth: Quarantined, mode Live, market ETH/USD
+	const expected = `eth: Paused, mode Live, market ETH/USD
+  buys blocked   Quarantined: q4709
+  buys blocked   StalePrices: a (refused)
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
   position       0.02 since tick 4702, cost 61.4
   mark           3,006.17, 12 s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
-  realized PnL   3.1, after all costs; burned 0
+  realized PnL   3.1, after all costs
   PnL today      -4.2
   capital        1,000
   max loss       50 a day, ` + explain.Proviso + `;
@@ -103,19 +104,9 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
                  kubectl tau release eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator
   pod            eth-taud-0 on worker-1, reported 9s ago
-  OracleFresh    NoQuorum: fresh: kraken
 `
 	if out.String() != expected {
 		t.Errorf("expected\n%s\nfound\n%s", expected, out.String())
-	}
-}
-
-func TestStatusShowsThePreflightOnce(t *testing.T) {
-	td := quarantined()
-	td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionPreflightPassed, Reason: "Failed", Message: "fee: too low"}}
-	out, err := run(t, nil, []client.Object{td}, "status", "eth")
-	if err != nil || !strings.Contains(out, "  preflight      Failed: fee: too low\n") || strings.Count(out, "too low") != 1 {
-		t.Errorf("expected one line about the preflight, found %q, %v", out, err)
 	}
 }
 
@@ -147,7 +138,7 @@ func TestStatusShowsTheExchangeStopOrThatItIsMissing(t *testing.T) {
 func TestStatusShowsTroubleThatDoesNotStopTheAgent(t *testing.T) {
 	td := quarantined()
 	td.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionOracleFresh, Status: metav1.ConditionTrue, Reason: "AsReported", Message: "fresh: a, b; not c (deadline)"},
+		{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue, Reason: "AsReported", Message: "fresh: a, b; not c (deadline)"},
 		{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionTrue, Reason: "VolumeTooSmall", Message: "the volume keeps its size"},
 	}
 	out, err := run(t, nil, []client.Object{td}, "status", "eth")
@@ -199,26 +190,26 @@ func TestTheListFitsTheTerminal(t *testing.T) {
 	stalled.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "strategy.every: expected 1, found 5"}}
 	agents := []v1alpha1.TauDaemon{*quarantined(), stalled}
 	for width, expected := range map[int]string{
-		0: `NAME   MODE  STATE        POSITION  PNL  REPORTED  LAST DECISION
-eth    Live  Quarantined  0.02      3.1  9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
-model  -     Stalled      -         -    -         strategy.every: expected 1, found 5
+		0: `NAME   MODE  STATE    POSITION  PNL  REPORTED  LAST DECISION
+eth    Live  Paused   0.02      3.1  9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
+model  -     Stalled  -         -    -         strategy.every: expected 1, found 5
 `,
-		34: `NAME   MODE  STATE        POSITION
-eth    Live  Quarantined  0.02
+		34: `NAME   MODE  STATE    POSITION
+eth    Live  Paused   0.02
   tick 4711: the strategy wanted …
-model  -     Stalled      -
+model  -     Stalled  -
   strategy.every: expected 1, fou…
 `,
 		20: `NAME   STATE
-eth    Quarantined
+eth    Paused
   tick 4711: the st…
 model  Stalled
   strategy.every: e…
 `,
-		60: `NAME   MODE  STATE        POSITION  PNL  REPORTED
-eth    Live  Quarantined  0.02      3.1  9s
+		60: `NAME   MODE  STATE    POSITION  PNL  REPORTED
+eth    Live  Paused   0.02      3.1  9s
   tick 4711: the strategy wanted long; nothing was bought: …
-model  -     Stalled      -         -    -
+model  -     Stalled  -         -    -
   strategy.every: expected 1, found 5
 `,
 	} {
@@ -238,12 +229,12 @@ func TestAPhoneShowsEachStateAndCountsTheAgentsThatDoNotFit(t *testing.T) {
 	}
 	agents[7].Status.Position = &v1alpha1.PositionReport{Quantity: "2"}
 	agents = append(agents, *quarantined())
-	const expected = `NAME    MODE  STATE        POSITION  PNL
-eth     Live  Quarantined  0.02      3.1
+	const expected = `NAME    MODE  STATE    POSITION  PNL
+eth     Live  Paused   0.02      3.1
   in agents: tick 4711: the strategy wanted…
-calm-7  -     Running      2         -
+calm-7  -     Running  2         -
   in a-team-with-a-long-name: nothing is he…
-calm-0  -     Running      -         -
+calm-0  -     Running  -         -
   in a-team-with-a-long-name: nothing is he…
 7 more: kubectl tau status lists all
 `

@@ -118,7 +118,7 @@ func TestEachCommandThatReadsPrintsJSON(t *testing.T) {
 	})
 	for command, expected := range map[string]map[string]string{
 		"top -o json":                            {"kind": "List"},
-		"why eth -o json":                        {"name": "eth", "tick": "4711", "state": "Quarantined", "why": td.Status.Decision},
+		"why eth -o json":                        {"name": "eth", "tick": "4711", "state": "Paused", "why": td.Status.Decision},
 		"why eth --tick 7 -o json":               {"name": "eth", "tick": "7", "why": "tick 7: nothing was wanted"},
 		"ledger show eth -o json -- --kind boot": {"kind": "boot"},
 		"ledger verify eth -o json":              {"name": "eth", "witnessed": "2", "unsigned": "0", "byKind": "map[boot:1 tick:2]"},

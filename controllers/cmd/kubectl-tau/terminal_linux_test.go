@@ -65,11 +65,11 @@ func TestTopShowsAnErrorAndGoesOn(t *testing.T) {
 	go func() { ended <- errors.Join(root.ExecuteContext(ctx), program.Close()) }()
 	seen := ""
 	for lines := bufio.NewScanner(user); lines.Scan(); {
-		if seen += lines.Text() + "\n"; strings.Contains(seen, "Quarantined") {
+		if seen += lines.Text() + "\n"; strings.Contains(seen, "Paused") {
 			interrupt()
 		}
 	}
-	if err := <-ended; err != nil || !strings.Contains(seen, "the API server is away") || !strings.Contains(seen, "Quarantined") {
+	if err := <-ended; err != nil || !strings.Contains(seen, "the API server is away") || !strings.Contains(seen, "Paused") {
 		t.Errorf("expected the error, then the agent, and a good end; found %q, %v", seen, err)
 	}
 }

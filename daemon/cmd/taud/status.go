@@ -77,6 +77,17 @@ func askStatus(ctx context.Context, addr string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(response.Body, 1<<20))
 }
 
+// headline returns the daemon's phase, unless something blocks the buys of a running one.
+func headline(r *v1alpha1.Report) string {
+	switch kind := r.Blocked().Kind; {
+	case r.Phase != v1alpha1.PhaseRunning || kind == "":
+		return string(r.Phase)
+	case kind == v1alpha1.BlockPause:
+		return string(v1alpha1.StatePaused)
+	}
+	return "Not buying"
+}
+
 func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	td, err := f.Unvalidated()
 	if err != nil {
@@ -95,8 +106,13 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 		return wrongError{fmt.Errorf("the daemon at --listen, %s, uses a different ledger than this configuration: give each "+
 			"daemon its own address", f.Machine.Listen)}
 	}
-	p.line("%s; tick %d was %v ago; equity %s", r.Phase, r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
-	p.line("position %s; realized PnL %s, burned %s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Amount(r.Position.Burned))
+	p.line("%s; tick %d was %v ago; equity %s", headline(r), r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
+	for _, b := range r.Blocks {
+		if b.Kind != v1alpha1.BlockTrade {
+			p.line("buys are blocked by %s", b)
+		}
+	}
+	p.line("position %s; realized PnL %s%s", r.KnownQuantity(), explain.Amount(r.Position.RealizedPnL), explain.Burned(r.Position.Burned))
 	if held := &r.Position; held.Mark != "" {
 		p.line("mark %s", explain.Mark(held.Mark, time.Since(held.MarkTime.Time).Milliseconds(), held.StopPrice, held.IgnoredBid))
 	}

@@ -39,6 +39,9 @@ type status struct {
 	MaxLossPerDay    string `json:"maxLossPerDay" jsonschema:"the most that the limits let a day cost, apart from a price gap"`
 	LastDecision     string `json:"lastDecision"`
 
+	CanBuy bool             `json:"canBuy" jsonschema:"false while a block of kind Pause or Limit applies"`
+	Blocks []v1alpha1.Block `json:"blocks,omitempty" jsonschema:"everything that blocks a buy now; kind Trade is part of every trade"`
+
 	Warnings   []string                   `json:"warnings,omitempty"`
 	Quarantine *v1alpha1.QuarantineReport `json:"quarantine,omitempty" jsonschema:"present while buys are denied; only the user can do a Manual release"`
 }
@@ -55,6 +58,7 @@ func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{
 		Price: unknown, Position: r.KnownQuantity(), PositionCost: r.Position.Cost, ExitPending: r.Position.ExitPending,
 		Equity: cmp.Or(s.Equity, unknown), PnL: cmp.Or(r.Position.PnL, unknown), PnLToday: cmp.Or(r.Position.PnLToday, unknown),
 		MaxLossPerDay: cmp.Or(r.MaxLossPerDay, unknown), LastDecision: cmp.Or(r.Decision, unknown),
+		CanBuy: r.Blocked().Code == "", Blocks: r.Blocks,
 	}
 	if price := h.Ticks[0].Price; price > 0 && r.OracleFresh {
 		out.Price = price.String()
@@ -70,9 +74,6 @@ func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{
 	}
 	if r.PreflightFindings != "" {
 		out.Warnings = append(out.Warnings, fmt.Sprintf("preflight %s: %s", r.Preflight, r.PreflightFindings))
-	}
-	if r.Draining || r.ReduceOnly {
-		out.Warnings = append(out.Warnings, "buys are denied: a flatten or reduce-only command is in effect")
 	}
 	return nil, out, nil
 }

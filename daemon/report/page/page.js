@@ -32,6 +32,7 @@
     documentID = now.document;
     document.title = `${now.name}: ${now.state}`;
     change("name", now.name, (e, name) => { e.textContent = name; });
+    at("money").hidden = !now.realMoney;
     state(now.level, now.state);
     change("why", now.why, (e, why) => { e.textContent = why; });
     list("cards", now.cards, fact);

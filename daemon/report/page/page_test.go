@@ -288,20 +288,19 @@ func TestASellBetweenTicksShowsAtOnce(t *testing.T) {
 	})
 }
 
-func TestAQuarantineIsSaidInWords(t *testing.T) {
+func TestEveryBlockIsShown(t *testing.T) {
 	a := start(t, t.TempDir(), true)
-	a.ticks(100, func(t *core.Tick) {
-		t.Facts.WantWhy = reason.StoppedOut
-		t.Quarantine = core.Quarantine{Active: true, Incident: "q1", Reason: core.OracleStale, Since: 1, Manual: true}
-		t.Facts.Fresh.OK, t.Facts.Fresh.Reason = false, reason.NoFreshSource
-	})
-	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) > 0 })
-	const want = "In quarantine since tick 1, because too few price sources agree: buys are blocked until you release incident q1"
-	if c.State != want {
+	a.ticks(100, func(t *core.Tick) { t.Facts.WantWhy = reason.StoppedOut })
+	a.server.Set(report.Snapshot{Report: v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 1, Blocks: []v1alpha1.Block{
+		{Code: "Flatten", Kind: v1alpha1.BlockPause, Message: "a flatten command is in effect", Remedy: "resume"},
+		{Code: "StalePrices", Kind: v1alpha1.BlockLimit, Message: "stale prices", Remedy: "check"},
+	}}})
+	c := a.until("/events", func(c *contents) bool { return c.Level == "warn" && len(c.Guards) == 3 })
+	if want := "Paused: a flatten command is in effect"; c.State != want {
 		t.Errorf("expected %q, found %q", want, c.State)
 	}
-	if c.Guards[0].OK || c.Guards[0].Text != "no fresh source" || c.Guards[1].OK || !c.Guards[3].OK {
-		t.Errorf("expected prices and quarantine in the way, found %+v", c.Guards)
+	if c.Guards[0].OK || c.Guards[1].OK || c.Guards[1].Text != "stale prices; check" {
+		t.Errorf("expected both blocks in the way, found %+v", c.Guards)
 	}
 	if last := c.Guards[len(c.Guards)-1]; last.OK || last.Text != explain.Reason(reason.StoppedOut) {
 		t.Errorf("expected a strategy that does not count in the way, found %+v", last)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/report"
@@ -23,6 +22,8 @@ type contents struct {
 	// Document identifies the page's own text: a browser loads it again after an upgrade.
 	Document string `json:"document"`
 	Name     string `json:"name"`
+	// RealMoney is false on paper and on a testnet.
+	RealMoney bool `json:"realMoney"`
 	// Level classifies the state: good, warn, bad or wait.
 	Level      string       `json:"level"`
 	State      string       `json:"state"`
@@ -132,6 +133,7 @@ func (p *Page) text(whole bool) ([]byte, error) {
 func (p *Page) contents(s *report.Status) *contents {
 	c := &contents{Document: documentID, Name: p.Name, Sources: sources(s.Sources), Activities: p.activities, Ledger: ledgerFacts(s)}
 	c.Level, c.State = state(s)
+	c.RealMoney = p.RealMoney
 	for _, each := range s.Preflight {
 		row := check{Name: each.Name, OK: each.Verdict == preflight.Pass, Text: plain(each.Text)}
 		if !row.OK {
@@ -141,8 +143,9 @@ func (p *Page) contents(s *report.Status) *contents {
 	}
 	if t := p.last; t != nil {
 		c.Why = plain(why(t))
-		c.Guards = guards(t)
+		c.Guards = guards(t, s.Report)
 		c.Cards = cards(t, s.Report)
+		addUnits(c.Cards, p.Market)
 	}
 	return c
 }
@@ -162,20 +165,12 @@ func state(s *report.Status) (level, text string) {
 		return "bad", "Not ready: " + plain(s.NotReady)
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
 		return "bad", "Position unknown: a " + plain(r.UnresolvedOrder.Describe(time.Now()))
-	case r.Quarantine.Active:
-		return "warn", quarantined(&r.Quarantine)
-	case r.Draining:
-		return "warn", "Flattening: selling the position, buys are blocked"
-	case r.Policy != nil && r.Policy.KillSwitch != "":
-		return "warn", "The kill switch is set to " + plain(string(r.Policy.KillSwitch)) + ": buys are blocked"
-	case r.Policy.Restricts():
-		return "warn", strings.TrimSuffix("The RiskPolicy blocks buys ("+plain(string(r.Policy.Verdict))+"): "+plain(r.Policy.Message), ": ")
-	case r.Preflight == v1alpha1.PreflightFailed:
-		return "warn", "The preflight failed: buys are blocked until it passes"
+	case r.Blocked().Kind == v1alpha1.BlockPause:
+		return "warn", "Paused: " + plain(r.Blocked().Message)
+	case r.Blocked().Code != "":
+		return "warn", "Not buying: " + plain(r.Blocked().Message)
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
-	case r.Anomaly != nil:
-		return "warn", "Buys are blocked by " + plain(r.Anomaly.Code+": "+r.Anomaly.Detail)
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.ExitPending:
@@ -184,14 +179,6 @@ func state(s *report.Status) (level, text string) {
 		return "good", "Trading: long " + r.Position.Quantity
 	}
 	return "good", "Trading: flat"
-}
-
-func quarantined(q *v1alpha1.QuarantineReport) string {
-	text := fmt.Sprintf("In quarantine since tick %d, because %s: buys are blocked until ", q.SinceTick, explain.Meaning(core.Code(q.Reason)))
-	if q.Release == v1alpha1.ReleaseManual {
-		return text + "you release incident " + q.Incident
-	}
-	return text + fmt.Sprintf("enough consecutive ticks are clean, %d so far", q.CleanTicks)
 }
 
 func cards(t *core.Tick, r *v1alpha1.Report) []fact {
@@ -223,13 +210,28 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 		all = append(all, stop)
 	}
 	if r != nil && r.Position.RealizedPnL != "" {
-		all = append(all, fact{Name: "Realized PnL", Value: explain.Amount(r.Position.RealizedPnL), Small: "burned: " + explain.Amount(r.Position.Burned)})
+		all = append(all, fact{Name: "Realized PnL", Value: explain.Amount(r.Position.RealizedPnL),
+			Small: "after all costs" + explain.Burned(r.Position.Burned)})
 	}
 	if r != nil && r.MaxLossPerDay != "" {
 		all = append(all, fact{Name: "PnL today", Value: explain.Amount(r.Position.PnLToday), Small: "capital: " + explain.Amount(r.Capital)},
 			fact{Name: "Max loss per day", Value: explain.Amount(r.MaxLossPerDay), Small: explain.Gap(r.Position.Value)})
 	}
 	return append(all, fact{Name: "Tick", Value: fmt.Sprint(t.Tick)})
+}
+
+// addUnits adds its currency to the name of each card with an amount. market is BASE/QUOTE, or "".
+func addUnits(cards []fact, market string) {
+	base, quote, known := strings.Cut(market, "/")
+	for i := range cards {
+		switch c := &cards[i]; {
+		case !known || c.Name == "Tick":
+		case c.Name == "Position":
+			c.Name += ", " + base
+		default:
+			c.Name += ", " + quote
+		}
+	}
 }
 
 func signed(v fixed.Value) string {
@@ -241,38 +243,21 @@ func signed(v fixed.Value) string {
 
 func bps(n int64) string { return fmt.Sprintf("%d.%02d %%", n/100, n%100) }
 
-// guards returns the verdict on a buy of each guard, the strategy and the position.
-func guards(t *core.Tick) []check {
-	f, q, m := t.Facts, &t.Quarantine, &t.Facts.Market
-	left := func(ticks uint64, why string) string { return explain.Ticks(ticks) + " left: " + why }
-	all := []check{
-		{"Prices", f.Fresh.OK, fmt.Sprintf("%d of %d sources agree", f.Fresh.Quorum, len(t.Obs.Quotes))},
-		{"Quarantine", !q.Active, "none"},
-		{"Anomalies", !f.Echo, "none recently"},
-		{"Cooldown", f.Cooldown, "over"},
-		{"Risk limits", f.Risk.OK && f.Risk.NoEntry == "", "within limits"},
-		{"Funds", f.Affordable && !f.BelowMinimum, "enough for a buy"},
-		{"Lease", t.Obs.Lease == core.LeaseHeld, "held"},
-		{"Position", t.Position == 0, "none yet"},
-		{"Strategy", m.BelowBand && m.TrendUp && m.VolumeHigh, "wants to buy"},
+// guards returns every block of a buy, followed by the strategy's verdict.
+func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
+	if r == nil || r.Phase != v1alpha1.PhaseRunning {
+		return nil
 	}
-	funds := "insufficient for a buy"
-	if t.Obs.Account.Err != "" {
-		funds = "unknown"
-	} else if f.Affordable {
-		funds = explain.InTick(reason.BelowMinimum, t)
+	for _, b := range r.Blocks {
+		all = append(all, check{Name: b.Code, Text: plain(b.Message + "; " + b.Remedy)})
 	}
-	for i, no := range []string{
-		explain.Reason(f.Fresh.Reason), explain.Meaning(q.Reason), left(f.EchoLeft, "failure echo of an anomaly"),
-		left(f.CooldownLeft, "cooling down after a sell"), explain.InTick(cmp.Or(f.Risk.Reason, f.Risk.NoEntry), t),
-		funds, "the Lease's margin is " + string(t.Obs.Lease),
-		"already open", cmp.Or(explain.InTick(f.WantWhy, t), "does not want to buy"),
-	} {
-		if !all[i].OK {
-			all[i].Text = plain(no)
-		}
+	if all == nil {
+		all = append(all, check{Name: "Entry checks", OK: true, Text: "nothing blocks a buy"})
 	}
-	return all
+	if m := &t.Facts.Market; m.BelowBand && m.TrendUp && m.VolumeHigh {
+		return append(all, check{Name: "Strategy", OK: true, Text: "wants to buy"})
+	}
+	return append(all, check{Name: "Strategy", Text: plain(cmp.Or(explain.InTick(t.Facts.WantWhy, t), "does not want to buy"))})
 }
 
 // sources returns each source's price at the last tick, and why the price is unusable, if it is.

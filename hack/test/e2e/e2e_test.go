@@ -185,12 +185,12 @@ func TestFailingSourcesExitQuarantineAndRecover(t *testing.T) {
 	})
 	scaleFeed(t, 0, feeds...)
 	td, _ := eventually(t, "stale", 60*time.Second, "quarantine", func(td v1alpha1.TauDaemon) bool {
-		return condition(td, v1alpha1.ConditionQuarantined).Status == metav1.ConditionTrue
+		return condition(td, v1alpha1.ConditionCanBuy).Reason == "Quarantined"
 	})
 	ready := condition(td, v1alpha1.ConditionReady)
-	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonQuarantined ||
+	if ready.Status != metav1.ConditionTrue || ready.Reason != v1alpha1.ReasonPaused ||
 		td.Status.Quarantine.Reason != string(core.OracleStale) ||
-		condition(td, v1alpha1.ConditionOracleFresh).Status != metav1.ConditionFalse || td.Status.State != v1alpha1.StateQuarantined {
+		!strings.Contains(condition(td, v1alpha1.ConditionCanBuy).Message, "StalePrices") || td.Status.State != v1alpha1.StatePaused {
 		t.Fatalf("expected a quarantine for stale prices in all of the status, found %+v %+v", ready, td.Status)
 	}
 	seen := time.Now()

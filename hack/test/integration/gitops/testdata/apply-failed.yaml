@@ -19,17 +19,11 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'fresh: a quorum'
+    message: nothing blocks buys, except during a trade and its cooldown
     observedGeneration: 3
-    reason: AsReported
+    reason: Allowed
     status: "True"
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no quarantine
-    observedGeneration: 3
-    reason: AsReported
-    status: "False"
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: running as specified
     observedGeneration: 3

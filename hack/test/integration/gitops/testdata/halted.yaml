@@ -23,13 +23,7 @@ status:
     observedGeneration: 3
     reason: Halted
     status: Unknown
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
-    observedGeneration: 3
-    reason: Halted
-    status: Unknown
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'LedgerDamaged: '
     observedGeneration: 3

@@ -19,23 +19,11 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'fresh: a quorum'
+    message: nothing blocks buys, except during a trade and its cooldown
     observedGeneration: 3
-    reason: AsReported
+    reason: Allowed
     status: "True"
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no Live daemon has reported yet
-    observedGeneration: 3
-    reason: Pending
-    status: Unknown
-    type: PreflightPassed
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no quarantine
-    observedGeneration: 3
-    reason: AsReported
-    status: "False"
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'buys are blocked, and mode Paper begins once the live position is sold:
       the agent holds 1. Other edits wait too'

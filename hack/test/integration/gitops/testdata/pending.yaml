@@ -22,13 +22,7 @@ status:
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod has not been created yet
-    observedGeneration: 3
-    reason: WaitingForPod
-    status: Unknown
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the pod has not been created yet
     observedGeneration: 3

@@ -19,23 +19,17 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'fresh: a quorum'
-    observedGeneration: 3
-    reason: AsReported
-    status: "True"
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: OracleStale since tick 5, incident i-1; it ends automatically after 10
       clean ticks
     observedGeneration: 3
-    reason: OracleStale
-    status: "True"
-    type: Quarantined
+    reason: Quarantined
+    status: "False"
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'running as specified, with buys blocked: OracleStale since tick 5, incident
       i-1; it ends automatically after 10 clean ticks'
     observedGeneration: 3
-    reason: Quarantined
+    reason: Paused
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
@@ -45,4 +39,4 @@ status:
     status: "True"
     type: UpToDate
   observedGeneration: 3
-  state: Quarantined
+  state: Paused

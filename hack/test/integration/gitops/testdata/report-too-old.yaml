@@ -22,13 +22,7 @@ status:
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
-    observedGeneration: 3
-    reason: StaleReport
-    status: Unknown
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
     message: no report for at least 35s, expected one every 10s
     observedGeneration: 3

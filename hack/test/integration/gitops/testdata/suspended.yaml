@@ -22,13 +22,7 @@ status:
     observedGeneration: 3
     reason: Suspended
     status: Unknown
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: stopped while spec.suspend is true; the volume is kept
-    observedGeneration: 3
-    reason: Suspended
-    status: Unknown
-    type: Quarantined
+    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: stopped while spec.suspend is true; the volume is kept
     observedGeneration: 3

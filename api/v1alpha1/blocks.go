@@ -1,0 +1,56 @@
+package v1alpha1
+
+// BlockKind classifies a Block.
+type BlockKind string
+
+// The kinds of blocks, from the most to the least important.
+const (
+	// BlockPause: a user, the RiskPolicy or a quarantine has paused the agent. Its state is Paused.
+	BlockPause BlockKind = "Pause"
+	// BlockLimit: a limit or a fault forbids buys.
+	BlockLimit BlockKind = "Limit"
+	// BlockTrade: part of every trade, such as the position or the cooldown. CanBuy stays True.
+	BlockTrade BlockKind = "Trade"
+)
+
+// Block is one reason why an agent does not buy now.
+type Block struct {
+	// code is a reason code of docs/reasons.md.
+	Code string    `json:"code"`
+	Kind BlockKind `json:"kind"`
+	// message describes the block, and remedy how it ends. A report that is too long omits both.
+	Message string `json:"message,omitempty"`
+	Remedy  string `json:"remedy,omitempty"`
+}
+
+// String returns the code, the message and the remedy in one line.
+func (b Block) String() string {
+	text := b.Code
+	if b.Message != "" {
+		text += ": " + b.Message
+	}
+	if b.Remedy != "" {
+		text += "; " + b.Remedy
+	}
+	return text
+}
+
+// Blocked returns the most important block that is not part of every trade. It returns the zero
+// value if there is none, and for nil.
+func (r *Report) Blocked() Block {
+	if r == nil || len(r.Blocks) == 0 || r.Blocks[0].Kind == BlockTrade {
+		return Block{}
+	}
+	return r.Blocks[0]
+}
+
+// Sale is a sell with fills, as one outcome record of the ledger has it.
+type Sale struct {
+	// record is the sequence number of that record.
+	Record int64 `json:"record"`
+	// cause is the reason code of the order, such as StopLoss.
+	Cause string `json:"cause"`
+	// quantity sold, in base units, and its average price.
+	Quantity string `json:"quantity"`
+	Price    string `json:"price"`
+}

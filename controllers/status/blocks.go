@@ -1,0 +1,74 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// The reasons of CanBuy that are no block's code.
+const (
+	reasonAllowed         = "Allowed"
+	reasonPreflightFailed = "PreflightFailed"
+)
+
+// canBuy returns the condition about the reported blocks. Those of every trade leave it True and
+// unchanged, so that it does not flap with each position and cooldown.
+func canBuy(v view) metav1.Condition {
+	return reported(v, v1alpha1.ConditionCanBuy, func(r *v1alpha1.Report) (bool, string, string) {
+		if reason, message, is := ledgerRejected(v); is { // the daemon has yet to obey the halt
+			return false, reason, message
+		}
+		switch first := r.Blocked(); {
+		case first.Code == "":
+			return true, reasonAllowed, "nothing blocks buys, except during a trade and its cooldown"
+		case first.Code == "PreflightNotPassed" && r.Preflight == v1alpha1.PreflightFailed:
+			return false, reasonPreflightFailed, blocksMessage(v, r)
+		default:
+			return false, asReason(first.Code, v1alpha1.ReasonPaused), blocksMessage(v, r)
+		}
+	})
+}
+
+// blocksMessage returns one line for each block that is not part of every trade.
+func blocksMessage(v view, r *v1alpha1.Report) string {
+	var lines []string
+	for _, b := range r.Blocks {
+		if b.Code == "Quarantined" { // only the operator knows the command that ends it
+			b.Message, b.Remedy = quarantineMessage(v.o.TauDaemon, r.Quarantine), ""
+		}
+		if b.Kind != v1alpha1.BlockTrade {
+			lines = append(lines, strings.ReplaceAll(b.String(), "\n", " "))
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+func paused(v view) (string, string, bool) {
+	first := v.o.ReportState.Current().Blocked()
+	return v1alpha1.ReasonPaused, "running as specified, with buys blocked by " + first.Code + ": see the condition CanBuy",
+		first.Kind == v1alpha1.BlockPause
+}
+
+// Sales returns an Event for each reported sale whose record the witnessed head has just passed.
+// The status holds that head, so no sale is recorded twice, even after a restart of the operator.
+func Sales(before, after *v1alpha1.TauDaemonStatus, r *v1alpha1.Report) (events []Event) {
+	if r == nil || r.Ledger == nil || after.Ledger == nil || after.Ledger.Origin != r.Ledger.Origin {
+		return nil
+	}
+	var witnessed int64
+	if before.Ledger != nil && before.Ledger.Origin == after.Ledger.Origin {
+		witnessed = before.Ledger.Size
+	}
+	for _, s := range r.Sales {
+		if witnessed <= s.Record && s.Record < after.Ledger.Size {
+			// The recorder merges Events that differ only in their message, so the action names the record.
+			events = append(events, Event{normal, "Sold", fmt.Sprint("Sell", s.Record),
+				fmt.Sprintf("sold %s at %s: %s (ledger record %d)", s.Quantity, s.Price, s.Cause, s.Record)})
+		}
+	}
+	return events
+}

@@ -1,0 +1,70 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/plan"
+	"github.com/taudaemon/taudaemon/controllers/plan/plantest"
+)
+
+func TestCanBuyFollowsTheReportedBlocks(t *testing.T) {
+	position := v1alpha1.Block{Code: "PositionOpen", Kind: v1alpha1.BlockTrade}
+	preflight := v1alpha1.Block{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: "fee: too low", Remedy: "correct it"}
+	killSwitch := v1alpha1.Block{Code: "KillSwitch", Kind: v1alpha1.BlockPause}
+	const allowed = "Running True Allowed: nothing blocks buys, except during a trade and its cooldown"
+	for name, test := range map[string]struct {
+		blocks []v1alpha1.Block
+		age    time.Duration
+		want   string
+	}{
+		"none":       {nil, 0, allowed},
+		"a position": {[]v1alpha1.Block{position}, 0, allowed},
+		"a limit":    {[]v1alpha1.Block{preflight, position}, 0, "Running False PreflightFailed: PreflightNotPassed: fee: too low; correct it"},
+		"a pause":    {[]v1alpha1.Block{killSwitch, preflight}, 0, "Paused False KillSwitch: KillSwitch\nPreflightNotPassed: fee: too low; correct it"},
+		"stale":      {nil, time.Minute, "Unknown Unknown StaleReport: no report for at least 35s, expected one every 10s"},
+	} {
+		s := plantest.New(t)
+		s.Report.Blocks, s.Report.Preflight, s.Now = test.blocks, v1alpha1.PreflightFailed, s.Now.Add(test.age)
+		o := s.Observed()
+		after := Compute(o, plan.Decide(o), Result{})
+		c := meta.FindStatusCondition(after.Conditions, v1alpha1.ConditionCanBuy)
+		if got := fmt.Sprintf("%s %s %s: %s", after.State, c.Status, c.Reason, c.Message); got != test.want {
+			t.Errorf("%s: expected %q, found %q", name, test.want, got)
+		}
+	}
+}
+
+func TestEachSaleIsOneEvent(t *testing.T) {
+	at := func(origin string, size int64) *v1alpha1.TauDaemonStatus {
+		return &v1alpha1.TauDaemonStatus{Ledger: &v1alpha1.LedgerReport{Origin: origin, Size: size}}
+	}
+	report := &v1alpha1.Report{Ledger: at("o", 20).Ledger, Sales: []v1alpha1.Sale{
+		{Record: 9, Cause: "StopLoss", Quantity: "1", Price: "95"}, {Record: 19, Cause: "TakeProfit", Quantity: "2", Price: "110"},
+	}}
+	const first, second = "sold 1 at 95: StopLoss (ledger record 9)", "sold 2 at 110: TakeProfit (ledger record 19)"
+	for name, test := range map[string]struct {
+		before, after *v1alpha1.TauDaemonStatus
+		want          []string
+	}{
+		"two between two reports":     {at("o", 9), at("o", 20), []string{first, second}},
+		"one is already recorded":     {at("o", 10), at("o", 20), []string{second}},
+		"the operator restarts":       {at("o", 20), at("o", 20), nil},
+		"the head is not proven yet":  {at("o", 9), at("o", 9), nil},
+		"another ledger is accepted":  {at("p", 50), at("o", 20), []string{first, second}},
+		"another ledger is not known": {at("p", 5), at("p", 50), nil},
+	} {
+		var got []string
+		for _, e := range Sales(test.before, test.after, report) {
+			got = append(got, e.Message)
+		}
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%s: expected %q, found %q", name, test.want, got)
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package explain
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// Kind classifies a block, from the most to the least important. See v1alpha1.BlockKind.
+type Kind int
+
+// The kinds. A code without a remedy is a Limit, so that it can never pass for harmless.
+const (
+	Pause Kind = iota - 1
+	Limit
+	Trade
+)
+
+// Block is one reason why the agent does not buy now.
+type Block struct {
+	Code            reason.Code
+	Kind            Kind
+	Message, Remedy string
+}
+
+// remedies holds, for every code that blocks buys, its kind and how it ends.
+var remedies = map[reason.Code]struct {
+	kind Kind
+	text string
+}{
+	reason.Quarantined:      {Pause, "it ends after enough clean ticks"},
+	reason.Flatten:          {Pause, "run resume to trade again"},
+	reason.KillSwitch:       {Pause, "only the owner of the RiskPolicy can lift it"},
+	reason.PolicyViolated:   {Pause, "correct the setting that status.policy names"},
+	reason.PolicyRequired:   {Pause, "create a RiskPolicy in the namespace"},
+	reason.PolicyUnreadable: {Pause, "check the daemon's access to the API server"},
+
+	reason.StalePrices:         {Limit, "check the network and spec.oracle"},
+	reason.AnomalyDetected:     {Limit, "correct its cause"},
+	reason.FailureEcho:         {Limit, "it ends by itself"},
+	reason.OutsideTradingHours: {Limit, "wait, or change the trading hours"},
+	reason.LeaseAtRisk:         {Limit, "check the daemon's access to the API server"},
+	reason.Reconciling:         {Limit, "it ends when the venue responds"},
+	reason.RiskLimit:           {Limit, "a daily limit ends with the UTC day; review any other"},
+	reason.ReduceOnly:          {Limit, "it ends with the next pod, or when the fault is corrected"},
+	reason.SpecsNotProven:      {Limit, "wait for the proof, or correct the specs"},
+	reason.EngineUnavailable:   {Limit, "see the log if it lasts"},
+	reason.PreflightNotPassed:  {Limit, "correct any finding; it is repeated by itself"},
+	reason.Warning:             {Limit, "it ends with its cause"},
+	reason.StopTooWide:         {Limit, "tighten risk.stopLossBps"},
+	reason.StopTooSmall:        {Limit, "buy more at a time"},
+	reason.BalancesUnknown:     {Limit, "check the venue and its API key"},
+	reason.MarketClosed:        {Limit, "wait for the venue to open it"},
+	reason.MaxTradesPerDay:     {Limit, "it ends with the UTC day"},
+	reason.PriceTooSmall:       {Limit, "raise economics.slippageBpsLimit, or trade another market"},
+	reason.SpreadTooWide:       {Limit, "wait for a narrower spread, or widen the stop"},
+	reason.InsufficientCapital: {Limit, "raise economics.capital, or buy less at a time"},
+	reason.InsufficientFunds:   {Limit, "fund the account, or buy less at a time"},
+	reason.BelowMinimum:        {Limit, "buy more at a time"},
+	reason.OrderTooLarge:       {Limit, "raise risk.maxPositionQuantity, or buy less at a time"},
+	reason.BuyAndSell:          {Limit, "correct the kernel"},
+
+	reason.PositionOpen:    {Trade, "it ends with the sale"},
+	reason.OrderUnresolved: {Trade, "it ends when the venue reports its status"},
+	reason.Cooldown:        {Trade, "it ends by itself"},
+	reason.LevelReached:    {Trade, "it ends with the strategy's next levels"},
+	reason.BurnPending:     {Trade, "it ends by itself"},
+	reason.NonceSet:        {Trade, "it ends by itself"},
+}
+
+// Blocks returns everything that blocks buys now, ordered by kind. Every status shows this list. The
+// arguments are those of core.Decision.Blocks.
+func Blocks(d *core.Decision, s *core.State, o *core.Observation) []Block {
+	var all []Block
+	v := tickValues(&d.Facts, o, &s.Quarantine)
+	for _, code := range d.Blocks(s, o) {
+		b := Block{Code: code, Kind: remedies[code].kind, Message: v.blocked(code), Remedy: remedies[code].text}
+		if detail := blockDetail(code, d, s, o); detail != "" {
+			b.Message += ": " + detail
+		}
+		if code == reason.Quarantined && s.Quarantine.Manual {
+			b.Remedy = "review incident " + s.Quarantine.Incident + ", then run resume"
+		}
+		all = append(all, b)
+	}
+	slices.SortStableFunc(all, func(a, b Block) int { return cmp.Compare(a.Kind, b.Kind) })
+	return all
+}
+
+// blockDetail returns what caused a block, if its message leaves that open.
+func blockDetail(code reason.Code, d *core.Decision, s *core.State, o *core.Observation) string {
+	switch code {
+	case reason.Quarantined:
+		return Meaning(s.Quarantine.Reason)
+	case reason.StalePrices:
+		return failedSources(o)
+	case reason.AnomalyDetected:
+		return strings.Join(Anomalies(d.Anomalies), "; ")
+	case reason.Warning:
+		return strings.Join(Anomalies(d.Facts.Warnings), "; ")
+	}
+	if i := slices.IndexFunc(o.Blocks, func(b core.Block) bool { return b.Code == code }); i >= 0 {
+		return strings.ReplaceAll(o.Blocks[i].Detail, "\n", "; ")
+	}
+	return ""
+}
+
+// failedSources names each price source whose request failed, with its error.
+func failedSources(o *core.Observation) string {
+	var all []string
+	for i := range o.Quotes {
+		if q := &o.Quotes[i]; q.Err != "" {
+			all = append(all, q.Source+" ("+q.Err+")")
+		}
+	}
+	return strings.Join(all, ", ")
+}

@@ -1,0 +1,60 @@
+package explain
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+func TestEveryCodeThatBlocksBuysHasARemedy(t *testing.T) {
+	source, err := os.ReadFile("../core/reason/reason.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, group, _ := strings.Cut(string(source), "// Why a buy is blocked or denied")
+	group, _, _ = strings.Cut(group, "\n)")
+	codes := regexp.MustCompile(`Code = "(\w+)"`).FindAllStringSubmatch(group, -1)
+	if len(codes) != len(remedies) {
+		t.Errorf("expected a remedy for each of %d codes, found %d", len(codes), len(remedies))
+	}
+	for _, code := range codes {
+		if remedies[reason.Code(code[1])].text == "" {
+			t.Errorf("%s: expected a remedy, found none", code[1])
+		}
+	}
+}
+
+func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
+	s := &core.State{Quarantine: core.Quarantine{Active: true, Incident: "q7", Reason: core.RiskHalted, Manual: true}}
+	o := &core.Observation{
+		Lease: core.LeaseHeld, Closed: "closed until 9:00", Account: core.Account{MarketStatus: "cancel_only"},
+		Quotes: []guard.Quote{{Source: "a", Err: "refused"}, {Source: "b", Err: "timeout"}},
+		Blocks: []core.Block{{Code: reason.SpecsNotProven}, {Code: reason.EngineUnavailable, Detail: "exit 1"}},
+	}
+	d := &core.Decision{Facts: core.Facts{
+		Fresh: guard.FreshnessResult{Reason: reason.NoFreshSource}, Risk: guard.RiskResult{Reason: reason.StopLoss}, CooldownLeft: 2,
+	}}
+	want := []string{
+		"-1 quarantined (RiskHalted): the drawdown limit is reached",
+		"0 stale prices: no fresh source: a (refused), b (timeout)",
+		"0 closed until 9:00",
+		"0 the specs are not proven",
+		"0 the Tau binary is not running: exit 1",
+		"0 the market is not open: its status is cancel_only",
+		"1 cooldown has 2 ticks left",
+	}
+	var got []string
+	for _, b := range Blocks(d, s, o) {
+		got = append(got, fmt.Sprint(b.Kind, " ", b.Message))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}

@@ -1,0 +1,59 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/venue"
+)
+
+var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
+	explain.Pause: v1alpha1.BlockPause, explain.Limit: v1alpha1.BlockLimit, explain.Trade: v1alpha1.BlockTrade,
+}
+
+// blocks returns explain.Blocks for a report, which has the findings of the preflight and the policy.
+func (r *Reporter) blocks(s *core.State, report *v1alpha1.Report) (all []v1alpha1.Block) {
+	for _, b := range explain.Blocks(r.last.decision, s, r.last.record.Obs) {
+		switch b.Code {
+		case reason.PreflightNotPassed:
+			b.Message = withDetail(b.Message, report.PreflightFindings)
+		case reason.PolicyViolated, reason.PolicyUnreadable:
+			b.Message = withDetail(b.Message, cmp.Or(report.Policy, &v1alpha1.PolicyReport{}).Message)
+		}
+		all = append(all, v1alpha1.Block{Code: string(b.Code), Kind: blockKinds[b.Kind], Message: clip(b.Message), Remedy: b.Remedy})
+	}
+	return all
+}
+
+func withDetail(message, detail string) string {
+	if detail == "" {
+		return message
+	}
+	return message + ": " + detail
+}
+
+// reportedSales is how many sales a report repeats. The operator may miss that many and lose none.
+const reportedSales = 5
+
+// noteSale remembers the fills of a sell, whose outcome is the last record of the ledger.
+func (r *Reporter) noteSale(order venue.Order, out *core.Outcome) {
+	if out.Side != core.Sell || len(out.Fills) == 0 {
+		return
+	}
+	var quantity, value fixed.Value
+	for _, f := range out.Fills {
+		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
+		quantity, value = quantity+f.Qty, value+worth
+	}
+	price, _ := value.Div(quantity, fixed.Floor)
+	sale := v1alpha1.Sale{
+		Record: int64(r.ledger.Head().Size) - 1, Cause: string(order.Reason), Quantity: quantity.String(), Price: price.Rounded().String(),
+	}
+	kept := r.sales[max(0, len(r.sales)+1-reportedSales):]
+	r.sales = append(slices.Clip(kept), sale) // a copy, because published reports share the slice
+}
