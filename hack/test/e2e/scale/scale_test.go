@@ -1,9 +1,14 @@
 package scale
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,12 +16,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"text/tabwriter"
 	"time"
 
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -26,16 +33,18 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers"
-	riskpolicy "github.com/taudaemon/taudaemon/daemon/agent/policy"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
 
-var resources = flag.Int("resources", 0, "how many resources each program gets")
+var (
+	resources = flag.Int("resources", 0, "how many resources each program gets")
+	operator  = flag.String("operator", "", "an operator's binary to measure, instead of this tree's")
+)
 
 const (
-	// idle is how long the programs are watched with nothing to do.
-	idle = 30 * time.Second
+	// watched is how long the operator is watched at rest.
+	watched = 30 * time.Second
 	// perNamespace is the most allocations that a RiskPolicy can have.
 	perNamespace = 100
 )
@@ -46,66 +55,76 @@ func TestMain(m *testing.M) {
 	os.Exit(envtest.Run(m))
 }
 
-// figures are what one program needed.
-type figures struct {
-	name              string
-	took              time.Duration
-	work, idle        time.Duration // processor time
-	memory            int64         // bytes
-	heap              int           // what the last garbage collection left, in MiB
-	writtenByARestart int
-}
-
 func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	if *resources == 0 {
 		t.Skip("takes minutes: run make bench-scale")
 	}
-	root, err := programs.Root()
-	must(t, err)
-	manager := filepath.Join(t.TempDir(), "manager")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", manager, "./controllers/cmd/manager")
-	build.Dir = root
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the operator: %v: %s", err, out)
+	manager := cmp.Or(*operator, filepath.Join(t.TempDir(), "manager"))
+	if *operator == "" {
+		root, err := programs.Root()
+		must(t, err)
+		build := exec.CommandContext(t.Context(), "go", "build", "-o", manager, "./controllers/cmd/manager")
+		build.Dir = root
+		if out, err := build.CombinedOutput(); err != nil {
+			t.Fatalf("build the operator: %v: %s", err, out)
+		}
 	}
 	kubeconfig := envtest.KubeConfig(t)
 	t.Setenv("KUBECONFIG", kubeconfig) // for the operator
-	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=0",
+
+	// The StatefulSet controller runs first and alone. Otherwise it would also serve the operator's sets.
+	sets := create(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
+		"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=500")
+	sets.stop(t)
+
+	metrics := freeAddress(t)
+	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
 		"--health-probe-bind-address=0"}
-	empty, log := start(t, manager, args)
-	time.Sleep(idle / 3)
-	emptyHeap := liveHeap(t, log)
-	must(t, empty.Process.Signal(os.Interrupt)) // so that it releases its leadership
-	_ = empty.Wait()                            // it was interrupted
-	all := []figures{
-		measure(t, "TauDaemon operator", desk, &appsv1.StatefulSetList{}, manager, args...),
-		measure(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
-			"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0"),
+	agents := create(t, "operator", desk, &appsv1.StatefulSetList{}, manager, args...)
+	fmt.Printf("CPU for each object written, operator to StatefulSet controller: %.2f\n", float64(agents.perObject)/float64(sets.perObject))
+
+	agents.stop(t)
+	restarted, log := start(t, manager, args)
+	time.Sleep(watched / 2)
+	if after := settled(t, agents.reader); !maps.Equal(after, agents.versions) {
+		t.Error("restart of the operator: expected no write, found changed objects")
 	}
-	table := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "%d resources\ttime\tCPU\tCPU, idle for %s\tmemory\theap\tobjects written by a restart\n", *resources, idle)
-	for _, f := range all {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d MiB\t%d MiB\t%d\n", f.name, f.took.Round(time.Second), f.work.Round(100*time.Millisecond),
-			f.idle.Round(10*time.Millisecond), f.memory>>20, f.heap, f.writtenByARestart)
-	}
-	must(t, table.Flush())
-	fmt.Printf("operator's heap: %d KiB for each Live agent, with a RiskPolicy for every %d; %d MiB without resources\n",
-		(all[0].heap-emptyHeap)<<10 / *resources, perNamespace, emptyHeap)
-	fmt.Printf("daemons' reads of their policy: %.0f requests a second (calculated, because no daemon runs here: one each in %s)\n",
-		float64(*resources)/riskpolicy.Interval.Seconds(), riskpolicy.Interval)
-	if all[0].writtenByARestart != 0 {
-		t.Errorf("restart of the operator: expected no write, found %d objects written", all[0].writtenByARestart)
-	}
+
+	runDaemons(t, agents.reader)
+	time.Sleep(watched)
+	before := count(t, restarted, metrics)
+	time.Sleep(watched)
+	after := count(t, restarted, metrics)
+	seconds := after.at.Sub(before.at).Seconds()
+	fmt.Printf("operator at rest: %.0f millicores, %d MiB, heap %d MiB; a second: %.1f reports, %.1f API requests, %.1f status writes\n",
+		float64((after.cpu-before.cpu).Milliseconds())/seconds, after.memory>>20, liveHeap(t, log), (after.reports-before.reports)/seconds,
+		(after.requests-before.requests)/seconds, (after.statusWrites-before.statusWrites)/seconds)
+	expectWitnessed(t, agents.reader)
 }
 
-// measure has a program handle the resources of several namespaces, and waits until there is a child
-// for each. Then it watches the program idle, and restarts it.
-func measure(t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList, program string,
-	args ...string) (f figures) {
+// created is a program that has created its children.
+type created struct {
+	cmd *exec.Cmd
+	// reader reads its namespaces, and versions are those of all their objects.
+	reader   client.Reader
+	versions map[string]string
+	// perObject is its processor time for each object that it created or changed.
+	perObject time.Duration
+}
+
+// stop interrupts the program, so that it releases its leadership.
+func (c *created) stop(t *testing.T) {
 	t.Helper()
-	fmt.Printf("%s: making %d resources, and waiting for their children; this takes minutes\n", name, *resources)
+	must(t, c.cmd.Process.Signal(os.Interrupt))
+	_ = c.cmd.Wait() // it was interrupted
+}
+
+// create has a program handle the resources of several namespaces, and waits until there is a child
+// for each and nothing changes any more.
+func create(t *testing.T, name string, objects func(ns string, n int) []client.Object, children client.ObjectList, program string,
+	args ...string) (done created) {
+	t.Helper()
 	c := envtest.Client(t)
-	f.name = name
 	var scope controllers.Scope
 	for left := *resources; left > 0; left -= perNamespace {
 		ns := envtest.Namespace(t)
@@ -114,8 +133,8 @@ func measure(t *testing.T, name string, objects func(ns string, n int) []client.
 			must(t, c.Create(t.Context(), object))
 		}
 	}
-	own := scope.Reader(c)
-	cmd, log := start(t, program, args)
+	done.reader = scope.Reader(c)
+	done.cmd, _ = start(t, program, args)
 	begun := time.Now()
 	// One namespace at a time, because listing them all would take processor time from the program.
 	for i, ns := range scope.Namespaces {
@@ -127,25 +146,60 @@ func measure(t *testing.T, name string, objects func(ns string, n int) []client.
 			t.Fatalf("%s: expected %d children in namespace %s, found %d: %v", name, want, ns, meta.LenList(children), err)
 		}
 	}
-	f.took = time.Since(begun)
-	fmt.Printf("%s: all children exist after %s; watching it idle and restart takes at least 90 s\n", name, f.took.Round(time.Second))
-	settled(t, own)
-	f.work, f.memory = used(t, cmd.Process.Pid)
-	time.Sleep(idle)
-	after, _ := used(t, cmd.Process.Pid)
-	f.idle, f.heap = after-f.work, liveHeap(t, log)
+	took := time.Since(begun)
+	done.versions = settled(t, done.reader) // the program has created each of them, or written its status
+	cpu, memory := used(t, done.cmd.Process.Pid)
+	done.perObject = cpu / time.Duration(len(done.versions))
+	fmt.Printf("%s: %d resources in %s, with %s of CPU and %d MiB; %d objects written, at %s each\n", name, *resources,
+		took.Round(time.Second), cpu, memory>>20, len(done.versions), done.perObject.Round(10*time.Microsecond))
+	return done
+}
 
-	before := settled(t, own)
-	must(t, cmd.Process.Kill())
-	_ = cmd.Wait() // it was killed
-	start(t, program, args)
-	time.Sleep(idle)
-	for object, version := range settled(t, own) {
-		if before[object] != version {
-			f.writtenByARestart++
-		}
+// counters are totals at one time. cpu, memory and requests are the operator's.
+type counters struct {
+	at                              time.Time
+	cpu                             time.Duration
+	memory                          int64
+	reports, requests, statusWrites float64
+}
+
+func count(t *testing.T, operator *exec.Cmd, metrics string) (c counters) {
+	t.Helper()
+	server, stderr, err := envtest.Kubectl(t, "get", "--raw", "/metrics")
+	if err != nil {
+		t.Fatalf("read the API server's metrics: %v: %s", err, stderr)
 	}
-	return f
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+metrics+"/metrics", nil)
+	must(t, err)
+	response, err := http.DefaultClient.Do(request)
+	must(t, err)
+	defer response.Body.Close()
+	own, err := io.ReadAll(response.Body)
+	must(t, err)
+	c.at, c.reports = time.Now(), float64(reports.Load())
+	c.cpu, c.memory = used(t, operator.Process.Pid)
+	c.requests = sum(t, string(own), `rest_client_requests_total\{`)
+	c.statusWrites = sum(t, server, `apiserver_request_total\{.*group="taudaemon.io".*subresource="status"`)
+	return c
+}
+
+// sum adds the samples whose lines begin with the pattern.
+func sum(t *testing.T, metrics, pattern string) (total float64) {
+	t.Helper()
+	for _, sample := range regexp.MustCompile(`(?m)^`+pattern+`.* (\S+)$`).FindAllStringSubmatch(metrics, -1) {
+		value, err := strconv.ParseFloat(sample[1], 64)
+		must(t, err)
+		total += value
+	}
+	return total
+}
+
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	must(t, err)
+	defer l.Close()
+	return l.Addr().String()
 }
 
 // start starts a program, and returns the path of its log.
@@ -182,7 +236,9 @@ func settled(t *testing.T, c client.Reader) map[string]string {
 	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
 		now := map[string]string{}
 		for _, list := range []client.ObjectList{&v1alpha1.TauDaemonList{}, &appsv1.StatefulSetList{}, &corev1.PodList{},
-			&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &v1alpha1.RiskPolicyList{}} {
+			&corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{}, &v1alpha1.RiskPolicyList{},
+			&corev1.ServiceAccountList{}, &rbacv1.RoleList{}, &rbacv1.RoleBindingList{}, &networkingv1.NetworkPolicyList{}, &coordinationv1.LeaseList{},
+			&appsv1.ControllerRevisionList{}} {
 			if err := c.List(ctx, list); err != nil {
 				return false, err
 			}
