@@ -292,6 +292,8 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		r := longest()
 		r.Proof.Hashes, r.Books = r.Proof.Hashes[:c.hashes], strings.Repeat("b", c.books)
 		r.Decision, r.FreshSources = long, long
+		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
+		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
 		s, err := encode(r)
 		var got v1alpha1.Report
 		if err == nil {

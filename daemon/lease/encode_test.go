@@ -89,6 +89,8 @@ func TestUrgent(t *testing.T) {
 		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
 		{"an acknowledgement that was taken is", func(r *v1alpha1.Report) { r.Acknowledged = "i1" }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
+		{"a pause is", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}} }, true},
+		{"a cooldown is not", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade}} }, false},
 		{"an exchange stop is", func(r *v1alpha1.Report) { r.ExchangeStop = &v1alpha1.ExchangeStopReport{OrderID: "3f9c"} }, true},
 		{"resting is", func(r *v1alpha1.Report) { r.ReduceOnly = true }, true},
 	} {

@@ -29,6 +29,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Healthy")].status
       name: Healthy
       type: string
+    - jsonPath: .status.conditions[?(@.type=="CanBuy")].reason
+      name: Buys
+      type: string
     - jsonPath: .status.position.quantity
       name: Position
       type: string
@@ -2364,7 +2367,7 @@ spec:
                     description: |-
                       release: Auto or Manual. Some causes always need a manual release: ledger damage, an ambiguous
                       order, a drawdown breach, a balance shortfall, a broken invariant, engines that disagree, and a
-                      spec that contradicts its guard. To release, run kubectl tau release NAME; the Quarantined
+                      spec that contradicts its guard. To release, run kubectl tau release NAME; the CanBuy
                       condition shows the equivalent command without the plugin. Fix the cause first: if it persists,
                       a new quarantine begins immediately. Default: Auto.
                     enum:
@@ -3422,9 +3425,9 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True, Protected only with exchangeStop, SpecsProven only
-                  with spec.engine.specs, and PreflightPassed only in mode Live.
+                  conditions: Ready, UpToDate, Healthy, CanBuy and LedgerConsistent. Reconciling
+                  and Stalled are present only while True, Protected only with exchangeStop, and SpecsProven only
+                  with spec.engine.specs.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3784,8 +3787,9 @@ spec:
                       flat.
                     type: boolean
                   ignoredBid:
-                    description: ignoredBid is the venue's bid while it is below the
-                      floor, and so too far from the market to count.
+                    description: |-
+                      ignoredBid is the venue's bid while it is below the floor, and so too far from the market to count.
+                      It is "unknown" while the venue does not return its bid.
                     type: string
                   lastKnownQuantity:
                     description: lastKnownQuantity is the quantity last reported,
@@ -3951,7 +3955,7 @@ spec:
                 type: object
               state:
                 description: |-
-                  state in one word: Pending, Running, Restricted, Quarantined, Suspended, Halted, Stalled,
+                  state in one word: Pending, Running, Paused, Suspended, Halted, Stalled,
                   Unknown or Deleting.
                 type: string
               tick:

@@ -10,6 +10,12 @@ status:
     observedGeneration: 3
     reason: Halted
     status: Unknown
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: 'LedgerDamaged: '
+    observedGeneration: 3
+    reason: Halted
+    status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: signed by the pinned key, and consistent with all previously witnessed
@@ -18,12 +24,6 @@ status:
     reason: Witnessed
     status: "True"
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'LedgerDamaged: '
-    observedGeneration: 3
-    reason: Halted
-    status: Unknown
-    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'LedgerDamaged: '
     observedGeneration: 3

@@ -6,7 +6,13 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: all invariants hold, no anomaly
+    message: nothing blocks buys, except during a trade and its cooldown
+    observedGeneration: 3
+    reason: Allowed
+    status: "True"
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: 'all invariants hold, no anomaly; fresh: a quorum'
     observedGeneration: 3
     reason: AsReported
     status: "True"
@@ -18,12 +24,6 @@ status:
     reason: Witnessed
     status: "True"
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: nothing blocks buys, except during a trade and its cooldown
-    observedGeneration: 3
-    reason: Allowed
-    status: "True"
-    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 'buys are blocked, and mode Paper begins once the live position is sold:
       the agent holds 1. Other edits wait too'

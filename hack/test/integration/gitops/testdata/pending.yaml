@@ -10,6 +10,12 @@ status:
     observedGeneration: 3
     reason: WaitingForPod
     status: Unknown
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: the pod has not been created yet
+    observedGeneration: 3
+    reason: WaitingForPod
+    status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the pod has not been created yet
@@ -17,12 +23,6 @@ status:
     reason: WaitingForPod
     status: Unknown
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: the pod has not been created yet
-    observedGeneration: 3
-    reason: WaitingForPod
-    status: Unknown
-    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: the pod has not been created yet
     observedGeneration: 3

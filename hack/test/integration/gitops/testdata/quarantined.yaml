@@ -6,6 +6,13 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: 'Quarantined: OracleStale since tick 5, incident i-1; it ends automatically
+      after 10 clean ticks'
+    observedGeneration: 3
+    reason: Quarantined
+    status: "False"
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: 1 of 3 sources agrees, 2 needed
     observedGeneration: 3
     reason: OracleStale
@@ -19,15 +26,8 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: OracleStale since tick 5, incident i-1; it ends automatically after 10
-      clean ticks
-    observedGeneration: 3
-    reason: Quarantined
-    status: "False"
-    type: CanBuy
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'running as specified, with buys blocked: OracleStale since tick 5, incident
-      i-1; it ends automatically after 10 clean ticks'
+    message: 'running as specified, with buys blocked by Quarantined: see the condition
+      CanBuy'
     observedGeneration: 3
     reason: Paused
     status: "True"

@@ -10,6 +10,12 @@ status:
     observedGeneration: 3
     reason: StaleReport
     status: Unknown
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:05:05Z"
+    message: no report for at least 35s, expected one every 10s
+    observedGeneration: 3
+    reason: StaleReport
+    status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
     message: no report for at least 35s, expected one every 10s
@@ -17,12 +23,6 @@ status:
     reason: StaleReport
     status: Unknown
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:05:05Z"
-    message: no report for at least 35s, expected one every 10s
-    observedGeneration: 3
-    reason: StaleReport
-    status: Unknown
-    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:05:05Z"
     message: no report for at least 35s, expected one every 10s
     observedGeneration: 3

@@ -10,6 +10,12 @@ status:
     observedGeneration: 3
     reason: Suspended
     status: Unknown
+    type: CanBuy
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: stopped while spec.suspend is true; the volume is kept
+    observedGeneration: 3
+    reason: Suspended
+    status: Unknown
     type: Healthy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: stopped while spec.suspend is true; the volume is kept
@@ -17,12 +23,6 @@ status:
     reason: Suspended
     status: Unknown
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: stopped while spec.suspend is true; the volume is kept
-    observedGeneration: 3
-    reason: Suspended
-    status: Unknown
-    type: CanBuy
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: stopped while spec.suspend is true; the volume is kept
     observedGeneration: 3

@@ -5,8 +5,14 @@ metadata:
   name: eth-usd
 status:
   conditions:
+  - lastTransitionTime: "2026-01-02T03:04:05Z"
+    message: nothing blocks buys, except during a trade and its cooldown
+    observedGeneration: 3
+    reason: Allowed
+    status: "True"
+    type: CanBuy
   - lastTransitionTime: null
-    message: all invariants hold, no anomaly
+    message: 'all invariants hold, no anomaly; fresh: a quorum'
     observedGeneration: 3
     reason: AsReported
     status: "True"
@@ -18,24 +24,6 @@ status:
     reason: Witnessed
     status: "True"
     type: LedgerConsistent
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'fresh: a quorum'
-    observedGeneration: 3
-    reason: AsReported
-    status: "True"
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no Live daemon has reported yet
-    observedGeneration: 3
-    reason: Pending
-    status: Unknown
-    type: PreflightPassed
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no quarantine
-    observedGeneration: 3
-    reason: AsReported
-    status: "False"
-    type: Quarantined
   - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: running as specified
     observedGeneration: 3

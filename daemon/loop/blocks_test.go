@@ -1,0 +1,50 @@
+package loop_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/ledger"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+// TestTradingIsNoTrouble: the list is empty exactly when core's entry checks pass, and what belongs
+// to a trade never counts as a limit.
+func TestTradingIsNoTrouble(t *testing.T) {
+	t.Parallel()
+	a := agenttest.New(t)
+	a.Start()
+	for range 60 {
+		a.Tick(1)
+		r, tick := a.Report(v1alpha1.PhaseRunning), a.LastTick()
+		free := tick.Position == 0 && tick.Act == nil && tick.Blocked == ""
+		if r.Blocked().Code != "" || free && len(r.Blocks) > 0 || (tick.Blocked != "" || a.Holding()) && len(r.Blocks) == 0 {
+			t.Fatalf("tick %d, blocked by %q: expected the same blocks, all of a trade, found %v", tick.Tick, tick.Blocked, r.Blocks)
+		}
+	}
+	if len(a.Report(v1alpha1.PhaseRunning).Sales) == 0 {
+		t.Error("expected a sale, found none")
+	}
+}
+
+func TestASaleIsReportedWithItsCauseAndRecord(t *testing.T) {
+	t.Parallel()
+	g := startGuarded(t, "", "economics: {capital: '1000'}")
+	g.move("96.9")
+	g.Idle(11 * time.Second)
+	g.expectSold()
+	var last uint64
+	for _, r := range g.Records() {
+		if r.Kind == ledger.KindOutcome {
+			last = r.Seq
+		}
+	}
+	outcomes := g.Outcomes()
+	fill := outcomes[len(outcomes)-1].Fills[0]
+	want := fmt.Sprintf("[{%d StopLoss %s %s}]", last, fill.Qty, fill.Price.Rounded())
+	if got := fmt.Sprint(g.Report(v1alpha1.PhaseRunning).Sales); got != want {
+		t.Errorf("expected %s, found %s", want, got)
+	}
+}
