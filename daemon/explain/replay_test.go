@@ -52,8 +52,8 @@ func TestRewordingEveryExplanationKeepsTheLedgerReplayable(t *testing.T) {
 			}
 		}
 	}
-	if len(shown) < 30 {
-		t.Errorf("expected the ledger to show at least 30 reworded codes, found %d: %v", len(shown), shown)
+	if len(shown) < 29 {
+		t.Errorf("expected the ledger to show at least 29 reworded codes, found %d: %v", len(shown), shown)
 	}
 	if result, err := replay.Ledger(recorded, nil); err != nil || result.Ticks != uint64(len(ticks)) {
 		t.Fatalf("expected %d ticks to replay, found %+v, %v", len(ticks), result, err)

@@ -8,18 +8,16 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
 )
 
 // TestTwoAgentsShareAnAccountThroughADrainAndACrash interrupts each agent while it holds a position,
-// and lets the other sell meanwhile. The test is not parallel, since a cordon stops the buys of
-// every Live agent on the node.
+// and lets the other sell meanwhile.
 func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
+	t.Parallel()
 	const coins = 5 * fixed.One // the owner's, of each asset
 	d := openDesk(t, "one-account")
 	eth := d.open("eth", "ETH/USD")
@@ -42,7 +40,10 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 	ethEpoch, btcEpoch := protected("eth", 0), protected("btc", 0)
 	account("at the start", 2, 2, 2)
 
-	d.drain("eth")
+	d.awaitBudget("eth", false)
+	if err := d.evict("eth"); err != nil {
+		t.Fatal(err)
+	}
 	btc.sell.Store(true)
 	d.await("btc", "the sale", holds("0"))
 	protected("eth", ethEpoch)
@@ -71,27 +72,4 @@ func TestTwoAgentsShareAnAccountThroughADrainAndACrash(t *testing.T) {
 		}
 	}
 	d.replays()
-}
-
-// drain cordons the node of an agent whose exchange stop is working, and evicts only that agent's
-// pod. It then uncordons the node, to which the agent's volume may be bound.
-func (d *desk) drain(name string) {
-	d.Helper()
-	var pod corev1.Pod
-	if !d.has(name+"-taud-0", &pod) {
-		d.Fatalf("expected a pod of %s to evict, found none", name)
-	}
-	node := pod.Spec.NodeName
-	d.Cleanup(func() { kubectl(d.T, "uncordon", node) })
-	kubectl(d.T, "cordon", node)
-	d.await(name, "an eviction that may proceed", func(td v1alpha1.TauDaemon) bool {
-		return condition(td, v1alpha1.ConditionEvictionPending).Reason == plan.ReasonExchangeStopWorking
-	})
-	d.Log(kubectl(d.T, "drain", node, "--pod-selector=statefulset.kubernetes.io/pod-name="+pod.Name, "--delete-emptydir-data", "--timeout=3m"))
-	kubectl(d.T, "uncordon", node)
-	for other := range d.markets {
-		d.await(other, "the end of the drain", func(td v1alpha1.TauDaemon) bool {
-			return condition(td, v1alpha1.ConditionEvictionPending).Status != metav1.ConditionTrue
-		})
-	}
 }

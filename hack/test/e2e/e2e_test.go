@@ -341,7 +341,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 	first := pod(t, "rolled")
 	for _, p := range []string{
 		`{"metadata":{"annotations":{"taudaemon.io/release":"q1"}}}`, `{"spec":{"onStop":"Flatten"}}`, `{"spec":{"onStop":"Keep"}}`,
-		`{"spec":{"updatePolicy":"OnQuiet"}}`, `{"spec":{"updatePolicy":"Automatic"}}`, `{"metadata":{"labels":{"a":"b"}}}`,
+		`{"metadata":{"labels":{"a":"b"}}}`,
 		`{"spec":{"logLevel":"debug"}}`, `{"spec":{"ledger":{"retention":"48h"}}}`,
 	} {
 		patch(t, "rolled", p)

@@ -9,8 +9,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/core"
@@ -18,22 +16,21 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
-// TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback has an operator of its own, by a class. The
-// images with the tag "rules" have the next rules version, and one more comment in a bundled spec: see
-// hack/test/e2e/run.
-func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
+// aHolderGoesThroughNewRulesAndBack has an agent with an exchange stop, and a sole guard that keeps
+// its version. The images with the tag "rules" have the next rules version, and one more comment in a
+// bundled spec: see hack/test/e2e/run.
+func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 	t.Parallel()
-	const ns, name, podName = "rules", "eth", "eth-taud-0"
+	const ns, name = "rules", "eth"
 	d := openDesk(t, ns)
-	m := d.open(name, "ETH/USD")
 	release := func(command string, args ...string) {
 		t.Helper()
 		helm(t, append([]string{command, ns, "--namespace", ns, "--wait", "--timeout", "3m"}, args...)...)
 	}
-	release("upgrade", "charts/taudaemon", "--install", "--set", "class="+ns+",watchNamespaces={"+ns+"},crds.install=false")
+	release("upgrade", "charts/taudaemon", "--install", "--set", "watchNamespaces={"+ns+"},crds.install=false")
 	t.Cleanup(func() { release("uninstall") })
-	d.start("namespace: "+ns, "namespace: "+ns+", labels: {taudaemon.io/class: "+ns+"}",
-		"cooldownTicks: 0", "cooldownTicks: 0, stopLossBps: 300")
+	all := d.hold(name, "sole")
+	m, sole := all[0].market, all[1]
 
 	// A peak above the capital, and then a loss that is within every limit.
 	protectedAt := func(value string, after int64) v1alpha1.TauDaemon {
@@ -53,25 +50,11 @@ func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
 		t.Fatalf("expected a buy, its stop, a peak above the capital and a loss, found %+v and %+v", orders, want)
 	}
 
-	// restart deletes the pod, because a new version would wait a day for the position to be sold.
-	restart := func(image string, rules ...int) {
+	restarted := func(image string, rules ...int) {
 		t.Helper()
-		old := d.await(name, "an update that waits", func(td v1alpha1.TauDaemon) bool {
-			return condition(td, v1alpha1.ConditionUpToDate).Reason == plan.ReasonHoldsPosition
+		started := d.await(name, "a protected position with "+image, func(td v1alpha1.TauDaemon) bool {
+			return all[0].guards(td) && td.Status.Daemon.Image == image
 		})
-		until(t, 3*time.Minute, "a pod with the image "+image, func() bool {
-			var p corev1.Pod
-			if !d.has(podName, &p) || p.DeletionTimestamp != nil {
-				return false
-			}
-			if p.Spec.Containers[0].Image == image {
-				return true
-			}
-			// A pod that is gone before the operator saw it terminate comes back as it was.
-			kubectl(t, "-n", ns, "delete", "pod", podName, "--wait=false")
-			return false
-		}, nil)
-		started := protectedAt("198", epoch(old))
 		now := d.await(name, "five more ticks with "+image, func(td v1alpha1.TauDaemon) bool {
 			return td.Status.Daemon.Image == image && td.Status.Tick > started.Status.Tick+5 && holds("2")(td)
 		})
@@ -95,9 +78,16 @@ func TestAHolderGoesThroughAnUpgradeOfTheRulesAndARollback(t *testing.T) {
 		}
 	}
 	release("upgrade", "charts/taudaemon", "--reset-then-reuse-values", "--set", "image.tag=rules,agentImage.tag=rules")
-	restart("localhost/taud:rules", core.Rules, core.Rules+1)
+	restarted("localhost/taud:rules", core.Rules, core.Rules+1)
+	d.await("sole", "an update that waits", func(td v1alpha1.TauDaemon) bool {
+		return condition(td, v1alpha1.ConditionUpToDate).Reason == plan.ReasonHoldsPosition
+	})
 	release("rollback")
-	restart(before.Status.Daemon.Image, core.Rules, core.Rules+1, core.Rules)
+	restarted(before.Status.Daemon.Image, core.Rules, core.Rules+1, core.Rules)
+	if td := d.await("sole", "its position", sole.guards); epoch(td) != epoch(sole.before) {
+		t.Errorf("expected the sole guard to keep the epoch %d, found %d", epoch(sole.before), epoch(td))
+	}
+	d.expectNoOrder(sole)
 
 	if out, code := taud(t, "ledger", "verify", folder); code != 0 {
 		t.Errorf("taud ledger verify: exit %d: %s", code, out)

@@ -27,7 +27,7 @@ func helm(t *testing.T, args ...string) {
 	}
 }
 
-// fleet is the twelve agents of a namespace, and their pods.
+// fleet is the agents of a namespace, and their pods.
 type fleet struct {
 	agents map[string]v1alpha1.TauDaemon
 	pods   map[string]corev1.Pod
@@ -57,9 +57,30 @@ func (f fleet) serves(name string) bool {
 	return false
 }
 
-// TestAnUpgradeRestartsNobodyWhoHolds has an operator of its own, by a class. Six agents hold a
-// position, and six never buy.
-func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
+// TestUpgrades gives each subtest an operator for its namespace. It is not parallel, because the
+// cluster-wide operator must be away meanwhile.
+func TestUpgrades(t *testing.T) {
+	operator := func(args ...string) { kubectl(t, append([]string{"-n", "taudaemon-system"}, args...)...) }
+	t.Cleanup(func() {
+		operator("scale", "deployment/taudaemon-manager", "--replicas=1")
+		operator("rollout", "status", "deployment/taudaemon-manager", "--timeout=2m")
+	})
+	operator("scale", "deployment/taudaemon-manager", "--replicas=0")
+	until(t, 2*time.Minute, "no cluster-wide operator", func() bool {
+		for name := range list[corev1.Pod](t, "taudaemon-system", &corev1.PodList{}) {
+			if strings.HasPrefix(name, "taudaemon-manager") {
+				return false
+			}
+		}
+		return true
+	}, nil)
+	t.Run("a fleet", aFleetIsUpgradedWithoutASale)
+	t.Run("new rules and back", aHolderGoesThroughNewRulesAndBack)
+}
+
+// aFleetIsUpgradedWithoutASale has three agents that hold a position on paper, and three that never
+// buy.
+func aFleetIsUpgradedWithoutASale(t *testing.T) {
 	t.Parallel()
 	const ns, atOnce = "upgrade", 3
 	m := openMarket(t, 0)
@@ -72,15 +93,15 @@ func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
 		_, _ = tryKubectl("", "-n", ns, "delete", "taudaemons", "--all", "--timeout=2m")
 		kubectl(t, "delete", "namespace", ns, "--ignore-not-found", "--wait=false")
 	})
-	upgrade("class=upgrade,watchNamespaces={"+ns+"},crds.install=false", "--install", "--create-namespace")
+	upgrade("watchNamespaces={"+ns+"},crds.install=false", "--install", "--create-namespace")
 
 	var holders, idle []string
 	manifest := func(name, who string) string {
-		edits := append(m.edits(who), "NAME", name, "namespace: agents", "namespace: "+ns+", labels: {taudaemon.io/class: upgrade}",
+		edits := append(m.edits(who), "NAME", name, "namespace: agents", "namespace: "+ns,
 			"spec:\n", "spec:\n  onStop: Flatten\n")
 		return strings.NewReplacer(edits...).Replace(mustRead(t, "agent.yaml"))
 	}
-	for i := range 6 {
+	for i := range 3 {
 		holders, idle = append(holders, fmt.Sprintf("holds-%d", i)), append(idle, fmt.Sprintf("idle-%d", i))
 		apply(t, manifest(holders[i], "holds")+"---\n"+manifest(idle[i], "idle"))
 	}
@@ -106,7 +127,7 @@ func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
 	holds := func(_ string, td v1alpha1.TauDaemon) bool {
 		return isRunning(td) && td.Status.Position != nil && td.Status.Position.Quantity == "2"
 	}
-	wait("twelve agents, six with a position", func() bool {
+	wait("six agents, three with a position", func() bool {
 		return all(holders, holds) && all(idle, func(_ string, td v1alpha1.TauDaemon) bool { return isRunning(td) })
 	})
 	before := now
@@ -135,23 +156,15 @@ func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
 		}
 		most = max(most, away)
 	}
-	wait("the new daemon reaches those that hold nothing", func() bool {
+	wait("the new daemon reaches all", func() bool {
 		fewAtOnce()
-		if !all(holders, func(name string, _ v1alpha1.TauDaemon) bool { return now.uid(name) == before.uid(name) }) {
-			t.Fatalf("an agent was restarted that holds a position: %v", kubectl(t, "-n", ns, "get", "pods"))
-		}
-		return all(idle, updated)
+		return all(everyone, updated) && all(holders, holds)
 	})
-	if !all(holders, holds) {
-		t.Fatal("a position was sold for the new daemon")
-	}
-	m.sell.Store(true)
-	wait("and the others when they have sold", func() bool { fewAtOnce(); return all(holders, updated) })
 	if most > atOnce {
 		t.Errorf("expected at most %d agents away at once, found %d", atOnce, most)
 	}
 	for _, name := range holders {
-		soldAndThenRestarted(t, scan(t, ledgers(t, ns, name)+"/paper"))
+		restartedWithoutASale(t, scan(t, ledgers(t, ns, name)+"/paper"))
 	}
 
 	// Without an operator the agents trade on, and can be deleted.
@@ -164,23 +177,17 @@ func TestAnUpgradeRestartsNobodyWhoHolds(t *testing.T) {
 	kubectl(t, "delete", "namespace", ns, "--timeout=3m")
 }
 
-// soldAndThenRestarted checks that the agent sold by its own strategy, and booted again only then.
-func soldAndThenRestarted(t *testing.T, recs []*ledger.Record) {
+// restartedWithoutASale checks that the agent booted twice, and never sold.
+func restartedWithoutASale(t *testing.T, recs []*ledger.Record) {
 	t.Helper()
-	var last core.Tick
-	boots, sold := 0, 0
+	boots := 0
 	for _, rec := range recs {
 		switch rec.Kind {
 		case ledger.KindBoot:
-			if boots++; boots == 2 && (last.Position != 0 || sold != 1) {
-				t.Errorf("expected one sale before the restart, found %d and a position of %s", sold, last.Position)
-			}
+			boots++
 		case ledger.KindTick:
-			last = body[core.Tick](t, rec)
-			if act := last.Act; act != nil && act.Side == core.Sell {
-				if sold++; act.Forced {
-					t.Errorf("the position was sold by force at tick %d", last.Tick)
-				}
+			if tick := body[core.Tick](t, rec); tick.Act != nil && tick.Act.Side == core.Sell {
+				t.Errorf("expected no sale, found one at tick %d", tick.Tick)
 			}
 		}
 	}

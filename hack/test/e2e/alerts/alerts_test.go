@@ -60,7 +60,7 @@ func troubles(o *outside) []trouble {
 			begin:  func(t *testing.T, a *agent) { delayDisk(t, a, 700*time.Millisecond) },
 		},
 		{
-			agent: "hung", cause: "its disk does not answer", spec: `{lease: {duration: 10m}}`, // it halts after half of that
+			agent: "hung", cause: "its disk does not answer", spec: `{tick: {deadline: 150s}, lease: {duration: 10m}}`, // it halts after 5m
 			alerts: []string{"TauDaemonTickLate"},
 			begin:  func(t *testing.T, a *agent) { delayDisk(t, a, time.Hour) },
 		},

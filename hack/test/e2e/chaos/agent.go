@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -34,11 +35,12 @@ const user = 65532
 type agent struct {
 	*cluster
 
-	name    string
-	volume  volume
-	account *account
-	patient bool   // its strategy keeps a position until the price falls
-	rival   *agent // another agent on the same account
+	name      string
+	volume    volume
+	account   *account
+	patient   bool   // its strategy keeps a position until the price falls
+	soleGuard bool   // it has no exchange stop
+	rival     *agent // another agent on the same account
 
 	podUID, podIP string // of the agent's first pod
 	times
@@ -79,12 +81,6 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 			return err
 		}
 	}
-	// With a copy, the successor does not know what its predecessor still does. So the predecessor
-	// must sell in time, unless its exchange stop is working.
-	onRisk := "Hold"
-	if a.volume == ownCopy {
-		onRisk = "Exit"
-	}
 	// For this signal the price is always low and the trend always up, so it trades every few
 	// seconds.
 	strategy := "{signal: {bandWindow: 2, bandBps: -5000, targetBps: 10, trendWindow: 0}}"
@@ -96,7 +92,7 @@ func (a *agent) create(ctx context.Context, secret, onStop string) error {
 		return err
 	}
 	return a.apply(ctx, strings.NewReplacer(
-		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "RISK", onRisk, "VOLUME", a.path(),
+		"NAME", a.name, "ACCOUNT", secret, "STOP", onStop, "PROTECTED", strconv.FormatBool(!a.soleGuard), "VOLUME", a.path(),
 		"SERVICE", a.account.service, "STRATEGY", strategy, "EXCHANGE", a.account.url, "HOST", exchange.Hostname(), "SECRET", exchangeSecret).Replace(manifest))
 }
 
@@ -127,9 +123,14 @@ func (a *agent) trades(ctx context.Context) error {
 	return err
 }
 
-// holds waits until the agent has a position with a stop order. The fault begins then.
+// holds waits until the agent has a position, with its stop order if it has one. The fault begins then.
 func (a *agent) holds(ctx context.Context) error {
-	err := wait(ctx, time.Minute, "a position of "+a.name+" with a stop order", func() bool { return len(a.account.exchange.Stops()) > 0 })
+	err := wait(ctx, time.Minute, "a guarded position of "+a.name, func() bool {
+		if a.soleGuard {
+			return a.account.held() > 0
+		}
+		return len(a.account.exchange.Stops()) > 0
+	})
 	a.fault = time.Now()
 	return err
 }

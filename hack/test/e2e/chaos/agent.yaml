@@ -1,5 +1,5 @@
 # An agent without a cooldown. Its stops are out of the price's reach, unless a round lets that fall.
-# judge.go knows the interval, the quantity, and the deadline and lease duration that follow.
+# judge.go knows the interval, the quantity, the lease duration, and the deadline that follows.
 apiVersion: v1
 kind: Secret
 metadata: {name: ACCOUNT, namespace: chaos}
@@ -23,7 +23,6 @@ spec:
   mode: Live
   market: ETH/USD
   onStop: STOP
-  onEviction: {action: Keep} # placeOn cordons the node on which the agent trades
   tick: {interval: 1s}
   quarantine: {clearTicks: 6}
   oracle:
@@ -35,8 +34,8 @@ spec:
     - {name: c, http: {url: "SERVICE/price/c", price: $.price, time: $.time}}
   economics: {capital: "100000", feeBpsBuy: 5, feeBpsSell: 5, slippageBpsLimit: 50, tradeQuantity: "2"}
   strategy: STRATEGY
-  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300}
+  risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBps: 300, exchangeStop: PROTECTED}
   venue:
     kraken: {url: "EXCHANGE", secretRef: {name: ACCOUNT}}
   ledger: {volume: {size: 64Mi, storageClassName: ""}}
-  lease: {onRisk: RISK}
+  lease: {duration: 30s} # the default, except without an exchange stop

@@ -59,6 +59,8 @@ const (
 	// halts: the old daemon traded on while its successor's ledger was already copied or created.
 	// The successor cannot know the position, so it may halt, and leave that to the exchange stop.
 	halts
+	// keeps: as resumes, and no order is submitted after the fault began.
+	keeps
 )
 
 // times of a round: when the fault began, when all was well again, and when the round ended.
@@ -73,12 +75,13 @@ type verdict struct {
 	unknown   int  // orders that no ledger had a record of
 	unbooked  int  // fills of stop orders that the ledger does not have exactly once
 	stopsLeft int  // times that a stop order rested while the agent was flat
+	needless  int  // orders after the fault began, in a round that must have none
 	oversold  fixed.Value
 	alone     time.Duration
 }
 
 func (v verdict) bad() bool {
-	return v.oldEpoch+v.doubled+v.tooBig+v.unknown+v.unbooked+v.stopsLeft > 0 || v.oversold > 0 || v.alone > aloneBound
+	return v.oldEpoch+v.doubled+v.tooBig+v.unknown+v.unbooked+v.stopsLeft+v.needless > 0 || v.oversold > 0 || v.alone > aloneBound
 }
 
 // judge counts what went wrong.
@@ -92,6 +95,9 @@ func judge(e evidence, t times, end ending) (v verdict) {
 		}
 		if o.id == "" {
 			continue
+		}
+		if end == keeps && !o.at.Before(t.fault) {
+			v.needless++
 		}
 		sender, known := e.sender[o.id]
 		switch newest := newestBoot(e.boots, o.at); {

@@ -147,3 +147,14 @@ func TestARoundWithoutAnOrderDueDoesNotCount(t *testing.T) {
 		t.Errorf("expected no order due between buy and start, found %+v", v)
 	}
 }
+
+func TestAnOrderAfterTheFaultIsNeedlessIfThePositionMustBeKept(t *testing.T) {
+	e, when := recorded(), times{fault: at(10), well: at(55), end: at(62)}
+	if v := judge(e, when, keeps); v.needless != 1 || !v.bad() {
+		t.Errorf("with a sale: expected one needless order, found %+v", v)
+	}
+	e.orders = e.orders[:1]
+	if v := judge(e, when, keeps); v.bad() || !v.due {
+		t.Errorf("without a sale: expected nothing wrong and an order due, found %+v", v)
+	}
+}

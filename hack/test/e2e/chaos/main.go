@@ -63,7 +63,7 @@ func run(ctx context.Context, args []string) (code int, err error) {
 				return 0, err
 			}
 			a := &agent{cluster: c, name: fmt.Sprintf("round-%d-%d-%s", i+1, j+1, run), volume: r.volume, account: account}
-			a.patient = r.patient
+			a.patient, a.soleGuard = r.patient, r.noStop
 			chosen = append(chosen, &trial{group: g.name, round: r, agent: a})
 		}
 		if len(chosen) == 0 {
@@ -204,7 +204,7 @@ func (t *trial) buysAgain(ctx context.Context) error {
 // report prints the table and returns the exit code.
 func report(out io.Writer, trials []*trial) (code int) {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tUNBOOKED\tOVERSOLD\tSTOPS LEFT\tALONE")
+	fmt.Fprintln(table, "\nROUND\tORDER DUE\tOLD EPOCH\tDOUBLED\tABOVE LIMIT\tNO RECORD\tUNBOOKED\tOVERSOLD\tSTOPS LEFT\tNEEDLESS\tALONE")
 	var sum verdict
 	var counted, alone int
 	for _, t := range trials {
@@ -215,8 +215,8 @@ func report(out io.Writer, trials []*trial) (code int) {
 			continue
 		}
 		v := t.verdict
-		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%d\t%s\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled, v.tooBig, v.unknown,
-			v.unbooked, v.oversold, v.stopsLeft, v.alone.Seconds())
+		fmt.Fprintf(table, "%s\t%t\t%d\t%d\t%d\t%d\t%d\t%s\t%d\t%d\t%.1f s\n", name, v.due, v.oldEpoch, v.doubled, v.tooBig, v.unknown,
+			v.unbooked, v.oversold, v.stopsLeft, v.needless, v.alone.Seconds())
 		if v.due {
 			counted++
 		}
@@ -233,6 +233,7 @@ func report(out io.Writer, trials []*trial) (code int) {
 		sum.unbooked += v.unbooked
 		sum.oversold += v.oversold
 		sum.stopsLeft += v.stopsLeft
+		sum.needless += v.needless
 		sum.alone = max(sum.alone, v.alone)
 	}
 	fmt.Fprintf(table, "\nrounds in which an order was due\t%d of %d\n", counted, len(trials))
@@ -243,6 +244,7 @@ func report(out io.Writer, trials []*trial) (code int) {
 	fmt.Fprintf(table, "fills of stop orders that were not booked once\t%d\n", sum.unbooked)
 	fmt.Fprintf(table, "coins oversold\t%s\n", sum.oversold)
 	fmt.Fprintf(table, "stop orders left when flat\t%d\n", sum.stopsLeft)
+	fmt.Fprintf(table, "orders that a fault of the cluster caused\t%d\n", sum.needless)
 	fmt.Fprintf(table, "positions alone for longer than %v\t%d (longest: %.1f s)\n", aloneBound, alone, sum.alone.Seconds())
 	_ = table.Flush()
 	return code

@@ -31,6 +31,7 @@ type round struct {
 	volume  volume
 	flatten bool // the resource says onStop: Flatten
 	patient bool // the agent keeps its position until the price falls, so it holds when the fault begins
+	noStop  bool // it has no exchange stop
 	falls   bool // the price falls, and the agent must then buy again
 	ends    ending
 	do      action
@@ -77,6 +78,8 @@ var groups = []group{
 			{name: "the process stops, and the Lease is deleted",
 				do: all((*agent).holds, send(syscall.SIGSTOP), (*agent).deleteLease, sleep(longerThanTheLease), send(syscall.SIGCONT))},
 			{name: "the pod is cut off from the API server", few: true, do: whileCutOff(nothing)},
+			{name: "a holder is cut off from the API server", few: true, patient: true, ends: keeps, do: whileCutOff(nothing)},
+			{name: "a sole guard is cut off from the API server", few: true, patient: true, noStop: true, ends: keeps, do: whileCutOff(nothing)},
 			{name: "the pod is cut off, and the Lease is deleted", do: whileCutOff((*agent).deleteLease)},
 			{name: "the pod is cut off, and the Lease names another holder", do: whileCutOff(edit(`{"holderIdentity":"other/boot"}`))},
 			{name: "another client edits the Lease every second", few: true, do: editForever},
@@ -114,6 +117,8 @@ var groups = []group{
 		end:   func(context.Context, *cluster) error { return signalControlPlane("kube-apiserver", syscall.SIGCONT) },
 		rounds: []round{
 			{name: "nothing else happens", do: nothing},
+			{name: "a position is held", patient: true, ends: keeps, do: nothing},
+			{name: "a sole guard holds a position", patient: true, noStop: true, ends: keeps, do: nothing},
 			{name: "the process is killed", patient: true, do: send(syscall.SIGKILL)},
 		},
 	}, {

@@ -76,7 +76,7 @@ var causes = map[string][]string{
 	"TauDaemonTickLate":            {`taud_last_tick_timestamp_seconds{` + agent + `} 0x60`},
 	"TauDaemonTickSlow":            {`taud_anomalies_total{code="TickOverrun",` + agent + `} 0+1x60`},
 	"TauDaemonOracleStale":         {`taud_oracle_fresh{` + agent + `} 0x60`},
-	"TauDaemonLeaseThin":           {`taud_anomalies_total{code="LeaseThin",` + agent + `} 0+1x60`},
+	"TauDaemonLeaseThin":           {`taud_lease_margin_seconds{` + agent + `} 0x60`},
 	"TauDaemonDiskLow":             {`taud_disk_low{` + agent + `} 1x60`},
 	"TauDaemonLedgerRejected":      {`taudaemon_ledger_rejected{` + operator + `} 1x60`},
 	"TauDaemonPositionUnguarded":   {`taudaemon_position_unguarded{` + operator + `} 1x60`},
