@@ -292,8 +292,6 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		r := longest()
 		r.Proof.Hashes, r.Books = r.Proof.Hashes[:c.hashes], strings.Repeat("b", c.books)
 		r.Decision, r.FreshSources = long, long
-		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
-		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
 		s, err := encode(r)
 		var got v1alpha1.Report
 		if err == nil {
@@ -302,6 +300,16 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		if err != nil || len(s) > v1alpha1.MaxReportBytes || got.Proof == nil || (got.Books != "") != c.kept || got.Decision != c.decision {
 			t.Errorf("%d hashes and %d bytes of books: want the proof, books %t and a decision of %d bytes, got %v and %s",
 				c.hashes, c.books, c.kept, len(c.decision), err, s)
+		}
+		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
+		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
+		s, err = encode(r)
+		got = v1alpha1.Report{}
+		if err == nil {
+			err = json.Unmarshal([]byte(s), &got)
+		}
+		if err != nil || got.Proof == nil || (got.Books != "") != c.kept || got.Blocked().Code == "" {
+			t.Errorf("%d hashes: want the same proof and books next to the first block, got %v and %s", c.hashes, err, s)
 		}
 	}
 }

@@ -27,9 +27,11 @@ func encode(r v1alpha1.Report) (string, error) {
 	if b, err := marshal(r); err != nil || len(b) <= v1alpha1.MaxReportBytes {
 		return string(b), err
 	}
-	r.Blocks, r.Sales = withoutTexts(r.Blocks, 1), r.Sales[max(0, len(r.Sales)-2):]
+	r.Blocks, r.Sales = withCodes(r.Blocks), last(r.Sales, 2)
 	if r.Books != "" {
-		for _, withBooks := range []v1alpha1.Report{r, shortened(r)} {
+		withoutSales := shortened(r)
+		withoutSales.Sales = nil
+		for _, withBooks := range []v1alpha1.Report{r, shortened(r), withoutSales} {
 			if s, _, err := fit(withBooks, reportWithoutProof); s != "" || err != nil {
 				return s, err
 			}
@@ -41,7 +43,7 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
-		r.Blocks = withoutTexts(r.Blocks, 0)
+		r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
 		if r.Policy != nil {
 			r.Policy = new(*r.Policy)
 			r.Policy.Message = ""
@@ -59,19 +61,30 @@ func encode(r v1alpha1.Report) (string, error) {
 	return s, err
 }
 
-// withoutTexts returns a copy of the blocks in which only the first keep have a message and a remedy.
-func withoutTexts(blocks []v1alpha1.Block, keep int) []v1alpha1.Block {
+// withCodes returns a copy of the blocks in which only the first has a message and a remedy.
+func withCodes(blocks []v1alpha1.Block) []v1alpha1.Block {
 	blocks = slices.Clone(blocks)
-	for i := keep; i < len(blocks); i++ {
+	for i := 1; i < len(blocks); i++ {
 		blocks[i].Message, blocks[i].Remedy = "", ""
 	}
 	return blocks
 }
 
-// shortened returns the report with its longest free-text fields cut to textWithBooks.
+// firstCode returns only the first block, without its message and remedy.
+func firstCode(blocks []v1alpha1.Block) []v1alpha1.Block {
+	if len(blocks) == 0 {
+		return nil
+	}
+	return []v1alpha1.Block{{Code: blocks[0].Code, Kind: blocks[0].Kind}}
+}
+
+func last(sales []v1alpha1.Sale, n int) []v1alpha1.Sale { return sales[max(0, len(sales)-n):] }
+
+// shortened returns the report with its longest free-text fields cut to textWithBooks, one
+// block and one sale.
 func shortened(r v1alpha1.Report) v1alpha1.Report {
 	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening}
-	r.Blocks = withoutTexts(r.Blocks, 0)
+	r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
 	if r.Anomaly != nil {
 		r.Anomaly = new(*r.Anomaly)
 		texts = append(texts, &r.Anomaly.Detail)

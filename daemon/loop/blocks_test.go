@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -20,7 +21,8 @@ func TestTradingIsNoTrouble(t *testing.T) {
 		a.Tick(1)
 		r, tick := a.Report(v1alpha1.PhaseRunning), a.LastTick()
 		free := tick.Position == 0 && tick.Act == nil && tick.Blocked == ""
-		if r.Blocked().Code != "" || free && len(r.Blocks) > 0 || (tick.Blocked != "" || a.Holding()) && len(r.Blocks) == 0 {
+		blocked := a.Holding() || tick.Blocked != "" && tick.Blocked != reason.NonceSet // that tick clears the nonce
+		if r.Blocked().Code != "" || free && len(r.Blocks) > 0 || blocked && len(r.Blocks) == 0 {
 			t.Fatalf("tick %d, blocked by %q: expected the same blocks, all of a trade, found %v", tick.Tick, tick.Blocked, r.Blocks)
 		}
 	}

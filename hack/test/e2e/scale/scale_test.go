@@ -75,7 +75,7 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	// The StatefulSet controller runs first and alone. Otherwise it would also serve the operator's sets.
 	sets := create(t, "StatefulSet controller", statefulSets, &corev1.PodList{}, controllerManager(t), "--kubeconfig="+kubeconfig,
 		"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=500")
-	sets.stop(t)
+	must(t, sets.cmd.Process.Kill())
 
 	metrics := freeAddress(t)
 	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
@@ -83,7 +83,8 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 	agents := create(t, "operator", desk, &appsv1.StatefulSetList{}, manager, args...)
 	fmt.Printf("CPU for each object written, operator to StatefulSet controller: %.2f\n", float64(agents.perObject)/float64(sets.perObject))
 
-	agents.stop(t)
+	must(t, agents.cmd.Process.Signal(os.Interrupt)) // so that it releases its leadership
+	_ = agents.cmd.Wait()                            // it was interrupted
 	restarted, log := start(t, manager, args)
 	time.Sleep(watched / 2)
 	if after := settled(t, agents.reader); !maps.Equal(after, agents.versions) {
@@ -110,13 +111,6 @@ type created struct {
 	versions map[string]string
 	// perObject is its processor time for each object that it created or changed.
 	perObject time.Duration
-}
-
-// stop interrupts the program, so that it releases its leadership.
-func (c *created) stop(t *testing.T) {
-	t.Helper()
-	must(t, c.cmd.Process.Signal(os.Interrupt))
-	_ = c.cmd.Wait() // it was interrupted
 }
 
 // create has a program handle the resources of several namespaces, and waits until there is a child
