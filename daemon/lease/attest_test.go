@@ -303,6 +303,7 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		}
 		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
 		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
+		r.Books = r.Books[64:] // the room of one code
 		s, err = encode(r)
 		got = v1alpha1.Report{}
 		if err == nil {
