@@ -182,17 +182,17 @@ func TestANewLeaseNamesTheLongestDurationOfTheAccount(t *testing.T) {
 	first := newWorld(t)
 	first.running(func(s *v1alpha1.TauDaemonSpec) {
 		onUniswap(account)(s)
-		s.Lease.Duration = "150s"
+		s.Lease.Duration = "400s"
 	})
 	first.must(first.c.Delete(first.ctx, first.resource()))
 	first.must(first.c.Delete(first.ctx, first.lease()))
-	// The first daemon may be cut off, and act for 150 s. The second one waits for what its Lease
+	// The first daemon may be cut off, and act for 400 s. The second one waits for what its Lease
 	// says.
 	second := first.neighbour()
 	second.create(onUniswap(account))
 	second.settle()
-	if got := *second.lease().Spec.LeaseDurationSeconds; got != 150 {
-		t.Errorf("expected 150 s, found %d", got)
+	if got := *second.lease().Spec.LeaseDurationSeconds; got != 400 {
+		t.Errorf("expected 400 s, found %d", got)
 	}
 }
 

@@ -115,3 +115,13 @@ func cachedObjects(t *testing.T) (all []cachedObject) {
 	}
 	return all
 }
+
+func TestTheCacheKeepsTheAgeOfAServiceAccount(t *testing.T) {
+	td := plantest.New(t).TD
+	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.Unix(1, 0),
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(td, v1alpha1.GroupVersion.WithKind("TauDaemon"))}}}
+	cached, err := slim(account)
+	if err != nil || cached.(client.Object).GetCreationTimestamp() != account.CreationTimestamp {
+		t.Errorf("expected the creation time, by which a lost token is found; found %+v, %v", cached, err)
+	}
+}

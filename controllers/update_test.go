@@ -87,7 +87,7 @@ func TestANewVersionWaitsForThePositionAndRestartsAnAgentAtRest(t *testing.T) {
 func TestADrainedNodeBringsNoNewVersionToAnAgentThatHolds(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	pod := w.running(nil)
+	pod := w.running(liveOnKraken)
 	holding := w.goodReport(pod)
 	holding.Position.Quantity = "10"
 	w.report(holding)
@@ -182,7 +182,7 @@ func TestANewOperatorWithTheSameImageRestartsAndWritesNothing(t *testing.T) {
 func TestAnEditTakesANewVersionAlongAtOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	pod := w.running(nil)
+	pod := w.running(liveOnKraken)
 	holding := w.goodReport(pod)
 	holding.Position.Quantity = "10"
 	w.report(holding)

@@ -35,6 +35,11 @@ func upgradeLive(s *scene) {
 	s.Upgrade()
 }
 
+// lostToken lets the ServiceAccount be created after the pod, and that long ago.
+func lostToken(s *scene, ago time.Duration) {
+	s.AccountAfterPod, s.Now = time.Second, s.Now.Add(time.Second+ago)
+}
+
 func terminating(s *scene) { s.Pod.DeletionTimestamp = &metav1.Time{Time: s.Now} }
 
 func TestWhenTheTemplateChanges(t *testing.T) {
@@ -75,12 +80,14 @@ func TestWhenTheTemplateChanges(t *testing.T) {
 			applied(s)
 			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
 		}, wanted, false, "", true},
-		"pod older than its ServiceAccount": {func(s *scene) { s.AccountAfterPod = time.Second }, wanted, true, "", false},
+		"pod older than its ServiceAccount":                 {func(s *scene) { lostToken(s, 45*time.Second) }, wanted, true, "", false},
+		"pod older than its ServiceAccount, Lease not over": {func(s *scene) { lostToken(s, 44*time.Second) }, wanted, false, "", false},
 		"pod older than its ServiceAccount, invalid edit": {func(s *scene) {
-			s.AccountAfterPod, s.TD.Spec.Economics.TradeQuantity = time.Second, "0"
+			lostToken(s, time.Hour)
+			s.TD.Spec.Economics.TradeQuantity = "0"
 		}, approved, true, "", false},
 		"pod older than its ServiceAccount, claim being deleted": {func(s *scene) {
-			s.AccountAfterPod = time.Second
+			lostToken(s, time.Hour)
 			s.Claim = &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{Time: s.Now}}}
 		}, approved, false, "", false},
 

@@ -207,13 +207,12 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "3 failure echo while a position is held: it leaves", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				l.engines[contract.LivenessMonitor].change = nil
 				if tick == 4 {
-					l.flip(contract.LivenessMonitor)
+					l.Loop.Damage() <- errors.New("a bit is another")
 				}
 			},
-			story:  bought + "; 04 Stalled; 05 sell FailureEcho; outcome sell filled",
-			reason: core.Stalled,
+			story:  bought + "; 04 LedgerDamaged; 04 sell FailureEcho; outcome sell filled",
+			reason: core.LedgerDamaged,
 		},
 		{
 			name: "3 a kernel that buys under a failure echo", prices: []string{"100"},

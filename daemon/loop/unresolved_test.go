@@ -2,6 +2,7 @@ package loop_test
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -288,7 +289,7 @@ func TestNoStrategyIsAskedWhenAnExitIsCertain(t *testing.T) {
 	for name, cause := range map[string]func(*agenttest.Agent){
 		"a stop":       func(a *agenttest.Agent) { a.Price = agenttest.At("97") },
 		"stale prices": func(a *agenttest.Agent) { a.Price = agenttest.At(""); a.Clock.Advance(time.Minute) },
-		"an anomaly":   func(a *agenttest.Agent) { a.Lease.TimeLeft = 3 * time.Second },
+		"an anomaly":   func(a *agenttest.Agent) { a.Loop.Damage() <- errors.New("a bit is another") },
 		"a flatten":    func(a *agenttest.Agent) { a.Lease.Command.Flatten = true },
 	} {
 		t.Run(name, func(t *testing.T) {

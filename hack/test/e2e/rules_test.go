@@ -50,13 +50,17 @@ func aHolderGoesThroughNewRulesAndBack(t *testing.T) {
 		t.Fatalf("expected a buy, its stop, a peak above the capital and a loss, found %+v and %+v", orders, want)
 	}
 
+	// Buys are blocked while a position ends under the specs that opened it, so the state is not Running.
+	protected := func(td v1alpha1.TauDaemon) bool {
+		return isReady(td) && td.Status.Position.Quantity == "2" && td.Status.ExchangeStop.Working()
+	}
 	restarted := func(image string, rules ...int) {
 		t.Helper()
 		started := d.await(name, "a protected position with "+image, func(td v1alpha1.TauDaemon) bool {
-			return all[0].guards(td) && td.Status.Daemon.Image == image
+			return protected(td) && td.Status.Daemon.Image == image
 		})
 		now := d.await(name, "five more ticks with "+image, func(td v1alpha1.TauDaemon) bool {
-			return td.Status.Daemon.Image == image && td.Status.Tick > started.Status.Tick+5 && holds("2")(td)
+			return td.Status.Daemon.Image == image && td.Status.Tick > started.Status.Tick+5 && protected(td)
 		})
 
 		if got := m.Orders(); !slices.Equal(got, orders) || m.Balance("XETH") != 2*fixed.One {

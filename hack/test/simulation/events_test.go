@@ -100,7 +100,7 @@ var kinds = []kind{
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
 
 	// The cluster.
-	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true}),
+	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true, harmless: true}),
 	{name: "takeover", cluster: true, apply: func(w *world, _ string) {
 		w.podUID += "+"
 		w.crash(false)
