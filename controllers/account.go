@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -60,11 +60,9 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 	if err := r.Client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
 		return "", fmt.Errorf("list TauDaemons of one venue account: %w", err)
 	}
-	accountOf := map[types.UID]string{}
+	name := desired.Account(td)
 	for i := range all.Items {
-		other := &all.Items[i]
-		accountOf[other.UID] = desired.AccountDigest(other)
-		if other.UID != td.UID && accountOf[other.UID] == account && older(other, td) {
+		if other := &all.Items[i]; other.UID != td.UID && older(other, td) && desired.Account(other) == name {
 			return fmt.Sprintf("TauDaemon %s/%s", other.Namespace, other.Name), nil
 		}
 	}
@@ -79,7 +77,8 @@ func (r *Reconciler) accountUser(ctx context.Context, td *v1alpha1.TauDaemon) (s
 		if !isTauDaemon(owner) || lease.Namespace == td.Namespace && lease.Name == desired.ChildName(td.Name) {
 			continue
 		}
-		if of, lives := accountOf[owner.UID]; lives && of != account {
+		lives := slices.IndexFunc(all.Items, func(other v1alpha1.TauDaemon) bool { return other.UID == owner.UID })
+		if lives >= 0 && desired.Account(&all.Items[lives]) != name {
 			continue // the label is forged
 		}
 		return fmt.Sprintf("Lease %s/%s", lease.Namespace, lease.Name), nil

@@ -40,7 +40,10 @@ func (a *Agent) ProofRequest(s *v1alpha1.TauDaemonSpec) *proof.Request {
 
 // MarkProven gives the daemon the digest of its proven request. Without it, a Live daemon with a
 // user's specs guards its position and never buys.
-func (t *Template) MarkProven(digest string) error { return t.setEnv(proof.EnvProven, digest) }
+func (t *Template) MarkProven(digest string) error {
+	t.Proven = true
+	return t.setEnv(proof.EnvProven, digest)
+}
 
 // setEnv sets a variable of the daemon's container, and updates the template's digest.
 func (t *Template) setEnv(name, value string) (err error) {

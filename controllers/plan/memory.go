@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/controllers/desired"
 )
 
 // Memory is the operator's state for one resource between reconciles. It is not persisted, and the
@@ -26,6 +27,12 @@ type Memory struct {
 	FlattenSince time.Time
 	// InPlace is the fingerprint of the children when all of them were up to date, or 0.
 	InPlace uint64
+	// Compared holds, for each child that was found or made as wanted, a hash of what was wanted and of
+	// the child's version then. The key is a hash of its kind and name.
+	Compared map[uint64]uint64
+	// Rendered is the last result of desired.Render, or nil. RenderedFrom is a hash of its inputs.
+	Rendered     *desired.Agent
+	RenderedFrom uint64
 	// ResizeError is the reason why the volume cannot grow. ResizeAttempt identifies the attempt,
 	// by the resource's generation and the claim's resource version.
 	ResizeError, ResizeAttempt string

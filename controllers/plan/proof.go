@@ -40,7 +40,7 @@ func (s *ProofState) Running() bool {
 // wanted one runs without the mark. That daemon never buys, and it enforces stops and limits itself,
 // whatever the specs decide.
 func (o *Observed) RequireProof() error {
-	if o.Wanted == nil || desired.ModeOf(o.Wanted.Template.Ledger) != v1alpha1.ModeLive {
+	if o.Wanted == nil || o.Wanted.Template.Proven || desired.ModeOf(o.Wanted.Template.Ledger) != v1alpha1.ModeLive {
 		return nil
 	}
 	// Bundled specs are marked too, because the daemon's image may bundle other ones than the operator.
