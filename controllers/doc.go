@@ -21,9 +21,9 @@
 //     same spec. Like a new image, that counts as a new version of the daemon, and rolls out to a
 //     few agents at a time. A sole guard is left alone for up to a day. Then it restarts and keeps
 //     the position. Before a pod is replaced, the daemon is set to reduce-only.
-//   - A user's specs trade Live only after a Job has proven them: see plan.Observed.RequireProof.
+//   - A user's specs trade Live only after a Job has proven them: see plan.Observed.ChooseWanted.
 //   - A running pod is not replaced by one that violates the namespace's RiskPolicy: see
-//     plan.Observed.RequirePolicy. Each daemon enforces the policy itself.
+//     plan.Observed.ChooseWanted. Each daemon enforces the policy itself.
 //   - A change of mode or market takes effect only when no pod runs, and when leaving Live only
 //     after the position is sold. Each mode and market has its own ledger.
 //   - A stale or foreign report never shows as Ready=True.

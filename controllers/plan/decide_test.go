@@ -554,7 +554,7 @@ func TestAnEvictionDoesNotCancelAFlatten(t *testing.T) {
 	}
 }
 
-func TestWithOnQuietAnEditReachesAnAgentThatCannotStart(t *testing.T) {
+func TestANewVersionReachesAnAgentThatCannotStart(t *testing.T) {
 	silent := func(s *scene) { s.Report.PodUID, s.Report.Phase = "before", v1alpha1.PhaseStopped }
 	halts := func(quantity string) func(*scene) {
 		return func(s *scene) { s.Report.Phase, s.Report.Position.Quantity = v1alpha1.PhaseHalted, quantity }

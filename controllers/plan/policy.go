@@ -6,22 +6,17 @@ import "github.com/taudaemon/taudaemon/api/v1alpha1"
 // the policy: outside it, it sells and buys nothing. The operator only keeps a typing error from
 // selling a position, and never keeps a position from being sold.
 
-// RequirePolicy withholds a wanted template that violates the policy, as for an invalid spec: the
-// running pod stays, and returns unchanged after an eviction. violation is nil if there is none. It
-// must be called after RequireProof.
+// policyWithholds reports whether the wanted template must not run, because it violates the policy.
 //
 // Nothing is withheld if there is no pod worth keeping: without an approved template, or if the
 // daemon does not run or is outside the policy itself. The edit may be what it needs to sell.
-func (o *Observed) RequirePolicy(violation error) {
-	o.Violation = violation
-	if violation == nil || o.Wanted == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
-		return
+func (o *Observed) policyWithholds() bool {
+	if o.Violation == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
+		return false
 	}
 	r := o.ReportState.Current()
 	broken := failsToRun(o.Pod) || r != nil && (r.Phase == v1alpha1.PhaseHalted || r.Policy != nil && r.Policy.Verdict == v1alpha1.PolicyViolated)
-	if !broken || o.mode() != v1alpha1.ModeLive {
-		o.Wanted = nil
-	}
+	return !broken || o.mode() != v1alpha1.ModeLive
 }
 
 // mayHaveToSell reports whether an agent outside the policy needs a pod, although it has no

@@ -33,27 +33,19 @@ func (s *ProofState) Running() bool {
 	return s.Request != nil && s.Status != nil && s.Status.Outcome == ""
 }
 
-// RequireProof keeps unproven specs from trading Live. It marks the wanted template as proven, or
-// withholds it as for an invalid spec: the running pod stays, and returns unchanged after an eviction.
-//
-// There is one exception. If a position may be open and no approved template can guard it, the
-// wanted one runs without the mark. That daemon never buys, and it enforces stops and limits itself,
-// whatever the specs decide.
-func (o *Observed) RequireProof() error {
-	if o.Wanted == nil || o.Wanted.Template.Proven || desired.ModeOf(o.Wanted.Template.Ledger) != v1alpha1.ModeLive {
-		return nil
-	}
-	// Bundled specs are marked too, because the daemon's image may bundle other ones than the operator.
-	if s := o.Proof.Status; s == nil || s.Outcome == string(proof.Proven) {
-		return o.Wanted.Template.MarkProven(o.Proof.Request.Digest())
-	}
+// proven reports whether the wanted specs may trade Live. Bundled specs need no proof.
+func (o *Observed) proven() bool {
+	return o.Proof.Status == nil || o.Proof.Status.Outcome == string(proof.Proven)
+}
+
+// needsUnprovenPod reports whether a position may be open, and no approved template can guard it. The
+// wanted one then runs without the mark of a proof. That daemon never buys, and it enforces stops and
+// limits itself, whatever the specs decide.
+func (o *Observed) needsUnprovenPod() bool {
 	guarding := o.Applied != nil && o.Applied.Digest == o.Wanted.Template.Digest
 	unguarded := o.Approved() == nil && (o.Pod == nil || o.Pod.Status.Phase != corev1.PodRunning) &&
 		o.TauDaemon.Status.Mode != v1alpha1.ModePaper && o.Lease != nil && o.MayHold() != ""
-	if !guarding && !unguarded {
-		o.Wanted, o.Proof.Blocks = nil, true
-	}
-	return nil
+	return guarding || unguarded
 }
 
 // proofFailed reports whether a Live agent's specs have an outcome other than Proven.

@@ -301,7 +301,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if watcher := oracle.Watch(d.Sources); watcher != nil {
 		parts.Streams = watcher
 	}
-	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.guardOnly, Unproven: d.gateSpecs(ctx, runProver)}).Result
+	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.currentFault, Unproven: d.gateSpecs(ctx, runProver)}).Result
 	l, err := loop.New(ctx, parts, recovered)
 	if err != nil {
 		return l, err
