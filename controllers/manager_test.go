@@ -404,7 +404,7 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 		s.Economics.FeeBpsBuy = ptr.To(int32(0))
 		s.OnStop = v1alpha1.StopFlatten
 	})
-	release := []byte(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationRelease + `":"i-1"}}}`)
+	release := []byte(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationVerb + `":"7 resume q1"}}}`)
 	f.must(f.c.Patch(f.ctx, td, client.RawPatch(types.MergePatchType, release), client.FieldOwner("taudaemon-cli")))
 	pod := &corev1.Pod{}
 	f.eventually("the old pod to terminate", func(ctx context.Context) (bool, error) {
@@ -415,7 +415,7 @@ func TestRightsOfTheManifestSuffice(t *testing.T) {
 	f.eventually("the acknowledgement on the Lease", func(ctx context.Context) (bool, error) {
 		lease := &coordinationv1.Lease{}
 		err := f.c.Get(ctx, client.ObjectKey{Namespace: f.ns, Name: desired.ChildName(f.name(0))}, lease)
-		return strings.Contains(lease.Annotations[v1alpha1.AnnotationCommands], `"acknowledge":"i-1"`), err
+		return strings.Contains(lease.Annotations[v1alpha1.AnnotationCommands], `"verb":"7 resume q1"`), err
 	})
 	f.eventually("an Event about the rollout", func(ctx context.Context) (bool, error) {
 		list := &eventsv1.EventList{}

@@ -34,8 +34,8 @@ func (a *applier) manualChanges(ctx context.Context) error {
 			Message: fmt.Sprintf(format, set.Name, name)})
 	}
 	if scaledManually(set) && a.o.LiveReplicas() != a.p.Replicas {
-		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop the agent, run "+
-			"kubectl tau suspend %s, or kubectl tau flatten %[2]s to sell first; to start it, run kubectl tau resume %[2]s")
+		warn("ScaleReverted", "Scale", "the operator reverts a manual scale of StatefulSet %s: to stop trading, run "+
+			"kubectl tau pause %s, or kubectl tau flatten %[2]s to sell; to remove the pod, set spec.suspend")
 	}
 	if set.Spec.Template.Annotations[annotationRestartedAt] == "" {
 		return nil

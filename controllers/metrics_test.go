@@ -73,8 +73,10 @@ func TestAPositionWithoutADaemonIsUnguardedUnlessTheUserKeptIt(t *testing.T) {
 	}{
 		{"the daemon ticks", func() { w.report(holding) }, false},
 		{"the pod is gone", w.endPod, true},
-		{"stopped with Keep", func() { w.annotate(v1alpha1.AnnotationStop, "Keep") }, false},
-		{"stopped with Flatten, and not sold", func() { w.annotate(v1alpha1.AnnotationStop, "Flatten") }, true},
+		{"stopped with Keep", func() { w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true }) }, false},
+		{"stopped with Flatten, and not sold", func() {
+			w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend, s.OnStop = true, v1alpha1.StopFlatten })
+		}, true},
 	} {
 		step.do()
 		w.settle()

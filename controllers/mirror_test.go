@@ -41,11 +41,11 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	w := newWorld(t)
 	w.running(nil)
 	before, generation := w.lease(), w.resource().Generation
-	w.annotate(v1alpha1.AnnotationRelease, "i-1")
+	w.annotate(v1alpha1.AnnotationVerb, "7 resume q1")
 	w.settle()
 	after := w.lease()
-	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"acknowledge":"i-1"}` {
-		t.Errorf("expected the acknowledgement, found %q", got)
+	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"verb":"7 resume q1"}` {
+		t.Errorf("expected the verb, found %q", got)
 	}
 	if got := w.resource().Generation; got != generation {
 		t.Errorf("expected generation %d as before, found %d", generation, got)
@@ -54,7 +54,7 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 		*after.Spec.HolderIdentity != *before.Spec.HolderIdentity {
 		t.Error("expected report and holder to stay, found them changed")
 	}
-	w.annotate(v1alpha1.AnnotationRelease, "")
+	w.annotate(v1alpha1.AnnotationVerb, "")
 	w.settle()
 	if got, found := w.lease().Annotations[v1alpha1.AnnotationCommands]; found {
 		t.Errorf("expected no commands, found %q", got)
@@ -117,7 +117,7 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	w.events()
 	bad := w.goodReport(pod)
 	bad.Healthy, bad.Blocks = false, []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}
-	bad.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 8,
+	bad.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "7 resume q1", Reason: "OracleStale", SinceTick: 8,
 		Release: v1alpha1.ReleaseAuto}
 	for tick := range int64(3) {
 		bad.Tick = 8 + tick
@@ -129,7 +129,7 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	}
 	w.expectCondition(v1alpha1.ConditionCanBuy, metav1.ConditionFalse, "Quarantined")
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
-	if q := w.resource().Status.Quarantine; q == nil || q.Incident != "i-1" || q.SinceTick != 8 {
+	if q := w.resource().Status.Quarantine; q == nil || q.Incident != "7 resume q1" || q.SinceTick != 8 {
 		t.Errorf("expected the quarantine in status, found %+v", q)
 	}
 	good := w.goodReport(pod)

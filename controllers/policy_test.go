@@ -55,7 +55,7 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.expectReplaced("under a new policy", false)
 	w.expectNo(v1alpha1.ConditionStalled)
 
-	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchCloseOnly})
+	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchPause})
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated, Message: "total loss"})
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
@@ -73,9 +73,9 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 		t.Errorf("expected the same template and no command, found generation %d after %d, and %+v", w.set().Generation, generation, commands)
 	}
 
-	// A daemon that is outside the policy itself may need the edit to sell.
+	// A daemon that a new policy has put outside keeps its position, which the edit would sell.
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated})
-	w.expectReplaced("with nothing to protect", true)
+	w.expectReplaced("outside the policy already", false)
 }
 
 func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedger(t *testing.T) {
@@ -179,7 +179,7 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 	before = policy.DeepCopy()
 	policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "flatten"}
 	f.must(f.c.Patch(f.ctx, policy, client.MergeFrom(before)))
-	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchCloseOnly })
+	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchPause })
 }
 
 func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {

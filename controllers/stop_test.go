@@ -1,8 +1,6 @@
 package controllers
 
 import (
-	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -10,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -84,7 +81,7 @@ func TestAPodThatTheAPIServerRefusesKeepsNobodyFromStopping(t *testing.T) {
 	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Pod.Labels = map[string]string{"team": "not a label"} })
 	w.settle()
 	w.expectStalled(v1alpha1.ReasonPodRejected, "not a label")
-	w.annotate(v1alpha1.AnnotationStop, string(v1alpha1.StopKeep))
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend = true })
 	if _, err := w.tryPass(); !rejected(err) {
 		t.Errorf("expected the refusal to show, found %v", err)
 	}
@@ -228,54 +225,6 @@ func TestTheRequestToSellIsOnTheLeaseBeforeAnyDeletion(t *testing.T) {
 	}
 }
 
-// TestTheStopAnnotationHoldsUntilItIsRemovedWhateverGitOpsApplies: Flux and Argo CD apply the
-// manifest again and again, with suspend: false.
-func TestTheStopAnnotationHoldsUntilItIsRemovedWhateverGitOpsApplies(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t)
-	manifest := fmt.Sprintf(`{"apiVersion":"taudaemon.io/v1alpha1","kind":"TauDaemon","metadata":{"name":%q,"namespace":%q},
-		"spec":{"suspend":false,"economics":{"tradeQuantity":"10"}}}`, agentName, w.ns)
-	sync := func() {
-		t.Helper()
-		for _, manager := range []string{"kustomize-controller", "argocd-controller"} {
-			obj := &unstructured.Unstructured{}
-			w.must(json.Unmarshal([]byte(manifest), &obj.Object))
-			w.must(w.c.Apply(w.ctx, client.ApplyConfigurationFromUnstructured(obj), client.FieldOwner(manager), client.ForceOwnership))
-		}
-	}
-	sync()
-	w.settle()
-	pod := w.startPod()
-	w.report(w.goodReport(pod))
-	w.settle()
-	generation := w.resource().Generation
-
-	w.annotate(v1alpha1.AnnotationStop, "Flatten")
-	w.settle()
-	if c, _ := w.commands(); !c.Flatten || *w.set().Spec.Replicas != 1 {
-		t.Errorf("expected a running daemon that is ordered to sell, found %+v and %d replicas", c, *w.set().Spec.Replicas)
-	}
-	sold := w.goodReport(pod)
-	sold.Draining = true
-	w.report(sold)
-	w.settle()
-	w.endPod()
-	sync()
-	w.settle()
-	if s := w.resource(); s.Status.State != v1alpha1.StateSuspended || *w.set().Spec.Replicas != 0 || s.Generation != generation {
-		t.Errorf("after another sync: expected state Suspended, no replica and generation %d, found %s, %d and %d", generation, s.Status.State,
-			*w.set().Spec.Replicas, s.Generation)
-	}
-	if m := w.condition(v1alpha1.ConditionReady).Message; !strings.Contains(m, "until the annotation taudaemon.io/stop=Flatten is removed") {
-		t.Errorf("expected a message that says how to go on, found %q", m)
-	}
-	w.annotate(v1alpha1.AnnotationStop, "")
-	w.settle()
-	if got := *w.set().Spec.Replicas; got != 1 {
-		t.Errorf("removed: expected 1 replica, found %d", got)
-	}
-}
-
 // TestAResourceWhoseOperatorIsGoneCanBeDeleted follows docs/recovery.md.
 func TestAResourceWhoseOperatorIsGoneCanBeDeleted(t *testing.T) {
 	t.Parallel()
@@ -299,7 +248,7 @@ func TestAFlattenBetweenTwoPodsWaitsForTheNextPod(t *testing.T) {
 	w.report(holding)
 	w.settle()
 	w.endPod()
-	w.annotate(v1alpha1.AnnotationStop, "Flatten")
+	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Suspend, s.OnStop = true, v1alpha1.StopFlatten })
 	w.settle()
 	if c, _ := w.commands(); !c.Flatten || *w.set().Spec.Replicas != 1 {
 		t.Errorf("expected one more pod, with the order to sell, found %d replicas and %+v", *w.set().Spec.Replicas, c)

@@ -83,7 +83,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 	var err error
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		err = goLive(editor)
-		if denied(err) && denied(exec("editor", "/taud release")) {
+		if denied(err) && denied(exec("editor", "/taud resume")) {
 			break
 		}
 		if time.Now().After(deadline) {
@@ -97,7 +97,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		t.Errorf("expected the editor allowed on paper, found %v", err)
 	}
 	for command, gated := range map[string]bool{
-		"/taud resolve 1 --not-executed": true, "/taud ledger restore a b": true, "/taud ledger backup a b": true, "/taud check -- /taud release": true,
+		"/taud resolve 1 --not-executed": true, "/taud ledger restore a b": true, "/taud ledger backup a b": true, "/taud check -- /taud resume": true,
 		"/taud --data-dir=why release": true, "/taud ledger prove a 1 --out=b": true, "/proc/1/exe halt": true, "/taud": true,
 		"/taud halt": false, "/taud flatten": false, "/taud why --tick 1": false, "/taud ledger backup a -": false, "/taud check": false,
 	} {
@@ -127,15 +127,15 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 			}
 		}
 	}
-	const lift, stop = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`, `{"metadata":{"annotations":{"taudaemon.io/stop":"Flatten"}},"spec":{"suspend":true}}`
+	const lift, stop = `{"spec":{"risk":{"maxDailyLossBps":9000}}}`, `{"metadata":{"annotations":{"taudaemon.io/verb":"7 flatten"}},"spec":{"suspend":true}}`
 	expect(true, lift, `{"spec":{"economics":{"capital":"9000"}}}`, `{"spec":{"oracle":{"exchanges":["Bitstamp"]}}}`,
 		`{"spec":{"engine":{"specs":{"configMapRef":{"name":"mine"}}}}}`, `{"spec":{"strategy":{"container":{"image":"mine"}}}}`,
-		`{"metadata":{"annotations":{"taudaemon.io/release":"i-1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`)
+		`{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`, `{"metadata":{"annotations":{"taudaemon.io/accept-ledger":"a"}}}`)
 	expect(false, stop, `{"spec":{"mode":"Paper"}}`, `{"spec":{"logLevel":"debug"}}`, `{"metadata":{"finalizers":["taudaemon.io/flatten"]}}`)
 	if err := patch(editor, stop); err != nil {
 		t.Fatal(err)
 	}
-	expect(true, `{"spec":{"suspend":false}}`, `{"metadata":{"annotations":null}}`)
+	expect(true, `{"spec":{"suspend":false}}`, `{"metadata":{"annotations":{"taudaemon.io/verb":"8 resume m1"}}}`)
 	// The daemon stays Live until it has sold its position.
 	if err := errors.Join(patch(editor, `{"spec":{"mode":"Paper"}}`),
 		c.Status().Patch(context.Background(), td, client.RawPatch(types.MergePatchType, []byte(`{"status":{"mode":"Live"}}`)))); err != nil {

@@ -108,8 +108,8 @@ type Report struct {
 	ReduceOnly bool `json:"reduceOnly,omitempty"`
 	// draining: a Flatten command is in progress, or complete (then position.quantity is "0").
 	Draining bool `json:"draining,omitempty"`
-	// acknowledged: the incident that was last released by an acknowledgement.
-	Acknowledged string `json:"acknowledged,omitempty"`
+	// verb is the effect of pause, flatten, halt and resume.
+	Verb VerbReport `json:"verb,omitzero"`
 }
 
 // BooksCopy is the operator's copy of the books that a Live daemon reported last. If the volume is
@@ -173,7 +173,7 @@ type QuarantineReport struct {
 	// active: no risk is taken on.
 	Active bool `json:"active"`
 	// incident identifies the quarantine, uniquely within the ledger. It is the value for the
-	// annotation taudaemon.io/release.
+	// verb resume.
 	// +optional
 	Incident string `json:"incident,omitempty"`
 	// reason code of the first anomaly, such as OracleStale.
@@ -375,8 +375,8 @@ type RejectedHead struct {
 // AnnotationCommands of its Lease. They are desired state, not a queue: the daemon compares them
 // with the previous ones and records what changed. They reach a running pod without a restart.
 type Commands struct {
-	// acknowledge: the incident to release.
-	Acknowledge string `json:"acknowledge,omitempty"`
+	// verb is the value of the resource's AnnotationVerb.
+	Verb string `json:"verb,omitempty"`
 	// flatten: sell the position and open no new one.
 	Flatten bool `json:"flatten,omitempty"`
 	// reduceOnly: the daemon buys nothing; it keeps a position, which the strategy may still
@@ -386,7 +386,7 @@ type Commands struct {
 	// hours end. On termination it checks whether its Lease is being deleted too, and if so sells
 	// first.
 	FlattenIfDeleted bool `json:"flattenIfDeleted,omitempty"`
-	// halt is the kill switch, and holds the reason. The daemon stops ticking, writes no ledger record
+	// halt holds the reason for the operator's halt. The daemon stops ticking, writes no ledger record
 	// after the one for this command, and makes no venue call. It restarts when the command is
 	// withdrawn.
 	Halt string `json:"halt,omitempty"`

@@ -1,6 +1,9 @@
 package v1alpha1
 
 import (
+	"strconv"
+	"strings"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -11,30 +14,41 @@ const RiskPolicyName = "default"
 // RiskPolicyResource is the resource's name in API paths and RBAC rules.
 const RiskPolicyResource = "riskpolicies"
 
-// AnnotationKillSwitch on a RiskPolicy restricts every Live agent of the namespace until it is
-// removed. Its value is a KillSwitch. Write it with --field-manager=taudaemon-cli.
+// AnnotationKillSwitch on a RiskPolicy holds a KillSwitch and an incident, such as "Pause 1798300800".
+// Pause and Flatten latch in the ledger of each Live agent of the namespace. Only Off with that
+// incident, or a later one, lifts them. Write it with --field-manager=taudaemon-cli.
 const AnnotationKillSwitch = "taudaemon.io/kill-switch"
 
-// KillSwitch is the position of a policy's kill switch. It is empty while the switch is off.
+// KillSwitch is a position of the kill switch, or empty.
 type KillSwitch string
 
 const (
-	// KillSwitchCloseOnly blocks buys. Stops and the strategy still sell.
-	KillSwitchCloseOnly KillSwitch = "CloseOnly"
+	// KillSwitchPause blocks buys. Stops and the strategy still sell.
+	KillSwitchPause KillSwitch = "Pause"
 	// KillSwitchFlatten blocks buys, and sells every position.
 	KillSwitchFlatten KillSwitch = "Flatten"
+	// KillSwitchOff lifts the incident that it names, and all earlier ones.
+	KillSwitchOff KillSwitch = "Off"
 )
 
-// KillSwitch returns the position of the kill switch. Every value of the annotation other than
-// Flatten means CloseOnly, even an empty one, so that a typing error still blocks buys.
-func (p *RiskPolicy) KillSwitch() KillSwitch {
-	switch value, set := p.Annotations[AnnotationKillSwitch]; {
-	case !set:
-		return ""
-	case value == string(KillSwitchFlatten):
-		return KillSwitchFlatten
+// KillSwitch returns the annotation's position, and its incident or 0. An incident is the Unix time in
+// seconds at which the switch was set. Every unknown value means Pause, even an empty one, so that a
+// typing error still blocks buys.
+func (p *RiskPolicy) KillSwitch() (position KillSwitch, incident int64) {
+	value, set := p.Annotations[AnnotationKillSwitch]
+	if !set {
+		return "", 0
 	}
-	return KillSwitchCloseOnly
+	word, number, named := strings.Cut(value, " ")
+	parsed, err := strconv.ParseUint(number, 10, 40)
+	if err == nil {
+		incident = int64(parsed)
+	}
+	position = KillSwitch(word)
+	if position == KillSwitchFlatten || position == KillSwitchOff && (err == nil || !named) {
+		return position, incident
+	}
+	return KillSwitchPause, incident
 }
 
 // The condition of a RiskPolicy, and its reasons.
@@ -179,10 +193,13 @@ type RiskPolicyStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 
-	// killSwitch that this status describes: CloseOnly, Flatten, or absent. The annotation changes no
-	// generation, so compare it with this field before you rely on the Enforced condition.
+	// killSwitch that this status describes: Pause, Flatten, or absent. It is that of the annotation, or
+	// else the latest one that is still latched in an agent.
 	// +optional
 	KillSwitch KillSwitch `json:"killSwitch,omitempty"`
+	// incident that Off must name to lift it.
+	// +optional
+	Incident int64 `json:"incident,omitempty"`
 
 	// allocated is the sum of the allocations, in quote units.
 	// +optional
@@ -253,7 +270,7 @@ const (
 	PolicyAbsent PolicyVerdict = "Absent"
 	// PolicyCompliant: the daemon is within the policy. A kill switch may still block its buys.
 	PolicyCompliant PolicyVerdict = "Compliant"
-	// PolicyViolated: the daemon is outside the policy. It sells, and buys nothing.
+	// PolicyViolated: the daemon is outside the policy. It buys nothing, and sells if it has moved itself.
 	PolicyViolated PolicyVerdict = "Violated"
 	// PolicyRequired: the namespace has no policy, and the operator requires one. It buys nothing.
 	PolicyRequired PolicyVerdict = "Required"
@@ -269,9 +286,15 @@ type PolicyReport struct {
 	// generation of the policy.
 	// +optional
 	Generation int64 `json:"generation,omitempty"`
-	// killSwitch of the policy: CloseOnly, Flatten, or absent.
+	// killSwitch that is latched in the ledger: Pause, Flatten, or absent.
 	// +optional
 	KillSwitch KillSwitch `json:"killSwitch,omitempty"`
+	// incident that Off must name to lift it.
+	// +optional
+	Incident int64 `json:"incident,omitempty"`
+	// sells is true while the policy requires the sale of a position that is still held.
+	// +optional
+	Sells bool `json:"sells,omitempty"`
 	// verdict: Absent, Compliant, Violated, Required or Unreadable.
 	Verdict PolicyVerdict `json:"verdict"`
 	// message has the violation, or the reason why the policy can't be read.
@@ -287,7 +310,14 @@ func (r *PolicyReport) Restricts() bool {
 // Saw reports whether the daemon has a valid copy of p, with its current spec and kill switch. It
 // is false for nil.
 func (r *PolicyReport) Saw(p *RiskPolicy) bool {
-	return r != nil && r.Verdict != PolicyUnreadable && r.UID == p.UID && r.Generation == p.Generation && r.KillSwitch == p.KillSwitch()
+	if r == nil || r.Verdict == PolicyUnreadable || r.UID != p.UID || r.Generation != p.Generation {
+		return false
+	}
+	position, incident := p.KillSwitch()
+	if position == "" || position == KillSwitchOff {
+		return r.KillSwitch == "" || r.Incident > incident
+	}
+	return r.KillSwitch == position && r.Incident >= incident
 }
 
 // RiskPolicy is a risk officer's budget, limits and kill switch for all Live agents of a namespace.
@@ -297,7 +327,7 @@ func (r *PolicyReport) Saw(p *RiskPolicy) bool {
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:categories=tau
 // +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
-// +kubebuilder:printcolumn:name="Switch",type=string,JSONPath=`.metadata.annotations.taudaemon\.io/kill-switch`
+// +kubebuilder:printcolumn:name="Switch",type=string,JSONPath=`.status.killSwitch`
 // +kubebuilder:printcolumn:name="Enforced",type=string,JSONPath=`.status.conditions[?(@.type=="Enforced")].status`
 // +kubebuilder:printcolumn:name="Budget",type=string,JSONPath=`.spec.budget`
 // +kubebuilder:printcolumn:name="Allocated",type=string,JSONPath=`.status.allocated`

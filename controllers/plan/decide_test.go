@@ -355,9 +355,6 @@ func TestAnotherModeOrMarketBeginsOnlyWhenNothingRuns(t *testing.T) {
 
 func TestStopSellsFirstOnlyWithFlattenAndOnlyForSoLong(t *testing.T) {
 	suspend := func(s *scene) { s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten }
-	annotated := func(value string) func(*scene) {
-		return func(s *scene) { s.TD.Annotations = map[string]string{v1alpha1.AnnotationStop: value} }
-	}
 	deletion := func(s *scene) {
 		s.TD.DeletionTimestamp, s.TD.Spec.OnStop = &metav1.Time{Time: s.Now}, v1alpha1.StopFlatten
 		s.TD.Finalizers = []string{"taudaemon.io/flatten"}
@@ -413,17 +410,6 @@ func TestStopSellsFirstOnlyWithFlattenAndOnlyForSoLong(t *testing.T) {
 			deletion(s)
 			s.TD.Spec.OnStop = v1alpha1.StopKeep
 		}, 0, false, false, false, true},
-		"annotation Keep":    {annotated("Keep"), 0, false, false, false, false},
-		"annotation Flatten": {annotated("Flatten"), 1, true, true, false, false},
-		"annotation Keep together with suspend with Flatten": {func(s *scene) {
-			suspend(s)
-			annotated("Keep")(s)
-		}, 0, false, false, false, false},
-		"annotation with a typing error stops and keeps": {func(s *scene) {
-			s.TD.Spec.OnStop = v1alpha1.StopFlatten
-			annotated("flaten")(s)
-		}, 0, false,
-			false, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := plantest.New(t)

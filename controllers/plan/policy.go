@@ -3,19 +3,19 @@ package plan
 import "github.com/taudaemon/taudaemon/api/v1alpha1"
 
 // This file holds the rules for a spec that violates the namespace's RiskPolicy. The daemon enforces
-// the policy: outside it, it sells and buys nothing. The operator only keeps a typing error from
-// selling a position, and never keeps a position from being sold.
+// the policy: if an edit takes it outside, it sells and buys nothing. The operator only keeps such an
+// edit from selling a position.
 
 // policyWithholds reports whether the wanted template must not run, because it violates the policy.
 //
 // Nothing is withheld if there is no pod worth keeping: without an approved template, or if the
-// daemon does not run or is outside the policy itself. The edit may be what it needs to sell.
+// daemon does not run. The edit may be what it needs to sell.
 func (o *Observed) policyWithholds() bool {
 	if o.Violation == nil || o.Approved() == nil || o.Applied.Digest == o.Wanted.Template.Digest {
 		return false
 	}
 	r := o.ReportState.Current()
-	broken := failsToRun(o.Pod) || r != nil && (r.Phase == v1alpha1.PhaseHalted || r.Policy != nil && r.Policy.Verdict == v1alpha1.PolicyViolated)
+	broken := failsToRun(o.Pod) || r != nil && r.Phase == v1alpha1.PhaseHalted
 	return !broken || o.mode() != v1alpha1.ModeLive
 }
 

@@ -34,19 +34,10 @@ type StopOrder struct {
 	Flatten bool
 }
 
-// StopOf returns the user's request to stop the agent, or zero. The stop annotation takes
-// precedence over the spec, and decides what happens to the position. Any value stops the agent,
-// because a typo must not leave it trading.
+// StopOf returns the user's request to stop the agent, or zero.
 func StopOf(td *v1alpha1.TauDaemon) StopOrder {
-	value, annotated := td.Annotations[v1alpha1.AnnotationStop]
 	s := StopOrder{Flatten: td.Spec.OnStop == v1alpha1.StopFlatten}
 	switch {
-	case annotated:
-		s.Flatten = value == string(v1alpha1.StopFlatten)
-		s.Why = fmt.Sprintf("until the annotation %s=%s is removed", v1alpha1.AnnotationStop, Clip(value, longestCommand))
-		if !s.Flatten && value != string(v1alpha1.StopKeep) {
-			s.Why += ", which is treated as Keep: expected Keep or Flatten"
-		}
 	case td.Spec.Suspend:
 		s.Why = "while spec.suspend is true"
 	case !td.DeletionTimestamp.IsZero():

@@ -1,7 +1,9 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,10 +95,10 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
 			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
-		"told to sell":           {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
-		"told not to buy":        {func(d *desk) { d.confirm(v1alpha1.KillSwitchCloseOnly) }, "Enforced 750 40 -12 116"},
-		"outside it and holding": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Unsold 750 40 -12 116"},
-		"outside it and flat":    {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
+		"told to sell":     {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
+		"told not to buy":  {func(d *desk) { d.confirm(v1alpha1.KillSwitchPause) }, "Enforced 750 40 -12 116"},
+		"the agent moved":  {func(d *desk) { d.own[eth].Status.Policy.Sells = true }, "Unsold 750 40 -12 116"},
+		"the policy moved": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
 		"an unknown position": {func(d *desk) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
@@ -143,5 +145,39 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
+	d := newDesk()
+	for _, step := range []struct {
+		annotation string
+		latched    int64 // in both agents
+		want       string
+	}{
+		{"Pause 7", 0, "KillSwitchSet False kill switch Pause (incident 7)"},
+		{"Pause 7", 7, " True kill switch Pause (incident 7)"},
+		{"", 7, " True kill switch Pause (incident 7)"},
+		{"Off 6", 7, " True kill switch Pause (incident 7)"},
+		{"Off 7", 7, "KillSwitchLifted False kill switch Off"},
+		{"Off 7", 0, " True kill switch Off"},
+	} {
+		d.policy.Annotations = nil
+		if step.annotation != "" {
+			d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: step.annotation}
+		}
+		for i := range d.own {
+			r := d.own[i].Status.Policy
+			r.KillSwitch, r.Incident = "", step.latched
+			if step.latched != 0 {
+				r.KillSwitch = v1alpha1.KillSwitchPause
+			}
+		}
+		before := d.policy.Status
+		d.refresh()
+		event, c := cmp.Or(SwitchEvent(&before, &d.policy.Status), &Event{}), d.policy.Status.Conditions[0]
+		if got := fmt.Sprintf("%s %s %s", event.Reason, c.Status, c.Message); !strings.HasPrefix(got, step.want+":") {
+			t.Errorf("%q with incident %d latched: want %q, got %q", step.annotation, step.latched, step.want, got)
+		}
 	}
 }

@@ -21,7 +21,8 @@ func TestAPositionIsZeroOnlyIfADaemonConfirmsIt(t *testing.T) {
 	stop := func(policy string, before func(*scene)) func(*scene) {
 		return func(s *scene) {
 			before(s)
-			s.TD.Annotations, s.NoPod, s.Replicas = map[string]string{v1alpha1.AnnotationStop: policy}, true, 0
+			s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopPolicy(policy)
+			s.NoPod, s.Replicas = true, 0
 		}
 	}
 	killed := func(*scene) {}

@@ -131,8 +131,7 @@ func noQuorum(v view) (string, string, bool) {
 func quarantineMessage(td *v1alpha1.TauDaemon, q v1alpha1.QuarantineReport) string {
 	text := fmt.Sprintf("%s since tick %d, incident %s; ", orElse(q.Reason, "no reason given"), q.SinceTick, q.Incident)
 	if q.Release == v1alpha1.ReleaseManual {
-		return text + fmt.Sprintf("to release it: kubectl annotate td %s --overwrite --field-manager=taudaemon-cli %s=%s", td.Name,
-			v1alpha1.AnnotationRelease, q.Incident)
+		return text + fmt.Sprintf("to end it: kubectl tau resume %s --incident %s", td.Name, q.Incident)
 	}
 	return text + fmt.Sprintf("it ends automatically after %d clean ticks", td.Spec.Quarantine.ClearTicks)
 }

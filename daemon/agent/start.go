@@ -179,7 +179,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		err = l.Run(running)
 		if d.haltedManually(err) {
 			d.notifier.Stopped(err)
-			d.log.Info("halted manually: run taud release, then start the daemon again", "why", err.Error())
+			d.log.Info("halted manually: run taud resume, then start the daemon again", "why", err.Error())
 			return d.end(ctx, l, nil)
 		}
 	}

@@ -19,13 +19,14 @@ type simulatedUser struct {
 	incident string // the incident that awaits release
 	since    int64  // in Unix milliseconds
 	released string
+	verb     string // that delivers the last release
 	releases int
 	ended    string // why the run ended
 }
 
 // Commands returns the release, as the user would issue it.
 func (p *simulatedUser) Commands() v1alpha1.Commands {
-	return v1alpha1.Commands{Acknowledge: p.released}
+	return v1alpha1.Commands{Verb: p.verb}
 }
 
 // look is called after each tick.
@@ -45,5 +46,6 @@ func (p *simulatedUser) look(s *core.State, ms int64) {
 	case ms-p.since >= p.pause.Milliseconds() && p.released != q.Incident:
 		p.released = q.Incident
 		p.releases++
+		p.verb = v1alpha1.Verb{Serial: int64(p.releases), Name: v1alpha1.VerbResume, Argument: q.Incident}.String()
 	}
 }

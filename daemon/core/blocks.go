@@ -47,7 +47,9 @@ func endsWithPosition(breach reason.Code) bool {
 func (f *Facts) restrictions(s *State, o *Observation) iter.Seq[reason.Code] {
 	return func(yield func(reason.Code) bool) {
 		check := func(fails bool, code reason.Code) bool { return !fails || yield(code) }
-		if policy := s.Policy.noEntry(); !check(policy != "", policy) {
+		policy := s.Policy.noEntry()
+		open := check(s.Switch.Position != "", reason.KillSwitch) && check(s.Latch.Paused, reason.Paused) && check(policy != "", policy)
+		if !open {
 			return
 		}
 		for i := range o.Blocks {

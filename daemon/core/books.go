@@ -25,6 +25,7 @@ type Books struct {
 	Open     *Intent       `json:"open,omitempty"`
 	Fallback *FallbackExit `json:"fallback,omitempty"`
 	Policy   *Policy       `json:"policy,omitempty"`
+	Admitted string        `json:"admitted,omitempty"`
 	// OutcomeAnomalies lack their Detail.
 	OutcomeAnomalies []Anomaly `json:"pending,omitempty"`
 	// Strategy has only Stopped, Exiting and the levels.
@@ -61,9 +62,10 @@ type Accounts struct {
 	Trades         Trades           `json:"trades,omitzero"`
 	Quarantine     Quarantine       `json:"quarantine"`
 	FirstShortfall uint64           `json:"first_shortfall,omitzero"`
-	Released       string           `json:"acknowledged,omitempty"`
 	Halted         string           `json:"halted,omitempty"`
 	Selling        bool             `json:"selling,omitempty"`
+	Latch          Latch            `json:"latch,omitzero"`
+	Switch         Switch           `json:"switch,omitzero"`
 }
 
 func (s *State) accounts() Accounts {
@@ -71,7 +73,7 @@ func (s *State) accounts() Accounts {
 		Position: s.Position, Exit: s.Exit, StoppedOut: s.StoppedOut, BuyUnfilled: s.BuyUnfilled, Rearm: s.Rearm, Precision: s.Precision,
 		BurnArmed: s.BurnArmed, TradePnL: s.TradePnL, RealizedPnL: s.RealizedPnL, Burned: s.Burned, Cash: s.Cash, Capital: s.Capital,
 		CapitalLowered: s.CapitalLowered, Peak: s.Peak, DayStart: s.DayStart, Trades: s.Trades, Quarantine: s.Quarantine,
-		FirstShortfall: s.FirstShortfall, Released: s.Released, Halted: s.Halted, Selling: s.Selling,
+		FirstShortfall: s.FirstShortfall, Halted: s.Halted, Selling: s.Selling, Latch: s.Latch, Switch: s.Switch,
 	}
 }
 
@@ -86,7 +88,7 @@ func (s *State) Books() *Books {
 		pending[i].Detail = "" // a boot record has no room for it
 	}
 	return &Books{
-		Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Policy: s.Policy, OutcomeAnomalies: pending,
+		Accounts: s.accounts(), Open: s.Open, Fallback: s.Fallback, Policy: s.Policy, Admitted: s.Admitted, OutcomeAnomalies: pending,
 		Strategy: s.Strategy.inBooks(),
 		Tick:     s.Tick, LastPrice: s.LastPrice, Kernel: s.Kernel, Words: s.Words, Echo: s.Echo, Cooldown: s.Cooldown, LateAnomaly: s.LateAnomaly,
 	}
@@ -98,8 +100,8 @@ func (b *Books) State() State {
 		Position: b.Position, Exit: b.Exit, StoppedOut: b.StoppedOut, BuyUnfilled: b.BuyUnfilled, Rearm: b.Rearm, Precision: b.Precision,
 		BurnArmed: b.BurnArmed, TradePnL: b.TradePnL, RealizedPnL: b.RealizedPnL, Burned: b.Burned, Cash: b.Cash, Capital: b.Capital,
 		CapitalLowered: b.CapitalLowered, Peak: b.Peak, DayStart: b.DayStart, Trades: b.Trades, Quarantine: b.Quarantine,
-		FirstShortfall: b.FirstShortfall, Released: b.Released, Halted: b.Halted, Selling: b.Selling,
-		Open: b.Open, Fallback: b.Fallback, Policy: b.Policy, OutcomeAnomalies: b.OutcomeAnomalies,
+		FirstShortfall: b.FirstShortfall, Halted: b.Halted, Selling: b.Selling, Latch: b.Latch, Switch: b.Switch,
+		Open: b.Open, Fallback: b.Fallback, Policy: b.Policy, Admitted: b.Admitted, OutcomeAnomalies: b.OutcomeAnomalies,
 		Strategy: b.Strategy.inBooks(),
 		Tick:     b.Tick, LastPrice: b.LastPrice, Kernel: b.Kernel, Words: b.Words, Echo: b.Echo, Cooldown: b.Cooldown, LateAnomaly: b.LateAnomaly,
 	}

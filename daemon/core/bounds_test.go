@@ -39,9 +39,9 @@ var ownLengths = map[string]int{
 	"Spec.Name": 50, "Spec.Digest": 71, "Spec.Text": contract.MaxTextBytes / int(contract.Count),
 	"Tick.Monitors": int(contract.Supporting), "Tick.Monitors[]": 16, "Tick.In": 16, "Tick.Out": 32, "Args.Name": 150,
 	"Quarantine.Incident": 21, "Quarantine.ManualReasons": 200,
-	"State.Config": 71, "State.Specs[]": 71, "State.Words[]": contract.MaxStateValues/int(contract.Count) + 1,
+	"State.Config": 71, "State.Admitted": 71, "State.Specs[]": 71, "State.Words[]": contract.MaxStateValues/int(contract.Count) + 1,
 	"State.Prices": maxWindow + 1, "State.Volumes": maxWindow, "State.Resolved": 8,
-	"Action.Side": len(core.Sell), "Policy.KillSwitch": len("CloseOnly"), "Policy.Verdict": len(core.PolicyCompliant),
+	"Action.Side": len(core.Sell), "Policy.KillSwitch": len("Pause"), "Policy.Verdict": len(core.PolicyCompliant),
 }
 
 // inflate returns a T whose every field has its widest encoding. Unbounded strings become text, and
@@ -166,7 +166,7 @@ func largestRecords(t *rapid.T, text string) map[string][]byte {
 
 	snapshot := inflate[core.Snapshot](text)
 	s := &snapshot.State
-	s.OutcomeAnomalies, s.Strategy.Seen, s.Released, s.Halted = pending, seen(text), tick.Obs.Release, clipped[core.Command](text).Halt
+	s.OutcomeAnomalies, s.Strategy.Seen, s.Halted = pending, seen(text), clipped[core.Command](text).Halt
 	command := clipped[core.Command](text)
 	command.Policy.Clip()
 	s.Policy = command.Policy

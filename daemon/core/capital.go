@@ -67,7 +67,7 @@ func (s *State) PnL(p *Params) (PnL, error) {
 	equity, start := m.keep(s.Equity(s.LastPrice)), s.DayStart.Equity
 	r := PnL{
 		Total: m.sub(m.add(equity, s.Burned), s.Capital), Today: m.sub(equity, start), Exposure: m.sub(equity, s.Cash),
-		DailyLimit: m.keep(max(start, 0).MulBps(p.Risk.MaxDailyLossBps, fixed.Floor)),
+		DailyLimit: m.keep(max(start, 0).MulBps(s.RiskLimits(p).MaxDailyLossBps, fixed.Floor)),
 		MaxLoss:    max(p.LossTerms().PerDay(start), s.DayStart.Carried),
 	}
 	return r, m.err

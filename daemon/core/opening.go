@@ -35,6 +35,7 @@ func (s *State) Opening(b *Boot, ms int64) *Opening {
 func (o *Opening) apply(before *State, halt string) State {
 	books := Books{Accounts: o.Accounts, Open: o.Open, Fallback: o.Fallback, Policy: before.Policy, Tick: o.Tick, LastPrice: o.LastPrice}
 	s := books.State()
-	s.Config, s.Specs, s.Halted = before.Config, before.Specs, halt
+	s.Config, s.Specs, s.Admitted = before.Config, before.Specs, before.Admitted
+	s.haltItself(halt)
 	return s
 }

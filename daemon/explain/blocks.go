@@ -33,6 +33,7 @@ var remedies = map[reason.Code]struct {
 }{
 	reason.Quarantined:      {Pause, "it ends after enough clean ticks"},
 	reason.Flatten:          {Pause, "run resume to trade again"},
+	reason.Paused:           {Pause, "run resume to trade again"},
 	reason.KillSwitch:       {Pause, "only the owner of the RiskPolicy can lift it"},
 	reason.PolicyViolated:   {Pause, "correct the setting that status.policy names"},
 	reason.PolicyRequired:   {Pause, "create a RiskPolicy in the namespace"},

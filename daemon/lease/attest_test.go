@@ -242,7 +242,7 @@ func longest() v1alpha1.Report {
 			SinceTick: 1 << 40,
 			Release:   v1alpha1.ReleaseManual, CleanTicks: 100000},
 		Position:   v1alpha1.PositionReport{Quantity: amount, Cost: amount, EntryTick: 1 << 40, RealizedPnL: amount, Burned: amount, ExitPending: true},
-		OpenIntent: true, Draining: true, Acknowledged: "q1099511627776",
+		OpenIntent: true, Draining: true, Verb: v1alpha1.VerbReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
 		Ledger: &v1alpha1.LedgerReport{
 			Origin: origin, Size: 1 << 40, Head: hash, ShortHead: hash[:12], Root: hash,
 			Key:       origin + "+01234567+" + base64.StdEncoding.EncodeToString(make([]byte, 33)),

@@ -116,14 +116,14 @@ func TestClientOverTheWire(t *testing.T) {
 		t.Errorf("epoch %d, margin %v", h.Epoch(), h.Margin())
 	}
 	cl.edit(func(l *coordinationv1.Lease) {
-		l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"acknowledge":"i-7"}`}
+		l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"verb":"i-7"}`}
 	})
 	select {
 	case <-h.Changed():
 	case <-time.After(30 * time.Second):
 		t.Fatal("the watch did not bring the commands")
 	}
-	if got := h.Commands().Acknowledge; got != "i-7" {
+	if got := h.Commands().Verb; got != "i-7" {
 		t.Errorf("commands: %q", got)
 	}
 	if err := h.Release(t.Context(), v1alpha1.Report{Phase: v1alpha1.PhaseStopped}); err != nil {

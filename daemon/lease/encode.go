@@ -142,7 +142,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 	if sent == nil {
 		return true
 	}
-	if (next.Draining || next.Policy.Restricts()) && next.Position.Quantity != sent.Position.Quantity {
+	if (next.Draining || next.Verb.Incident != "" || next.Policy.Restricts()) && next.Position.Quantity != sent.Position.Quantity {
 		// Once the position is sold, the operator scales down or lets the deletion proceed. After a
 		// kill switch, the user waits for the same.
 		return true
@@ -162,7 +162,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.Quarantine.Active != next.Quarantine.Active ||
 		sent.Quarantine.Incident != next.Quarantine.Incident ||
 		sent.Quarantine.Release != next.Quarantine.Release ||
-		sent.Acknowledged != next.Acknowledged ||
+		sent.Verb != next.Verb ||
 		sent.Draining != next.Draining ||
 		sent.ReduceOnly != next.ReduceOnly ||
 		(sent.UnresolvedOrder == nil) != (next.UnresolvedOrder == nil) && !next.Healthy ||
@@ -174,7 +174,7 @@ func policyChanged(a, b *v1alpha1.PolicyReport) bool {
 	if a == nil || b == nil {
 		return a != b
 	}
-	return a.UID != b.UID || a.Generation != b.Generation || a.KillSwitch != b.KillSwitch || a.Verdict != b.Verdict
+	return a.UID != b.UID || a.Generation != b.Generation || a.KillSwitch != b.KillSwitch || a.Incident != b.Incident || a.Verdict != b.Verdict
 }
 
 // commandsOf returns the operator's commands, which are empty if there is no annotation.

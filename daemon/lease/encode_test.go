@@ -87,7 +87,7 @@ func TestUrgent(t *testing.T) {
 		{"quarantine is", func(r *v1alpha1.Report) { r.Quarantine.Active = true }, true},
 		{"another incident is", func(r *v1alpha1.Report) { r.Quarantine.Incident = "i2" }, true},
 		{"the need for a manual release is", func(r *v1alpha1.Report) { r.Quarantine.Release = v1alpha1.ReleaseManual }, true},
-		{"an acknowledgement that was taken is", func(r *v1alpha1.Report) { r.Acknowledged = "i1" }, true},
+		{"a verb that was taken is", func(r *v1alpha1.Report) { r.Verb.Serial = 1 }, true},
 		{"draining is", func(r *v1alpha1.Report) { r.Draining = true }, true},
 		{"a pause is", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}} }, true},
 		{"a cooldown is not", func(r *v1alpha1.Report) { r.Blocks = []v1alpha1.Block{{Code: "Cooldown", Kind: v1alpha1.BlockTrade}} }, false},
@@ -126,7 +126,7 @@ func TestUrgent(t *testing.T) {
 }
 
 func FuzzCommands(f *testing.F) {
-	f.Add(`{"acknowledge":"i-7","flatten":true}`)
+	f.Add(`{"verb":"7 resume q1","flatten":true}`)
 	f.Add(`{}`)
 	f.Add(`[`)
 	f.Fuzz(func(t *testing.T, s string) {

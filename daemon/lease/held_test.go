@@ -600,11 +600,11 @@ func TestCommands(t *testing.T) {
 					defer crash(h)
 					go beat(ctx, h)
 					synctest.Wait()
-					const lastReason = `{"acknowledge":"i-7","flatten":true}`
+					const lastReason = `{"verb":"i-7","flatten":true}`
 					cl.edit(func(l *coordinationv1.Lease) {
 						l.Annotations = map[string]string{v1alpha1.AnnotationCommands: lastReason}
 					})
-					want := v1alpha1.Commands{Acknowledge: "i-7", Flatten: true}
+					want := v1alpha1.Commands{Verb: "i-7", Flatten: true}
 					if watching {
 						synctest.Wait()
 					} else {
@@ -644,11 +644,11 @@ func TestCommandsGivenBeforeTheStart(t *testing.T) {
 	bubble(t, func(t *testing.T, ctx context.Context) {
 		cl := newCluster()
 		cl.edit(func(l *coordinationv1.Lease) {
-			l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"acknowledge":"i-7"}`}
+			l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"verb":"i-7"}`}
 		})
 		h := acquire(t, options(&link{cluster: cl}, "pod"))
 		defer crash(h)
-		if got := h.Commands().Acknowledge; got != "i-7" {
+		if got := h.Commands().Verb; got != "i-7" {
 			t.Errorf("got %q", got)
 		}
 	})

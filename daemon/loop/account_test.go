@@ -218,13 +218,13 @@ func TestAUserWritesOffCoinsWhoseMarketStaysClosed(t *testing.T) {
 			l.Lease.Command.Flatten = true
 			l.Tick(2)
 			l.Clock.Advance(wait - 10*time.Second)
-			l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+			l.Lease.Resume(l.State().Quarantine.Incident)
 			if l.Tick(2); l.State().Position.Qty == 0 || l.State().Quarantine.Manual {
 				t.Fatalf("too early: expected the position and an automatic quarantine, found %s", explain.Tick(l.LastTick()))
 			}
 			l.Tick(10)
 			l.CheckQuarantine(core.PositionGone)
-			l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+			l.Lease.Resume(l.State().Quarantine.Incident)
 			if l.Tick(1); l.State().Position.Qty != 0 || l.State().RealizedPnL > -100*fixed.One {
 				t.Fatalf("expected the position written off at zero, found %+v and a PnL of %s", l.State().Position, l.State().RealizedPnL)
 			}

@@ -69,7 +69,8 @@ func TestOversizedInputsHaltNothing(t *testing.T) {
 		"tick: {interval: 1m}", "risk: {stopLossBps: 100}")
 	v, price := &verbose{Venue: a.UseMarket(paper.Config{})}, 100*fixed.One
 	a.UseVenue(v)
-	a.Strategy, a.Lease.Command.Acknowledge = v, oversized
+	a.Strategy = v
+	a.Lease.Resume(oversized)
 	a.Sources = func(_ context.Context, _ uint64, ms int64) []guard.Quote {
 		good := guard.Quote{Source: "s", Price: price, Published: ms, Received: ms}
 		return []guard.Quote{good, good, {Source: "s", Err: oversized}}

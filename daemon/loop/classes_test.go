@@ -102,7 +102,7 @@ func (l *lab) checkReplay(lied bool) {
 func (l *lab) staysOut() {
 	l.T.Helper()
 	for range 12 {
-		l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+		l.Lease.Resume(l.State().Quarantine.Incident)
 		if t := l.step(); bought(t) || !t.Quarantine.Active {
 			l.T.Fatalf("expected it to stay out, found %+v %+v", t.Act, t.Quarantine)
 		}

@@ -457,7 +457,7 @@ func (l *lab) recovers(c core.Code) {
 	if q := l.State().Quarantine; q.Active != c.AlwaysManual() {
 		l.T.Fatalf("after 20 ticks in which all was well: %+v, %v", q, l.LastTick().Anomalies)
 	}
-	l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+	l.Lease.Resume(l.State().Quarantine.Incident)
 	for n := 0; ; n++ {
 		t := l.step()
 		if l.State().Quarantine.Active {

@@ -9,13 +9,16 @@ import (
 	"strings"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 )
 
 // Commands have two sources. Operator commands are desired state, stored on the Lease. Manual
-// requests come from a user on this machine, and each gets one response.
+// requests are the user's verbs, and each gets one response. They arrive as files on this machine, or
+// as the resource's annotation, which the operator copies to the Lease. From pending on, both are one.
 
 // requests holds the manual requests that are recorded but have not taken effect yet.
 type requests struct {
@@ -35,7 +38,7 @@ type response struct {
 	releases bool
 }
 
-// takeCommands applies new commands from both sources. A manual request, a release, and a change of
+// takeCommands applies new commands from both sources. A manual request, and a change of
 // flatten or of the RiskPolicy each get a command record before the tick's record. Blocks and
 // trading hours appear only in the tick's record.
 func (l *Loop) takeCommands(obs *core.Observation) error {
@@ -47,71 +50,134 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 		return err
 	}
 	c := l.Leadership.Commands()
-	c.Flatten, c.Acknowledge = c.Flatten || l.deleted, core.Clip(c.Acknowledge)
+	c.Flatten = c.Flatten || l.deleted
 	obs.Flatten, obs.Release = c.Flatten || l.state.Selling, l.requests.incident
 	obs.Blocks = l.blocks(policy, c.ReduceOnly)
+	if _, err := v1alpha1.ParseVerb(c.Verb); err != nil { // a typing error must not leave the agent trading
+		obs.Blocks = append(obs.Blocks, core.Block{Code: reason.Paused, Detail: err.Error()})
+	}
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)
 	}
-	if obs.Release == "" && c.Acknowledge != l.state.Released {
-		obs.Release = c.Acknowledge
-	}
-	if (obs.Release == "" || obs.Release == l.requests.incident) && c.Flatten == l.flatten {
+	if c.Flatten == l.flatten {
 		return nil
 	}
 	l.flatten = c.Flatten
-	l.Log.Info("command", "incident", obs.Release, "flatten", c.Flatten)
-	return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: c.Flatten})
+	l.Log.Info("command", "flatten", c.Flatten)
+	return l.command(obs.MS, &core.Command{Flatten: c.Flatten})
 }
 
-// takeRequests records and applies pending manual requests, oldest first. An unreadable request
-// folder is logged and does not halt the daemon.
-func (l *Loop) takeRequests(ms int64) error {
-	if l.Local == nil {
-		return nil
+// pending returns the manual requests, oldest first, and then the annotation's verb if that is new. An
+// unreadable request folder is an error that does not hide the annotation.
+func (l *Loop) pending() (all []command.Request, err error) {
+	if l.Local != nil {
+		all, err = l.Local.Pending()
 	}
-	pending, err := l.Local.Pending()
+	if v := l.newVerb(l.Leadership.Commands()); v.Serial != 0 {
+		r := command.Request{Serial: v.Serial, Pause: v.Name == v1alpha1.VerbPause, Flatten: v.Name == v1alpha1.VerbFlatten}
+		switch v.Name {
+		case v1alpha1.VerbHalt:
+			r.Halt = cmp.Or(v.Argument, "ordered by the user")
+		case v1alpha1.VerbResume:
+			r.Release, r.Incident = true, v.Argument
+		}
+		all = append(all, r)
+	}
+	return all, err
+}
+
+// newVerb returns the verb of the commands, or zero if it is malformed or not new.
+func (l *Loop) newVerb(c v1alpha1.Commands) v1alpha1.Verb {
+	if v, _ := v1alpha1.ParseVerb(c.Verb); v.Serial > l.state.Latch.Serial {
+		return v
+	}
+	return v1alpha1.Verb{}
+}
+
+// Delivers reports whether c has a verb that is not recorded yet. A halted daemon then starts over.
+func (l *Loop) Delivers(c v1alpha1.Commands) bool { return l.newVerb(c).Serial != 0 }
+
+// takeRequests records and applies pending manual requests. An unreadable request folder is logged and
+// does not halt the daemon.
+func (l *Loop) takeRequests(ms int64) error {
+	pending, err := l.pending()
 	if err != nil {
 		l.Log.Error(err, "manual requests could not be read")
-		return nil
 	}
 	for _, request := range pending {
-		if slices.ContainsFunc(l.requests.responses, func(r response) bool { return r.request == request }) {
-			continue // already recorded; the response is sent after the tick's record
-		}
-		if request.Resolve.ID != "" {
-			if err := l.resolve(request); err != nil {
-				return err
+		var err error
+		switch {
+		case slices.ContainsFunc(l.requests.responses, func(r response) bool { return r.request == request }):
+			// It is recorded already. The response is sent after the tick's record.
+		case request.Serial != 0 && request.Serial <= l.state.Latch.Serial:
+			if request.Queued() {
+				err := l.Local.Done(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
+				l.logUnanswered(err)
 			}
-			continue
+		case request.Resolve.ID != "":
+			err = l.resolve(request)
+		default:
+			err = l.takeVerb(ms, request)
 		}
-		c := core.Command{Flatten: l.flatten, Halt: request.Halt, Sell: request.Flatten, Release: request.Release, Local: true}
-		if request.Release {
-			c.Incident = request.Incident
-			// A write-off needs an explicit incident. So does a quarantine that came with reported books.
-			if c.Incident == "" && l.state.Quarantine.Reason != core.PositionGone && !l.unconfirmed {
-				c.Incident = l.state.Quarantine.Incident
-			}
-			l.unconfirmed = false
-		}
-		before := l.state
-		l.Log.Info("manual request", "halt", c.Halt, "flatten", c.Sell, "release", c.Release, "incident", c.Incident)
-		if c.Halt != "" {
-			l.requests.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
-		}
-		if err := l.command(ms, &c); err != nil {
+		if err != nil {
 			return err
-		}
-		r := l.response(&c, &before)
-		r.request = request
-		l.requests.responses = append(l.requests.responses, r)
-		l.requests.halt = l.state.Halted
-		if c.Incident != "" {
-			l.requests.incident = c.Incident
 		}
 	}
 	return nil
+}
+
+// takeVerb records and applies a verb, and queues the response.
+func (l *Loop) takeVerb(ms int64, request command.Request) error {
+	c := core.Command{Flatten: l.flatten, Pause: request.Pause, Sell: request.Flatten, Halt: request.Halt, Local: true, Serial: request.Serial}
+	if request.Release {
+		for id := range strings.SplitSeq(cmp.Or(request.Incident, l.incidents()), ",") {
+			switch {
+			case id == "":
+			case id == l.state.Incident():
+				c.Release, l.unconfirmed = true, false
+			case c.Incident == "" || id == l.state.Quarantine.Incident:
+				c.Incident = id
+			}
+		}
+	}
+	before := l.state
+	l.Log.Info("manual request", "pause", c.Pause, "flatten", c.Sell, "halt", c.Halt, "resume", request.Release, "incident", request.Incident)
+	if c.Halt != "" {
+		l.requests.halt = c.Halt // set first, so that a failed commit does not trigger the fallback exit
+	}
+	if err := l.command(ms, &c); err != nil {
+		return err
+	}
+	r := l.response(&c, &before)
+	r.request = request
+	l.requests.responses = append(l.requests.responses, r)
+	l.requests.halt = l.state.Halted
+	if c.Incident != "" {
+		l.requests.incident = c.Incident
+	}
+	return nil
+}
+
+// incidents returns what a resume ends unless the user names an incident, separated by commas. A
+// write-off needs an explicit incident. So does a quarantine that came with reported books.
+func (l *Loop) incidents() string {
+	verb, q := l.state.Incident(), &l.state.Quarantine
+	switch {
+	case !q.Active || q.Reason == core.PositionGone || l.unconfirmed:
+		return verb
+	case verb == "":
+		return q.Incident
+	}
+	return verb + "," + q.Incident
+}
+
+func (l *Loop) verbReport() v1alpha1.VerbReport {
+	r := v1alpha1.VerbReport{Incident: l.incidents(), Serial: l.state.Latch.Serial}
+	if l.answered.request.Serial == r.Serial {
+		r.Response, r.Done = l.answered.Text, l.answered.Done
+	}
+	return r
 }
 
 // resolve records the outcome that a request states for an order, and queues the response.
@@ -127,20 +193,27 @@ func (l *Loop) resolve(request command.Request) (err error) {
 
 // response describes the effect of a request. before is the state before the request.
 func (l *Loop) response(c *core.Command, before *core.State) (r response) {
-	if c.Halt != "" {
+	switch incident := l.state.Incident(); {
+	case c.Halt != "":
 		r.Done = true
-		r.Text = fmt.Sprintf("halted after tick %d with a position of %s; taud release ends it", l.state.Tick, l.state.Position.Qty)
+		r.Text = fmt.Sprintf("halted after tick %d with a position of %s, as incident %s; resume ends it", l.state.Tick, l.state.Position.Qty, incident)
+		return r
+	case c.Sell:
+		return r // confirmFlatten completes it
+	case c.Pause && l.state.Halted != "":
+		r.Text = "the daemon has halted itself, and only resume ends that: " + l.state.Halted
+		return r
+	case c.Pause:
+		r.Done = true
+		r.Text = fmt.Sprintf("paused with a position of %s, as incident %s; nothing is bought until resume", l.state.Position.Qty, incident)
 		return r
 	}
-	if c.Sell {
-		return r // confirmFlatten completes it
-	}
 	var text []string
-	if before.Halted != "" {
+	if c.Release && before.Halted != "" {
 		text = append(text, "the halt is ended: "+before.Halted)
 	}
-	if before.Selling {
-		text = append(text, "it may buy again")
+	if c.Release && (before.Selling || before.Latch.Paused) {
+		text = append(text, "incident "+before.Incident()+" is ended")
 	}
 	r.Done = len(text) > 0
 	switch q := &l.state.Quarantine; {
@@ -148,13 +221,19 @@ func (l *Loop) response(c *core.Command, before *core.State) (r response) {
 		r.Done, r.releases = true, true
 		text = append(text, fmt.Sprintf("incident %s (%s) is released at tick %d", q.Incident, q.Reason, l.state.Tick+1))
 	case c.Incident == "" && q.Reason == core.PositionGone:
-		text = append(text, "no incident released: coins are missing or can't be sold, and only a release with --incident "+q.Incident+" writes them off")
+		text = append(text, "no incident released: coins are missing or can't be sold, and only a resume with --incident "+q.Incident+" writes them off")
 	case c.Incident != "" && q.Active:
 		text = append(text, fmt.Sprintf("no incident released: expected %s (%s), found %s", q.Incident, q.Reason, c.Incident))
 	case c.Incident != "":
 		text = append(text, "no incident released: the agent is not quarantined, so there is no incident "+c.Incident)
 	case !r.Done:
-		text = append(text, "nothing to release: neither a halt nor an incident")
+		text = append(text, "nothing to resume: there is no pause, flatten, halt or quarantine")
+	}
+	if incident := l.state.Incident(); incident != "" {
+		text = append(text, "incident "+incident+" stays in effect")
+	}
+	if l.state.Switch.Position != "" {
+		text = append(text, "the kill switch still blocks buys, and only Off on the RiskPolicy lifts it")
 	}
 	r.Text = strings.Join(text, "; ")
 	return r
@@ -182,7 +261,7 @@ func (l *Loop) checkPosition(obs *core.Observation) error {
 		l.Log.Info("coins that can't be sold are written off", "qty", lost.Qty.String(), "price", lost.Price.String())
 		return l.command(obs.MS, &core.Command{Incident: obs.Release, Flatten: l.flatten, WriteOff: lost})
 	case why != "":
-		l.raise(core.PositionGone, why+", or release this incident by its name to write them off")
+		l.raise(core.PositionGone, why+", or resume this incident by its name to write them off")
 	}
 	return nil
 }
@@ -231,7 +310,7 @@ func (l *Loop) respondToRequests() {
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
 func (l *Loop) confirmFlatten() {
-	const goesOn = "; the flatten stays in effect until taud release: see taud status"
+	const goesOn = "; the flatten stays in effect until resume: see the status"
 	for _, r := range l.requests.responses {
 		switch u, orders := l.Executor.Unresolved(), l.Executor.Reconciling(); {
 		case u != nil:
@@ -241,7 +320,7 @@ func (l *Loop) confirmFlatten() {
 		case l.Executor.Exposed():
 			r.Text = fmt.Sprintf("the position of %s is not sold yet", l.state.Position.Qty) + goesOn
 		default:
-			r.Done, r.Text = true, "nothing is held, and nothing is bought until taud release"
+			r.Done, r.Text = true, "nothing is held, and nothing is bought until resume"
 		}
 		l.respond(r)
 	}
@@ -249,7 +328,17 @@ func (l *Loop) confirmFlatten() {
 }
 
 func (l *Loop) respond(r response) {
-	if err := l.Local.Done(r.request, r.Response); err != nil {
+	if r.request.Serial != 0 && r.request.Serial == l.state.Latch.Serial {
+		l.answered = r
+	}
+	if !r.request.Queued() {
+		return
+	}
+	l.logUnanswered(l.Local.Done(r.request, r.Response))
+}
+
+func (l *Loop) logUnanswered(err error) {
+	if err != nil {
 		l.Log.Error(err, "the response to a manual request was not written")
 	}
 }
@@ -276,7 +365,7 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 	}
 	for i := range l.requests.responses { // no further tick will release an incident
 		if r := &l.requests.responses[i]; r.releases {
-			r.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; release it again after that"}
+			r.Response = command.Response{Text: "no incident released: a halt was ordered before the next tick; resume again after that"}
 		}
 	}
 	l.respondToRequests()
@@ -285,16 +374,13 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 }
 
 func manualHaltError(why string) error {
-	return &HaltError{HaltOrdered, fmt.Errorf("%s (a manual halt, which taud release ends)", why)}
+	return &HaltError{HaltOrdered, fmt.Errorf("%s (a manual halt, which resume ends)", why)}
 }
 
 // requestsWait reports whether manual requests are pending.
 func (l *Loop) requestsWait() bool {
-	if l.Local == nil {
-		return false
-	}
-	pending, err := l.Local.Pending()
-	return err == nil && len(pending) > 0
+	pending, _ := l.pending() // takeRequests logs the error
+	return len(pending) > 0
 }
 
 // commandsWait reports whether a command has not been applied yet, in which case the next tick
@@ -302,5 +388,5 @@ func (l *Loop) requestsWait() bool {
 func (l *Loop) commandsWait() bool {
 	c := l.Leadership.Commands()
 	return l.requestsWait() || l.Executor.Unrecorded() != "" ||
-		c.Halt != "" || c.Flatten != l.flatten || c.Acknowledge != "" && core.Clip(c.Acknowledge) != l.state.Released
+		c.Halt != "" || c.Flatten != l.flatten
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -19,6 +20,8 @@ type Status struct {
 	Step *core.Step
 	// Flatten is set while the operator's command to flatten is in force.
 	Flatten bool
+	// Verb is the effect of the user's verbs.
+	Verb v1alpha1.VerbReport
 	// Unresolved is the order whose final status is awaited, or nil. Reconciling is set until
 	// startup reconciliation is complete. With either, the position may differ from State's.
 	Unresolved  *core.UnresolvedOrder
@@ -82,7 +85,7 @@ type Observer struct {
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
-	s.EngineFailure = l.Specs.Failure()
+	s.EngineFailure, s.Verb = l.Specs.Failure(), l.verbReport()
 	if l.state.Position.Qty > 0 {
 		s.Mark = l.mark
 	}

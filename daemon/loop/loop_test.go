@@ -160,16 +160,16 @@ func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
 	r := agenttest.New(t)
 	r.Start()
 	r.Tick(3)
-	r.Lease.Command = v1alpha1.Commands{Acknowledge: "q9", Flatten: true}
+	r.Lease.Command = v1alpha1.Commands{Verb: "9 resume q9", Flatten: true}
 	r.Tick(5)
 	commands := r.Commands()
-	if want := []core.Command{{Incident: "q9", Flatten: true}}; !reflect.DeepEqual(commands, want) {
+	if want := []core.Command{{Incident: "q9", Local: true, Serial: 9}, {Flatten: true}}; !reflect.DeepEqual(commands, want) {
 		t.Fatalf("expected %+v, found %+v", want, commands)
 	}
-	if r.State().Position.Qty != 0 || r.State().Released != "q9" {
+	if r.State().Position.Qty != 0 || r.State().Latch.Serial != 9 {
 		t.Fatalf("%+v", r.State())
 	}
-	if rep := r.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
+	if rep := r.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Verb.Serial != 9 || rep.Position.Quantity != "0" {
 		t.Fatalf("%+v", rep)
 	}
 }

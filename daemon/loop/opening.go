@@ -14,8 +14,8 @@ import (
 // restored opens with the books of the last report, if those are from a later tick. No other ledger
 // ever does. Tick numbers continue from the books, so the same books never apply twice.
 //
-// A report lags and is not signed. So the record of the opening is also a halt, which only a manual
-// release ends. The process that gets the release runs startup reconciliation as after a restore. It
+// A report lags and is not signed. So the record of the opening is also a halt, which only a
+// resume ends. The process that gets the release runs startup reconciliation as after a restore. It
 // finds what became of the open order, the exchange stop and the fallback exit, and any order since
 // the report.
 
@@ -93,6 +93,6 @@ func whatToCompare(o *core.Opening) string {
 		order = fmt.Sprintf("the open order %.32s", o.Open.ID)
 	}
 	return fmt.Sprintf("the ledger opened with the books reported at %s: a position of %s that cost %s, %s, cash of %s out of a capital of %s, "+
-		"and a realized PnL of %s. Compare them with the balances, open orders and trades at the exchange. After the release, the position is sold",
+		"and a realized PnL of %s. Compare them with the balances, open orders and trades at the exchange. After resume, the position is sold",
 		time.UnixMilli(o.MS).UTC().Format(time.RFC3339), o.Position.Qty, o.Position.Cost, order, o.Cash, o.Capital, o.RealizedPnL)
 }

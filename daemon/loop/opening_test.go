@@ -45,6 +45,7 @@ func (g *guarded) startsHalted(want *core.Opening) {
 		}
 	})
 	got := g.State().Opening(g.Loop.Status().Boot, want.MS)
+	got.Latch.Incidents-- // the halt is one
 	if got.Accounts != want.Accounts || got.Tick != want.Tick {
 		g.T.Fatalf("want the books %+v, got %+v", want, got)
 	}

@@ -53,7 +53,8 @@ func newDesk(t *testing.T, required bool, spec ...string) *desk {
 economics: {tradeQuantity: "1"}
 oracle: {exchanges: [Kraken, Coinbase, Bitstamp]}
 venue: {kraken: {secretRef: {name: kraken}}}`)
-	d.poller = policy.NewPoller(policy.Options{Get: d.get, Agent: live.Resource, Required: required, Now: d.Clock.Elapsed, Log: logr.Discard()})
+	d.poller = policy.NewPoller(policy.Options{Get: d.get, Agent: live.Resource, Required: required, Now: d.Clock.Elapsed, Wall: d.Clock.Now,
+		Log: logr.Discard()})
 	d.Policy = d.poller
 	d.Wait = func() { d.Clock.Advance(time.Second); d.poll() }
 	return d
@@ -98,33 +99,214 @@ func (d *desk) finish() {
 	d.CheckReplay()
 }
 
-func TestAKillSwitchOrAViolationSellsWithoutATickAndBlocksBuys(t *testing.T) {
-	for code, change := range map[reason.Code]func(*desk){
-		reason.KillSwitch:     func(d *desk) { d.setSwitch("Flatten") },
-		reason.PolicyViolated: func(d *desk) { d.stored.Generation, d.stored.Spec.Limits.MaxDailyLossBps = 2, new(int32(200)) },
-	} {
-		for _, risk := range []string{"{stopCheckInterval: 0s}", "{stopLossBps: 300, exchangeStop: true}"} {
-			t.Run(string(code)+" "+risk, func(t *testing.T) {
-				d := newDesk(t, false, "risk: "+risk)
-				d.Start()
-				d.Until("a position", 10, d.Holding)
-				before := *d.stored
-				change(d)
-				d.poll()
-				d.Idle(0)
-				if last := d.Market.Sent[len(d.Market.Sent)-1]; !d.Flat() || last.Reason != code {
-					t.Fatalf("expected an immediate sell for %s, found %+v", code, last)
-				}
-				if got := d.Report(v1alpha1.PhaseRunning).Policy; !got.Saw(d.stored) || !got.Restricts() {
-					t.Errorf("expected a report of the change, found %+v", got)
-				}
-				d.expectNoBuy(code, explain.Reason(code))
-				*d.stored = before
-				d.Until("a new position", 10, d.Holding)
-				d.finish()
-			})
-		}
+func TestFlattenSellsWithoutATickAndBlocksBuys(t *testing.T) {
+	for _, risk := range []string{"{stopCheckInterval: 0s}", "{stopLossBps: 300, exchangeStop: true}"} {
+		t.Run(risk, func(t *testing.T) {
+			d := newDesk(t, false, "risk: "+risk)
+			d.Start()
+			d.Until("a position", 10, d.Holding)
+			d.setSwitch("Flatten 7")
+			d.poll()
+			d.Idle(0)
+			d.expectSold(reason.KillSwitch)
+			if got := d.Report(v1alpha1.PhaseRunning).Policy; !got.Saw(d.stored) || !got.Restricts() {
+				t.Errorf("expected a report of the change, found %+v", got)
+			}
+			d.expectNoBuy(reason.KillSwitch, explain.Reason(reason.KillSwitch))
+			d.setSwitch("Off 7")
+			d.Until("a new position", 10, d.Holding)
+			d.finish()
+		})
 	}
+}
+
+func (d *desk) expectSold(why reason.Code) {
+	d.T.Helper()
+	if last := d.Market.Sent[len(d.Market.Sent)-1]; !d.Flat() || last.Reason != why {
+		d.T.Fatalf("expected a sell for %s, found %+v", why, last)
+	}
+}
+
+// expectKept runs a few ticks, which must not sell.
+func (d *desk) expectKept() {
+	d.T.Helper()
+	d.poll()
+	d.Idle(0)
+	d.Tick(3)
+	if !d.Holding() || slices.ContainsFunc(d.Market.Sent, func(o venue.Order) bool { return o.Side == core.Sell && o.Trigger == 0 }) {
+		d.T.Fatalf("expected the position to be kept, found %+v", d.Market.Sent)
+	}
+}
+
+func TestOnlyAnOffThatNamesItsIncidentLiftsTheKillSwitch(t *testing.T) {
+	for name, attempt := range map[string]func(*desk){
+		"an apply without the annotation": func(d *desk) { d.stored.Annotations = nil },
+		"a prune":                         func(d *desk) { d.stored = nil },
+		"a new policy":                    func(d *desk) { d.stored.UID, d.stored.Annotations = "new", nil },
+		"an old Off":                      func(d *desk) { d.setSwitch("Off 6") },
+		"an old Pause, and its Off":       func(d *desk) { d.setSwitch("Pause 6"); d.Tick(1); d.setSwitch("Off 6") },
+		"an Off without an incident":      func(d *desk) { d.setSwitch("Off") },
+		"a resume":                        func(d *desk) { d.stored = nil; d.Lease.Resume("m0,7") },
+		"an edit":                         func(d *desk) { d.stored = nil; d.Spec += "risk: {stopLossBps: 300}\n"; d.Restart() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t, false)
+			policy := d.stored
+			d.setSwitch("Pause 7")
+			d.Start()
+			d.Tick(1)
+			attempt(d)
+			d.expectNoBuy(reason.KillSwitch, "kill switch")
+			if got := d.Report(v1alpha1.PhaseRunning).Policy; got.KillSwitch != v1alpha1.KillSwitchPause || got.Incident != 7 {
+				t.Errorf("expected a report of incident 7, found %+v", got)
+			}
+			d.stored = policy
+			d.setSwitch("Off 9") // the daemon has missed an incident
+			d.Until("a position", 10, d.Holding)
+			d.finish()
+		})
+	}
+}
+
+func TestAKillSwitchWithoutAnIncidentIsLaterThanAnyOldOff(t *testing.T) {
+	d := newDesk(t, false)
+	old := fmt.Sprint("Off ", d.Clock.Now().Unix()-1)
+	d.setSwitch("Pause")
+	d.Start()
+	d.Tick(1)
+	d.setSwitch(old)
+	d.expectNoBuy(reason.KillSwitch, "kill switch")
+	d.setSwitch(fmt.Sprint("Off ", d.Report(v1alpha1.PhaseRunning).Policy.Incident))
+	d.Until("a position", 10, d.Holding)
+	d.finish()
+}
+
+func TestWhoMovedDecidesWhetherAViolationSells(t *testing.T) {
+	holder := func(t *testing.T, risk string) *desk {
+		d := newDesk(t, false, withStrategy, "risk: "+risk)
+		d.Strategy = &alwaysLong{}
+		d.Start()
+		d.Until("a position", 10, d.Holding)
+		return d
+	}
+	tighten := func(d *desk) { d.stored.Generation, d.stored.Spec.Limits.StopLossBps = 2, new(int32(200)) }
+	for _, risk := range []string{"{stopLossBps: 900}", "{stopLossBps: 900, exchangeStop: true}", "{}"} {
+		t.Run("a tighter stop "+risk, func(t *testing.T) {
+			d := holder(t, risk)
+			tighten(d)
+			d.expectKept()
+			d.expectVerdict(v1alpha1.PolicyViolated, "stopLossBps")
+			if stop := d.State().Stop(); strings.Contains(risk, "exchangeStop") && (stop == nil || stop.Trigger < fixed.MustParse("96")) {
+				t.Errorf("expected an exchange stop near 98, found %+v", stop)
+			}
+			d.Price = agenttest.At("97.9")
+			d.Tick(1)
+			d.expectSold(reason.StopLoss)
+		})
+	}
+	t.Run("a tighter daily limit", func(t *testing.T) {
+		d := holder(t, "{}")
+		d.stored.Generation, d.stored.Spec.Limits.MaxDailyLossBps = 2, new(int32(20))
+		d.expectKept()
+		d.Price = agenttest.At("97")
+		d.Tick(1)
+		d.expectSold(reason.MaxDailyLoss)
+	})
+	t.Run("other sources", func(t *testing.T) {
+		d := holder(t, "{stopLossBps: 300}")
+		d.stored.Generation, d.stored.Spec.Limits.Exchanges = 2, []v1alpha1.Exchange{"Binance"}
+		d.expectKept()
+		d.Price = agenttest.At("96")
+		d.Tick(1)
+		if sell := d.Market.Sent[len(d.Market.Sent)-1]; sell.Reason != reason.StopLoss || sell.Reference.String() != "96" {
+			t.Errorf("expected a stop-loss at the price of the agent's sources, found %+v", sell)
+		}
+	})
+	t.Run("a typing error, and a restart", func(t *testing.T) {
+		d := holder(t, "{stopLossBps: 300}")
+		d.stored.Generation, d.stored.Spec.Allocations[0].Name = 2, "tset"
+		d.expectKept()
+		d.Restart()
+		d.expectKept()
+		d.finish()
+	})
+	t.Run("the agent moves with the policy", func(t *testing.T) {
+		d := holder(t, "{stopLossBps: 300}")
+		tighten(d)
+		d.expectKept()
+		d.Spec = strings.Replace(d.Spec, "stopLossBps: 300", "stopLossBps: 200", 1)
+		d.stored.Spec.Limits.StopLossBps = nil // the desk judges a fixed manifest, so this stands for compliance
+		d.poll()
+		d.Restart()
+		d.expectKept()
+		tighten(d) // now the policy comes second
+		d.expectKept()
+		d.finish()
+	})
+	t.Run("the agent loosens its stop", func(t *testing.T) {
+		d := holder(t, "{stopLossBps: 200}")
+		tighten(d)
+		d.expectKept()
+		d.Spec = strings.Replace(d.Spec, "stopLossBps: 200", "stopLossBps: 9000", 1)
+		d.Restart()
+		d.Until("the sale", 10, d.Flat)
+		d.expectSold(reason.PolicyViolated)
+		d.finish()
+	})
+}
+
+func TestAVerbIsDeliveredOnceAndLatchesUntilAResumeNamesIt(t *testing.T) {
+	for verb, code := range map[string]reason.Code{v1alpha1.VerbPause: reason.Paused, v1alpha1.VerbFlatten: reason.Flatten} {
+		t.Run(verb, func(t *testing.T) {
+			d := newDesk(t, false)
+			d.Lease.Command.Verb = "5 " + verb
+			d.Start()
+			d.Tick(1)
+			if got := d.Report(v1alpha1.PhaseRunning).Verb; got.Incident != "m1" || got.Serial != 5 || !got.Done {
+				t.Errorf("expected the response to 5 and incident m1, found %+v", got)
+			}
+			for _, value := range []string{"", "4 resume m1", "6 resume m0"} {
+				d.Lease.Command.Verb = value
+				d.Restart()
+				d.expectNoBuy(code, "")
+			}
+			d.Lease.Command.Verb = "7 resume m1"
+			d.Until("a position", 10, d.Holding)
+			d.Lease.Command.Verb = "5 " + verb
+			d.Tick(1)
+			if incident := d.State().Incident(); incident != "" {
+				t.Errorf("expected an old annotation to do nothing, found incident %s", incident)
+			}
+			d.finish()
+		})
+	}
+}
+
+func TestAMalformedVerbBlocksBuys(t *testing.T) {
+	d := newDesk(t, false)
+	d.Lease.Command.Verb = "flaten"
+	d.Start()
+	d.expectNoBuy(reason.Paused, "paused")
+	d.finish()
+}
+
+func TestAHaltedDaemonTakesAFlatten(t *testing.T) {
+	d := newDesk(t, false)
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.Lease.Give(v1alpha1.VerbHalt, "audit")
+	if err := d.Loop.Tick(t.Context()); err == nil || !d.Holding() || d.Loop.Delivers(d.Lease.Command) {
+		t.Fatalf("expected a halt that keeps the position, found %v", err)
+	}
+	d.Lease.Give(v1alpha1.VerbFlatten, "")
+	if !d.Loop.Delivers(d.Lease.Command) {
+		t.Error("expected the flatten to wake the daemon")
+	}
+	d.Crash()
+	d.Start()
+	d.Until("the sale", 10, d.Flat)
+	d.expectSold(reason.Flatten)
+	d.expectNoBuy(reason.Flatten, "")
 }
 
 // realMarket is a venue whose bid does not follow the agent's sources.
@@ -217,7 +399,7 @@ func TestRunActsOnAKillSwitchDuringALongInterval(t *testing.T) {
 	}
 }
 
-func TestCloseOnlyKeepsThePositionAndItsStop(t *testing.T) {
+func TestPauseKeepsThePositionAndItsStop(t *testing.T) {
 	d := newDesk(t, false, "risk: {stopLossBps: 300}")
 	d.Start()
 	d.Until("a position", 10, d.Holding)
@@ -234,9 +416,9 @@ func TestCloseOnlyKeepsThePositionAndItsStop(t *testing.T) {
 func TestNoPolicyLiftsTheLimitsUnlessOneIsRequired(t *testing.T) {
 	for _, required := range []bool{false, true} {
 		d := newDesk(t, required)
-		d.setSwitch("CloseOnly")
+		d.stored.Spec.Allocations = nil
 		d.Start()
-		d.expectNoBuy(reason.KillSwitch, "kill switch")
+		d.expectNoBuy(reason.PolicyViolated, "outside the RiskPolicy")
 		if d.stored = nil; required {
 			d.expectNoBuy(reason.PolicyRequired, "is required")
 			d.expectVerdict(v1alpha1.PolicyRequired, "")
@@ -285,7 +467,7 @@ func TestNoBuyOutlivesTheCopyOfThePolicy(t *testing.T) {
 func TestARecordedBuyIsDroppedIfThePolicyExpiresOrChanges(t *testing.T) {
 	for name, meanwhile := range map[string]func(*desk){
 		"expires": func(d *desk) { d.err = errForbidden; d.Clock.Advance(policy.Validity) },
-		"changes": func(d *desk) { d.setSwitch("CloseOnly"); d.poll() },
+		"changes": func(d *desk) { d.setSwitch("Pause"); d.poll() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t, false)
@@ -325,13 +507,13 @@ func TestTheTotalLossLimitSellsBetweenTicksAndOutlastsTheDay(t *testing.T) {
 
 func TestEachChangeOfThePolicyIsRecordedOnceAndSnapshotsRepeatIt(t *testing.T) {
 	d := newDesk(t, false)
-	d.setSwitch("CloseOnly")
+	d.setSwitch("Pause 7")
 	d.Start()
 	d.Tick(11)
 	d.Restart() // from a snapshot
 	d.Tick(1)
 	want := &core.Policy{
-		UID: "uid", Generation: 1, KillSwitch: "CloseOnly", Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxDailyLossBps: new(int32(10000))},
+		UID: "uid", Generation: 1, KillSwitch: "Pause", Incident: 7, Verdict: core.PolicyCompliant, Limits: core.PolicyLimits{MaxDailyLossBps: new(int32(10000))},
 		Allocation: core.PolicyAllocation{Market: "ETH/USD", Secret: "kraken", Capital: 2 * d.State().Capital},
 	}
 	if c := d.Commands(); len(c) != 1 || d.Records()[1].Kind != ledger.KindCommand || !reflect.DeepEqual(c[0].Policy, want) {
@@ -349,7 +531,7 @@ func TestAVerdictDoesNotOutliveItsConfiguration(t *testing.T) {
 	d.Until("a position", 10, d.Holding)
 	d.stored.Spec.Allocations = nil
 	d.poll()
-	d.Must(d.Loop.Between(t.Context())) // records the violation, and the process ends before it sells
+	d.Must(d.Loop.Between(t.Context())) // records the violation
 	d.expectVerdict(v1alpha1.PolicyViolated, "expected a name with an allocation")
 	d.Stop()
 	d.Spec += "risk: {stopLossBps: 300}\n"

@@ -107,7 +107,7 @@ func TestAManualHaltEndsTheTickingInOrderAndSurvivesRestarts(t *testing.T) {
 	r.UseVenue(deaf{m, t})
 	for range 2 {
 		size := len(logText(r))
-		haltOrderedBy(t, r.TryStart(), "which taud release ends")
+		haltOrderedBy(t, r.TryStart(), "which resume ends")
 		if rep := r.Report(v1alpha1.PhaseHalted); rep.Position.Quantity != "1" || rep.Tick != 3 ||
 			rep.Ledger.Size != int64(before+3) || rep.ConfigDigest == "" {
 			t.Errorf("expected what is known, found %+v", rep)
@@ -242,7 +242,7 @@ func TestAReleaseOfAnIncident(t *testing.T) {
 			if active := r.State().Quarantine.Active; active == c.released {
 				t.Errorf("expected it released: %t, found %+v", c.released, r.State().Quarantine)
 			}
-			want := core.Command{Incident: c.order.Incident, Release: true, Local: true}
+			want := core.Command{Incident: c.order.Incident, Local: true}
 			if want.Incident == "" {
 				want.Incident = "q4"
 			}
@@ -259,7 +259,7 @@ func TestAReleaseOfNothingSaysSo(t *testing.T) {
 	r.Start()
 	r.Tick(2)
 	for incident, want := range map[string]string{
-		"":   "nothing to release: neither a halt nor an incident",
+		"":   "nothing to resume: there is no pause, flatten, halt or quarantine",
 		"q1": "no incident released: the agent is not quarantined, so there is no incident q1",
 	} {
 		g := request(r, data, command.Request{Release: true, Incident: incident})
@@ -339,7 +339,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r.Until("a position", 21, r.Holding)
 	g := request(r, data, command.Request{Flatten: true})
 	r.Tick(1)
-	if a := answered(r, g); !a.Done || !strings.Contains(a.Text, "nothing is bought until taud release") {
+	if a := answered(r, g); !a.Done || !strings.Contains(a.Text, "nothing is bought until resume") {
 		t.Fatalf("expected the request to be carried out, found %+v", a)
 	}
 	idle := func(when string) {
@@ -355,7 +355,7 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	idle("after a restart")
 	released := request(r, data, command.Request{Release: true})
 	r.Tick(1)
-	if a := answered(r, released); !a.Done || a.Text != "it may buy again" {
+	if a := answered(r, released); !a.Done || a.Text != "incident m1 is ended" {
 		t.Fatalf("expected a release, found %+v", a)
 	}
 	r.Until("a buy after the release", 21, r.Holding)

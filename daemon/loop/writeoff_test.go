@@ -61,7 +61,8 @@ func TestNothingIsWrittenOffUnlessTheUserSawItMissingAndItStillIs(t *testing.T) 
 			l.Tick(3)
 			l.account = func(a *core.Account) { a.Base = 0 }
 			l.Tick(c.ticks)
-			l.Lease.Command.Acknowledge, l.account = l.State().Quarantine.Incident, c.account
+			l.Lease.Resume(l.State().Quarantine.Incident)
+			l.account = c.account
 			l.Tick(3)
 			if held := l.State().Position.Qty; held != l.Market.Held() {
 				t.Errorf("expected the account's %s in the ledger, found %s", l.Market.Held(), held)
@@ -109,7 +110,7 @@ func TestASecondShortfallNeedsAManualRelease(t *testing.T) {
 		if q := l.State().Quarantine; q.Active != manual {
 			t.Fatalf("20 ticks after shortfall %d: want a quarantine %t, got %+v", i+1, manual, q)
 		}
-		l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+		l.Lease.Resume(l.State().Quarantine.Incident)
 	}
 	l.CheckReplay()
 }

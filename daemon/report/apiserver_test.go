@@ -92,10 +92,10 @@ func TestLeaseOnARealAPIServer(t *testing.T) {
 		t.Errorf("epoch %d, margin %v", h.Epoch(), h.Margin())
 	}
 	edit(func(l *coordinationv1.Lease) {
-		l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"acknowledge":"i-7"}`}
+		l.Annotations = map[string]string{v1alpha1.AnnotationCommands: `{"verb":"i-7"}`}
 	})
 	changed(h)
-	if got := h.Commands().Acknowledge; got != "i-7" {
+	if got := h.Commands().Verb; got != "i-7" {
 		t.Errorf("commands %q", got)
 	}
 	if err := h.Release(t.Context(), v1alpha1.Report{Phase: v1alpha1.PhaseStopped}); err != nil {

@@ -150,7 +150,7 @@ var (
 	anomalyDesc     = desc("taud_last_tick_anomaly", "1 for each code of an anomaly or a warning that the last tick had.", "code")
 	diskDesc        = desc("taud_disk_low", "1 while the free space of the ledger's disk is below the warning threshold, or can't be read.")
 	preflightDesc   = desc("taud_preflight", "1 for the state of a Live daemon's preflight. Pending and Failed block buys.", "state")
-	killSwitchDesc  = desc("taud_policy_kill_switch", "1 while the RiskPolicy's kill switch is engaged, by mode: CloseOnly or Flatten.", "mode")
+	killSwitchDesc  = desc("taud_policy_kill_switch", "1 while the RiskPolicy's kill switch is engaged, by mode: Pause or Flatten.", "mode")
 	policyDesc      = desc("taud_policy", "1 for a Live daemon's verdict on the RiskPolicy. Violated, Required and Unreadable block buys.", "verdict")
 	freshDesc       = desc("taud_oracle_fresh", "1 if the last tick had a quorum of fresh sources.")
 	sourceDesc      = desc("taud_oracle_source_ok", "1 if the source's price was fresh and usable at the last tick.", "source")

@@ -17,8 +17,9 @@ func policyReport(status loop.Status) *v1alpha1.PolicyReport {
 		return nil
 	}
 	s, out := status.State, &v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyAbsent}
+	out.KillSwitch, out.Incident, out.Sells = v1alpha1.KillSwitch(s.Switch.Position), s.Switch.Incident, s.PolicyExit() != ""
 	if p := s.Policy; p != nil {
-		out.UID, out.Generation, out.KillSwitch = types.UID(p.UID), p.Generation, v1alpha1.KillSwitch(p.KillSwitch)
+		out.UID, out.Generation = types.UID(p.UID), p.Generation
 		out.Verdict, out.Message = v1alpha1.PolicyVerdict(p.Verdict), clip(status.Policy.Violation)
 	}
 	switch equity, err := s.Equity(s.LastPrice); {
@@ -28,7 +29,7 @@ func policyReport(status loop.Status) *v1alpha1.PolicyReport {
 			out.Message = clip(err.Error())
 		}
 	case out.Verdict == v1alpha1.PolicyCompliant && err == nil && s.TotalLossReached(equity):
-		out.Verdict = v1alpha1.PolicyViolated
+		out.Verdict, out.Sells = v1alpha1.PolicyViolated, s.Position.Qty > 0
 		out.Message = fmt.Sprintf("limits.maxTotalLossBps: expected a loss below %d bps of %s by RiskPolicy %s, found %s",
 			*s.Policy.Limits.MaxTotalLossBps, explain.Amount(s.Policy.Allocation.Capital.String()), v1alpha1.RiskPolicyName,
 			explain.Amount((s.Capital - s.Burned - equity).String()))

@@ -229,8 +229,9 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		Quarantine: quarantineReport(s.Quarantine), Position: Position(status),
 		Ledger:     LedgerHead(r.ledger),
 		OpenIntent: s.Open != nil && !s.Protected() || status.Reconciling, ExchangeStop: ExchangeStop(&status.Boot.Params, s),
-		Draining: status.Flatten, Acknowledged: s.Released, ReduceOnly: r.leadership.Commands().ReduceOnly, Policy: policyReport(status),
+		Draining: status.Flatten, Verb: status.Verb, ReduceOnly: r.leadership.Commands().ReduceOnly, Policy: policyReport(status),
 	}
+	out.Verb.Response = clip(out.Verb.Response)
 	if u := status.Unresolved; u != nil {
 		out.UnresolvedOrder = &v1alpha1.UnresolvedOrder{
 			ID: u.ID, Side: string(u.Side), Quantity: u.Qty.String(), Since: metav1.NewTime(time.UnixMilli(u.Since)), LastError: u.Err,

@@ -18,7 +18,7 @@ spec:
   scope: Namespaced
   versions:
   - additionalPrinterColumns:
-    - jsonPath: .metadata.annotations.taudaemon\.io/kill-switch
+    - jsonPath: .status.killSwitch
       name: Switch
       type: string
     - jsonPath: .status.conditions[?(@.type=="Enforced")].status
@@ -386,10 +386,14 @@ spec:
                 description: exposure is the value of what is held, at the last good
                   price.
                 type: string
+              incident:
+                description: incident that Off must name to lift it.
+                format: int64
+                type: integer
               killSwitch:
                 description: |-
-                  killSwitch that this status describes: CloseOnly, Flatten, or absent. The annotation changes no
-                  generation, so compare it with this field before you rely on the Enforced condition.
+                  killSwitch that this status describes: Pause, Flatten, or absent. It is that of the annotation, or
+                  else the latest one that is still latched in an agent.
                 type: string
               maxLossPerDay:
                 description: |-

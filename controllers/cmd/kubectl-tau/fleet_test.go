@@ -86,16 +86,19 @@ func riskPolicy() *v1alpha1.RiskPolicy {
 	return policy
 }
 
+// farIncident is later than any that the plugin begins.
+const farIncident = 1 << 39
+
 func saw(s v1alpha1.KillSwitch) *v1alpha1.PolicyReport {
-	return &v1alpha1.PolicyReport{UID: "policy", KillSwitch: s, Verdict: v1alpha1.PolicyCompliant}
+	return &v1alpha1.PolicyReport{UID: "policy", KillSwitch: s, Incident: farIncident, Verdict: v1alpha1.PolicyCompliant}
 }
 
 func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 	type report = v1alpha1.Report
 	const no = "NOT CONFIRMED: "
 	for name, c := range map[string]struct {
-		change             func(*report)
-		closeOnly, flatten string
+		change         func(*report)
+		pause, flatten string
 	}{
 		"flat":          {func(*report) {}, "confirmed, flat", "confirmed, flat"},
 		"holding":       {func(r *report) { r.Position.Quantity = "2" }, "confirmed, position 2", no + "it buys nothing and is selling"},
@@ -110,7 +113,7 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 		"silent":         {func(r *report) { r.UnixMilli -= 3_600_000 }, no + "its daemon has not reported for 1h", no},
 		"a predecessor":  {func(r *report) { r.BootID = "earlier" }, no + "the holder of Lease eth-taud", no},
 	} {
-		for s, want := range map[v1alpha1.KillSwitch]string{v1alpha1.KillSwitchCloseOnly: c.closeOnly, v1alpha1.KillSwitchFlatten: c.flatten} {
+		for s, want := range map[v1alpha1.KillSwitch]string{v1alpha1.KillSwitchPause: c.pause, v1alpha1.KillSwitchFlatten: c.flatten} {
 			t.Run(name+"/"+string(s), func(t *testing.T) {
 				// The statuses are an hour old, as without an operator.
 				p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", time.Hour), live("btc", time.Hour),
@@ -130,17 +133,26 @@ func TestTheKillSwitchIsConfirmedByEachDaemonsLease(t *testing.T) {
 
 func TestTheKillSwitchIsSetShownAndLifted(t *testing.T) {
 	expect(t, clusterOf(t, interceptor.Funcs{}), "kill-switch Flatten", false, "no RiskPolicy", "flatten --all")
-	expect(t, clusterOf(t, interceptor.Funcs{}, riskPolicy()), "kill-switch", true, "is off", "no Live agent")
+	expect(t, clusterOf(t, interceptor.Funcs{}, riskPolicy()), "kill-switch", true, "is not set", "no Live agent")
 	p := clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("") }))
 	expect(t, p, "kill-switch flatten --wait=0", true)
-	expect(t, p, "kill-switch of", false, "expected CloseOnly, Flatten or lift")
+	expect(t, p, "kill-switch of", false, "expected Pause, Flatten or Off")
 	expect(t, p, "kill-switch", true, "is Flatten", "eth: NOT CONFIRMED")
-	expect(t, p, "kill-switch lift", true, "is off", "eth: confirmed")
+	expect(t, p, "kill-switch Off", true, "is Off", "eth: confirmed")
+	expect(t, p, "kill-switch lift", false, "now Off")
+
+	// The annotation is lost, and only the daemon knows the incident.
+	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Policy = saw("Pause") }))
+	expect(t, p, "kill-switch", true, "Pause is still latched as incident 549755813888")
+	expect(t, p, "kill-switch Off --wait=0", true)
+	if policy, err := p.policy(t.Context()); err != nil || policy.Annotations[v1alpha1.AnnotationKillSwitch] != "Off 549755813888" {
+		t.Errorf("expected an Off that names the incident, found %+v, %v", policy, err)
+	}
 
 	unstarted := live("new", 0)
 	unstarted.Status = v1alpha1.TauDaemonStatus{}
 	p = clusterOf(t, interceptor.Funcs{}, riskPolicy(), live("eth", 0), unstarted)
-	expect(t, p, "kill-switch CloseOnly --wait=1ms", false, "new: has not started", "eth: NOT CONFIRMED: its Lease has no report")
+	expect(t, p, "kill-switch Pause --wait=1ms", false, "new: has not started", "eth: NOT CONFIRMED: its Lease has no report")
 }
 
 func TestFlattenIsNotConfirmedForAPositionThatItsAgentLeftBehind(t *testing.T) {
@@ -171,14 +183,14 @@ func TestTheKillSwitchWaitsForALateAgent(t *testing.T) {
 
 func TestWithoutAccessToLeasesOnlyACurrentStatusConfirms(t *testing.T) {
 	current, old := live("eth", 0), live("btc", time.Hour)
-	current.Status.Policy, old.Status.Policy = saw(v1alpha1.KillSwitchCloseOnly), saw(v1alpha1.KillSwitchCloseOnly)
+	current.Status.Policy, old.Status.Policy = saw(v1alpha1.KillSwitchPause), saw(v1alpha1.KillSwitchPause)
 	p := clusterOf(t, interceptor.Funcs{Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
 		if _, lease := o.(*coordinationv1.Lease); lease {
 			return apierrors.NewForbidden(coordinationv1.Resource("leases"), key.Name, errors.New("no role"))
 		}
 		return c.Get(ctx, key, o)
 	}}, riskPolicy(), current, old)
-	expect(t, p, "kill-switch CloseOnly --wait=1ms", false, "eth: confirmed, position 2", "btc: NOT CONFIRMED: its status has no current report")
+	expect(t, p, "kill-switch Pause --wait=1ms", false, "eth: confirmed, position 2", "btc: NOT CONFIRMED: its status has no current report")
 }
 
 func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
@@ -196,22 +208,20 @@ func TestABatchContinuesPastAFailureAndHasAResultForEachAgent(t *testing.T) {
 			return err
 		}
 		td := o.DeepCopyObject().(*v1alpha1.TauDaemon)
-		if td.Status.State = v1alpha1.StatePaused; td.Annotations[v1alpha1.AnnotationStop] != "" {
-			td.Status.State, td.Status.Position.Quantity = v1alpha1.StateSuspended, "0"
-		}
+		responds(true)(td)
 		return c.Update(ctx, td)
 	}}, agents...)
-	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: flat and", "eth: flat and", "failed for 1 of 3 agents: ada")
+	expect(t, p, "flatten -l desk=a", false, "ada: FAILED: denied by a webhook", "btc: took flatten", "eth: took flatten", "failed for 1 of 3 agents: ada")
 	if all := expect(t, p, "status -l desk=b", true, "sol ", "Running"); strings.Contains(all, "eth") {
 		t.Errorf("expected only sol, found:\n%s", all)
 	}
-	expect(t, p, "resume --all", true, "ada: skipped", "btc: resumed", "eth: resumed", "sol: skipped")
-	for _, command := range []string{"flatten", "flatten eth --all", "halt --all -l desk=a", "suspend eth btc", "suspend --selector="} {
+	expect(t, p, "resume --all", true, "ada: skipped", "btc: took resume m1", "eth: took resume m1", "sol: skipped")
+	for _, command := range []string{"flatten", "flatten eth --all", "halt --all -l desk=a", "pause eth btc", "pause --selector="} {
 		expect(t, p, command, false, "expected exactly one of NAME")
 	}
 	expect(t, p, "flatten -l desk=c", false, "no TauDaemon is selected")
 	expect(t, p, "flatten -l desk=(", false, "--selector")
-	expect(t, p, "release --all --incident=q1", false, "were all set")
+	expect(t, p, "resume --all --incident=q1", false, "were all set")
 }
 
 func TestAStaleStatusIsMarked(t *testing.T) {
@@ -230,22 +240,23 @@ func TestAFlattenWithoutAnOperatorSellsInThePod(t *testing.T) {
 	for name, c := range map[string]struct{ age, silence time.Duration }{"a stale status": {time.Hour, time.Hour}, "no response": {0, 1}} {
 		t.Run(name, func(t *testing.T) {
 			commands := make(chan string, 9)
-			p := withPod(t, live("eth", c.age), func(command string) string { commands <- command; return "done" })
+			p := withPod(t, live("eth", c.age), func(command string) string { commands <- command; return `{"done":true,"text":"nothing is held"}` })
 			p.silence = c.silence
-			expect(t, *p, "flatten eth --wait=20s", true, "no operator is responding", "eth: flat, by taud flatten", "kubectl tau release eth")
-			if err := p.client.Create(t.Context(), leaseOf(t, "eth", func(r *v1alpha1.Report) { r.Draining = true })); err != nil {
+			expect(t, *p, "flatten eth --wait=5m", true, "the operator has not delivered", "eth: nothing is held")
+			td, err := p.agent(t.Context(), "eth")
+			if err != nil {
 				t.Fatal(err)
 			}
-			expect(t, *p, "release eth", true, "eth: done")
-			if len(commands) != 2 || <-commands != "/taud flatten" || <-commands != "/taud release --incident=" {
-				t.Error("expected a flatten and a release in the pod, found other commands")
+			serial := strings.TrimSuffix(td.Annotations[v1alpha1.AnnotationVerb], " flatten")
+			if len(commands) != 1 || <-commands != "/taud flatten --json --serial="+serial {
+				t.Errorf("expected one flatten in the pod with the serial %s, found other commands", serial)
 			}
 		})
 	}
 	p := clusterOf(t, interceptor.Funcs{}, live("eth", time.Hour))
-	expect(t, p, "flatten eth --wait=1ms", false, "the plugin tried that: eth has no pod", "kubectl exec -n agents eth-taud-0 -- /taud flatten")
-	expect(t, p, "suspend eth --wait=0", true, "no operator is responding", "/taud halt")
-	expect(t, p, "resume eth --wait=1ms", false, "no operator is responding") // the stale Running is no confirmation
+	expect(t, p, "flatten eth --wait=1ms", false, "eth has no pod", "kubectl exec -n agents eth-taud-0 -- /taud flatten", "remains in effect")
+	expect(t, p, "halt eth --wait=0", true, "no operator is responding", "/taud halt")
+	expect(t, p, "resume eth", false, "has not taken the last verb")
 }
 
 func TestRestartReplacesPodsUntilOneDoesNotReturn(t *testing.T) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,17 +19,15 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
-// lift is the argument that removes the kill switch.
-const lift = "lift"
-
 func killSwitchCommand(p *plugin) *cobra.Command {
 	var patience time.Duration
 	c := &cobra.Command{
-		Use: "kill-switch [CloseOnly | Flatten | lift]", Short: "Set, lift or show the kill switch of all Live agents in the namespace",
-		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. CloseOnly blocks the buys of all Live agents, and\n" +
-			"Flatten also sells their positions. The pods keep running, so stops still work.\n\n" +
+		Use: "kill-switch [Pause | Flatten | Off]", Short: "Set, lift or show the kill switch of all Live agents in the namespace",
+		Long: "Set, lift or show the kill switch of the namespace's RiskPolicy. Pause blocks the buys of all Live agents, and\n" +
+			"Flatten also sells their positions. The pods keep running, so stops still work. Both latch in each agent's ledger\n" +
+			"until Off, for which the command looks up the incident.\n\n" +
 			"The command waits until each agent confirms, and fails with the names of those that have not. It needs no operator.",
-		ValidArgs: []string{string(v1alpha1.KillSwitchCloseOnly), string(v1alpha1.KillSwitchFlatten), lift},
+		ValidArgs: []string{string(v1alpha1.KillSwitchPause), string(v1alpha1.KillSwitchFlatten), string(v1alpha1.KillSwitchOff)},
 		Args:      cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			policy, err := p.policy(c.Context())
@@ -41,13 +38,10 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 				// Case is ignored, because this is typed in an emergency.
 				i := slices.IndexFunc(c.ValidArgs, func(valid string) bool { return strings.EqualFold(valid, args[0]) })
 				if i < 0 {
-					return fmt.Errorf("expected CloseOnly, Flatten or lift, found %q; the kill switch is unchanged", args[0])
+					now := map[string]string{"closeonly": " (now Pause)", "lift": " (now Off)"}[strings.ToLower(args[0])]
+					return fmt.Errorf("expected Pause, Flatten or Off, found %q%s; the kill switch is unchanged", args[0], now)
 				}
-				var value *string
-				if c.ValidArgs[i] != lift {
-					value = &c.ValidArgs[i]
-				}
-				if err := p.annotate(c.Context(), policy, v1alpha1.AnnotationKillSwitch, value); err != nil {
+				if err := p.setSwitch(c.Context(), policy, v1alpha1.KillSwitch(c.ValidArgs[i])); err != nil {
 					return err
 				}
 			}
@@ -74,8 +68,41 @@ func killSwitchCommand(p *plugin) *cobra.Command {
 	return c
 }
 
+// setSwitch begins a new incident, or lifts the latest one that the policy or any agent knows of.
+func (p *plugin) setSwitch(ctx context.Context, policy *v1alpha1.RiskPolicy, position v1alpha1.KillSwitch) error {
+	_, incident := policy.KillSwitch()
+	incident = max(incident, policy.Status.Incident)
+	if position != v1alpha1.KillSwitchOff {
+		incident = max(incident+1, time.Now().Unix())
+		return p.annotate(ctx, policy, v1alpha1.AnnotationKillSwitch, fmt.Sprint(position, " ", incident))
+	}
+	agents, err := p.agents(ctx, false)
+	if err != nil {
+		return err
+	}
+	for i := range agents {
+		latched := agents[i].Status.Policy
+		if r, err := p.leaseReport(ctx, agents[i].Name); err == nil && r != nil {
+			latched = r.Policy
+		}
+		if latched != nil {
+			incident = max(incident, latched.Incident)
+		}
+	}
+	return p.annotate(ctx, policy, v1alpha1.AnnotationKillSwitch, fmt.Sprint(position, " ", incident))
+}
+
+// switchOf returns the position of the policy's annotation.
+func switchOf(policy *v1alpha1.RiskPolicy) v1alpha1.KillSwitch {
+	position, _ := policy.KillSwitch()
+	return position
+}
+
 func switchName(policy *v1alpha1.RiskPolicy) string {
-	return cmp.Or(string(policy.KillSwitch()), "off")
+	if position := switchOf(policy); position != "" {
+		return string(position)
+	}
+	return "not set"
 }
 
 // policy returns the namespace's RiskPolicy.
@@ -83,7 +110,7 @@ func (p *plugin) policy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 	policy := &v1alpha1.RiskPolicy{}
 	err := p.client.Get(ctx, client.ObjectKey{Namespace: p.namespace, Name: v1alpha1.RiskPolicyName}, policy)
 	if apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; kubectl tau flatten --all sells and stops its agents", p.namespace)
+		return nil, fmt.Errorf("namespace %q has no RiskPolicy, and so no kill switch; kubectl tau flatten --all sells the positions of its agents", p.namespace)
 	}
 	return policy, err
 }
@@ -134,7 +161,7 @@ func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v
 		if err != nil {
 			return nil, err
 		}
-		if current.KillSwitch() != policy.KillSwitch() {
+		if switchOf(current) != switchOf(policy) {
 			return nil, fmt.Errorf("another client has since changed the kill switch to %s", switchName(current))
 		}
 		policy = current
@@ -144,7 +171,7 @@ func (p *plugin) awaitConfirmations(ctx context.Context, out *printer, policy *v
 // abandoned returns the positions that Flatten can't sell, because their agent was deleted, or was
 // recreated with another ledger. Only the policy's status remembers them.
 func abandoned(policy *v1alpha1.RiskPolicy, agents []v1alpha1.TauDaemon) (all []v1alpha1.PolicyAgent) {
-	if policy.KillSwitch() != v1alpha1.KillSwitchFlatten {
+	if switchOf(policy) != v1alpha1.KillSwitchFlatten {
 		return nil
 	}
 	for _, a := range policy.Status.Agents {
@@ -186,6 +213,8 @@ func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, polic
 		return "", errors.New("its daemon can't read the policy, so it buys nothing: " + r.Policy.Message)
 	case !r.Policy.Saw(policy):
 		return "", errors.New("its daemon has not reported the change")
+	case r.Policy.KillSwitch != "" && r.Policy.KillSwitch != switchOf(policy):
+		return "", fmt.Errorf("%s is still latched as incident %d, which kubectl tau kill-switch Off lifts", r.Policy.KillSwitch, r.Policy.Incident)
 	}
 	if r != nil {
 		quantity = r.KnownQuantity()
@@ -193,7 +222,7 @@ func (p *plugin) confirmation(ctx context.Context, td *v1alpha1.TauDaemon, polic
 	switch {
 	case quantity == "0":
 		return text + ", flat", nil
-	case policy.KillSwitch() != v1alpha1.KillSwitchFlatten:
+	case switchOf(policy) != v1alpha1.KillSwitchFlatten:
 		return text + ", position " + quantity, nil
 	case r != nil && r.Phase == v1alpha1.PhaseRunning:
 		return "", fmt.Errorf("it buys nothing and is selling, but its position is still %s", quantity)

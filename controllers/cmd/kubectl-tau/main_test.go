@@ -101,7 +101,7 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
   max loss       50 a day, ` + explain.Proviso + `;
                  a faster fall through the stop can cost up to the position's value, 60.1235
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
-                 kubectl tau release eth ends it
+                 kubectl tau resume eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator
   pod            eth-taud-0 on worker-1, reported 9s ago
 `
@@ -145,32 +145,6 @@ func TestStatusShowsTroubleThatDoesNotStopTheAgent(t *testing.T) {
 	for _, c := range td.Status.Conditions {
 		if err != nil || !strings.Contains(out, c.Message) {
 			t.Errorf("expected a line with %q, found %v:\n%s", c.Message, err, out)
-		}
-	}
-}
-
-func TestAReleaseWhileTheCauseLastsSaysSoAtOnce(t *testing.T) {
-	again := func(td *v1alpha1.TauDaemon) {
-		td.Status.Quarantine.Incident, td.Status.Quarantine.Reason = "q4712", "OracleStale"
-	}
-	_, err := run(t, again, []client.Object{quarantined()}, "release", "eth", "--wait=10s")
-	const want = "quarantined again as incident q4712, because too few price sources agree"
-	if err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("expected an error with %q, found %v", want, err)
-	}
-}
-
-func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
-	td := quarantined()
-	td.Status.Quarantine.Reason = "PositionGone"
-	released := func(td *v1alpha1.TauDaemon) { td.Status.Quarantine = nil }
-	for flag, want := range map[string]string{
-		"--incident=": "kubectl tau release eth --incident q4709 ends it, and writes off", "--incident=q7": "expected q4709",
-		"--incident=q4709": "quarantine released",
-	} {
-		out, err := run(t, released, []client.Object{td.DeepCopy()}, "release", "eth", flag)
-		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
-			t.Errorf("%s: expected %q, found %q", flag, want, said)
 		}
 	}
 }
@@ -287,68 +261,11 @@ func TestAnAgentWithoutAnOperatorSaysSo(t *testing.T) {
 	}
 }
 
-func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
-	stopped := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationStop] == "Flatten" {
-			td.Status.Position.Quantity = "0"
-		}
-		td.Status.State = v1alpha1.StateSuspended
-	}
-	out, err := run(t, stopped, []client.Object{quarantined()}, "flatten", "eth")
-	if err != nil || !strings.Contains(out, "flat and stopped") {
-		t.Errorf("flatten: expected success, found %q, %v", out, err)
-	}
-
-	kept := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationStop] == "Keep" {
-			td.Status.State = v1alpha1.StateSuspended
-		}
-	}
-	out, err = run(t, kept, []client.Object{quarantined()}, "suspend", "eth", "--wait", "10s")
-	if err != nil || !strings.Contains(out, "position is unguarded") {
-		t.Errorf("suspend: expected success with a warning, found %q, %v", out, err)
-	}
-
-	released := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationRelease] == "q4709" {
-			td.Status.Quarantine = nil
-		}
-	}
-	if out, err := run(t, released, []client.Object{quarantined()}, "release", "eth"); err != nil {
-		t.Errorf("release: expected success, found %q, %v", out, err)
-	}
-
-	ignored := func(*v1alpha1.TauDaemon) {}
-	_, err = run(t, ignored, []client.Object{quarantined()}, "suspend", "eth", "--wait", "1ms")
-	if err == nil || !strings.Contains(err.Error(), "the command remains in effect") {
-		t.Errorf("suspend without an operator: expected an error that says what was done, found %v", err)
-	}
-	if _, err := run(t, ignored, []client.Object{quarantined()}, "resume", "eth"); err == nil {
-		t.Error("resume of an agent that nobody stopped: expected an error, found none")
-	}
-	if _, err := run(t, ignored, nil, "flatten", "eth"); err == nil || !strings.Contains(err.Error(), `no TauDaemon "eth"`) {
-		t.Errorf("a name that is not there: expected an error that names it, found %v", err)
-	}
-}
-
-func TestAFlattenThatSoldNothingFailsAtOnce(t *testing.T) {
-	for expected, position := range map[string]*v1alpha1.PositionReport{"position is 0.02": {Quantity: "0.02"}, "position is unknown": nil} {
-		gaveUp := func(td *v1alpha1.TauDaemon) { td.Status.State, td.Status.Position = v1alpha1.StateSuspended, position }
-		if _, err := run(t, gaveUp, []client.Object{quarantined()}, "flatten", "eth"); err == nil || !strings.Contains(err.Error(), expected) {
-			t.Errorf("expected an error with %q, found %v", expected, err)
-		}
-	}
-}
-
-func TestAFlattenFailsWithAnUnresolvedOrderAndStatusShowsIt(t *testing.T) {
+func TestStatusShowsAnUnresolvedOrder(t *testing.T) {
 	incomplete := func(td *v1alpha1.TauDaemon) {
 		td.Status.State, td.Status.Position = v1alpha1.StateStalled, &v1alpha1.PositionReport{Quantity: "unknown", LastKnownQuantity: "0"}
 		td.Status.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", LastError: "Permission denied"}
 		td.Status.Conditions = []metav1.Condition{{Type: "Ready", Reason: v1alpha1.ReasonFlattenIncomplete, Message: "not confirmed flat"}}
-	}
-	_, err := run(t, incomplete, []client.Object{quarantined()}, "flatten", "eth", "--wait", "10s")
-	if err == nil || !strings.Contains(err.Error(), "its position is unknown: not confirmed flat") {
-		t.Errorf("flatten: want an error about the unknown position, got %v", err)
 	}
 	td := quarantined()
 	incomplete(td)
@@ -399,6 +316,54 @@ func TestAnArchiveCannotWriteOutsideItsFolder(t *testing.T) {
 		}
 		if _, err := os.Lstat(filepath.Join(filepath.Dir(dir), "evil")); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s: expected no file outside the folder, found one", name)
+		}
+	}
+}
+
+// responds stands in for the operator and a daemon. Its response repeats the verb.
+func responds(done bool) func(*v1alpha1.TauDaemon) {
+	return func(td *v1alpha1.TauDaemon) {
+		v, _ := v1alpha1.ParseVerb(td.Annotations[v1alpha1.AnnotationVerb])
+		td.Status.Verb = v1alpha1.VerbReport{Serial: v.Serial, Done: done, Response: "took " + v.Name + " " + v.Argument + "."}
+		if v.Name != v1alpha1.VerbResume {
+			td.Status.Verb.Incident = "m1"
+		}
+	}
+}
+
+func TestAVerbIsAnAnnotationAndPrintsTheDaemonsResponse(t *testing.T) {
+	for _, c := range []struct {
+		command, incident, want string
+		done, succeeds          bool
+	}{
+		{"pause eth", "", "took pause", true, true},
+		{"flatten eth", "", "took flatten", false, false},
+		{"halt eth --reason=audit --json", "", `{"done":true,"text":"took halt audit."}`, true, true},
+		{"resume eth", "m3,q4709", "took resume m3,q4709.", true, true},
+		{"resume eth --incident=q4709", "m3,q4709", "took resume q4709.", true, true},
+		{"resume eth", "", "nothing to resume", true, false},
+		{"flatten btc", "", `no TauDaemon "btc"`, true, false},
+		{"release eth", "", "release is now kubectl tau resume", true, false},
+		{"suspend eth", "", "suspend is now kubectl tau halt", true, false},
+	} {
+		td := quarantined()
+		td.Status.Verb = v1alpha1.VerbReport{Incident: c.incident, Serial: 1 << 40} // another user's clock was wrong
+		out, err := run(t, responds(c.done), []client.Object{td}, strings.Fields(c.command)...)
+		if said := fmt.Sprint(out, err); (err == nil) != c.succeeds || !strings.Contains(said, c.want) {
+			t.Errorf("%s: want success %t and %q, got %q", c.command, c.succeeds, c.want, said)
+		}
+	}
+}
+
+func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
+	td := quarantined()
+	td.Status.Quarantine.Reason = "PositionGone"
+	for flag, want := range map[string]string{
+		"--incident=": "kubectl tau resume eth --incident q4709 ends it, and writes off", "--incident=q4709": "took resume q4709",
+	} {
+		out, err := run(t, responds(true), []client.Object{td.DeepCopy()}, "resume", "eth", flag)
+		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
+			t.Errorf("%s: expected %q, found %q", flag, want, said)
 		}
 	}
 }

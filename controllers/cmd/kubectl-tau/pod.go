@@ -79,13 +79,6 @@ func (p *plugin) whyAt(c *cobra.Command, name string, tick uint64) error {
 	return err
 }
 
-func haltCommand(p *plugin) *cobra.Command {
-	return p.batchCommand("halt", "Halt the agent immediately, keeping its pod, until released",
-		func(ctx context.Context, name string, _ func(string)) (string, error) {
-			return p.localRequest(ctx, name, "halt")
-		})
-}
-
 // halted reports whether the agent's daemon refuses to tick.
 func halted(td *v1alpha1.TauDaemon) bool {
 	// The state of a halted agent may show something else, such as a pending change of mode.

@@ -26,7 +26,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
-	"github.com/taudaemon/taudaemon/controllers/plan"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
 )
@@ -261,7 +260,7 @@ func TestALedgerWithoutItsSignatureIsNotVerified(t *testing.T) {
 func TestNeitherAnnotationsNorAPodCommandTheTerminal(t *testing.T) {
 	const attack, escaped = "\x1b]0;x\a", `\u001b]0;x\u0007`
 	td := quarantined()
-	td.Annotations = map[string]string{v1alpha1.AnnotationStop: attack}
+	td.Status.Verb.Incident = attack
 	td.Status.Decision = attack
 	p := withPod(t, td, func(string) string { return attack })
 	for _, command := range []string{"status eth", "status", "top", "why eth --tick 7", "ledger show eth"} {
@@ -271,17 +270,16 @@ func TestNeitherAnnotationsNorAPodCommandTheTerminal(t *testing.T) {
 	}
 }
 
-func TestAStopAnnotationCannotForgeALineOfTheStatus(t *testing.T) {
+func TestAVerbCannotForgeALineOfTheStatus(t *testing.T) {
 	const forged = "\n  position       flat"
 	td := quarantined()
-	td.Annotations = map[string]string{v1alpha1.AnnotationStop: "Keep" + forged}
+	td.Status.Verb.Incident = "m1" + forged
 	td.Status.Decision += forged
-	// The operator repeats the annotation in its conditions.
 	for i := range td.Status.Conditions {
-		td.Status.Conditions[i].Message = plan.StopOf(td).Why
+		td.Status.Conditions[i].Message = td.Status.Verb.Incident
 	}
 	out, err := execute(t, *withPod(t, td, func(string) string { return "" }), "status", "eth")
-	if err != nil || !strings.Contains(out, `Keep\n  position`) || strings.Contains(out, forged) {
+	if err != nil || !strings.Contains(out, `m1\n  position`) || strings.Contains(out, forged) {
 		t.Errorf("want the annotation and no forged position, got %q, %v", out, err)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,246 +16,175 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
 )
 
 // fieldManager owns the annotations that the plugin writes. Flux reverts changes by field managers
 // whose name begins with kubectl.
 const fieldManager = client.FieldOwner("taudaemon-cli")
 
-// request is a user's command to an agent: an annotation, and the status that shows its completion.
+// request is a verb with its flags.
 type request struct {
-	use, short string
-	// annotation to write; a nil value removes it.
-	annotation func(*v1alpha1.TauDaemon) (key string, value *string, err error)
-	done       func(*v1alpha1.TauDaemon) bool
-	// failed returns an error if the command completed without having its intended effect. It is nil
-	// if that cannot happen.
-	failed func(*v1alpha1.TauDaemon) error
-	// meaning describes the agent's behaviour once done is true.
-	meaning string
-	// advice returns what the user can do while no operator runs. It is nil if there is nothing.
-	advice func(*v1alpha1.TauDaemon) string
-	// fallback runs the command without the operator, and returns its result. It may be nil.
-	fallback func(p *plugin, ctx context.Context, name string) (string, error)
+	explain.Verb
+	argument string
+	patience time.Duration
+	json     bool
 }
 
-var requests = []request{
-	{
-		use: "flatten", short: "Sell the position now and stop the agent until resumed",
-		annotation: stop(v1alpha1.StopFlatten),
-		done:       func(td *v1alpha1.TauDaemon) bool { return stopped(td) || flattenIncomplete(td) != "" },
-		failed:     checkFlat,
-		meaning:    "flat and stopped until kubectl tau resume",
-		advice:     func(td *v1alpha1.TauDaemon) string { return "To sell without it: " + inPod(td, "flatten") },
-		fallback:   (*plugin).flattenInPod,
-	},
-	{
-		use: "suspend", short: "Stop the agent until resumed, leaving any position unguarded",
-		annotation: stop(v1alpha1.StopKeep),
-		done:       stopped,
-		meaning:    "stopped until kubectl tau resume. Any open position is unguarded, except by an exchange stop",
-		advice:     func(td *v1alpha1.TauDaemon) string { return "To stop trading without it: " + inPod(td, "halt") },
-	},
-	{
-		use: "resume", short: "Restart an agent after flatten or suspend",
-		annotation: func(td *v1alpha1.TauDaemon) (string, *string, error) {
-			if td.Annotations[v1alpha1.AnnotationStop] == "" {
-				if td.Spec.Suspend {
-					return "", nil, skipError("the agent is stopped by spec.suspend: set that to false in its manifest")
-				}
-				if td.Status.Quarantine != nil {
-					return "", nil, skipError("the agent is quarantined, not stopped: " + end(td))
-				}
-				return "", nil, skipError("the agent was not stopped by kubectl tau")
-			}
-			return v1alpha1.AnnotationStop, nil, nil
-		},
-		done:    ticking,
-		meaning: "resumed",
-	},
-	{
-		use: "release", short: "Release a manual quarantine or a halt",
-		annotation: release(""),
-		done: func(td *v1alpha1.TauDaemon) bool {
-			return td.Status.Quarantine == nil || td.Status.Quarantine.Incident != td.Annotations[v1alpha1.AnnotationRelease]
-		},
-		failed:  quarantinedAgain,
-		meaning: "quarantine released",
-		advice: func(td *v1alpha1.TauDaemon) string {
-			return "To release without it: " + inPod(td, "release --incident="+td.Annotations[v1alpha1.AnnotationRelease])
-		},
-	},
-}
-
-func stop(policy v1alpha1.StopPolicy) func(*v1alpha1.TauDaemon) (string, *string, error) {
-	value := string(policy)
-	return func(*v1alpha1.TauDaemon) (string, *string, error) { return v1alpha1.AnnotationStop, &value, nil }
-}
-
-// release returns the annotation that releases an incident, or the current one if incident is "".
-func release(incident string) func(*v1alpha1.TauDaemon) (string, *string, error) {
-	return func(td *v1alpha1.TauDaemon) (string, *string, error) {
-		switch q := td.Status.Quarantine; {
-		case q == nil:
-			return "", nil, skipError("the agent is not quarantined")
-		case incident != "" && incident != q.Incident:
-			return "", nil, fmt.Errorf("--incident: expected %s (%s), found %s", q.Incident, q.Reason, incident)
-		case incident == "" && q.Reason == string(core.PositionGone):
-			return "", nil, errors.New("coins that must be sold are missing from the account: " + end(td))
-		}
-		return v1alpha1.AnnotationRelease, &td.Status.Quarantine.Incident, nil
-	}
-}
-
-func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
-
-// flattenIncomplete returns the operator's message about a flatten that no daemon confirmed, or "".
-func flattenIncomplete(td *v1alpha1.TauDaemon) string {
-	if c := meta.FindStatusCondition(td.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Reason == v1alpha1.ReasonFlattenIncomplete {
-		return c.Message
-	}
-	return ""
-}
-
-// checkFlat returns an error unless a stopped agent is known to be flat.
-func checkFlat(td *v1alpha1.TauDaemon) error {
-	quantity := position(td).Quantity
-	if why := flattenIncomplete(td); why != "" {
-		return fmt.Errorf("its position is %s: %s", cmp.Or(quantity, v1alpha1.QuantityUnknown), why)
-	}
-	if quantity == "0" {
-		return nil
-	}
-	return fmt.Errorf("stopped, but its position is %s and unguarded. Sell on the exchange, or run kubectl tau resume %s "+
-		"and flatten again", cmp.Or(quantity, v1alpha1.QuantityUnknown), td.Name)
-}
-
-// quarantinedAgain returns an error if another incident has followed the one that was released.
-func quarantinedAgain(td *v1alpha1.TauDaemon) error {
-	q := td.Status.Quarantine
-	if q == nil {
-		return nil
-	}
-	return fmt.Errorf("quarantined again as incident %s, because %s (%s). Fix that first. Then %s",
-		q.Incident, explain.Meaning(core.Code(q.Reason)), q.Reason, end(td))
-}
-
-// flattenInPod tells the daemon to sell. The daemon then blocks buys until it is released.
-func (p *plugin) flattenInPod(ctx context.Context, name string) (string, error) {
-	if _, err := p.localRequest(ctx, name, "flatten"); err != nil {
-		return "", err
-	}
-	return fmt.Sprintf("flat, by taud flatten in its pod. It buys nothing, and stops once an operator runs. "+
-		"To undo both: kubectl tau resume %s, then kubectl tau release %[1]s", name), nil
-}
-
-// blockedInPod reports whether a release must go to the agent's pod, to undo a halt or a flatten
-// that was ordered there.
-func (p *plugin) blockedInPod(ctx context.Context, td *v1alpha1.TauDaemon) bool {
-	if halted(td) {
-		return true
-	}
-	// Without the operator, only the Lease shows either.
-	r, err := p.leaseReport(ctx, td.Name)
-	return err == nil && r != nil && (r.Phase == v1alpha1.PhaseHalted || r.Phase == v1alpha1.PhaseRunning && r.Draining && td.Status.Quarantine == nil)
-}
-
+// requestCommands returns the four verbs, and the words that they have replaced.
 func requestCommands(p *plugin) (commands []*cobra.Command) {
-	for _, r := range requests {
-		var patience time.Duration
-		var incident string
-		c := p.batchCommand(r.use, r.short, func(ctx context.Context, name string, warn func(string)) (string, error) {
-			td, err := p.agent(ctx, name)
-			if err != nil {
-				return "", err
-			}
-			if r.use == "release" && p.blockedInPod(ctx, td) {
-				return p.localRequest(ctx, name, "release", "--incident="+incident)
-			}
-			annotation := r.annotation
-			if incident != "" {
-				annotation = release(incident)
-			}
-			key, value, err := annotation(td)
-			if err != nil {
-				return "", err
-			}
-			if err := p.annotate(ctx, td, key, value); err != nil {
-				return "", err
-			}
-			return p.await(ctx, td, r, patience, warn)
+	for _, verb := range explain.Verbs {
+		r := &request{Verb: verb}
+		c := p.batchCommand(verb.Name, verb.Short, func(ctx context.Context, name string, warn func(string)) (string, error) {
+			return p.give(ctx, name, r, warn)
 		})
-		c.Flags().DurationVar(&patience, "wait", 5*time.Minute, "how long to wait for the command to complete; 0 does not wait")
-		if r.use == "release" {
-			c.Flags().StringVar(&incident, "incident", "", "incident ID, such as q41 (default: the current one, unless it is PositionGone)")
-			// An incident's ID is unique only within one ledger.
+		c.Long = verb.Long
+		c.Flags().DurationVar(&r.patience, "wait", time.Minute, "how long to wait for the daemon's response; 0 does not wait")
+		c.Flags().BoolVar(&r.json, "json", false, "print the response as JSON")
+		if verb.Flag != "" {
+			c.Flags().StringVar(&r.argument, verb.Flag, verb.Default, verb.Usage)
+		}
+		if verb.Name == v1alpha1.VerbResume { // an incident's ID is unique only within one ledger
 			c.MarkFlagsMutuallyExclusive("incident", "all")
 			c.MarkFlagsMutuallyExclusive("incident", "selector")
 		}
 		commands = append(commands, c)
 	}
+	for old, verb := range map[string]string{"release": v1alpha1.VerbResume, "suspend": v1alpha1.VerbHalt} {
+		commands = append(commands, &cobra.Command{
+			Use: old, Hidden: true, DisableFlagParsing: true, PersistentPreRun: func(*cobra.Command, []string) {},
+			RunE: func(*cobra.Command, []string) error { return fmt.Errorf("%s is now kubectl tau %s", old, verb) },
+		})
+	}
 	return commands
 }
 
-// annotate sets an annotation, or removes it if value is nil. It updates o from the response.
-func (p *plugin) annotate(ctx context.Context, o client.Object, key string, value *string) error {
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": map[string]*string{key: value}}})
+// give delivers a verb to an agent, and returns the daemon's response.
+func (p *plugin) give(ctx context.Context, name string, r *request, warn func(string)) (string, error) {
+	td, err := p.agent(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	known := p.verbReport(ctx, td)
+	previous, _ := v1alpha1.ParseVerb(td.Annotations[v1alpha1.AnnotationVerb]) // a malformed one has no serial
+	verb := v1alpha1.Verb{Serial: max(time.Now().Unix(), known.Serial+1, previous.Serial+1), Name: r.Name, Argument: r.argument}
+	if r.Name == v1alpha1.VerbResume {
+		verb.Argument = cmp.Or(r.argument, known.Incident)
+		if verb.Argument == "" {
+			return "", nothingToResume(td, previous.Serial > known.Serial)
+		}
+	}
+	if err := p.annotate(ctx, td, v1alpha1.AnnotationVerb, verb.String()); err != nil {
+		return "", err
+	}
+	if td.Spec.Suspend {
+		return "", fmt.Errorf("spec.suspend is true, so %s waits until the agent has a pod again", r.Name)
+	}
+	response, err := p.await(ctx, td, verb, r, warn)
+	if err != nil {
+		return "", err
+	}
+	text := terminal.Line(response.Text)
+	if r.json {
+		encoded, err := json.Marshal(response)
+		if err != nil {
+			return "", err
+		}
+		text = string(encoded)
+	}
+	if !response.Done {
+		return "", errors.New(text)
+	}
+	return text, nil
+}
+
+// nothingToResume explains why an agent has no incident to name. waits: a verb is not delivered yet.
+func nothingToResume(td *v1alpha1.TauDaemon, waits bool) error {
+	switch q := td.Status.Quarantine; {
+	case q != nil && q.Reason == string(core.PositionGone):
+		return errors.New("coins that must be sold are missing from the account: " + end(td))
+	case td.Spec.Suspend:
+		return skipError("the agent is stopped by spec.suspend: set that to false in its manifest")
+	case waits:
+		return fmt.Errorf("the daemon has not taken the last verb yet: wait, or remove the annotation %s", v1alpha1.AnnotationVerb)
+	case halted(td):
+		return fmt.Errorf("resume does not end this halt: see kubectl tau status %s", td.Name)
+	}
+	return skipError("nothing to resume: there is no pause, flatten, halt or quarantine")
+}
+
+// verbReport returns what the daemon has last reported of its verbs. The Lease has that without an
+// operator, but not every user may read it.
+func (p *plugin) verbReport(ctx context.Context, td *v1alpha1.TauDaemon) v1alpha1.VerbReport {
+	if r, err := p.leaseReport(ctx, td.Name); err == nil && r != nil && r.Verb.Serial >= td.Status.Verb.Serial {
+		return r.Verb
+	}
+	return td.Status.Verb
+}
+
+func stopped(td *v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateSuspended }
+
+// annotate sets an annotation. It updates o from the response.
+func (p *plugin) annotate(ctx context.Context, o client.Object, key, value string) error {
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"annotations": map[string]string{key: value}}})
 	if err != nil {
 		return err
 	}
 	return p.client.Patch(ctx, o, client.RawPatch(types.MergePatchType, patch), fieldManager)
 }
 
-// await waits until the status shows that the command on td has completed. If no operator responds,
-// it warns and tries the command's fallback. Failing that it keeps waiting, because the operator may
-// only be restarting.
-func (p *plugin) await(ctx context.Context, td *v1alpha1.TauDaemon, r request, patience time.Duration, warn func(string)) (string, error) {
-	name, submitted, begin := td.Name, td.ResourceVersion, time.Now()
-	absent := func() bool {
-		return stale(td, time.Now()) || td.ResourceVersion == submitted && time.Since(begin) >= cmp.Or(p.silence, responseTime)
-	}
-	noOperator := "no operator is responding, and the command waits for one"
-	if r.advice != nil {
-		noOperator += ". " + r.advice(td)
-	}
-	if patience == 0 {
-		if absent() {
-			warn(noOperator)
+// response is the daemon's response to a verb, as taud prints it with --json.
+type response struct {
+	Done bool   `json:"done"`
+	Text string `json:"text"`
+}
+
+// await waits for the daemon's response. If none comes, the operator may be down, so it also gives the
+// verb to taud in the pod. The serial makes the daemon take only the first of the two.
+func (p *plugin) await(ctx context.Context, td *v1alpha1.TauDaemon, verb v1alpha1.Verb, r *request, warn func(string)) (response, error) {
+	if r.patience == 0 {
+		if stale(td, time.Now()) {
+			warn("no operator is responding, and the command waits for one. Without it: " + inPod(td, verb.Name))
 		}
-		return "command submitted", nil
+		return response{Done: true, Text: "command submitted"}, nil
 	}
-	var warned bool
-	var result string // of the fallback
-	err := wait.PollUntilContextTimeout(ctx, time.Second, patience, true, func(ctx context.Context) (bool, error) {
-		current, err := p.agent(ctx, name)
+	name, begin := td.Name, time.Now()
+	var result response
+	var triedInPod bool
+	err := wait.PollUntilContextTimeout(ctx, time.Second/2, r.patience, true, func(ctx context.Context) (bool, error) {
+		td, err := p.agent(ctx, name)
 		if err != nil {
 			return false, err
 		}
-		if td = current; !warned && absent() {
-			warned = true
-			warn(noOperator)
-			if r.fallback != nil {
-				if result, err = r.fallback(p, ctx, name); err != nil {
-					warn("the plugin tried that: " + err.Error())
-				}
+		overdue := stale(td, time.Now()) || time.Since(begin) >= cmp.Or(p.silence, responseTime)
+		switch known := p.verbReport(ctx, td); {
+		case known.Serial > verb.Serial:
+			return false, errors.New("another client has since given a later verb: see kubectl tau status " + name)
+		case known.Serial == verb.Serial:
+			result = response{Done: known.Done, Text: known.Response}
+		case overdue && !triedInPod:
+			triedInPod = true
+			warn("the operator has not delivered the verb, so the plugin tries: " + inPod(td, verb.Name))
+			args := []string{verb.Name, "--json", fmt.Sprint("--serial=", verb.Serial)}
+			if r.Flag != "" {
+				args = append(args, "--"+r.Flag+"="+verb.Argument)
+			}
+			if out, err := p.localRequest(ctx, name, args...); json.Unmarshal([]byte(out), &result) != nil && err != nil {
+				warn(err.Error())
+			}
+			if !result.Done { // the annotation may have come first, and its response decides
+				result = response{}
 			}
 		}
-		return result != "" || r.done(td) && !stale(td, time.Now()), nil
+		return result.Text != "", nil
 	})
 	switch {
-	case result != "":
-		return result, nil
-	case err == nil && r.failed != nil:
-		return r.meaning, r.failed(td)
 	case err == nil:
-		return r.meaning, nil
+		return result, nil
 	case ctx.Err() != nil:
-		return "", errors.New("interrupted while waiting. The command was submitted and remains in effect")
-	case !wait.Interrupted(err):
-		return "", err
-	case absent():
-		return "", fmt.Errorf("not completed within %v: %s", patience, noOperator)
+		return result, errors.New("interrupted while waiting. The command was submitted and remains in effect")
+	case wait.Interrupted(err):
+		return result, fmt.Errorf("no response within %v, and the command remains in effect: see kubectl tau status %s", r.patience, name)
 	}
-	return "", fmt.Errorf("the command remains in effect, but did not complete within %v: the state is %s; see kubectl tau status %s",
-		patience, orNone(string(td.Status.State)), name)
+	return result, err
 }

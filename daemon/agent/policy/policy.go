@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"strings"
@@ -36,7 +37,9 @@ type Options struct {
 	Required bool
 	// Now is the loop's Clock.Boot.
 	Now func() time.Duration
-	Log logr.Logger
+	// Wall is the loop's Clock.Wall. It is time.Now if nil.
+	Wall func() time.Time
+	Log  logr.Logger
 }
 
 // Poller implements loop.Policy.
@@ -48,6 +51,9 @@ type Poller struct {
 
 // NewPoller returns a Poller that has no copy yet.
 func NewPoller(o Options) *Poller {
+	if o.Wall == nil {
+		o.Wall = time.Now
+	}
 	p := &Poller{o: o, changed: make(chan struct{}, 1)}
 	p.latest.Store(&loop.PolicyCopy{})
 	return p
@@ -110,10 +116,11 @@ func (p *Poller) Poll(ctx context.Context) {
 // judge returns the policy as it applies to the agent, and its violations in one line.
 func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violation string) {
 	judged = &core.Policy{
-		UID: string(found.UID), Generation: found.Generation, KillSwitch: core.KillSwitch(found.KillSwitch()),
+		UID: string(found.UID), Generation: found.Generation,
 		Limits: limits(&found.Spec.Limits), Verdict: core.PolicyCompliant,
 		Untrusted: !agentspec.TrustsPrices(&p.o.Agent.Spec, &found.Spec.Limits),
 	}
+	judged.KillSwitch, judged.Incident = p.killSwitch(found)
 	if a := found.Spec.Allocation(p.o.Agent.Name); a != nil {
 		capital, _ := fixed.Parse(string(a.Capital)) // a malformed one is a violation
 		judged.Allocation = core.PolicyAllocation{Market: string(a.Market), Secret: a.SecretRef.Name, Capital: capital}
@@ -123,6 +130,20 @@ func (p *Poller) judge(found *v1alpha1.RiskPolicy) (judged *core.Policy, violati
 	}
 	judged.Clip()
 	return judged, violation
+}
+
+// killSwitch returns the policy's kill switch. One that was set by hand without an incident gets the
+// time at which this process first saw it, so that no earlier Off lifts it.
+func (p *Poller) killSwitch(found *v1alpha1.RiskPolicy) (core.KillSwitch, int64) {
+	position, incident := found.KillSwitch()
+	if incident > 0 || position == "" || position == v1alpha1.KillSwitchOff {
+		return core.KillSwitch(position), incident
+	}
+	last := cmp.Or(p.Latest().Policy, &core.Policy{})
+	if last.KillSwitch == core.KillSwitch(position) {
+		return last.KillSwitch, last.Incident
+	}
+	return core.KillSwitch(position), max(p.o.Wall().Unix(), last.Incident+1)
 }
 
 func limits(l *v1alpha1.PolicyLimits) core.PolicyLimits {

@@ -6,8 +6,8 @@
 //	taud status    show what the local daemon is doing
 //	taud why       show a tick's signal, and why nothing was bought
 //	taud halt      kill switch: stop the local daemon's ticks, and keep it from starting again
-//	taud flatten   sell the position now, and buy nothing until taud release
-//	taud release   end such a halt, and release a quarantine's incident
+//	taud flatten   sell the position now, and buy nothing until taud resume
+//	taud resume   end such a halt, and release a quarantine's incident
 //	taud approve   let a Uniswap V2 router spend the account's tokens, before the first trade there
 //	taud download  download an exchange's candles for a backtest
 //	taud backtest  run a recording through the loop, print the results

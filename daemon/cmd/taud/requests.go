@@ -12,7 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/lease"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
@@ -23,48 +25,30 @@ const requestHelp = "\n\nThe request is queued in the agent's data folder, where
 	"The daemon's response is printed on one line. Exit code 0: done. 1: not done; the response has the reason.\n" +
 	"2: no daemon or no response in time; the request stays queued until the daemon next starts."
 
-func haltCommand() *cobra.Command {
-	var f requestFlags
-	var r requests.Request
-	c := &cobra.Command{
-		Use: "halt", Short: "Halt the local daemon, and keep it halted across restarts until released",
-		Args: cobra.NoArgs,
-		Long: "Halt the local daemon. Open orders are settled, and the halt is recorded in the ledger. The position is KEPT and\n" +
-			"unguarded. The daemon stays halted, even after a crash or a restart, until taud release." + fmt.Sprintf(requestHelp, "halt"),
-		RunE: func(c *cobra.Command, _ []string) error { return f.give(c.Context(), c.OutOrStdout(), r) },
+// verbCommands returns pause, flatten, halt and resume, and the word that resume has replaced.
+func verbCommands() (all []*cobra.Command) {
+	for _, verb := range explain.Verbs {
+		var f requestFlags
+		r := requests.Request{Pause: verb.Name == v1alpha1.VerbPause, Flatten: verb.Name == v1alpha1.VerbFlatten, Release: verb.Name == v1alpha1.VerbResume}
+		c := &cobra.Command{
+			Use: verb.Name, Short: verb.Short, Long: verb.Long + fmt.Sprintf(requestHelp, verb.Name), Args: cobra.NoArgs,
+			RunE: func(c *cobra.Command, _ []string) error { return f.give(c.Context(), c.OutOrStdout(), r) },
+		}
+		f.flags(c)
+		switch verb.Name {
+		case v1alpha1.VerbHalt:
+			c.Flags().StringVar(&r.Halt, verb.Flag, verb.Default, verb.Usage)
+		case v1alpha1.VerbResume:
+			c.Flags().StringVar(&r.Incident, verb.Flag, verb.Default, verb.Usage)
+		}
+		c.Flags().Int64Var(&r.Serial, "serial", 0, "for kubectl tau: the serial of the annotation that has the same verb")
+		c.Flag("serial").Hidden = true
+		all = append(all, c)
 	}
-	f.flags(c)
-	c.Flags().StringVar(&r.Halt, "reason", "ordered on this machine", "the reason, for the ledger and the status; one line of at most 500 bytes")
-	return c
-}
-
-func flattenCommand() *cobra.Command {
-	var f requestFlags
-	c := &cobra.Command{
-		Use: "flatten", Short: "Kill switch: sell the position now, and block buys until released", Args: cobra.NoArgs,
-		Long: "Sell the position now, and block buys until taud release. The daemon keeps ticking.\n" +
-			"It succeeds only if nothing is held or open after the next tick. Otherwise the daemon keeps trying to sell." + fmt.Sprintf(requestHelp, "flatten"),
-		RunE: func(c *cobra.Command, _ []string) error {
-			return f.give(c.Context(), c.OutOrStdout(), requests.Request{Flatten: true})
-		},
-	}
-	f.flags(c)
-	return c
-}
-
-func releaseCommand() *cobra.Command {
-	var f requestFlags
-	r := requests.Request{Release: true}
-	c := &cobra.Command{
-		Use: "release", Short: "Lift taud halt or taud flatten, and release the current quarantine", Args: cobra.NoArgs,
-		Long: "Lift taud halt or taud flatten, and release the current quarantine. With --incident, only that incident is released,\n" +
-			"never a newer one that you have not reviewed. A halt ordered by the operator remains: see docs/witness.md." +
-			fmt.Sprintf(requestHelp, "release"),
-		RunE: func(c *cobra.Command, _ []string) error { return f.give(c.Context(), c.OutOrStdout(), r) },
-	}
-	f.flags(c)
-	c.Flags().StringVar(&r.Incident, "incident", "", "incident ID to release, such as q41 (default: the current one, unless it is PositionGone)")
-	return c
+	return append(all, &cobra.Command{
+		Use: "release", Hidden: true, DisableFlagParsing: true,
+		RunE: func(*cobra.Command, []string) error { return errors.New("release is now taud resume") },
+	})
 }
 
 func resolveCommand() *cobra.Command {
@@ -77,7 +61,7 @@ func resolveCommand() *cobra.Command {
 		Use: "resolve ORDER-ID", Short: "State the outcome of an order whose status the venue does not report", Args: cobra.ExactArgs(1),
 		Long: "State the outcome of the order that taud status shows as unresolved. Look it up at the exchange first, and cancel it\n" +
 			"there if it is still open. The statement must fit the account's balance. The ledger records it, and trading continues.\n" +
-			"What the venue reports later replaces it. If that differs, the agent is quarantined until you release it." +
+			"What the venue reports later replaces it. If that differs, the agent is quarantined until you resume it." +
 			fmt.Sprintf(requestHelp, "resolve ORDER-ID --not-executed"),
 		RunE: func(c *cobra.Command, args []string) error {
 			if notExecuted == (total.Qty > 0) {

@@ -140,7 +140,7 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	if q := &r.Quarantine; q.Active {
 		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
 		if q.Release == v1alpha1.ReleaseManual {
-			ends = "review it, then run taud release"
+			ends = "review it, then run taud resume"
 		}
 		p.line("in quarantine since tick %d (%s, incident %s): %s", q.SinceTick, q.Reason, q.Incident, ends)
 	}

@@ -123,10 +123,10 @@ func read(path string) (Request, error) {
 	return parse(b)
 }
 
-// Released reports whether a release is queued. A halted daemon then starts over and applies it.
+// Released reports whether a verb that ends a halt is queued. A halted daemon then starts over and applies it.
 func (i *Inbox) Released() bool {
 	requests, err := i.Pending()
-	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Release })
+	return err == nil && slices.ContainsFunc(requests, func(o Request) bool { return o.Release || o.Pause || o.Flatten })
 }
 
 // Done replaces the request with its response. Call it once the request's record is durable.

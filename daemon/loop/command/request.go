@@ -21,21 +21,27 @@ const (
 	maxRequest, maxText = 16 << 10, 500
 )
 
-// Request is a manual request. Exactly one of Halt, Flatten, Release and Resolve is set.
+// Request is a manual request. Exactly one of Halt, Pause, Flatten, Release and Resolve is set.
 type Request struct {
 	// Halt asks the daemon to stop ticking. Its value is the reason.
 	Halt string `json:"halt,omitempty"`
-	// Flatten asks the daemon to sell its position, and to buy nothing until a release.
+	// Pause asks the daemon to buy nothing until a resume. Flatten also sells its position.
+	Pause   bool `json:"pause,omitempty"`
 	Flatten bool `json:"flatten,omitempty"`
-	// Release ends a Halt or a Flatten, and releases a quarantine: the one named by Incident, or
-	// the current one if Incident is empty.
+	// Release is the verb resume. It ends the comma-separated incidents of Incident, or the current
+	// ones if that is empty.
 	Release  bool   `json:"release,omitempty"`
 	Incident string `json:"incident,omitempty"`
+	// Serial is that of the annotation that has the same verb, or 0. Only the first to arrive counts.
+	Serial int64 `json:"serial,omitzero"`
 	// Resolve states the outcome of an order whose status is unknown.
 	Resolve core.Resolution `json:"resolve,omitzero"`
 
 	name string
 }
+
+// Queued reports whether the request came from an Inbox, which awaits its response.
+func (o *Request) Queued() bool { return o.name != "" }
 
 // Response is the daemon's response to a request.
 type Response struct {
@@ -47,18 +53,18 @@ type Response struct {
 // check validates the request.
 func (o *Request) check() error {
 	kinds := 0
-	for _, asked := range []bool{o.Halt != "", o.Flatten, o.Release, o.Resolve != core.Resolution{}} {
+	for _, asked := range []bool{o.Halt != "", o.Pause, o.Flatten, o.Release, o.Resolve != core.Resolution{}} {
 		if asked {
 			kinds++
 		}
 	}
 	switch {
 	case kinds != 1:
-		return errors.New("expected one of halt, flatten, release and resolve")
+		return errors.New("expected one of pause, flatten, halt, resume and resolve")
 	case o.Resolve != core.Resolution{} && (o.Resolve.ID == "" || o.Resolve.By == ""):
 		return errors.New("expected a resolution with an order ID and the name of who states it")
 	case o.Incident != "" && !o.Release:
-		return errors.New("expected an incident only with a release")
+		return errors.New("expected an incident only with a resume")
 	}
 	for _, text := range []string{o.Halt, o.Incident, o.Resolve.ID, o.Resolve.By} {
 		if len(text) > maxText || !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {

@@ -340,7 +340,7 @@ func TestOnlyConfigurationRollsThePodAndOnlyOnce(t *testing.T) {
 	create(t, "rolled")
 	first := pod(t, "rolled")
 	for _, p := range []string{
-		`{"metadata":{"annotations":{"taudaemon.io/release":"q1"}}}`, `{"spec":{"onStop":"Flatten"}}`, `{"spec":{"onStop":"Keep"}}`,
+		`{"metadata":{"annotations":{"taudaemon.io/verb":"1 resume q1"}}}`, `{"spec":{"onStop":"Flatten"}}`, `{"spec":{"onStop":"Keep"}}`,
 		`{"metadata":{"labels":{"a":"b"}}}`,
 		`{"spec":{"logLevel":"debug"}}`, `{"spec":{"ledger":{"retention":"48h"}}}`,
 	} {

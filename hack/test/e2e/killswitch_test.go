@@ -65,7 +65,7 @@ func TestTheKillSwitchWorksWithoutTheOperator(t *testing.T) {
 		`{"rules":[{"apiGroups":["coordination.k8s.io"],"resources":["leases"],"verbs":["get","update","watch"]}]}`)
 	stored := time.Now() // a little early, which makes the limits stricter
 	plugin(false, "kill-switch Flatten --wait=18s", "holder: confirmed, flat", "busy: confirmed, flat", "not confirmed within 18s by blind")
-	plugin(true, "flatten paper --wait=1m", "no operator is responding", "flat, by taud flatten in its pod")
+	plugin(true, "flatten paper --wait=1m", "the operator has not delivered", "nothing is held")
 	until(t, time.Minute, "a tick of blind without a policy, a whole cycle of its strategy after the 30 s", func() bool {
 		return slices.ContainsFunc(scan(t, blind), func(rec *ledger.Record) bool {
 			return rec.Kind == ledger.KindTick && time.UnixMilli(rec.UnixMilli).Sub(stored) > 36*time.Second &&

@@ -40,7 +40,7 @@ func TestTheUserHaltsAndReleasesTheDaemonInItsPod(t *testing.T) {
 		t.Fatalf("expected no record after the halt, found %d after %d", now, size)
 	}
 
-	said = order("release")
+	said = order("resume")
 	after, took := eventually(t, name, 60*time.Second, "Ready again", func(now v1alpha1.TauDaemon) bool {
 		return isReady(now) && epoch(now) == epoch(td)+1 && now.Status.Ledger.Size > size
 	})

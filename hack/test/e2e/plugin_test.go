@@ -66,15 +66,17 @@ func TestThePluginForKubectl(t *testing.T) {
 	}
 	page(t, command("open", name))
 
+	says("paused with a position", "pause", name)
+	says("nothing is held", "flatten", name)
+	eventually(t, name, 2*time.Minute, "incident m2", func(td v1alpha1.TauDaemon) bool { return strings.HasPrefix(td.Status.Verb.Incident, "m2") })
+	says("kubectl tau resume "+name, "status", name)
+	says("incident m2 is ended", "resume", name)
 	says("restarted", "restart", name)
-	says("flat and stopped", "flatten", name)
-	says("undo with kubectl tau resume "+name, "status", name)
-	says("resumed", "resume", name)
 	waitReady(t, name)
 	says("c2sp.org/tlog-proof", "ledger", "prove", name, "1") // a checkpoint covers it
 	says("halted", "halt", name)
 	eventually(t, name, 2*time.Minute, "Halted", func(td v1alpha1.TauDaemon) bool { return td.Status.State == v1alpha1.StateHalted })
-	says("the halt is ended", "release", name)
+	says("the halt is ended", "resume", name)
 	eventually(t, name, 2*time.Minute, "Running", isRunning)
 	replayed(t, name)
 }

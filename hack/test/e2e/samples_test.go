@@ -191,7 +191,7 @@ func releaseAQuarantine(s story, _ *internet) {
 	td := s.eventually("quarantined", func(td v1alpha1.TauDaemon) bool {
 		return td.Status.Quarantine != nil && td.Status.Quarantine.Release == v1alpha1.ReleaseManual
 	})
-	s.run("sed s/i-0000004711/" + td.Status.Quarantine.Incident + "/ release.sh | sh -e")
+	s.run("sed s/q4711/" + td.Status.Quarantine.Incident + "/ release.sh | sh -e")
 	s.eventually("released", isRunning)
 }
 

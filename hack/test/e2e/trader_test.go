@@ -14,6 +14,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 )
 
@@ -90,7 +91,7 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 
 	for _, command := range []string{
 		`patch riskpolicy default --type=merge -p {"spec":{"limits":null}}`, "delete riskpolicy default", "get secret eth",
-		"delete pvc eth-taud", "delete lease eth-taud", "delete role eth-taud", "exec eth-taud-0 -- /taud release",
+		"delete pvc eth-taud", "delete lease eth-taud", "delete role eth-taud", "exec eth-taud-0 -- /taud resume",
 		`patch taudaemon eth --subresource=status --type=merge -p {"status":{"tick":0}}`,
 	} {
 		if err := try("", command); err == nil || !strings.Contains(strings.ToLower(err.Error()), "forbidden") {
@@ -121,5 +122,60 @@ func TestATraderFindsNoWayRoundTheDailyLimit(t *testing.T) {
 
 	trader(d.manifest("eth"), "create -f -")
 	blocked("after deleting and creating it")
+	d.replays()
+}
+
+// TestUnderAPolicyWhoMovedDecides tightens a policy over a position, which sells nothing. A user with
+// only the role taudaemon-editor then loosens the stop, and tries to lift the kill switch.
+func TestUnderAPolicyWhoMovedDecides(t *testing.T) {
+	t.Parallel()
+	d := openDesk(t, "moved")
+	m := d.open("eth", "ETH/USD")
+	kubectl(t, "-n", d.namespace, "create", "rolebinding", "traders", "--clusterrole=taudaemon-editor", "--user=trader")
+	trader := func(stdin string, args ...string) {
+		t.Helper()
+		if _, err := tryKubectl(stdin, append([]string{"--as=trader", "-n", d.namespace}, args...)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// staysAt lets the agent tick on, and expects no second buy and that many coins.
+	staysAt := func(coins fixed.Value, after string, reached func(v1alpha1.TauDaemon) bool) {
+		t.Helper()
+		from := d.await("eth", after, reached).Status.Tick
+		d.await("eth", "more ticks after "+after, func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > from+3 })
+		if held, buys := m.Balance("XETH"), d.buys("eth"); held != coins || len(buys) != 1 {
+			t.Fatalf("after %s: expected %s coins and one buy, found %s and %+v", after, coins, held, buys)
+		}
+	}
+	d.start()
+	d.await("eth", "a position", holds("2"))
+	bought := m.Balance("XETH")
+
+	kubectl(t, "-n", d.namespace, "patch", "riskpolicy", "default", "--type=merge", "-p", `{"spec":{"limits":{"maxDailyLossBps":150}}}`)
+	staysAt(bought, "a tighter policy", func(td v1alpha1.TauDaemon) bool {
+		return td.Status.Policy != nil && td.Status.Policy.Verdict == v1alpha1.PolicyViolated
+	})
+	trader("", "patch", "taudaemon", "eth", "--type=merge", "-p", `{"spec":{"risk":{"stopLossBps":9000}}}`)
+	staysAt(bought, "a looser stop", func(td v1alpha1.TauDaemon) bool {
+		return condition(td, v1alpha1.ConditionUpToDate).Reason == v1alpha1.ReasonPolicyViolated
+	})
+
+	kubectl(t, "-n", d.namespace, "annotate", "riskpolicy", "default", v1alpha1.AnnotationKillSwitch+"=Pause 7")
+	d.await("eth", "the kill switch", func(td v1alpha1.TauDaemon) bool { return td.Status.Policy != nil && td.Status.Policy.Incident == 7 })
+	trader("", "delete", "taudaemon", "eth", "--timeout=60s")
+	until(t, 2*time.Minute, "the pod and the Lease of eth to go", func() bool {
+		return !d.has("eth-taud-0", &corev1.Pod{}) && !d.has("eth-taud", &coordinationv1.Lease{})
+	}, nil)
+	trader(d.manifest("eth", "maxDailyLossBps: 200", "maxDailyLossBps: 900"), "create", "-f", "-")
+	d.await("eth", "the sale after a new start outside the policy", func(v1alpha1.TauDaemon) bool { return m.Balance("XETH") == 0 })
+
+	// Without the policy, only the latch blocks buys.
+	m.flips.Store(true)
+	kubectl(t, "-n", d.namespace, "delete", "riskpolicy", "default")
+	trader("", "annotate", "taudaemon", "eth", v1alpha1.AnnotationVerb+"=1 resume m0,7")
+	staysAt(0, "a resume under the kill switch", func(td v1alpha1.TauDaemon) bool {
+		p := td.Status.Policy
+		return td.Status.Verb.Serial == 1 && p != nil && p.UID == "" && p.KillSwitch == v1alpha1.KillSwitchPause
+	})
 	d.replays()
 }

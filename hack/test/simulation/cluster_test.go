@@ -1,9 +1,11 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -31,10 +33,17 @@ type cluster struct {
 	// retries only for a position.
 	needsRestart bool
 
+	// serial counts the verbs in annotations. firstVerb is the first of them, which git still has.
+	serial    int64
+	firstVerb string
+
 	// The RiskPolicy.
-	killSwitch v1alpha1.KillSwitch
-	allocation v1alpha1.Decimal
-	generation int64
+	// killSwitch is what the officer has set and not lifted. annotation is what the policy shows of it.
+	killSwitch         v1alpha1.KillSwitch
+	incident, recorded int64
+	annotation         string
+	allocation         v1alpha1.Decimal
+	generation         int64
 }
 
 func newCluster() *cluster {
@@ -61,16 +70,50 @@ func (w *world) storeLease(l *coordinationv1.Lease) {
 // operate replaces the operator's commands.
 func (w *world) operate(name string) {
 	c := v1alpha1.Commands{Flatten: name == "flatten", ReduceOnly: name == "reduceonly"}
+	c.Verb = w.cluster.commands.Verb
 	switch name {
 	case "halt":
 		c.Halt = "the ledger is being examined"
 	case "ack":
-		c.Acknowledge = w.quarantine.Incident
+		c.Verb = w.nextVerb(v1alpha1.VerbResume, cmp.Or(w.quarantine.Incident, "q0"))
+	case "oldverb":
+		c.Verb = w.cluster.firstVerb
 	}
 	w.cluster.commands = c
 	l := w.cluster.lease.DeepCopy()
 	l.Annotations[v1alpha1.AnnotationCommands] = string(must(json.Marshal(c)))
 	w.storeLease(l)
+}
+
+// nextVerb returns the annotation that delivers a new verb.
+func (w *world) nextVerb(name, argument string) string {
+	c := w.cluster
+	c.serial++
+	value := v1alpha1.Verb{Serial: c.serial, Name: name, Argument: argument}.String()
+	c.firstVerb = cmp.Or(c.firstVerb, value)
+	return value
+}
+
+// setSwitch sets the kill switch, or lifts it with "off".
+func (c *cluster) setSwitch(position string) {
+	if position == "off" {
+		c.killSwitch, c.annotation = "", fmt.Sprint("Off ", c.incident)
+		return
+	}
+	c.incident++
+	c.killSwitch, c.annotation = v1alpha1.KillSwitch(position), fmt.Sprint(position, " ", c.incident)
+}
+
+// loseSwitch lets a GitOps tool remove the annotation, or apply an old Off. Neither lifts a kill switch
+// that the daemon has recorded. One that it has not seen yet would be lost, so that stays.
+func (c *cluster) loseSwitch(how string) {
+	if c.killSwitch == "" || c.recorded != c.incident {
+		return
+	}
+	c.annotation = ""
+	if how == "old" {
+		c.annotation = fmt.Sprint("Off ", c.incident-1)
+	}
 }
 
 // api is a process's lease.API.
@@ -138,8 +181,8 @@ func (a api) RiskPolicy(ctx context.Context) (*v1alpha1.RiskPolicy, error) {
 		p.Spec.Allocations = []v1alpha1.Allocation{{
 			Name: "test", Market: a.config.Resource.Spec.Market, SecretRef: v1alpha1.SecretReference{Name: "exchange"}, Capital: c.allocation,
 		}}
-		if c.killSwitch != "" {
-			p.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: string(c.killSwitch)}
+		if c.annotation != "" {
+			p.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: c.annotation}
 		}
 		return p, nil
 	})

@@ -95,6 +95,7 @@ var kinds = []kind{
 
 	// The user at the daemon's machine.
 	{name: "halt", apply: func(w *world, _ string) { w.request(command.Request{Halt: "maintenance"}) }},
+	{name: "pause", apply: func(w *world, _ string) { w.request(command.Request{Pause: true}) }},
 	{name: "flatten", apply: func(w *world, _ string) { w.request(command.Request{Flatten: true}) }},
 	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Release: true}) }},
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
@@ -105,10 +106,11 @@ var kinds = []kind{
 		w.podUID += "+"
 		w.crash(false)
 	}},
-	{name: "operator", args: "none none flatten reduceonly halt ack", cluster: true, apply: func(w *world, c string) { w.operate(c) }},
-	{name: "killswitch", args: "off off CloseOnly Flatten", live: true, cluster: true, apply: func(w *world, value string) {
-		w.cluster.killSwitch = v1alpha1.KillSwitch(strings.TrimPrefix(value, "off"))
+	{name: "operator", args: "none none flatten reduceonly halt ack oldverb", cluster: true, apply: func(w *world, c string) { w.operate(c) }},
+	{name: "killswitch", args: "off off Pause Flatten", live: true, cluster: true, apply: func(w *world, value string) {
+		w.cluster.setSwitch(value)
 	}},
+	{name: "gitops", args: "prune old", live: true, cluster: true, apply: func(w *world, how string) { w.cluster.loseSwitch(how) }},
 	{name: "allocation", args: "1000 500", live: true, cluster: true, apply: func(w *world, capital string) {
 		w.cluster.allocation = v1alpha1.Decimal(capital)
 		w.cluster.generation++

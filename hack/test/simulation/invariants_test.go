@@ -184,7 +184,7 @@ func (w *world) buysForbidden() bool {
 	c := w.cluster
 	byOperator := c.commands.ReduceOnly || c.commands.Halt != ""
 	byPolicy := c.killSwitch != "" || c.allocation != fullAllocation
-	return w.mustFlatten() || w.halted || byOperator || byPolicy
+	return w.mustFlatten() || w.halted || w.paused || byOperator || byPolicy
 }
 
 // exitBlocked reports whether a fault rules out a sell. A blocked log, a silent connection and a

@@ -157,12 +157,16 @@ func (w *world) tearTail() {
 	check(f.Close())
 }
 
-// request submits a manual request, as taud halt, flatten, release and resolve do.
+// request submits a manual request, as the four verbs and resolve do.
 func (w *world) request(r command.Request) {
 	check(os.MkdirAll(w.dataDir(), 0o700))
 	must(command.Submit(w.dataDir(), r))
-	w.halted = (w.halted || r.Halt != "") && !r.Release
-	w.flattened = (w.flattened || r.Flatten) && !r.Release
+	switch {
+	case r.Halt != "":
+		w.halted = true
+	case r.Pause || r.Flatten || r.Release:
+		w.halted, w.flattened, w.paused = false, r.Flatten, r.Pause
+	}
 	w.sleep(time.Millisecond) // requests are ordered by their time
 }
 
@@ -307,6 +311,9 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 	if kind == ledger.KindCommand {
 		var c core.Command
 		check(json.Unmarshal(body, &c))
+		if c.Policy != nil && c.Policy.KillSwitch != core.KillSwitchOff {
+			w.cluster.recorded = max(w.cluster.recorded, c.Policy.Incident)
+		}
 		if c.Unrecorded {
 			w.halts = append(w.halts, &loop.HaltError{Reason: "Unrecorded", Err: errors.New(c.Halt)})
 		}

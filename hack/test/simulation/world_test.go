@@ -61,9 +61,9 @@ type world struct {
 	stepBackAfter time.Duration
 	lastStep      time.Time     // the time of that step
 	logBlocked    chan struct{} // nil, or closed to unblock the log
-	// halted and flattened are what the user has requested, and not released.
-	halted, flattened bool
-	quarantine        core.Quarantine // as of the last tick
+	// halted, flattened and paused are what the user has requested, and not resumed.
+	halted, flattened, paused bool
+	quarantine                core.Quarantine // as of the last tick
 
 	evidence
 }
@@ -182,7 +182,8 @@ func (w *world) finish() {
 	w.await(time.Minute, func() bool { return time.Now().After(w.lastStep) })
 	w.clockError.Store(0)
 	w.firstSource, w.want = "ok", core.Long
-	w.cluster.killSwitch, w.cluster.allocation = "", fullAllocation
+	w.cluster.setSwitch("off")
+	w.cluster.allocation = fullAllocation
 	w.cluster.generation++
 	w.request(command.Request{Release: true})
 	w.healed, w.ordersAtHealing = time.Now(), len(w.exchange.books().orders)

@@ -371,7 +371,7 @@ func (a *Agent) Protected() bool { return a.State().Protected() }
 // Acknowledge commands the release of the current incident, if there is one.
 func (a *Agent) Acknowledge() {
 	if q := &a.State().Quarantine; q.Active {
-		a.Lease.Command.Acknowledge = q.Incident
+		a.Lease.Resume(q.Incident)
 	}
 }
 

@@ -21,6 +21,7 @@ type Lease struct {
 	TimeLeft time.Duration
 	// Command holds the operator's commands.
 	Command v1alpha1.Commands
+	serial  int64
 }
 
 // Margin implements lease.Leadership.
@@ -28,6 +29,19 @@ func (l *Lease) Margin() time.Duration { return l.TimeLeft }
 
 // Commands implements lease.Leadership.
 func (l *Lease) Commands() v1alpha1.Commands { return l.Command }
+
+// Give delivers a verb as the annotation does, with the next serial.
+func (l *Lease) Give(name, argument string) {
+	l.serial++
+	l.Command.Verb = v1alpha1.Verb{Serial: l.serial, Name: name, Argument: argument}.String()
+}
+
+// Resume delivers a resume of the incident, if there is one.
+func (l *Lease) Resume(incident string) {
+	if incident != "" {
+		l.Give(v1alpha1.VerbResume, incident)
+	}
+}
 
 // Disk holds the ledger's faults. The zero value has none.
 type Disk struct {

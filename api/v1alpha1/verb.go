@@ -1,0 +1,67 @@
+package v1alpha1
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// AnnotationVerb on a TauDaemon delivers a Verb, such as "1798300800 flatten". The daemon takes it
+// only if its serial is higher than any before. So removing the annotation, or applying an old one,
+// changes nothing. Write it with --field-manager=taudaemon-cli.
+const AnnotationVerb = "taudaemon.io/verb"
+
+// The four verbs.
+const (
+	VerbPause   = "pause"
+	VerbFlatten = "flatten"
+	VerbHalt    = "halt"
+	VerbResume  = "resume"
+)
+
+// Verb is a value of AnnotationVerb.
+// +kubebuilder:object:generate=false
+type Verb struct {
+	Serial int64
+	Name   string
+	// Argument is the reason for a halt, or the comma-separated incidents that a resume ends.
+	Argument string
+}
+
+func (v Verb) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%d %s %s", v.Serial, v.Name, v.Argument))
+}
+
+// ParseVerb reads a value of AnnotationVerb. An empty one is the zero Verb.
+func ParseVerb(value string) (Verb, error) {
+	if value == "" {
+		return Verb{}, nil
+	}
+	number, rest, _ := strings.Cut(value, " ")
+	name, argument, _ := strings.Cut(rest, " ")
+	serial, err := strconv.ParseInt(number, 10, 53)
+	v := Verb{Serial: serial, Name: name, Argument: strings.TrimSpace(argument)}
+	known := slices.Contains([]string{VerbPause, VerbFlatten, VerbHalt}, name) || name == VerbResume && v.Argument != ""
+	if err != nil || !known || v.Serial < 1 {
+		return Verb{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
+	}
+	return v, nil
+}
+
+// VerbReport is the effect of the verbs on a daemon.
+type VerbReport struct {
+	// incident lists, with commas, what a resume must name: the pause, flatten or halt in force, and
+	// the quarantine unless its end writes off coins.
+	// +optional
+	Incident string `json:"incident,omitempty"`
+	// serial of the last taudaemon.io/verb annotation that the daemon has recorded.
+	// +optional
+	Serial int64 `json:"serial,omitempty"`
+	// response to that annotation. It is absent until the verb has run, and after a restart.
+	// +optional
+	Response string `json:"response,omitempty"`
+	// done is true if that verb had its effect.
+	// +optional
+	Done bool `json:"done,omitempty"`
+}
