@@ -131,3 +131,21 @@ func TestOnlyARiskOfficerWritesAPolicy(t *testing.T) {
 		t.Errorf("readers and writers: expected %s, found %s", expected, found)
 	}
 }
+
+func FuzzParseVerb(f *testing.F) {
+	for _, seed := range []string{"", "7 pause", "8 halt an audit", "9 resume m1,q4", "resume", "9 resume", "99999999999999999999 pause"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, value string) {
+		v, err := v1alpha1.ParseVerb(value)
+		if err != nil || value == "" {
+			if v != (v1alpha1.Verb{}) {
+				t.Errorf("%q: want no verb, got %+v", value, v)
+			}
+			return
+		}
+		if again, err := v1alpha1.ParseVerb(v.String()); err != nil || again != v {
+			t.Errorf("%q: want %+v again, got %+v, %v", value, v, again, err)
+		}
+	})
+}

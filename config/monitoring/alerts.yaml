@@ -89,7 +89,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} is outside its RiskPolicy: {{ $labels.verdict }}'
-        description: 'Buys are blocked. With the verdict Violated, it also sells its position.'
+        description: 'Buys are blocked. If its own configuration has changed, it also sells its position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyViolated.md
     - alert: TauDaemonPolicyUnreadable
       expr: 'taud_policy{verdict="Unreadable"} == 1'

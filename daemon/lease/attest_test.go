@@ -286,7 +286,7 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		decision      string
 	}{
 		{10, 1000, true, long},
-		{22, 1300, true, long[:textWithBooks] + "…"},
+		{22, 1260, true, long[:textWithBooks] + "…"},
 		{41, v1alpha1.MaxBooksBytes, false, long},
 	} {
 		r := longest()

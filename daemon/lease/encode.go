@@ -43,7 +43,7 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
-		r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
+		r = shortened(r)
 		if r.Policy != nil {
 			r.Policy = new(*r.Policy)
 			r.Policy.Message = ""
@@ -83,7 +83,7 @@ func last(sales []v1alpha1.Sale, n int) []v1alpha1.Sale { return sales[max(0, le
 // shortened returns the report with its longest free-text fields cut to textWithBooks, one
 // block and one sale.
 func shortened(r v1alpha1.Report) v1alpha1.Report {
-	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening}
+	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening, &r.Verb.Response}
 	r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
 	if r.Anomaly != nil {
 		r.Anomaly = new(*r.Anomaly)

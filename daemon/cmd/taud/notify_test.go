@@ -41,7 +41,7 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 	if n := halts.Load(); n != 2 {
 		t.Fatalf("expected two posts, because the service refused the first; found %d", n)
 	}
-	exited(t, taud(t, "release", "--config", config))
+	exited(t, taud(t, "resume", "--config", config))
 	runAndHalt()
 	if n := halts.Load(); n != 3 {
 		t.Errorf("expected a third post for a new halt, found %d posts", n)

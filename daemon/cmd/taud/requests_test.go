@@ -100,7 +100,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		"the daemon's data folder is not accessible: stat "+filepath.Join(dir, "data"))
 
 	end := running(t, config, segment)
-	want("nothing to release", taud(t, "release", "--config", config), 1, "", "nothing to release: neither a halt nor an incident")
+	want("nothing to release", taud(t, "resume", "--config", config), 1, "", "nothing to resume: there is no pause, flatten, halt or quarantine")
 	resolve := func(args ...string) *exec.Cmd {
 		return taud(t, append([]string{"resolve", "3f9c", "--config", config}, args...)...)
 	}
@@ -118,7 +118,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
 	}
-	want("a release that nobody hears", taud(t, "release", "--config", config), 2, "", "no daemon is running on ")
+	want("a release that nobody hears", taud(t, "resume", "--config", config), 2, "", "no daemon is running on ")
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))
@@ -129,7 +129,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	if code, out := end(); code != 0 || !strings.Contains(out, "manual request") {
 		t.Fatalf("exit %d: %s", code, out)
 	}
-	for _, bad := range [][]string{{"halt", "--reason", "a\tb"}, {"halt", "--reason", ""}, {"release", "--incident", "\x1b"}} {
+	for _, bad := range [][]string{{"halt", "--reason", "a\tb"}, {"halt", "--reason", ""}, {"resume", "--incident", "\x1b"}} {
 		want("a bad order", taud(t, append(bad, "--config", config)...), 2, "", "expected")
 	}
 	for _, args := range [][]string{{"ledger", "verify", ledgerDir}, {"replay", ledgerDir}} {

@@ -205,7 +205,7 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 				t.Fatalf("it ended by itself: %s", &out)
 			case <-time.After(300 * time.Millisecond):
 			}
-			_, _, _ = exited(t, taud(t, "release", "--config", config)) // of an order that got no answer, if there is one
+			_, _, _ = exited(t, taud(t, "resume", "--config", config)) // of an order that got no answer, if there is one
 		}
 		_ = c.Process.Kill()
 		<-ended
