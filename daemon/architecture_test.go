@@ -133,7 +133,7 @@ var mayImport = map[string][]string{
 	// The loop knows the venue's interface, and the caller gives it its sources. It imports no
 	// implementation of either, and nothing that reports.
 	"daemon/loop": {
-		"daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger", "daemon/loop/command",
+		"api/v1alpha1", "daemon/config", "daemon/core/...", "daemon/explain", "daemon/fixed", "daemon/lease", "daemon/ledger", "daemon/loop/command",
 		"daemon/loop/engine", "daemon/loop/execution", "daemon/loop/replay", "daemon/market/candle", "daemon/strategy",
 		"daemon/sys/logging", "daemon/venue",
 	},

@@ -23,7 +23,7 @@
 //	report/page                the dashboard
 //
 //	loop                       the nine steps of a tick, around core, and the work between ticks
-//	loop/command               manual requests on the daemon's machine: halt, flatten, release
+//	loop/command               manual requests on the daemon's machine: the four verbs
 //	loop/engine                assigns each spec to an engine
 //	loop/execution             submits, polls, cancels and reconciles orders; the fallback exit
 //	loop/replay                replays a ledger, for crash recovery and for audits

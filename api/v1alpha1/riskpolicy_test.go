@@ -87,12 +87,12 @@ func TestTheBudgetIsExact(t *testing.T) {
 
 func TestKubectlGetShowsAPolicy(t *testing.T) {
 	c, p := envtest.Client(t), policyWith(envtest.Namespace(t), "5000", "4000")
-	p.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "Flatten"}
 	if err := c.Create(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
 	p.Status = v1alpha1.RiskPolicyStatus{
-		Allocated: "4000", PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
+		KillSwitch: v1alpha1.KillSwitchFlatten,
+		Allocated:  "4000", PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionEnforced, Status: "True", Reason: v1alpha1.ReasonEnforced, LastTransitionTime: metav1.Now()}},
 	}
 	if err := c.Status().Update(t.Context(), p); err != nil {

@@ -24,6 +24,8 @@ type halted struct {
 	// Released, if set, reports whether the halt is over. A manual command, a change to a Secret or
 	// a retry timer can end it.
 	Released func() bool
+	// Delivers, if set, reports whether the commands have a new verb, which the daemon must start over to take.
+	Delivers func(v1alpha1.Commands) bool
 	// Server keeps serving during the halt. Required.
 	Server *report.Server
 	// Leadership that is held already; nil if there is none.
@@ -124,6 +126,9 @@ func (h *halted) over() bool {
 	switch {
 	case h.Ordered && h.Leadership != nil && h.Leadership.Err() == nil && h.Leadership.Commands().Halt == "":
 		h.Log.Info("the halt command was withdrawn: starting over")
+		return true
+	case h.Delivers != nil && h.Leadership != nil && h.Leadership.Err() == nil && h.Delivers(h.Leadership.Commands()):
+		h.Log.Info("a verb has arrived: starting over")
 		return true
 	case h.Released != nil && h.Released():
 		h.Log.Info("the halt is over: starting over")

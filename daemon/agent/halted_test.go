@@ -144,6 +144,17 @@ func TestAHaltThatWasOrderedEndsWhenTheOrderIsTakenBack(t *testing.T) {
 	}
 }
 
+func TestAVerbOnTheLeaseEndsAManualHalt(t *testing.T) {
+	f := &ordered{fence: newFence()}
+	h := halted{Leadership: f, Delivers: func(c v1alpha1.Commands) bool { return c.Verb != "" }}
+	for verb, want := range map[string]bool{"": false, "7 flatten": true} {
+		f.commands.Store(&v1alpha1.Commands{Verb: verb})
+		if got := h.over(); got != want {
+			t.Errorf("verb %q: expected the daemon to start over: %t, found %t", verb, want, got)
+		}
+	}
+}
+
 // TestAHaltGetsItsLeaseBack: the API was away for longer than the Lease lasts.
 func TestAHaltGetsItsLeaseBack(t *testing.T) {
 	s, lost, next := start(t), newFence(), newFence()

@@ -165,7 +165,7 @@ func (d *daemon) halted(l *loop.Loop, halt *loop.HaltError) halted {
 	}
 	h := halted{Report: r, Server: d.server, Log: d.log, Leadership: d.leadership, Ordered: ordered}
 	if l != nil && halt.Reason == loop.HaltOrdered && !ordered {
-		h.Released = func() bool { return d.inbox.Released() || d.leadership != nil && l.Delivers(d.leadership.Commands()) }
+		h.Released, h.Delivers = d.inbox.Released, l.Delivers
 	}
 	if halt.Reason == loop.HaltLedgerNewOrigin {
 		h.Released = d.accepted

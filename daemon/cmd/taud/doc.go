@@ -7,7 +7,8 @@
 //	taud why       show a tick's signal, and why nothing was bought
 //	taud halt      kill switch: stop the local daemon's ticks, and keep it from starting again
 //	taud flatten   sell the position now, and buy nothing until taud resume
-//	taud resume   end such a halt, and release a quarantine's incident
+//	taud pause    buy nothing until a resume
+//	taud resume   end a pause, flatten or halt, and a quarantine
 //	taud approve   let a Uniswap V2 router spend the account's tokens, before the first trade there
 //	taud download  download an exchange's candles for a backtest
 //	taud backtest  run a recording through the loop, print the results

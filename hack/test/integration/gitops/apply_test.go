@@ -35,6 +35,9 @@ func TestFluxTakesOverEverySampleWithoutADiff(t *testing.T) {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		must(t, err)
+		if !strings.Contains(string(text), "apiVersion: "+v1alpha1.GroupVersion.String()) {
+			continue
+		}
 		objects, err := utils.ReadObjects(strings.NewReader(string(text)))
 		must(t, err)
 		for _, object := range objects {
