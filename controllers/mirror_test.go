@@ -1,12 +1,15 @@
 package controllers
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -151,4 +154,25 @@ func TestALongLeaseDoesNotKeepAReportCurrent(t *testing.T) {
 	w.later(2 * time.Second)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
+}
+
+func TestAnUnchangedChildIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(nil)
+	w.settle()
+	var read []string
+	w.r.Live = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			read = append(read, kindOf(obj))
+			return c.Get(ctx, key, obj, opts...)
+		},
+	})
+	set := w.set()
+	set.Labels["team"] = "a"
+	w.must(w.c.Update(w.ctx, set))
+	w.pass()
+	if got := strings.Join(read, " "); got != "StatefulSet" {
+		t.Errorf("expected an uncached read of the changed StatefulSet only, found %q", got)
+	}
 }
