@@ -5,8 +5,8 @@
 // Events. This package does the I/O; the pure packages plan and status decide what to do and what
 // to report. Observe persists nothing. Apply sends a server-side apply only where the live object
 // differs, so reconciling an unchanged resource sends no write request at all. The cache keeps
-// little more than the children's resource versions, so children are compared only when one of them
-// or the resource has changed.
+// little more than the children's resource versions, so a child is read and compared only when it
+// or what is wanted of it has changed.
 //
 // # Guarantees
 //

@@ -8,7 +8,7 @@ import (
 )
 
 // Blocks returns every entry check that fails now, in their order. d is the decision of the last
-// tick, which observed o. s is the current state, so it includes that tick's order and any later
+// tick, which observed o. s and o.Blocks are current, so they include that tick's order and any later
 // command. No decision depends on the result.
 //
 // What only follows from a position is left out, such as the cash that it ties up or the stop that
@@ -17,6 +17,10 @@ func (d *Decision) Blocks(s *State, o *Observation) []reason.Code {
 	f := &d.Facts
 	c := f.buyCheck(s, o)
 	c.Quarantined, c.Anomalies = s.Quarantine.Active, len(d.Anomalies)
+	c.Flatten = s.Selling || o.Flatten && !c.Closed // trading hours flatten too, and are no command
+	if f.restricted {
+		c.NoEntry = "" // it may have ended, and is listed below if not
+	}
 	c.OpenIntent = c.OpenIntent && !s.Protected()
 	c.NonceSet = c.NonceSet && !s.Holds()
 	c.RiskOK = c.RiskOK || endsWithPosition(f.Risk.Reason)

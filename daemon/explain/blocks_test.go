@@ -34,7 +34,7 @@ func TestEveryCodeThatBlocksBuysHasARemedy(t *testing.T) {
 func TestBlocksListsEverythingThatBlocksBuys(t *testing.T) {
 	s := &core.State{Quarantine: core.Quarantine{Active: true, Incident: "q7", Reason: core.RiskHalted, Manual: true}}
 	o := &core.Observation{
-		Lease: core.LeaseHeld, Closed: "closed until 9:00", Account: core.Account{MarketStatus: "cancel_only"},
+		Lease: core.LeaseHeld, Flatten: true, Closed: "closed until 9:00", Account: core.Account{MarketStatus: "cancel_only"},
 		Quotes: []guard.Quote{{Source: "a", Err: "refused"}, {Source: "b", Err: "timeout"}},
 		Blocks: []core.Block{{Code: reason.SpecsNotProven}, {Code: reason.EngineUnavailable, Detail: "exit 1"}},
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/loop/command"
 )
@@ -52,10 +51,7 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	c := l.Leadership.Commands()
 	c.Flatten = c.Flatten || l.deleted
 	obs.Flatten, obs.Release = c.Flatten || l.state.Selling, l.requests.incident
-	obs.Blocks = l.blocks(policy, c.ReduceOnly)
-	if _, err := v1alpha1.ParseVerb(c.Verb); err != nil { // a typing error must not leave the agent trading
-		obs.Blocks = append(obs.Blocks, core.Block{Code: reason.Paused, Detail: err.Error()})
-	}
+	obs.Blocks = l.blocks(policy, &c)
 	if h := l.Config.Hours; h != nil {
 		obs.Closed = h.Closed(time.UnixMilli(obs.MS))
 		obs.Flatten = obs.Flatten || obs.Closed != "" && (h.Flatten || c.FlattenIfDeleted)

@@ -38,6 +38,8 @@ type Status struct {
 	EngineFailure error
 	// Policy is nil without Parts.Policy.
 	Policy *PolicyStatus
+
+	loop *Loop
 }
 
 // Mark is the latest price of the position, from a tick or a stop check: see core/mark.go.
@@ -85,7 +87,7 @@ type Observer struct {
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
-	s.EngineFailure, s.Verb = l.Specs.Failure(), l.verbReport()
+	s.EngineFailure, s.Verb, s.loop = l.Specs.Failure(), l.verbReport(), l
 	if l.state.Position.Qty > 0 {
 		s.Mark = l.mark
 	}

@@ -3,6 +3,7 @@ package loop
 import (
 	"context"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 )
@@ -41,11 +42,11 @@ func (l *Loop) prepareGates(ctx context.Context) {
 func (l *Loop) idle() bool { return !l.Executor.Exposed() && l.Executor.Reconciling() == "" }
 
 // blocks returns the tick's reasons not to buy, the most important first.
-func (l *Loop) blocks(policy PolicyCopy, reduceOnly bool) (all []core.Block) {
+func (l *Loop) blocks(policy PolicyCopy, c *v1alpha1.Commands) (all []core.Block) {
 	if l.unreadable(policy) {
 		all = append(all, core.Block{Code: reason.PolicyUnreadable})
 	}
-	if reduceOnly {
+	if c.ReduceOnly {
 		all = append(all, core.Block{Code: reason.ReduceOnly})
 	}
 	for _, g := range l.Gates {
@@ -53,5 +54,17 @@ func (l *Loop) blocks(policy PolicyCopy, reduceOnly bool) (all []core.Block) {
 			all = append(all, b)
 		}
 	}
+	if _, err := v1alpha1.ParseVerb(c.Verb); err != nil { // a typing error must not leave the agent trading
+		all = append(all, core.Block{Code: reason.Paused, Detail: err.Error()})
+	}
 	return all
+}
+
+// CurrentBlocks returns the blocks that a tick would observe now. The last one may be hours ago.
+func (s Status) CurrentBlocks() []core.Block {
+	l := s.loop
+	if l == nil {
+		return s.Blocks
+	}
+	return l.blocks(l.latestPolicy(), new(l.Leadership.Commands()))
 }

@@ -393,7 +393,13 @@ func TestAGateBlocksBuysWithItsOwnCodeAndDetail(t *testing.T) {
 	if got := r.Report(v1alpha1.PhaseRunning).Decision; got != "buys are denied: until noon" {
 		t.Errorf("want the gate's detail in the report, got %q", got)
 	}
+	if got := new(r.Report(v1alpha1.PhaseRunning)).Blocked(); got.String() != "Maintenance: Maintenance: until noon" || got.Kind != v1alpha1.BlockLimit {
+		t.Errorf("want the gate's block in the report, got %+v", got)
+	}
 	block = core.Block{}
+	if got := r.Report(v1alpha1.PhaseRunning).Blocks; len(got) > 0 {
+		t.Errorf("want the block to end before the next tick, got %v", got)
+	}
 	r.Until("a position", 5, r.Holding)
 	r.CheckReplay()
 }

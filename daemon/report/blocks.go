@@ -9,6 +9,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
 	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
@@ -17,8 +18,10 @@ var blockKinds = map[explain.Kind]v1alpha1.BlockKind{
 }
 
 // blocks returns explain.Blocks for a report, which has the findings of the preflight and the policy.
-func (r *Reporter) blocks(s *core.State, report *v1alpha1.Report) (all []v1alpha1.Block) {
-	for _, b := range explain.Blocks(r.last.decision, s, r.last.record.Obs) {
+func (r *Reporter) blocks(status loop.Status, report *v1alpha1.Report) (all []v1alpha1.Block) {
+	obs := *r.last.record.Obs
+	obs.Blocks = status.CurrentBlocks()
+	for _, b := range explain.Blocks(r.last.decision, status.State, &obs) {
 		switch b.Code {
 		case reason.PreflightNotPassed:
 			b.Message = withDetail(b.Message, report.PreflightFindings)

@@ -247,7 +247,7 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		out.Capital, out.MaxLossPerDay = s.Capital.String(), pnl.MaxLoss.String()
 		out.Position.Value, out.Position.PnL, out.Position.PnLToday = pnl.Exposure.String(), pnl.Total.String(), pnl.Today.String()
 	}
-	out.Blocks, out.Decision = r.blocks(s, &out), clip(r.why(status))
+	out.Blocks, out.Decision = r.blocks(status, &out), clip(r.why(status))
 	if i := slices.IndexFunc(status.Blocks, func(b core.Block) bool { return b.Detail != "" }); i >= 0 {
 		out.Decision = clip("buys are denied: " + strings.ReplaceAll(status.Blocks[i].Detail, "\n", "; "))
 	}
