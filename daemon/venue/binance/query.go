@@ -96,7 +96,9 @@ func (v *Venue) lifeEnd(o venue.Order) time.Time {
 		return v.begun
 	}
 	now := v.now()
-	return now.Add(min(v.clock.Until(o.Expires), v.begun.Add(maxWindow).Sub(now)))
+	// The machine's clock may have been set forward since, so the order must have expired by both.
+	left := max(v.clock.Until(o.Expires), time.Duration(o.Expires-v.serverMS())*time.Millisecond)
+	return now.Add(min(left, v.begun.Add(maxWindow).Sub(now)))
 }
 
 // Cancel implements venue.Venue. If the cancel fails, as it does for an order that has just
