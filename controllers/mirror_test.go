@@ -1,12 +1,15 @@
 package controllers
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 )
@@ -31,7 +34,7 @@ func TestReportIsMirroredByOneStatusWriteAndNothingElse(t *testing.T) {
 		d.ReportTime == nil || d.Image != testImage || !strings.HasPrefix(d.ConfigMap, agentName) {
 		t.Errorf("expected who reported, found %+v", d)
 	}
-	if m := w.condition(v1alpha1.ConditionOracleFresh).Message; m != "fresh: simulated" {
+	if m := w.condition(v1alpha1.ConditionHealthy).Message; !strings.HasSuffix(m, "fresh: simulated") {
 		t.Errorf("expected the fresh sources by name, found %q", m)
 	}
 }
@@ -41,11 +44,11 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	w := newWorld(t)
 	w.running(nil)
 	before, generation := w.lease(), w.resource().Generation
-	w.annotate(v1alpha1.AnnotationRelease, "i-1")
+	w.annotate(v1alpha1.AnnotationVerb, "7 resume q1")
 	w.settle()
 	after := w.lease()
-	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"acknowledge":"i-1"}` {
-		t.Errorf("expected the acknowledgement, found %q", got)
+	if got := after.Annotations[v1alpha1.AnnotationCommands]; got != `{"verb":"7 resume q1"}` {
+		t.Errorf("expected the verb, found %q", got)
 	}
 	if got := w.resource().Generation; got != generation {
 		t.Errorf("expected generation %d as before, found %d", generation, got)
@@ -54,7 +57,7 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 		*after.Spec.HolderIdentity != *before.Spec.HolderIdentity {
 		t.Error("expected report and holder to stay, found them changed")
 	}
-	w.annotate(v1alpha1.AnnotationRelease, "")
+	w.annotate(v1alpha1.AnnotationVerb, "")
 	w.settle()
 	if got, found := w.lease().Annotations[v1alpha1.AnnotationCommands]; found {
 		t.Errorf("expected no commands, found %q", got)
@@ -75,8 +78,8 @@ func TestStaleReportTurnsReadyToUnknownWithoutAnEvent(t *testing.T) {
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
 	w.clock.SetTime(w.clock.Now().Add(time.Second))
 	w.pass()
-	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionQuarantined,
-		v1alpha1.ConditionLedgerConsistent, v1alpha1.ConditionOracleFresh} {
+	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionHealthy, v1alpha1.ConditionCanBuy,
+		v1alpha1.ConditionLedgerConsistent} {
 		w.expectCondition(kind, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
 	}
 	if s := w.resource().Status; s.State != v1alpha1.StateUnknown || s.Ledger.Size != 9 {
@@ -116,8 +119,8 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	pod := w.running(nil)
 	w.events()
 	bad := w.goodReport(pod)
-	bad.Healthy = false
-	bad.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "i-1", Reason: "OracleStale", SinceTick: 8,
+	bad.Healthy, bad.Blocks = false, []v1alpha1.Block{{Code: "Quarantined", Kind: v1alpha1.BlockPause}}
+	bad.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: "7 resume q1", Reason: "OracleStale", SinceTick: 8,
 		Release: v1alpha1.ReleaseAuto}
 	for tick := range int64(3) {
 		bad.Tick = 8 + tick
@@ -127,9 +130,9 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	if got := w.events(); len(got) != 1 || !strings.Contains(got[0], "Quarantined") {
 		t.Errorf("expected one Event Quarantined, found %v", got)
 	}
-	w.expectCondition(v1alpha1.ConditionQuarantined, metav1.ConditionTrue, "OracleStale")
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonQuarantined)
-	if q := w.resource().Status.Quarantine; q == nil || q.Incident != "i-1" || q.SinceTick != 8 {
+	w.expectCondition(v1alpha1.ConditionCanBuy, metav1.ConditionFalse, "Quarantined")
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
+	if q := w.resource().Status.Quarantine; q == nil || q.Incident != "7 resume q1" || q.SinceTick != 8 {
 		t.Errorf("expected the quarantine in status, found %+v", q)
 	}
 	good := w.goodReport(pod)
@@ -141,15 +144,35 @@ func TestEventsAreWrittenAtTransitionsOnly(t *testing.T) {
 	}
 }
 
-func TestAReportIsStaleByTheLeaseThatRunsAndNotByAHeldEdit(t *testing.T) {
+func TestALongLeaseDoesNotKeepAReportCurrent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.running(func(s *v1alpha1.TauDaemonSpec) { s.UpdatePolicy, s.Lease.Duration = v1alpha1.UpdateManual, "10m" })
-	w.edit(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "30s" })
-	w.later(3 * time.Minute)
+	w.running(func(s *v1alpha1.TauDaemonSpec) { s.Lease.Duration = "10m" })
+	w.later(34 * time.Second)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonReady)
-	w.later(8 * time.Minute)
+	w.later(2 * time.Second)
 	w.settle()
 	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionUnknown, v1alpha1.ReasonStaleReport)
+}
+
+func TestAnUnchangedChildIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.running(nil)
+	w.settle()
+	var read []string
+	w.r.Live = interceptor.NewClient(w.c.(client.WithWatch), interceptor.Funcs{
+		Get: func(ctx context.Context, c client.WithWatch, key client.ObjectKey, obj client.Object, opts ...client.GetOption) error {
+			read = append(read, kindOf(obj))
+			return c.Get(ctx, key, obj, opts...)
+		},
+	})
+	set := w.set()
+	set.Labels["team"] = "a"
+	w.must(w.c.Update(w.ctx, set))
+	w.pass()
+	if got := strings.Join(read, " "); got != "StatefulSet" {
+		t.Errorf("expected an uncached read of the changed StatefulSet only, found %q", got)
+	}
 }

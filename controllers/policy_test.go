@@ -39,6 +39,9 @@ func (w *world) reportPolicy(seen v1alpha1.PolicyReport) {
 	w.t.Helper()
 	r := w.goodReport(w.pod())
 	r.Position.Quantity, r.Policy = "10", &seen
+	if seen.KillSwitch != "" {
+		r.Blocks = []v1alpha1.Block{{Code: "KillSwitch", Kind: v1alpha1.BlockPause}}
+	}
 	w.report(r)
 	w.settle()
 }
@@ -52,8 +55,8 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 	w.expectReplaced("under a new policy", false)
 	w.expectNo(v1alpha1.ConditionStalled)
 
-	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchCloseOnly})
-	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonRestricted)
+	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant, KillSwitch: v1alpha1.KillSwitchPause})
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated, Message: "total loss"})
 	w.expectCondition(v1alpha1.ConditionStalled, metav1.ConditionTrue, v1alpha1.ReasonPolicyViolated)
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyCompliant})
@@ -70,9 +73,9 @@ func TestARunningPodIsNotRolledToAViolatingSpec(t *testing.T) {
 		t.Errorf("expected the same template and no command, found generation %d after %d, and %+v", w.set().Generation, generation, commands)
 	}
 
-	// A daemon that is outside the policy itself may need the edit to sell.
+	// A daemon that a new policy has put outside keeps its position, which the edit would sell.
 	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyViolated})
-	w.expectReplaced("with nothing to protect", true)
+	w.expectReplaced("outside the policy already", false)
 }
 
 func TestAnAgentOutsideThePolicyGetsAPodOnlyForAnOldLedger(t *testing.T) {
@@ -176,28 +179,19 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 	before = policy.DeepCopy()
 	policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "flatten"}
 	f.must(f.c.Patch(f.ctx, policy, client.MergeFrom(before)))
-	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchCloseOnly })
+	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchPause })
 }
 
-func TestAPolicyCoversEveryClassAndHasOneWriter(t *testing.T) {
+func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	td, policy := w.manifest(), policyFor(w.ns)
-	td.Labels, policy.Labels = map[string]string{LabelClass: "nobody"}, map[string]string{LabelClass: "blue"}
 	liveOnKraken(&td.Spec)
 	w.must(errors.Join(w.c.Create(w.ctx, td), w.c.Create(w.ctx, policy)))
-	// The cache holds no agent of another class.
-	w.r.Client = interceptor.NewClient(w.r.Client.(client.WithWatch), interceptor.Funcs{
-		List: func(context.Context, client.WithWatch, client.ObjectList, ...client.ListOption) error { return nil },
-	})
-	for _, c := range []struct {
-		class  string
-		writes int
-	}{{"", 0}, {"blue", 1}, {"blue", 0}} {
-		w.r.Class = c.class
+	for _, want := range []int{1, 0} {
 		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(td)})
-		if wrote := w.writes.take(); err != nil || len(wrote) != c.writes {
-			t.Errorf("class %q: expected %d writes, found %v, %v", c.class, c.writes, wrote, err)
+		if wrote := w.writes.take(); err != nil || len(wrote) != want {
+			t.Errorf("expected %d writes, found %v, %v", want, wrote, err)
 		}
 	}
 	w.must(w.c.Get(w.ctx, policyKey(td), policy))

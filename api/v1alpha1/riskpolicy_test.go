@@ -87,12 +87,12 @@ func TestTheBudgetIsExact(t *testing.T) {
 
 func TestKubectlGetShowsAPolicy(t *testing.T) {
 	c, p := envtest.Client(t), policyWith(envtest.Namespace(t), "5000", "4000")
-	p.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "Flatten"}
 	if err := c.Create(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
 	p.Status = v1alpha1.RiskPolicyStatus{
-		Allocated: "4000", PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
+		KillSwitch: v1alpha1.KillSwitchFlatten,
+		Allocated:  "4000", PolicyFigures: v1alpha1.PolicyFigures{Exposure: "752.1", PnL: "41.7", PnLToday: "-12.4", MaxLossPerDay: "232"},
 		Conditions: []metav1.Condition{{Type: v1alpha1.ConditionEnforced, Status: "True", Reason: v1alpha1.ReasonEnforced, LastTransitionTime: metav1.Now()}},
 	}
 	if err := c.Status().Update(t.Context(), p); err != nil {
@@ -130,4 +130,22 @@ func TestOnlyARiskOfficerWritesAPolicy(t *testing.T) {
 	if found, expected := fmt.Sprint(readers, writers), "[taudaemon-viewer taudaemon-editor] [taudaemon-risk-officer]"; found != expected {
 		t.Errorf("readers and writers: expected %s, found %s", expected, found)
 	}
+}
+
+func FuzzParseVerb(f *testing.F) {
+	for _, seed := range []string{"", "7 pause", "8 halt an audit", "9 resume m1,q4", "resume", "9 resume", "99999999999999999999 pause"} {
+		f.Add(seed)
+	}
+	f.Fuzz(func(t *testing.T, value string) {
+		v, err := v1alpha1.ParseVerb(value)
+		if err != nil || value == "" {
+			if v != (v1alpha1.Verb{}) {
+				t.Errorf("%q: want no verb, got %+v", value, v)
+			}
+			return
+		}
+		if again, err := v1alpha1.ParseVerb(v.String()); err != nil || again != v {
+			t.Errorf("%q: want %+v again, got %+v, %v", value, v, again, err)
+		}
+	})
 }

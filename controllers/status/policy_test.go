@@ -1,7 +1,9 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,9 +15,9 @@ import (
 
 // desk is a policy whose two agents run, and have been seen once. eth holds a position.
 type desk struct {
-	policy      v1alpha1.RiskPolicy
-	own, others []v1alpha1.TauDaemon
-	now         time.Time
+	policy v1alpha1.RiskPolicy
+	own    []v1alpha1.TauDaemon
+	now    time.Time
 }
 
 func newDesk() *desk {
@@ -27,7 +29,7 @@ func newDesk() *desk {
 	return d
 }
 
-func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.others, d.now) }
+func (d *desk) refresh() { d.policy.Status = OfPolicy(&d.policy, d.own, d.now) }
 
 func (d *desk) agent(name string, market v1alpha1.Market, quantity, value string) (td v1alpha1.TauDaemon) {
 	td.Name, td.Spec.Mode, td.Spec.Market = name, v1alpha1.ModeLive, market
@@ -82,21 +84,21 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.refresh()
 			d.own = d.own[:btc]
 		}, "Unguarded unknown 40 unknown 116"},
-		"deleted under the kill switch": {func(d *desk) {
-			d.own[btc].Status.State = v1alpha1.StateRestricted
+		"deleted in a pause that could have ended": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StatePaused
 			d.refresh()
 			d.own = d.own[:btc]
+		}, "Unguarded unknown 40 unknown 116"},
+		"deleted under the kill switch": {func(d *desk) {
+			d.own[btc].Status.State = v1alpha1.StatePaused
+			d.refresh()
+			d.policy.Status.KillSwitch = v1alpha1.KillSwitchFlatten
+			d.own = d.own[:btc]
 		}, "Enforced 750 40 -12 116"},
-		"flat when its status froze": {func(d *desk) { d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute) },
-			"Unguarded unknown 40 unknown 116"},
-		"stopped by another operator": {func(d *desk) {
-			silence(&d.own[btc], v1alpha1.StateSuspended)
-			d.own, d.others, d.now = d.own[:btc], d.own[btc:], d.now.Add(time.Minute)
-		}, "Enforced 750 40 -12 116"},
-		"told to sell":           {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
-		"told not to buy":        {func(d *desk) { d.confirm(v1alpha1.KillSwitchCloseOnly) }, "Enforced 750 40 -12 116"},
-		"outside it and holding": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Unsold 750 40 -12 116"},
-		"outside it and flat":    {func(d *desk) { d.own[btc].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
+		"told to sell":     {func(d *desk) { d.confirm(v1alpha1.KillSwitchFlatten) }, "Unsold 750 40 -12 116"},
+		"told not to buy":  {func(d *desk) { d.confirm(v1alpha1.KillSwitchPause) }, "Enforced 750 40 -12 116"},
+		"the agent moved":  {func(d *desk) { d.own[eth].Status.Policy.Sells = true }, "Unsold 750 40 -12 116"},
+		"the policy moved": {func(d *desk) { d.own[eth].Status.Policy.Verdict = v1alpha1.PolicyViolated }, "Enforced 750 40 -12 116"},
 		"an unknown position": {func(d *desk) {
 			silence(&d.own[btc], v1alpha1.StateUnknown)
 			d.own[btc].Status.Position.Quantity = v1alpha1.QuantityUnknown
@@ -126,9 +128,6 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 			d.own = append(d.own, d.agent("sol", "SOL/USD", "", ""))
 			d.own[2].Status = v1alpha1.TauDaemonStatus{State: v1alpha1.StateStalled}
 		}, "Enforced 750 40 -12 116"},
-		"served by another operator": {func(d *desk) { d.own, d.others = d.own[btc:], d.own[:btc] }, "Enforced 750 40 -12 116"},
-		"served by no operator": {func(d *desk) { d.own, d.others, d.now = d.own[btc:], d.own[:btc], d.now.Add(time.Minute) },
-			"Unguarded 750 40 -12 116"},
 		"yesterday's reports": {func(d *desk) { d.now = d.now.Add(time.Hour) }, "Enforced 750 40 unknown 116"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -146,5 +145,39 @@ func TestAPolicyShowsNoMoreThanIsKnown(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
+	d := newDesk()
+	for _, step := range []struct {
+		annotation string
+		latched    int64 // in both agents
+		want       string
+	}{
+		{"Pause 7", 0, "KillSwitchSet False kill switch Pause (incident 7)"},
+		{"Pause 7", 7, " True kill switch Pause (incident 7)"},
+		{"", 7, " True kill switch Pause (incident 7)"},
+		{"Off 6", 7, " True kill switch Pause (incident 7)"},
+		{"Off 7", 7, "KillSwitchLifted False kill switch Off"},
+		{"Off 7", 0, " True kill switch Off"},
+	} {
+		d.policy.Annotations = nil
+		if step.annotation != "" {
+			d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: step.annotation}
+		}
+		for i := range d.own {
+			r := d.own[i].Status.Policy
+			r.KillSwitch, r.Incident = "", step.latched
+			if step.latched != 0 {
+				r.KillSwitch = v1alpha1.KillSwitchPause
+			}
+		}
+		before := d.policy.Status
+		d.refresh()
+		event, c := cmp.Or(SwitchEvent(&before, &d.policy.Status), &Event{}), d.policy.Status.Conditions[0]
+		if got := fmt.Sprintf("%s %s %s", event.Reason, c.Status, c.Message); !strings.HasPrefix(got, step.want+":") {
+			t.Errorf("%q with incident %d latched: want %q, got %q", step.annotation, step.latched, step.want, got)
+		}
 	}
 }

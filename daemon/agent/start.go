@@ -179,7 +179,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		err = l.Run(running)
 		if d.haltedManually(err) {
 			d.notifier.Stopped(err)
-			d.log.Info("halted manually: run taud release, then start the daemon again", "why", err.Error())
+			d.log.Info("halted manually: run taud resume, then start the daemon again", "why", err.Error())
 			return d.end(ctx, l, nil)
 		}
 	}
@@ -287,7 +287,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	d.notifier.Resume(&recovered.State)
 	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,
-		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.Report.LeaseDuration / 2},
+		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.ReportLife() / 2},
 		Clock:  d.host.clock(), Log: d.log, Boot: boot, Local: d.inbox, Policy: riskPolicy, ReportedBooks: d.reporter.Books,
 		Gather: d.gather, Check: d.checker(), Strategy: d.strategy, Bars: bars, Candles: d.followCandles(ctx, &recovered.State), Inbox: d.pushes,
 		Observers: []loop.Observer{d.notifier.Observer(), d.reporter.Observer(), d.startOverWhenFlat()},
@@ -301,7 +301,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if watcher := oracle.Watch(d.Sources); watcher != nil {
 		parts.Streams = watcher
 	}
-	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.guardOnly, Unproven: d.gateSpecs(ctx, runProver)}).Result
+	d.reporter.Preflight = gate.Add(&parts, gate.Inputs{Fault: d.currentFault, Unproven: d.gateSpecs(ctx, runProver)}).Result
 	l, err := loop.New(ctx, parts, recovered)
 	if err != nil {
 		return l, err

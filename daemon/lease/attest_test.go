@@ -242,7 +242,7 @@ func longest() v1alpha1.Report {
 			SinceTick: 1 << 40,
 			Release:   v1alpha1.ReleaseManual, CleanTicks: 100000},
 		Position:   v1alpha1.PositionReport{Quantity: amount, Cost: amount, EntryTick: 1 << 40, RealizedPnL: amount, Burned: amount, ExitPending: true},
-		OpenIntent: true, Draining: true, Acknowledged: "q1099511627776",
+		OpenIntent: true, Draining: true, Verb: v1alpha1.VerbReport{Incident: "m1000,q1099511627776", Serial: 1798300800},
 		Ledger: &v1alpha1.LedgerReport{
 			Origin: origin, Size: 1 << 40, Head: hash, ShortHead: hash[:12], Root: hash,
 			Key:       origin + "+01234567+" + base64.StdEncoding.EncodeToString(make([]byte, 33)),
@@ -286,7 +286,7 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		decision      string
 	}{
 		{10, 1000, true, long},
-		{22, 1300, true, long[:textWithBooks] + "…"},
+		{22, 1260, true, long[:textWithBooks] + "…"},
 		{41, v1alpha1.MaxBooksBytes, false, long},
 	} {
 		r := longest()
@@ -300,6 +300,17 @@ func TestTheBooksNeverCrowdOutTheProof(t *testing.T) {
 		if err != nil || len(s) > v1alpha1.MaxReportBytes || got.Proof == nil || (got.Books != "") != c.kept || got.Decision != c.decision {
 			t.Errorf("%d hashes and %d bytes of books: want the proof, books %t and a decision of %d bytes, got %v and %s",
 				c.hashes, c.books, c.kept, len(c.decision), err, s)
+		}
+		r.Blocks = slices.Repeat([]v1alpha1.Block{{Code: "PreflightNotPassed", Kind: v1alpha1.BlockLimit, Message: long, Remedy: long}}, 6)
+		r.Sales = slices.Repeat([]v1alpha1.Sale{{Record: 1 << 30, Cause: "TrailingStop", Quantity: "0.123456789", Price: "3006.17"}}, 5)
+		r.Books = r.Books[64:] // the room of one code
+		s, err = encode(r)
+		got = v1alpha1.Report{}
+		if err == nil {
+			err = json.Unmarshal([]byte(s), &got)
+		}
+		if err != nil || got.Proof == nil || (got.Books != "") != c.kept || got.Blocked().Code == "" {
+			t.Errorf("%d hashes: want the same proof and books next to the first block, got %v and %s", c.hashes, err, s)
 		}
 	}
 }

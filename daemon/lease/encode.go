@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -17,13 +18,20 @@ const reportWithoutProof = 512
 // textWithBooks is how many bytes of each other free-text field take priority over the books.
 const textWithBooks = 64
 
-// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the ends of
-// the free-text fields, then the books, then the free-text fields other than the message, then the
-// proof, then the rest of the message. The operator keeps its copy of books that were dropped, and
-// waits for a proof. encode fails if the report is still too long.
+// encode returns the report as JSON of at most v1alpha1.MaxReportBytes. To fit, it drops the older
+// sales and the texts of all blocks but the first, then the ends of the free-text fields, then the
+// books, then the free-text fields other than the message, then the proof, then the rest of the
+// message. The operator keeps its copy of books that were dropped, and waits for a proof. encode
+// fails if the report is still too long.
 func encode(r v1alpha1.Report) (string, error) {
+	if b, err := marshal(r); err != nil || len(b) <= v1alpha1.MaxReportBytes {
+		return string(b), err
+	}
+	r.Blocks, r.Sales = withCodes(r.Blocks), last(r.Sales, 2)
 	if r.Books != "" {
-		for _, withBooks := range []v1alpha1.Report{r, shortened(r)} {
+		withoutSales := shortened(r)
+		withoutSales.Sales = nil
+		for _, withBooks := range []v1alpha1.Report{r, shortened(r), withoutSales} {
 			if s, _, err := fit(withBooks, reportWithoutProof); s != "" || err != nil {
 				return s, err
 			}
@@ -35,6 +43,7 @@ func encode(r v1alpha1.Report) (string, error) {
 			return s, err
 		}
 		r.Decision, r.FreshSources, r.NotListening, r.PreflightFindings, r.Anomaly = "", "", "", "", nil
+		r = shortened(r)
 		if r.Policy != nil {
 			r.Policy = new(*r.Policy)
 			r.Policy.Message = ""
@@ -52,9 +61,30 @@ func encode(r v1alpha1.Report) (string, error) {
 	return s, err
 }
 
-// shortened returns the report with its longest free-text fields cut to textWithBooks.
+// withCodes returns a copy of the blocks in which only the first has a message and a remedy.
+func withCodes(blocks []v1alpha1.Block) []v1alpha1.Block {
+	blocks = slices.Clone(blocks)
+	for i := 1; i < len(blocks); i++ {
+		blocks[i].Message, blocks[i].Remedy = "", ""
+	}
+	return blocks
+}
+
+// firstCode returns only the first block, without its message and remedy.
+func firstCode(blocks []v1alpha1.Block) []v1alpha1.Block {
+	if len(blocks) == 0 {
+		return nil
+	}
+	return []v1alpha1.Block{{Code: blocks[0].Code, Kind: blocks[0].Kind}}
+}
+
+func last(sales []v1alpha1.Sale, n int) []v1alpha1.Sale { return sales[max(0, len(sales)-n):] }
+
+// shortened returns the report with its longest free-text fields cut to textWithBooks, one
+// block and one sale.
 func shortened(r v1alpha1.Report) v1alpha1.Report {
-	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening}
+	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening, &r.Verb.Response}
+	r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
 	if r.Anomaly != nil {
 		r.Anomaly = new(*r.Anomaly)
 		texts = append(texts, &r.Anomaly.Detail)
@@ -112,7 +142,7 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 	if sent == nil {
 		return true
 	}
-	if (next.Draining || next.Policy.Restricts()) && next.Position.Quantity != sent.Position.Quantity {
+	if (next.Draining || next.Verb.Incident != "" || next.Policy.Restricts()) && next.Position.Quantity != sent.Position.Quantity {
 		// Once the position is sold, the operator scales down or lets the deletion proceed. After a
 		// kill switch, the user waits for the same.
 		return true
@@ -127,11 +157,12 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		policyChanged(sent.Policy, next.Policy) ||
 		sent.Preflight != next.Preflight ||
 		sent.Healthy != next.Healthy ||
+		(sent.Blocked().Kind == v1alpha1.BlockPause) != (next.Blocked().Kind == v1alpha1.BlockPause) ||
 		(sent.StrategyDown == "") != (next.StrategyDown == "") ||
 		sent.Quarantine.Active != next.Quarantine.Active ||
 		sent.Quarantine.Incident != next.Quarantine.Incident ||
 		sent.Quarantine.Release != next.Quarantine.Release ||
-		sent.Acknowledged != next.Acknowledged ||
+		sent.Verb != next.Verb ||
 		sent.Draining != next.Draining ||
 		sent.ReduceOnly != next.ReduceOnly ||
 		(sent.UnresolvedOrder == nil) != (next.UnresolvedOrder == nil) && !next.Healthy ||
@@ -143,7 +174,7 @@ func policyChanged(a, b *v1alpha1.PolicyReport) bool {
 	if a == nil || b == nil {
 		return a != b
 	}
-	return a.UID != b.UID || a.Generation != b.Generation || a.KillSwitch != b.KillSwitch || a.Verdict != b.Verdict
+	return a.UID != b.UID || a.Generation != b.Generation || a.KillSwitch != b.KillSwitch || a.Incident != b.Incident || a.Verdict != b.Verdict
 }
 
 // commandsOf returns the operator's commands, which are empty if there is no annotation.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/core/contract"
@@ -103,7 +102,7 @@ func (l *lab) checkReplay(lied bool) {
 func (l *lab) staysOut() {
 	l.T.Helper()
 	for range 12 {
-		l.Lease.Command.Acknowledge = l.State().Quarantine.Incident
+		l.Lease.Resume(l.State().Quarantine.Incident)
 		if t := l.step(); bought(t) || !t.Quarantine.Active {
 			l.T.Fatalf("expected it to stay out, found %+v %+v", t.Act, t.Quarantine)
 		}
@@ -208,25 +207,25 @@ func TestTheFiveFaultClasses(t *testing.T) {
 		{
 			name: "3 failure echo while a position is held: it leaves", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				if l.Lease.TimeLeft = time.Hour; tick == 4 {
-					l.Lease.TimeLeft = 3 * time.Second
+				if tick == 4 {
+					l.Loop.Damage() <- errors.New("a bit is another")
 				}
 			},
-			story:  bought + "; 04 LeaseThin; 04 sell FailureEcho; outcome sell filled",
-			reason: core.LeaseThin,
+			story:  bought + "; 04 LedgerDamaged; 04 sell FailureEcho; outcome sell filled",
+			reason: core.LedgerDamaged,
 		},
 		{
 			name: "3 a kernel that buys under a failure echo", prices: []string{"100"},
 			inject: func(l *lab, tick int) {
-				l.engines[contract.Kernel].change, l.Lease.TimeLeft = nil, time.Hour
+				l.engines[contract.Kernel].change = nil
 				switch tick {
 				case 2:
-					l.Lease.TimeLeft = 3 * time.Second
+					l.Loop.Damage() <- errors.New("a bit is another")
 				case 3:
 					l.says("buy_signal.out", 1)
 				}
 			},
-			story: "02 LeaseThin; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
+			story: "02 LedgerDamaged; 03 InvariantBroken; 03 PreTradeDenied; 03 denied Quarantined; " +
 				"04 InvariantBroken; 05 InvariantBroken; 06 InvariantBroken; 07 InvariantBroken",
 			reason: core.InvariantBroken, stays: true,
 		},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/venue"
@@ -19,6 +20,8 @@ type Status struct {
 	Step *core.Step
 	// Flatten is set while the operator's command to flatten is in force.
 	Flatten bool
+	// Verb is the effect of the user's verbs.
+	Verb v1alpha1.VerbReport
 	// Unresolved is the order whose final status is awaited, or nil. Reconciling is set until
 	// startup reconciliation is complete. With either, the position may differ from State's.
 	Unresolved  *core.UnresolvedOrder
@@ -27,12 +30,16 @@ type Status struct {
 	DiskLow bool
 	// Mark is zero without a position, and until a reading has shown one.
 	Mark Mark
+	// BidUnknown is set if the venue has a bid of its own, and the reading of Mark lacks it.
+	BidUnknown bool
 	// Blocks are those of the last tick.
 	Blocks []core.Block
 	// EngineFailure is why the Tau binary is not running; nil if it runs, or during its first start.
 	EngineFailure error
 	// Policy is nil without Parts.Policy.
 	Policy *PolicyStatus
+
+	loop *Loop
 }
 
 // Mark is the latest price of the position, from a tick or a stop check: see core/mark.go.
@@ -80,12 +87,13 @@ type Observer struct {
 // Status returns the current state. It must not be called concurrently with Run or Drive.
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
-	s.EngineFailure = l.Specs.Failure()
+	s.EngineFailure, s.Verb, s.loop = l.Specs.Failure(), l.verbReport(), l
 	if l.state.Position.Qty > 0 {
 		s.Mark = l.mark
 	}
 	if l.Executor != nil {
 		s.Unresolved, s.Reconciling = l.Executor.Unresolved(), l.Executor.Reconciling() != ""
+		s.BidUnknown = s.Mark.Price > 0 && s.Mark.Bid == 0 && l.Executor.HasBid()
 	}
 	s.Reconciling = s.Reconciling || l.unconfirmed // reported books must not prove that the agent is flat
 	return s

@@ -160,16 +160,16 @@ func TestCommandsAreRecordsAndTakenUpOnce(t *testing.T) {
 	r := agenttest.New(t)
 	r.Start()
 	r.Tick(3)
-	r.Lease.Command = v1alpha1.Commands{Acknowledge: "q9", Flatten: true}
+	r.Lease.Command = v1alpha1.Commands{Verb: "9 resume q9", Flatten: true}
 	r.Tick(5)
 	commands := r.Commands()
-	if want := []core.Command{{Incident: "q9", Flatten: true}}; !reflect.DeepEqual(commands, want) {
+	if want := []core.Command{{Incident: "q9", Local: true, Serial: 9}, {Flatten: true}}; !reflect.DeepEqual(commands, want) {
 		t.Fatalf("expected %+v, found %+v", want, commands)
 	}
-	if r.State().Position.Qty != 0 || r.State().Released != "q9" {
+	if r.State().Position.Qty != 0 || r.State().Latch.Serial != 9 {
 		t.Fatalf("%+v", r.State())
 	}
-	if rep := r.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Acknowledged != "q9" || rep.Position.Quantity != "0" {
+	if rep := r.Report(v1alpha1.PhaseRunning); !rep.Draining || rep.Verb.Serial != 9 || rep.Position.Quantity != "0" {
 		t.Fatalf("%+v", rep)
 	}
 }
@@ -393,7 +393,13 @@ func TestAGateBlocksBuysWithItsOwnCodeAndDetail(t *testing.T) {
 	if got := r.Report(v1alpha1.PhaseRunning).Decision; got != "buys are denied: until noon" {
 		t.Errorf("want the gate's detail in the report, got %q", got)
 	}
+	if got := new(r.Report(v1alpha1.PhaseRunning)).Blocked(); got.String() != "Maintenance: Maintenance: until noon" || got.Kind != v1alpha1.BlockLimit {
+		t.Errorf("want the gate's block in the report, got %+v", got)
+	}
 	block = core.Block{}
+	if got := r.Report(v1alpha1.PhaseRunning).Blocks; len(got) > 0 {
+		t.Errorf("want the block to end before the next tick, got %v", got)
+	}
 	r.Until("a position", 5, r.Holding)
 	r.CheckReplay()
 }

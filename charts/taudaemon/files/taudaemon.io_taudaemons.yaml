@@ -29,6 +29,9 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Healthy")].status
       name: Healthy
       type: string
+    - jsonPath: .status.conditions[?(@.type=="CanBuy")].reason
+      name: Buys
+      type: string
     - jsonPath: .status.position.quantity
       name: Position
       type: string
@@ -225,7 +228,7 @@ spec:
                           rejected.
 
                           The operator copies the content into the agent's own immutable ConfigMap within a minute of a
-                          change. That changes the pod template, so updatePolicy applies. A spec that an engine cannot
+                          change. That replaces the pod. A spec that an engine cannot
                           run, or that lacks a stream, never reaches a pod: the resource becomes Stalled with reason
                           InvalidConfig. In mode Live, specs reach a pod only after a Job has proven them: see the
                           SpecsProven condition.
@@ -341,8 +344,10 @@ spec:
                 properties:
                   duration:
                     description: |-
-                      duration for which a renewal is valid. After that the daemon submits nothing. If absent, it is
-                      four times tick.deadline, but at least 30s. The daemon reports three times per duration.
+                      duration for which a renewal is valid. After that the daemon submits nothing, not even a sell.
+                      A first start in mode Live, and a takeover after a crash on another node, wait a tenth longer. If
+                      absent, it is four times tick.deadline, but at least 30s. In mode Live without an exchange stop it
+                      is at least 5m, so that the daemon guards its position through an upgrade of the control plane.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -352,14 +357,6 @@ spec:
                     - message: must be a duration in ms, s, m or h without spaces,
                         such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
-                  onRisk:
-                    default: Exit
-                    description: 'onRisk selects what happens to a position when the
-                      Lease is about to expire. Default: Exit.'
-                    enum:
-                    - Exit
-                    - Hold
-                    type: string
                 type: object
               ledger:
                 default: {}
@@ -463,37 +460,6 @@ spec:
                 - Paper
                 - Live
                 type: string
-              onEviction:
-                description: |-
-                  onEviction selects what a node drain or an autoscaler does to a position. A namespace-scoped
-                  operator can't see a drain, and blocks no eviction. Changing it does not restart the pod.
-                properties:
-                  action:
-                    description: |-
-                      action: Keep lets the eviction proceed, and the position has no daemon until the next pod runs.
-                      Flatten sells it first. WaitUntilFlat waits until the strategy or a limit has sold it. Both keep
-                      a PodDisruptionBudget while a position is held, and buy nothing on a cordoned node. If absent, a
-                      paper agent keeps its position. A Live agent keeps it while its exchange stop is working, and
-                      otherwise sells it first.
-                    enum:
-                    - Keep
-                    - Flatten
-                    - WaitUntilFlat
-                    type: string
-                  timeout:
-                    description: |-
-                      timeout is how long an eviction is blocked, from the time that the node is cordoned. After that
-                      it proceeds, and any position is kept. If absent, it is 10m.
-                    maxLength: 20
-                    type: string
-                    x-kubernetes-validations:
-                    - message: must be from 10s to 168h (a week)
-                      rule: duration(self) >= duration('10s') && duration(self) <=
-                        duration('168h')
-                    - message: must be a duration in ms, s, m or h without spaces,
-                        such as 250ms, 1.5s or 5m; a day is 24h
-                      rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
-                type: object
               onStop:
                 default: Keep
                 description: |-
@@ -2401,7 +2367,7 @@ spec:
                     description: |-
                       release: Auto or Manual. Some causes always need a manual release: ledger damage, an ambiguous
                       order, a drawdown breach, a balance shortfall, a broken invariant, engines that disagree, and a
-                      spec that contradicts its guard. To release, run kubectl tau release NAME; the Quarantined
+                      spec that contradicts its guard. To release, run kubectl tau resume NAME; the CanBuy
                       condition shows the equivalent command without the plugin. Fix the cause first: if it persists,
                       a new quarantine begins immediately. Default: Auto.
                     enum:
@@ -2411,9 +2377,7 @@ spec:
                 type: object
               risk:
                 default: {}
-                description: |-
-                  risk limits what the strategy may do. A change needs a new pod, so with updatePolicy OnQuiet or
-                  Manual an open position keeps the old limits.
+                description: risk limits what the strategy may do.
                 properties:
                   cooldownTicks:
                     default: 8
@@ -2999,19 +2963,6 @@ spec:
                         such as 250ms, 1.5s or 5m; a day is 24h
                       rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
                 type: object
-              updatePolicy:
-                default: Automatic
-                description: |-
-                  updatePolicy controls when a change may restart the pod. Automatic: your edits restart it
-                  immediately, and the position is kept. A new version of the daemon waits until there is no
-                  position and no open order, for at most 24 hours. OnQuiet: both wait until the daemon reports no
-                  position, no open order and no quarantine. Manual: both wait until you delete the pod. With
-                  Automatic and OnQuiet, a new version rolls out to three agents at a time. Default: Automatic.
-                enum:
-                - Automatic
-                - OnQuiet
-                - Manual
-                type: string
               venue:
                 default: {}
                 description: venue is where orders go in mode Live. It may also be
@@ -3474,10 +3425,9 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions: Ready, UpToDate, Healthy, Quarantined, OracleFresh and LedgerConsistent. Reconciling
-                  and Stalled are present only while True, Protected only with exchangeStop, SpecsProven only
-                  with spec.engine.specs, PreflightPassed only in mode Live, and EvictionPending only while an
-                  eviction matters.
+                  conditions: Ready, UpToDate, Healthy, CanBuy and LedgerConsistent. Reconciling
+                  and Stalled are present only while True, Protected only with exchangeStop, and SpecsProven only
+                  with spec.engine.specs.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -3799,14 +3749,22 @@ spec:
                     description: generation of the policy.
                     format: int64
                     type: integer
+                  incident:
+                    description: incident that Off must name to lift it.
+                    format: int64
+                    type: integer
                   killSwitch:
-                    description: 'killSwitch of the policy: CloseOnly, Flatten, or
-                      absent.'
+                    description: 'killSwitch that is latched in the ledger: Pause,
+                      Flatten, or absent.'
                     type: string
                   message:
                     description: message has the violation, or the reason why the
                       policy can't be read.
                     type: string
+                  sells:
+                    description: sells is true while the policy requires the sale
+                      of a position that is still held.
+                    type: boolean
                   uid:
                     description: uid of the policy. It is absent if there is none.
                     type: string
@@ -3837,8 +3795,9 @@ spec:
                       flat.
                     type: boolean
                   ignoredBid:
-                    description: ignoredBid is the venue's bid while it is below the
-                      floor, and so too far from the market to count.
+                    description: |-
+                      ignoredBid is the venue's bid while it is below the floor, and so too far from the market to count.
+                      It is "unknown" while the venue does not return its bid.
                     type: string
                   lastKnownQuantity:
                     description: lastKnownQuantity is the quantity last reported,
@@ -3921,7 +3880,7 @@ spec:
                     type: integer
                   incident:
                     description: |-
-                      incident identifies the quarantine. To release it, set the annotation taudaemon.io/release to
+                      incident identifies the quarantine. To release it, run kubectl tau resume --incident with
                       this value.
                     type: string
                   reason:
@@ -4004,7 +3963,7 @@ spec:
                 type: object
               state:
                 description: |-
-                  state in one word: Pending, Running, Restricted, Quarantined, Suspended, Halted, Stalled,
+                  state in one word: Pending, Running, Paused, Suspended, Halted, Stalled,
                   Unknown or Deleting.
                 type: string
               tick:
@@ -4039,6 +3998,28 @@ spec:
                 - quantity
                 - side
                 - since
+                type: object
+              verb:
+                description: verb is the effect of pause, flatten, halt and resume
+                  at the last report.
+                properties:
+                  done:
+                    description: done is true if that verb had its effect.
+                    type: boolean
+                  incident:
+                    description: |-
+                      incident lists, with commas, what a resume must name: the pause, flatten or halt in force, and
+                      the quarantine unless its end writes off coins.
+                    type: string
+                  response:
+                    description: response to that annotation. It is absent until the
+                      verb has run, and after a restart.
+                    type: string
+                  serial:
+                    description: serial of the last taudaemon.io/verb annotation that
+                      the daemon has recorded.
+                    format: int64
+                    type: integer
                 type: object
             type: object
         required:

@@ -33,7 +33,7 @@ func quarantined() *v1alpha1.TauDaemon {
 	td := &v1alpha1.TauDaemon{ObjectMeta: metav1.ObjectMeta{Name: "eth", Namespace: "agents"}}
 	td.Spec.Market = "ETH/USD"
 	td.Status = v1alpha1.TauDaemonStatus{
-		ObservedGeneration: 7, State: v1alpha1.StateQuarantined, Mode: v1alpha1.ModeLive, Tick: 4711,
+		ObservedGeneration: 7, State: v1alpha1.StatePaused, Mode: v1alpha1.ModeLive, Tick: 4711,
 		Decision: "tick 4711: the strategy wanted long; nothing was bought: quarantined",
 		Position: &v1alpha1.PositionReport{Quantity: "0.02", Cost: "61.4", EntryTick: 4702, RealizedPnL: "3.1", Burned: "0",
 			Value: "60.123456789", PnLToday: "-4.2"},
@@ -43,9 +43,8 @@ func quarantined() *v1alpha1.TauDaemon {
 		Ledger: &v1alpha1.LedgerReport{Size: 9423, Head: "11a275302db9a0f1"},
 		Daemon: &v1alpha1.DaemonStatus{Pod: "eth-taud-0", Node: "worker-1", ReportTime: &metav1.Time{Time: reportTime}},
 		Conditions: []metav1.Condition{
-			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Quarantined"},
-			{Type: v1alpha1.ConditionQuarantined, Status: metav1.ConditionTrue, Reason: "RiskHalted"},
-			{Type: v1alpha1.ConditionOracleFresh, Status: metav1.ConditionFalse, Reason: "NoQuorum", Message: "fresh: kraken"},
+			{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, Reason: "Paused"},
+			{Type: v1alpha1.ConditionCanBuy, Status: metav1.ConditionFalse, Reason: "Quarantined", Message: "Quarantined: q4709\nStalePrices: a (refused)"},
 		},
 	}
 	return td
@@ -90,32 +89,24 @@ func TestStatusSaysWhatAnAgentDoesAndWhy(t *testing.T) {
 	if err := describe(&out, td, reportTime.Add(9*time.Second)); err != nil {
 		t.Fatal(err)
 	}
-	const expected = `eth: Quarantined, mode Live, market ETH/USD
+	const expected = `eth: Paused, mode Live, market ETH/USD
+  buys blocked   Quarantined: q4709
+  buys blocked   StalePrices: a (refused)
   last decision  tick 4711: the strategy wanted long; nothing was bought: quarantined
   position       0.02 since tick 4702, cost 61.4
   mark           3,006.17, 12 s old; stop price 2,977.9; the venue's bid of 390 is far below the market, and ignored
-  realized PnL   3.1, after all costs; burned 0
+  realized PnL   3.1, after all costs
   PnL today      -4.2
   capital        1,000
   max loss       50 a day, ` + explain.Proviso + `;
                  a faster fall through the stop can cost up to the position's value, 60.1235
   quarantine     since tick 4709, because the drawdown limit is reached (RiskHalted)
-                 kubectl tau release eth ends it
+                 kubectl tau resume eth ends it
   ledger         9423 records, head 11a275302db9, witnessed by the operator
   pod            eth-taud-0 on worker-1, reported 9s ago
-  OracleFresh    NoQuorum: fresh: kraken
 `
 	if out.String() != expected {
 		t.Errorf("expected\n%s\nfound\n%s", expected, out.String())
-	}
-}
-
-func TestStatusShowsThePreflightOnce(t *testing.T) {
-	td := quarantined()
-	td.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionPreflightPassed, Reason: "Failed", Message: "fee: too low"}}
-	out, err := run(t, nil, []client.Object{td}, "status", "eth")
-	if err != nil || !strings.Contains(out, "  preflight      Failed: fee: too low\n") || strings.Count(out, "too low") != 1 {
-		t.Errorf("expected one line about the preflight, found %q, %v", out, err)
 	}
 }
 
@@ -147,39 +138,13 @@ func TestStatusShowsTheExchangeStopOrThatItIsMissing(t *testing.T) {
 func TestStatusShowsTroubleThatDoesNotStopTheAgent(t *testing.T) {
 	td := quarantined()
 	td.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionOracleFresh, Status: metav1.ConditionTrue, Reason: "AsReported", Message: "fresh: a, b; not c (deadline)"},
+		{Type: v1alpha1.ConditionHealthy, Status: metav1.ConditionTrue, Reason: "AsReported", Message: "fresh: a, b; not c (deadline)"},
 		{Type: v1alpha1.ConditionUpToDate, Status: metav1.ConditionTrue, Reason: "VolumeTooSmall", Message: "the volume keeps its size"},
 	}
 	out, err := run(t, nil, []client.Object{td}, "status", "eth")
 	for _, c := range td.Status.Conditions {
 		if err != nil || !strings.Contains(out, c.Message) {
 			t.Errorf("expected a line with %q, found %v:\n%s", c.Message, err, out)
-		}
-	}
-}
-
-func TestAReleaseWhileTheCauseLastsSaysSoAtOnce(t *testing.T) {
-	again := func(td *v1alpha1.TauDaemon) {
-		td.Status.Quarantine.Incident, td.Status.Quarantine.Reason = "q4712", "OracleStale"
-	}
-	_, err := run(t, again, []client.Object{quarantined()}, "release", "eth", "--wait=10s")
-	const want = "quarantined again as incident q4712, because too few price sources agree"
-	if err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("expected an error with %q, found %v", want, err)
-	}
-}
-
-func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
-	td := quarantined()
-	td.Status.Quarantine.Reason = "PositionGone"
-	released := func(td *v1alpha1.TauDaemon) { td.Status.Quarantine = nil }
-	for flag, want := range map[string]string{
-		"--incident=": "kubectl tau release eth --incident q4709 ends it, and writes off", "--incident=q7": "expected q4709",
-		"--incident=q4709": "quarantine released",
-	} {
-		out, err := run(t, released, []client.Object{td.DeepCopy()}, "release", "eth", flag)
-		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
-			t.Errorf("%s: expected %q, found %q", flag, want, said)
 		}
 	}
 }
@@ -199,26 +164,26 @@ func TestTheListFitsTheTerminal(t *testing.T) {
 	stalled.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "strategy.every: expected 1, found 5"}}
 	agents := []v1alpha1.TauDaemon{*quarantined(), stalled}
 	for width, expected := range map[int]string{
-		0: `NAME   MODE  STATE        POSITION  PNL  REPORTED  LAST DECISION
-eth    Live  Quarantined  0.02      3.1  9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
-model  -     Stalled      -         -    -         strategy.every: expected 1, found 5
+		0: `NAME   MODE  STATE    POSITION  PNL  REPORTED  LAST DECISION
+eth    Live  Paused   0.02      3.1  9s        tick 4711: the strategy wanted long; nothing was bought: quarantined
+model  -     Stalled  -         -    -         strategy.every: expected 1, found 5
 `,
-		34: `NAME   MODE  STATE        POSITION
-eth    Live  Quarantined  0.02
+		34: `NAME   MODE  STATE    POSITION
+eth    Live  Paused   0.02
   tick 4711: the strategy wanted …
-model  -     Stalled      -
+model  -     Stalled  -
   strategy.every: expected 1, fou…
 `,
 		20: `NAME   STATE
-eth    Quarantined
+eth    Paused
   tick 4711: the st…
 model  Stalled
   strategy.every: e…
 `,
-		60: `NAME   MODE  STATE        POSITION  PNL  REPORTED
-eth    Live  Quarantined  0.02      3.1  9s
+		60: `NAME   MODE  STATE    POSITION  PNL  REPORTED
+eth    Live  Paused   0.02      3.1  9s
   tick 4711: the strategy wanted long; nothing was bought: …
-model  -     Stalled      -         -    -
+model  -     Stalled  -         -    -
   strategy.every: expected 1, found 5
 `,
 	} {
@@ -238,12 +203,12 @@ func TestAPhoneShowsEachStateAndCountsTheAgentsThatDoNotFit(t *testing.T) {
 	}
 	agents[7].Status.Position = &v1alpha1.PositionReport{Quantity: "2"}
 	agents = append(agents, *quarantined())
-	const expected = `NAME    MODE  STATE        POSITION  PNL
-eth     Live  Quarantined  0.02      3.1
+	const expected = `NAME    MODE  STATE    POSITION  PNL
+eth     Live  Paused   0.02      3.1
   in agents: tick 4711: the strategy wanted…
-calm-7  -     Running      2         -
+calm-7  -     Running  2         -
   in a-team-with-a-long-name: nothing is he…
-calm-0  -     Running      -         -
+calm-0  -     Running  -         -
   in a-team-with-a-long-name: nothing is he…
 7 more: kubectl tau status lists all
 `
@@ -296,68 +261,11 @@ func TestAnAgentWithoutAnOperatorSaysSo(t *testing.T) {
 	}
 }
 
-func TestCommandsAreAnnotationsAndWaitUntilTheyAreDone(t *testing.T) {
-	stopped := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationStop] == "Flatten" {
-			td.Status.Position.Quantity = "0"
-		}
-		td.Status.State = v1alpha1.StateSuspended
-	}
-	out, err := run(t, stopped, []client.Object{quarantined()}, "flatten", "eth")
-	if err != nil || !strings.Contains(out, "flat and stopped") {
-		t.Errorf("flatten: expected success, found %q, %v", out, err)
-	}
-
-	kept := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationStop] == "Keep" {
-			td.Status.State = v1alpha1.StateSuspended
-		}
-	}
-	out, err = run(t, kept, []client.Object{quarantined()}, "suspend", "eth", "--wait", "10s")
-	if err != nil || !strings.Contains(out, "position is unguarded") {
-		t.Errorf("suspend: expected success with a warning, found %q, %v", out, err)
-	}
-
-	released := func(td *v1alpha1.TauDaemon) {
-		if td.Annotations[v1alpha1.AnnotationRelease] == "q4709" {
-			td.Status.Quarantine = nil
-		}
-	}
-	if out, err := run(t, released, []client.Object{quarantined()}, "release", "eth"); err != nil {
-		t.Errorf("release: expected success, found %q, %v", out, err)
-	}
-
-	ignored := func(*v1alpha1.TauDaemon) {}
-	_, err = run(t, ignored, []client.Object{quarantined()}, "suspend", "eth", "--wait", "1ms")
-	if err == nil || !strings.Contains(err.Error(), "the command remains in effect") {
-		t.Errorf("suspend without an operator: expected an error that says what was done, found %v", err)
-	}
-	if _, err := run(t, ignored, []client.Object{quarantined()}, "resume", "eth"); err == nil {
-		t.Error("resume of an agent that nobody stopped: expected an error, found none")
-	}
-	if _, err := run(t, ignored, nil, "flatten", "eth"); err == nil || !strings.Contains(err.Error(), `no TauDaemon "eth"`) {
-		t.Errorf("a name that is not there: expected an error that names it, found %v", err)
-	}
-}
-
-func TestAFlattenThatSoldNothingFailsAtOnce(t *testing.T) {
-	for expected, position := range map[string]*v1alpha1.PositionReport{"position is 0.02": {Quantity: "0.02"}, "position is unknown": nil} {
-		gaveUp := func(td *v1alpha1.TauDaemon) { td.Status.State, td.Status.Position = v1alpha1.StateSuspended, position }
-		if _, err := run(t, gaveUp, []client.Object{quarantined()}, "flatten", "eth"); err == nil || !strings.Contains(err.Error(), expected) {
-			t.Errorf("expected an error with %q, found %v", expected, err)
-		}
-	}
-}
-
-func TestAFlattenFailsWithAnUnresolvedOrderAndStatusShowsIt(t *testing.T) {
+func TestStatusShowsAnUnresolvedOrder(t *testing.T) {
 	incomplete := func(td *v1alpha1.TauDaemon) {
 		td.Status.State, td.Status.Position = v1alpha1.StateStalled, &v1alpha1.PositionReport{Quantity: "unknown", LastKnownQuantity: "0"}
 		td.Status.UnresolvedOrder = &v1alpha1.UnresolvedOrder{ID: "3f9c", Side: "buy", Quantity: "2", LastError: "Permission denied"}
 		td.Status.Conditions = []metav1.Condition{{Type: "Ready", Reason: v1alpha1.ReasonFlattenIncomplete, Message: "not confirmed flat"}}
-	}
-	_, err := run(t, incomplete, []client.Object{quarantined()}, "flatten", "eth", "--wait", "10s")
-	if err == nil || !strings.Contains(err.Error(), "its position is unknown: not confirmed flat") {
-		t.Errorf("flatten: want an error about the unknown position, got %v", err)
 	}
 	td := quarantined()
 	incomplete(td)
@@ -408,6 +316,54 @@ func TestAnArchiveCannotWriteOutsideItsFolder(t *testing.T) {
 		}
 		if _, err := os.Lstat(filepath.Join(filepath.Dir(dir), "evil")); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s: expected no file outside the folder, found one", name)
+		}
+	}
+}
+
+// responds stands in for the operator and a daemon. Its response repeats the verb.
+func responds(done bool) func(*v1alpha1.TauDaemon) {
+	return func(td *v1alpha1.TauDaemon) {
+		v, _ := v1alpha1.ParseVerb(td.Annotations[v1alpha1.AnnotationVerb])
+		td.Status.Verb = v1alpha1.VerbReport{Serial: v.Serial, Done: done, Response: "took " + v.Name + " " + v.Argument + "."}
+		if v.Name != v1alpha1.VerbResume {
+			td.Status.Verb.Incident = "m1"
+		}
+	}
+}
+
+func TestAVerbIsAnAnnotationAndPrintsTheDaemonsResponse(t *testing.T) {
+	for _, c := range []struct {
+		command, incident, want string
+		done, succeeds          bool
+	}{
+		{"pause eth", "", "took pause", true, true},
+		{"flatten eth", "", "took flatten", false, false},
+		{"halt eth --reason=audit --json", "", `{"done":true,"text":"took halt audit."}`, true, true},
+		{"resume eth", "m3,q4709", "took resume m3,q4709.", true, true},
+		{"resume eth --incident=q4709", "m3,q4709", "took resume q4709.", true, true},
+		{"resume eth", "", "nothing to resume", true, false},
+		{"flatten btc", "", `no TauDaemon "btc"`, true, false},
+		{"release eth", "", "release is now kubectl tau resume", true, false},
+		{"suspend eth", "", "suspend is now kubectl tau halt", true, false},
+	} {
+		td := quarantined()
+		td.Status.Verb = v1alpha1.VerbReport{Incident: c.incident, Serial: 1 << 40} // another user's clock was wrong
+		out, err := run(t, responds(c.done), []client.Object{td}, strings.Fields(c.command)...)
+		if said := fmt.Sprint(out, err); (err == nil) != c.succeeds || !strings.Contains(said, c.want) {
+			t.Errorf("%s: want success %t and %q, got %q", c.command, c.succeeds, c.want, said)
+		}
+	}
+}
+
+func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
+	td := quarantined()
+	td.Status.Quarantine.Reason = "PositionGone"
+	for flag, want := range map[string]string{
+		"--incident=": "kubectl tau resume eth --incident q4709 ends it, and writes off", "--incident=q4709": "took resume q4709",
+	} {
+		out, err := run(t, responds(true), []client.Object{td.DeepCopy()}, "resume", "eth", flag)
+		if said := fmt.Sprint(out, err); !strings.Contains(said, want) {
+			t.Errorf("%s: expected %q, found %q", flag, want, said)
 		}
 	}
 }

@@ -89,7 +89,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} is outside its RiskPolicy: {{ $labels.verdict }}'
-        description: 'Buys are blocked. With the verdict Violated, it also sells its position.'
+        description: 'Buys are blocked. If its own configuration has changed, it also sells its position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonPolicyViolated.md
     - alert: TauDaemonPolicyUnreadable
       expr: 'taud_policy{verdict="Unreadable"} == 1'
@@ -161,14 +161,12 @@ spec:
         description: 'Buys are blocked. A position is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
-      expr: >-
-        sum without (code) (increase(taud_anomalies_total{code="LeaseThin"}[10m])) > 0
-        or taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
+      expr: taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'The agent {{ $labels.pod }} is close to losing its Lease, or has lost it'
-        description: 'Without the Lease it cannot trade. With `lease.onRisk: Exit` it sells first.'
+        summary: 'The agent {{ $labels.pod }} has lost its Lease, or is waiting for it'
+        description: 'Without the Lease it submits no order. Only an exchange stop guards a position.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonLeaseThin.md
     - alert: TauDaemonDiskLow
       expr: 'taud_disk_low == 1'

@@ -6,7 +6,13 @@ metadata:
 status:
   conditions:
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: all invariants hold, no anomaly
+    message: nothing blocks buys, except during a trade and its cooldown
+    observedGeneration: 3
+    reason: Allowed
+    status: "True"
+    type: CanBuy
+  - lastTransitionTime: null
+    message: 'all invariants hold, no anomaly; fresh: a quorum'
     observedGeneration: 3
     reason: AsReported
     status: "True"
@@ -19,27 +25,17 @@ status:
     status: "True"
     type: LedgerConsistent
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'fresh: a quorum'
-    observedGeneration: 3
-    reason: AsReported
-    status: "True"
-    type: OracleFresh
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: no quarantine
-    observedGeneration: 3
-    reason: AsReported
-    status: "False"
-    type: Quarantined
-  - lastTransitionTime: "2026-01-02T03:04:05Z"
     message: running as specified
     observedGeneration: 3
     reason: Ready
     status: "True"
     type: Ready
   - lastTransitionTime: "2026-01-02T03:04:05Z"
-    message: 'updatePolicy Manual: delete pod eth-usd-taud-0 to run the new configuration'
+    message: 'a new version waits while the daemon is the sole guard of a position:
+      the agent holds 1; at 2026-01-03T03:04:05Z the update proceeds anyway, and the
+      position is kept'
     observedGeneration: 3
-    reason: UpdateHeld
+    reason: HoldsPosition
     status: "False"
     type: UpToDate
   observedGeneration: 3
