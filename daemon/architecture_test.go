@@ -161,15 +161,15 @@ var mayImport = map[string][]string{
 		"api/v1alpha1/...", "daemon/config/agentspec", "daemon/config/proof", "daemon/core/contract", "daemon/fixed",
 		"daemon/sys/credential", "daemon/tau", "daemon/tau/lang",
 	},
-	"controllers/plan": {"api/v1alpha1", "controllers/desired", "controllers/witness/...", "daemon/config/proof"},
+	"controllers/plan": {"api/v1alpha1", "controllers/desired", "controllers/witness/...", "daemon/config/agentspec", "daemon/config/proof"},
 	"controllers/status": {
 		"api/v1alpha1", "controllers/desired", "controllers/plan", "daemon/config/agentspec", "daemon/config/proof", "daemon/fixed",
 	},
 	"controllers/cmd/manager": {"api/v1alpha1", "controllers/...", "specs"},
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {
-		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/core", "daemon/explain", "daemon/ledger",
-		"daemon/sys/terminal",
+		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/config/agentspec", "daemon/core", "daemon/explain",
+		"daemon/ledger", "daemon/sys/terminal",
 	},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},
@@ -183,8 +183,8 @@ var (
 		"daemon/tau/lang", "daemon/core/reason", "daemon/explain", "daemon/core/maxloss",
 	}
 	pureStandard = []string{
-		"bytes", "cmp", "encoding/json", "errors", "fmt", "math", "math/bits", "path", "slices", "sort", "strconv", "strings", "unicode",
-		"unicode/utf8",
+		"bytes", "cmp", "encoding/json", "errors", "fmt", "iter", "math", "math/bits", "path", "slices", "sort", "strconv", "strings",
+		"unicode", "unicode/utf8",
 	}
 	// An engine has a deadline, and names its spec by a digest. Core derives order IDs by hashes.
 	// The solver bounds its search by products that no machine word holds.
