@@ -16,6 +16,8 @@ import (
 //     no request. Unless one of them breaches, it costs a comparison for each.
 //   - It counts only while enough sources stream to show the market: a quorum, and more than half.
 //     Otherwise the venue's bid would stand in for sources that were merely not asked.
+//   - Its breach counts only if it would remain one with the other sources at the last tick's price.
+//     Otherwise a minority of the sources could sell.
 //   - A breach is sold when core finds it confirmed: see core/execute.go. The second reading must
 //     have news of it, so that the last message of a stream that went silent does not confirm itself.
 //   - A breach ends the wait for sources that are being polled.
@@ -101,10 +103,22 @@ func (l *Loop) readStreams() (core.Reading, core.Finding) {
 			fresh++
 		}
 	}
-	if fresh < StreamsNeeded(limits) {
+	if fresh < StreamsNeeded(limits) || !l.breachesWithTheRest(r) {
 		return r, core.Finding{}
 	}
 	return r, core.Check(&l.boot.Params, &l.state, r)
+}
+
+// breachesWithTheRest reports whether a streamed reading shows a breach if the sources without a live
+// stream have not moved since the last tick.
+func (l *Loop) breachesWithTheRest(r core.Reading) bool {
+	r.Quotes = slices.Clone(r.Quotes)
+	for i := range r.Quotes {
+		if r.Quotes[i].Err != "" {
+			r.Quotes[i] = guard.Quote{Price: l.state.LastPrice, Published: r.MS, Received: r.MS}
+		}
+	}
+	return core.Check(&l.boot.Params, &l.state, r).Breach
 }
 
 func (l *Loop) quoteBreaches(q guard.Quote) bool { return q.Err == "" && l.Breaches(q.Price) }
