@@ -246,7 +246,6 @@ func TestAPriceOutOfOrderIsWithdrawnUntilTheNextOne(t *testing.T) {
 	for exchange, older := range map[string]string{
 		"Kraken":   `{"channel":"ticker","type":"update","data":[{"symbol":"ETH/USD","bid":5,"ask":6,"timestamp":"2000-01-01T00:00:02Z"}]}`,
 		"Binance":  `{"u":1,"s":"ETHUSD","b":"5","B":"1","a":"6","A":"1"}`,
-		"Coinbase": `{"type":"l2update","product_id":"ETH-USD","changes":[],"time":"2000-01-01T00:00:02Z"}`,
 		"Bitstamp": `{"event":"data","channel":"order_book_ethusd","data":{"microtimestamp":"946684802000000","bids":[["5"]],"asks":[["6"]]}}`,
 	} {
 		withLiveFeed(t, exchange, func(f *feed) {
@@ -258,6 +257,16 @@ func TestAPriceOutOfOrderIsWithdrawnUntilTheNextOne(t *testing.T) {
 			f.expectStreamed(1990)
 		})
 	}
+}
+
+func TestAChangeOutOfOrderDiscardsTheBook(t *testing.T) {
+	const update = `{"type":"l2update","product_id":"ETH-USD","changes":[%s],"time":"%s"}`
+	withLiveFeed(t, "Coinbase", func(f *feed) {
+		f.send(fmt.Sprintf(update, `["buy","1000","1"],["buy","2000","0"]`, "2000-01-01T00:00:00.5Z"))
+		f.send(fmt.Sprintf(update, `["buy","500","1"]`, time.Now().Format(time.RFC3339Nano)))
+		f.expectPolled(2000, "time: a price is out of order")
+		f.expectRecovery()
+	})
 }
 
 func TestPunctualHeartbeatsDoNotDateLatePrices(t *testing.T) {

@@ -168,7 +168,7 @@ func (t *top) check(m message) *remote.Failure {
 	case m.ask < m.bid:
 		return &remote.Failure{Code: remote.Price, Detail: "the book is crossed"}
 	case m.sequence != 0 && m.sequence < t.sequence:
-		return &remote.Failure{Code: remote.Time, Detail: "a price is out of order"}
+		return errOutOfOrder
 	case m.timeMS != 0 && t.timeMS-m.timeMS > MaxLag.Milliseconds():
 		return &remote.Failure{Code: remote.Time, Detail: "the prices lag behind the heartbeats"}
 	}

@@ -35,6 +35,7 @@ type coinbaseBook struct {
 	product     string
 	hasSnapshot bool
 	bids, asks  side
+	changedMS   int64 // the time of the last change
 }
 
 func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
@@ -61,7 +62,10 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 		return b.top(0)
 	case !b.hasSnapshot:
 		return message{}, nil
+	case int64(m.Time) < b.changedMS: // no later change would repair the book
+		return message{}, errOutOfOrder
 	}
+	b.changedMS = int64(m.Time)
 	for _, change := range m.Changes {
 		if !b.change(change[0], change[1], change[2]) {
 			return message{}, errMalformed

@@ -13,5 +13,5 @@
 //
 // Heartbeats alone date a price for at most 10 s, and keep a connection for 30 s. A price that is
 // crossed, late or out of order is withdrawn, and no heartbeat brings it back. A malformed or oversized
-// message ends the connection.
+// message ends the connection, and so does a change of Coinbase's book that is out of order.
 package stream

@@ -48,6 +48,7 @@ var (
 	errMaintenance = &remote.Failure{Code: remote.Status, Detail: "the exchange is in maintenance"}
 	errTooDeep     = &remote.Failure{Code: remote.Size, Detail: fmt.Sprintf("the book exceeds %d levels", maxLevels)}
 	errOtherMarket = &remote.Failure{Code: remote.Price, Detail: "a message is about another market"}
+	errOutOfOrder  = &remote.Failure{Code: remote.Time, Detail: "a price is out of order"}
 )
 
 // price is a JSON number, or a string with one. It is truncated like a polled price.
