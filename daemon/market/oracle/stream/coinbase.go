@@ -12,10 +12,12 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/remote"
 )
 
-// A snapshot has the whole book in one message.
+// A snapshot has the whole book in one message. The limits apply before decoding, which can take 24
+// times a message's size.
 const (
 	maxSnapshotBytes = 8 << 20
 	maxLevels        = 250_000
+	maxChangesBytes  = 256 << 10
 )
 
 // coinbase keeps the book of the channel level2_batch of https://docs.cdp.coinbase.com/exchange. The
@@ -39,12 +41,15 @@ type coinbaseBook struct {
 }
 
 func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
+	if bytes.Count(data, []byte(",")) > 2*maxLevels { // a level has a price and a size
+		return message{}, errTooDeep
+	}
 	var m struct {
 		Type       string
 		Product    string `json:"product_id"`
 		Time       timestamp
 		Bids, Asks [][1]level
-		Changes    [][3]string // side, price, size
+		Changes    json.RawMessage
 	}
 	switch err := json.Unmarshal(data, &m); {
 	case m.Type == "error":
@@ -66,7 +71,11 @@ func (b *coinbaseBook) parse(data []byte) (message, *remote.Failure) {
 		return message{}, errOutOfOrder
 	}
 	b.changedMS = int64(m.Time)
-	for _, change := range m.Changes {
+	var changes [][3]string // side, price, size
+	if len(m.Changes) > maxChangesBytes || json.Unmarshal(m.Changes, &changes) != nil {
+		return message{}, errMalformed
+	}
+	for _, change := range changes {
 		if !b.change(change[0], change[1], change[2]) {
 			return message{}, errMalformed
 		}

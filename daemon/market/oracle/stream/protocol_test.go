@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -60,6 +61,20 @@ func TestMessages(t *testing.T) {
 	for _, c := range examples {
 		if m, failure := parser(c.exchange)([]byte(c.text)); m != c.want || failure != c.failure {
 			t.Errorf("%s: expected %+v and %v, found %+v and %v", c.text, c.want, c.failure, m, failure)
+		}
+	}
+}
+
+// A value of two bytes would be decoded into 8 as a level, and into 48 as a change.
+func TestAMessageOfTinyValuesIsNotDecoded(t *testing.T) {
+	for member, values := range map[string]int{"bids": maxSnapshotBytes/2 - 100, "changes": 2*maxLevels - 100} {
+		data := []byte(`{"type":"l2update","product_id":"ETH-USD","` + member + `":[` + strings.Repeat("0,", values) + `0]}`)
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, failure := parser("coinbase")(data)
+		runtime.ReadMemStats(&after)
+		if used := after.TotalAlloc - before.TotalAlloc; failure == nil || used > maxSnapshotBytes {
+			t.Errorf("%s: expected a failure within %d bytes, found %v after %d", member, maxSnapshotBytes, failure, used)
 		}
 	}
 }
