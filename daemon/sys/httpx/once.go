@@ -43,6 +43,9 @@ type Reply struct {
 	Status int
 	Header http.Header
 	Body   []byte
+
+	// last is true if the server closes the connection after this response.
+	last bool
 }
 
 // Send sends a request for JSON. The error is why Reply.Body is missing or incomplete. It quotes
@@ -51,14 +54,15 @@ func (o *Once) Send(r *http.Request) (Reply, error) {
 	conn := o.standby.take()
 	if conn == nil {
 		reply, err := o.send(o.transport, r)
-		o.standby.used(err == nil)
+		o.standby.used(err == nil && !reply.last)
 		return reply, err
 	}
 	o.transport.CloseIdleConnections() // they are older, and no likelier to work if conn does not
 	reply, err := o.send(conn, r)
 	reply.Sent = true
-	o.standby.used(err == nil)
-	if err != nil {
+	reusable := err == nil && !reply.last
+	o.standby.used(reusable)
+	if !reusable {
 		_ = conn.Close() // the request's error matters more
 		return reply, err
 	}
@@ -80,7 +84,7 @@ func (o *Once) send(via http.RoundTripper, r *http.Request) (Reply, error) {
 		return Reply{Sent: connected.Load()}, readable(err)
 	}
 	defer response.Body.Close()
-	reply := Reply{Sent: true, Status: response.StatusCode, Header: response.Header}
+	reply := Reply{Sent: true, Status: response.StatusCode, Header: response.Header, last: response.Close}
 	reply.Body, err = io.ReadAll(io.LimitReader(response.Body, o.limit+1))
 	if err != nil {
 		return reply, readable(err)

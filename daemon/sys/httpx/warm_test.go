@@ -17,6 +17,8 @@ type farServer struct {
 	mu                    sync.Mutex
 	conns                 []net.Conn
 	dials, open, requests int
+	// header is added to each response.
+	header string
 }
 
 func (s *farServer) locked(f func()) {
@@ -36,7 +38,7 @@ func (s *farServer) dial(context.Context, string, string) (net.Conn, error) {
 				return
 			}
 			s.locked(func() { s.requests++ })
-			_, _ = io.WriteString(server, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
+			_, _ = io.WriteString(server, "HTTP/1.1 200 OK\r\n"+s.header+"Content-Length: 2\r\n\r\n{}")
 		}
 	}()
 	return client, nil
@@ -75,6 +77,21 @@ func TestWarmKeepsAConnectionOpenWithoutARequest(t *testing.T) {
 		o.Warm("http://exchange.example")
 		time.Sleep(time.Minute)
 		expect("after a cold minute", 100*time.Millisecond, 9, 1, 4)
+		time.Sleep(time.Minute)
+	})
+}
+
+func TestAWarmConnectionIsNotReusedAfterItsLastResponse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, o := &farServer{header: "Connection: close\r\n"}, NewOnce(100)
+		o.transport.DialContext, o.transport.Proxy = s.dial, nil
+		o.Warm("http://exchange.example")
+		time.Sleep(time.Second)
+		r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://exchange.example/order", nil)
+		// The transport closes it too, but so late that the next order could take it and get no status.
+		if _, err := o.Send(r); err != nil || o.standby.conn != nil {
+			t.Errorf("want a response and no connection kept, got %v; kept: %t", err, o.standby.conn != nil)
+		}
 		time.Sleep(time.Minute)
 	})
 }
