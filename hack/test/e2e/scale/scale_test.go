@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -35,6 +34,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers"
 	"github.com/taudaemon/taudaemon/hack/programs"
 	"github.com/taudaemon/taudaemon/hack/test/harness/envtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 var (
@@ -77,7 +77,7 @@ func TestTheOperatorComparedWithTheStatefulSetController(t *testing.T) {
 		"--controllers=statefulset-controller", "--leader-elect=false", "--secure-port=0", "--kube-api-qps=500", "--kube-api-burst=500")
 	must(t, sets.cmd.Process.Kill())
 
-	metrics := freeAddress(t)
+	metrics := port.Free(t)
 	args := []string{"--taud-image=registry.test/taud:1", "--leader-election-namespace=default", "--metrics-bind-address=" + metrics,
 		"--health-probe-bind-address=0"}
 	agents := create(t, "operator", desk, &appsv1.StatefulSetList{}, manager, args...)
@@ -186,14 +186,6 @@ func sum(t *testing.T, metrics, pattern string) (total float64) {
 		total += value
 	}
 	return total
-}
-
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	must(t, err)
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // start starts a program, and returns the path of its log.

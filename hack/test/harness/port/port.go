@@ -16,7 +16,7 @@ func Free(t testing.TB) string {
 	for range 100 {
 		address := fmt.Sprint("127.0.0.1:", 20_000+rand.IntN(10_000))
 		var listener net.Listener
-		if listener, err = net.Listen("tcp", address); err == nil {
+		if listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp", address); err == nil {
 			_ = listener.Close()
 			return address
 		}
