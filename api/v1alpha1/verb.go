@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // AnnotationVerb on a TauDaemon delivers a Verb, such as "1798300800 flatten". The daemon takes it
@@ -47,6 +48,15 @@ func ParseVerb(value string) (Verb, error) {
 		return Verb{}, fmt.Errorf("annotation %s: expected a serial and pause, flatten, halt or resume INCIDENT, found %.40q", AnnotationVerb, value)
 	}
 	return v, nil
+}
+
+// CheckSerial returns an error for a serial that is more than a day ahead of now, unless it only follows
+// last, the highest one so far. So no verb can use up the serials, and keep out a later flatten.
+func CheckSerial(serial, last int64, now time.Time) error {
+	if serial > max(now.Add(24*time.Hour).Unix(), last+1) {
+		return fmt.Errorf("the verb's serial: expected the Unix time in seconds, found %d, which is more than a day ahead", serial)
+	}
+	return nil
 }
 
 // VerbReport is the effect of the verbs on a daemon.

@@ -83,9 +83,25 @@ func (l *Loop) pending() (all []command.Request, err error) {
 	return all, err
 }
 
+// parseVerb returns the verb of the commands, which is zero if they have none.
+func (l *Loop) parseVerb(c *v1alpha1.Commands) (v1alpha1.Verb, error) {
+	v, err := v1alpha1.ParseVerb(c.Verb)
+	if err != nil {
+		return v, err
+	}
+	return v, l.checkSerial(v.Serial)
+}
+
+func (l *Loop) checkSerial(serial int64) error {
+	if serial == 0 {
+		return nil
+	}
+	return v1alpha1.CheckSerial(serial, l.state.Latch.Serial, l.Clock.Wall())
+}
+
 // newVerb returns the verb of the commands, or zero if it is malformed or not new.
 func (l *Loop) newVerb(c v1alpha1.Commands) v1alpha1.Verb {
-	if v, _ := v1alpha1.ParseVerb(c.Verb); v.Serial > l.state.Latch.Serial {
+	if v, err := l.parseVerb(&c); err == nil && v.Serial > l.state.Latch.Serial {
 		return v
 	}
 	return v1alpha1.Verb{}
@@ -103,14 +119,13 @@ func (l *Loop) takeRequests(ms int64) error {
 	}
 	for _, request := range pending {
 		var err error
-		switch {
+		switch ahead := l.checkSerial(request.Serial); {
 		case slices.ContainsFunc(l.requests.responses, func(r response) bool { return r.request == request }):
 			// It is recorded already. The response is sent after the tick's record.
 		case request.Serial != 0 && request.Serial <= l.state.Latch.Serial:
-			if request.Queued() {
-				err := l.Local.Done(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
-				l.logUnanswered(err)
-			}
+			l.reply(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
+		case ahead != nil:
+			l.reply(request, command.Response{Text: ahead.Error()})
 		case request.Resolve.ID != "":
 			err = l.resolve(request)
 		default:
@@ -327,14 +342,15 @@ func (l *Loop) respond(r response) {
 	if r.request.Serial != 0 && r.request.Serial == l.state.Latch.Serial {
 		l.answered = r
 	}
-	if !r.request.Queued() {
-		return
-	}
-	l.logUnanswered(l.Local.Done(r.request, r.Response))
+	l.reply(r.request, r.Response)
 }
 
-func (l *Loop) logUnanswered(err error) {
-	if err != nil {
+// reply writes the response to a request that came as a file.
+func (l *Loop) reply(request command.Request, r command.Response) {
+	if !request.Queued() {
+		return
+	}
+	if err := l.Local.Done(request, r); err != nil {
 		l.Log.Error(err, "the response to a manual request was not written")
 	}
 }

@@ -54,7 +54,7 @@ func (l *Loop) blocks(policy PolicyCopy, c *v1alpha1.Commands) (all []core.Block
 			all = append(all, b)
 		}
 	}
-	if _, err := v1alpha1.ParseVerb(c.Verb); err != nil { // a typing error must not leave the agent trading
+	if _, err := l.parseVerb(c); err != nil { // a typing error must not leave the agent trading
 		all = append(all, core.Block{Code: reason.Paused, Detail: err.Error()})
 	}
 	return all

@@ -282,6 +282,21 @@ func TestAVerbIsDeliveredOnceAndLatchesUntilAResumeNamesIt(t *testing.T) {
 	}
 }
 
+func TestTheHighestSerialDoesNotKeepOutAFlatten(t *testing.T) {
+	d := newDesk(t, false)
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	d.Lease.Command.Verb = "4503599627370495 resume m0"
+	d.Tick(1)
+	if blocks := d.Loop.Status().CurrentBlocks(); len(blocks) != 1 || !strings.Contains(blocks[0].Detail, "more than a day ahead") {
+		t.Errorf("expected the serial to block buys, found %+v", blocks)
+	}
+	d.Lease.Command.Verb = fmt.Sprint(d.Clock.Now().Unix(), " flatten")
+	d.Tick(1)
+	d.expectSold(reason.Flatten)
+	d.finish()
+}
+
 func TestAMalformedVerbBlocksBuys(t *testing.T) {
 	d := newDesk(t, false)
 	d.Lease.Command.Verb = "flaten"

@@ -361,3 +361,13 @@ func TestFlattenSellsAndBuysNothingUntilARelease(t *testing.T) {
 	r.Until("a buy after the release", 21, r.Holding)
 	r.CheckReplay()
 }
+
+func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
+	r, data := ordering(t)
+	r.Start()
+	g := request(r, data, command.Request{Pause: true, Serial: 1<<63 - 1})
+	r.Tick(1)
+	if a := answered(r, g); a.Done || r.State().Latch.Serial != 0 {
+		t.Errorf("expected a denial, found %+v and the serial %d", a, r.State().Latch.Serial)
+	}
+}

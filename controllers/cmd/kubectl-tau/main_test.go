@@ -355,6 +355,14 @@ func TestAVerbIsAnAnnotationAndPrintsTheDaemonsResponse(t *testing.T) {
 	}
 }
 
+func TestAVerbReplacesOneWithTheHighestSerial(t *testing.T) {
+	td := quarantined()
+	td.Annotations = map[string]string{v1alpha1.AnnotationVerb: "4503599627370495 halt"}
+	if out, err := run(t, responds(true), []client.Object{td}, "flatten", "eth"); err != nil || !strings.Contains(out, "took flatten") {
+		t.Errorf("expected the flatten to be taken, found %q, %v", out, err)
+	}
+}
+
 func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
 	td := quarantined()
 	td.Status.Quarantine.Reason = "PositionGone"

@@ -67,6 +67,9 @@ func (p *plugin) give(ctx context.Context, name string, r *request, warn func(st
 	}
 	known := p.verbReport(ctx, td)
 	previous, _ := v1alpha1.ParseVerb(td.Annotations[v1alpha1.AnnotationVerb]) // a malformed one has no serial
+	if v1alpha1.CheckSerial(previous.Serial, known.Serial, time.Now()) != nil {
+		previous = v1alpha1.Verb{} // the daemon does not take it
+	}
 	verb := v1alpha1.Verb{Serial: max(time.Now().Unix(), known.Serial+1, previous.Serial+1), Name: r.Name, Argument: r.argument}
 	if r.Name == v1alpha1.VerbResume {
 		verb.Argument = cmp.Or(r.argument, known.Incident)
