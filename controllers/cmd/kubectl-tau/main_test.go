@@ -363,6 +363,16 @@ func TestAVerbReplacesOneWithTheHighestSerial(t *testing.T) {
 	}
 }
 
+func TestAResumeDoesNotReplaceAFlattenThatIsNotDelivered(t *testing.T) {
+	td := quarantined()
+	td.Annotations = map[string]string{v1alpha1.AnnotationVerb: "6 flatten"}
+	td.Status.Verb = v1alpha1.VerbReport{Incident: "m1", Serial: 5}
+	out, err := run(t, responds(true), []client.Object{td}, "resume", "eth")
+	if err == nil || !strings.Contains(err.Error(), "has not taken the last verb, flatten") {
+		t.Errorf("expected an error that names the flatten, found %q, %v", out, err)
+	}
+}
+
 func TestAWriteOffNeedsTheNameOfItsIncident(t *testing.T) {
 	td := quarantined()
 	td.Status.Quarantine.Reason = "PositionGone"

@@ -72,9 +72,13 @@ func (p *plugin) give(ctx context.Context, name string, r *request, warn func(st
 	}
 	verb := v1alpha1.Verb{Serial: max(time.Now().Unix(), known.Serial+1, previous.Serial+1), Name: r.Name, Argument: r.argument}
 	if r.Name == v1alpha1.VerbResume {
+		if previous.Serial > known.Serial && previous.Name != v1alpha1.VerbResume { // it has no incident yet, and would be lost
+			return "", fmt.Errorf("the daemon has not taken the last verb, %s, yet: wait, or remove the annotation %s",
+				previous.Name, v1alpha1.AnnotationVerb)
+		}
 		verb.Argument = cmp.Or(r.argument, known.Incident)
 		if verb.Argument == "" {
-			return "", nothingToResume(td, previous.Serial > known.Serial)
+			return "", nothingToResume(td)
 		}
 	}
 	if err := p.annotate(ctx, td, v1alpha1.AnnotationVerb, verb.String()); err != nil {
@@ -101,15 +105,13 @@ func (p *plugin) give(ctx context.Context, name string, r *request, warn func(st
 	return text, nil
 }
 
-// nothingToResume explains why an agent has no incident to name. waits: a verb is not delivered yet.
-func nothingToResume(td *v1alpha1.TauDaemon, waits bool) error {
+// nothingToResume explains why an agent has no incident to name.
+func nothingToResume(td *v1alpha1.TauDaemon) error {
 	switch q := td.Status.Quarantine; {
 	case q != nil && q.Reason == string(core.PositionGone):
 		return errors.New("coins that must be sold are missing from the account: " + end(td))
 	case td.Spec.Suspend:
 		return skipError("the agent is stopped by spec.suspend: set that to false in its manifest")
-	case waits:
-		return fmt.Errorf("the daemon has not taken the last verb yet: wait, or remove the annotation %s", v1alpha1.AnnotationVerb)
 	case halted(td):
 		return fmt.Errorf("resume does not end this halt: see kubectl tau status %s", td.Name)
 	}
