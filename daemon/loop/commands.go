@@ -321,7 +321,13 @@ func (l *Loop) respondToRequests() {
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
 // succeeds only if nothing is held or open.
 func (l *Loop) confirmFlatten() {
-	const goesOn = "; the flatten stays in effect until resume: see the status"
+	goesOn := "; the flatten stays in effect until resume: see the status"
+	switch {
+	case !l.state.Selling:
+		goesOn = "; a later verb has replaced the flatten"
+	case l.state.Halted != "":
+		goesOn = "; a halted daemon sells nothing: see the status, resume, and flatten again"
+	}
 	for _, r := range l.requests.responses {
 		switch u, orders := l.Executor.Unresolved(), l.Executor.Reconciling(); {
 		case u != nil:

@@ -371,3 +371,18 @@ func TestARequestWithASerialFarAheadIsDenied(t *testing.T) {
 		t.Errorf("expected a denial, found %+v and the serial %d", a, r.State().Latch.Serial)
 	}
 }
+
+func TestAFlattenThatWillNotSellReportsWhy(t *testing.T) {
+	for want, next := range map[string]command.Request{"a later verb has replaced": {Pause: true}, "a halted daemon sells nothing": {Halt: "audit"}} {
+		r, data := ordering(t)
+		r.UseMarket(paper.Config{FeeBpsBuy: 10, FeeBpsSell: 10})
+		r.Start()
+		r.Until("a position", 10, r.Holding)
+		flatten := request(r, data, command.Request{Flatten: true})
+		request(r, data, next)
+		err := r.TryTick(1)
+		if a := answered(r, flatten); a.Done || !strings.Contains(a.Text, want) {
+			t.Errorf("expected a failure with %q, found %+v after %v", want, a, err)
+		}
+	}
+}
