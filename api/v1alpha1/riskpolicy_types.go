@@ -314,10 +314,11 @@ func (r *PolicyReport) Saw(p *RiskPolicy) bool {
 		return false
 	}
 	position, incident := p.KillSwitch()
+	old := r.KillSwitch != "" && r.Incident > incident && position != KillSwitchFlatten
 	if position == "" || position == KillSwitchOff {
-		return r.KillSwitch == "" || r.Incident > incident
+		return r.KillSwitch == "" || old
 	}
-	return r.KillSwitch == position && r.Incident >= incident
+	return r.KillSwitch == position && r.Incident >= incident || old
 }
 
 // RiskPolicy is a risk officer's budget, limits and kill switch for all Live agents of a namespace.

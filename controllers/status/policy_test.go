@@ -181,3 +181,16 @@ func TestAPolicyNamesItsKillSwitchAlsoWithoutTheAnnotation(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOldPauseDoesNotHideALatchedFlatten(t *testing.T) {
+	d := newDesk()
+	d.policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "Pause 6"}
+	for i := range d.own {
+		r := d.own[i].Status.Policy
+		r.KillSwitch, r.Incident = v1alpha1.KillSwitchFlatten, 7
+	}
+	d.refresh()
+	if s := d.policy.Status; s.KillSwitch != v1alpha1.KillSwitchFlatten || s.Conditions[0].Reason != v1alpha1.ReasonUnsold {
+		t.Errorf("expected Flatten and Unsold, found %s and %+v", s.KillSwitch, s.Conditions[0])
+	}
+}

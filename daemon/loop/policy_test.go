@@ -168,6 +168,19 @@ func TestOnlyAnOffThatNamesItsIncidentLiftsTheKillSwitch(t *testing.T) {
 	}
 }
 
+func TestOnlyALaterPauseEndsAFlatten(t *testing.T) {
+	d := newDesk(t, false)
+	d.Start()
+	for _, step := range [][2]string{{"Flatten 7", "Flatten"}, {"Pause 6", "Flatten"}, {"Pause 8", "Pause"}, {"Flatten 7", "Flatten"}} {
+		d.setSwitch(step[0])
+		d.Tick(1)
+		if got := d.Report(v1alpha1.PhaseRunning).Policy; string(got.KillSwitch) != step[1] || !got.Saw(d.stored) {
+			t.Errorf("after %s: expected %s, found %+v", step[0], step[1], got)
+		}
+	}
+	d.finish()
+}
+
 func TestAKillSwitchWithoutAnIncidentIsLaterThanAnyOldOff(t *testing.T) {
 	d := newDesk(t, false)
 	old := fmt.Sprint("Off ", d.Clock.Now().Unix()-1)
