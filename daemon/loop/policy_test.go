@@ -181,6 +181,20 @@ func TestOnlyALaterPauseEndsAFlatten(t *testing.T) {
 	d.finish()
 }
 
+func TestAnOffFarAheadDoesNotLiftTheSwitchThatReplacedIt(t *testing.T) {
+	d := newDesk(t, false)
+	d.setSwitch("Off 9999999999")
+	d.Start()
+	d.Tick(1)
+	d.setSwitch("Pause 7")
+	d.Tick(1)
+	d.setSwitch("Off 9999999999")
+	d.expectNoBuy(reason.KillSwitch, "kill switch")
+	d.setSwitch("Off 10000000000")
+	d.Until("a position", 10, d.Holding)
+	d.finish()
+}
+
 func TestAKillSwitchWithoutAnIncidentIsLaterThanAnyOldOff(t *testing.T) {
 	d := newDesk(t, false)
 	old := fmt.Sprint("Off ", d.Clock.Now().Unix()-1)
