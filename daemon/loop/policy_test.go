@@ -282,6 +282,24 @@ func TestWhoMovedDecidesWhetherAViolationSells(t *testing.T) {
 	})
 }
 
+func TestAnEditWhileARequiredPolicyIsPrunedIsTheAgentsMove(t *testing.T) {
+	d := newDesk(t, true, withStrategy, "risk: {stopLossBps: 200}")
+	d.Strategy = &alwaysLong{}
+	d.Start()
+	d.Until("a position", 10, d.Holding)
+	pruned := d.stored
+	d.stored = nil
+	d.expectKept()
+	d.Spec = strings.Replace(d.Spec, "stopLossBps: 200", "stopLossBps: 9000", 1)
+	d.Restart()
+	d.expectKept()
+	d.stored = pruned
+	d.stored.Spec.Limits.StopLossBps = new(int32(200)) // the desk judges a fixed manifest, so this stands for the edit
+	d.Tick(1)
+	d.expectSold(reason.PolicyViolated)
+	d.finish()
+}
+
 func TestAVerbIsDeliveredOnceAndLatchesUntilAResumeNamesIt(t *testing.T) {
 	for verb, code := range map[string]reason.Code{v1alpha1.VerbPause: reason.Paused, v1alpha1.VerbFlatten: reason.Flatten} {
 		t.Run(verb, func(t *testing.T) {
