@@ -270,6 +270,18 @@ func TestWhoMovedDecidesWhetherAViolationSells(t *testing.T) {
 		d.expectKept()
 		d.finish()
 	})
+	t.Run("the agent widens its slippage", func(t *testing.T) {
+		d := holder(t, "{emergencySlippageBps: 100}")
+		d.stored.Generation, d.stored.Spec.Limits.EmergencySlippageBps = 2, new(int32(100))
+		d.expectKept()
+		d.Spec = strings.Replace(d.Spec, "emergencySlippageBps: 100", "emergencySlippageBps: 1500", 1)
+		d.Restart()
+		d.Until("the sale", 10, d.Flat)
+		if sell := d.Market.Sent[len(d.Market.Sent)-1]; sell.Limit.String() != "99" {
+			t.Errorf("expected the limit 99, found %+v", sell)
+		}
+		d.finish()
+	})
 	t.Run("the agent loosens its stop", func(t *testing.T) {
 		d := holder(t, "{stopLossBps: 200}")
 		tighten(d)
