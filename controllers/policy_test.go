@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -180,6 +182,42 @@ func TestTheManagerFollowsAPolicy(t *testing.T) {
 	policy.Annotations = map[string]string{v1alpha1.AnnotationKillSwitch: "flatten"}
 	f.must(f.c.Patch(f.ctx, policy, client.MergeFrom(before)))
 	shows("the kill switch", func() bool { return policy.Status.KillSwitch == v1alpha1.KillSwitchPause })
+}
+
+// The daemon's part is TestOnlyAnOffThatNamesItsIncidentLiftsTheKillSwitch.
+func TestTheKillSwitchSurvivesAnApplyAPruneAndANewPolicy(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	w := newWorld(t)
+	w.holding(liveOnKraken)
+	apply := func() {
+		t.Helper()
+		manifest := policyFor(w.ns)
+		manifest.APIVersion, manifest.Kind = v1alpha1.GroupVersion.String(), "RiskPolicy"
+		encoded, err := json.Marshal(manifest)
+		w.must(err)
+		w.must(w.c.Patch(w.ctx, manifest, client.RawPatch(types.ApplyPatchType, encoded), client.FieldOwner("gitops"), client.ForceOwnership))
+	}
+	expectSwitch := func(after string) {
+		t.Helper()
+		policy := policyFor(w.ns)
+		_, err := w.r.reconcilePolicy(w.ctx, ctrl.Request{NamespacedName: policyKey(policy)})
+		w.must(errors.Join(err, w.c.Get(w.ctx, policyKey(policy), policy)))
+		if s := policy.Status; s.KillSwitch != v1alpha1.KillSwitchPause || s.Incident != 7 {
+			t.Errorf("after %s: expected Pause as incident 7, found %q as %d", after, s.KillSwitch, s.Incident)
+		}
+	}
+	apply()
+	set := []byte(`{"metadata":{"annotations":{"` + v1alpha1.AnnotationKillSwitch + `":"Pause 7"}}}`)
+	w.must(w.c.Patch(w.ctx, policyFor(w.ns), client.RawPatch(types.MergePatchType, set), client.FieldOwner("taudaemon-cli")))
+	apply()
+	expectSwitch("an apply")
+
+	w.must(w.c.Delete(w.ctx, policyFor(w.ns)))
+	w.reportPolicy(v1alpha1.PolicyReport{Verdict: v1alpha1.PolicyAbsent, KillSwitch: v1alpha1.KillSwitchPause, Incident: 7})
+	w.expectCondition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonPaused)
+	apply()
+	expectSwitch("a prune and a new policy")
 }
 
 func TestAnUnchangedPolicyIsWrittenOnce(t *testing.T) {
