@@ -72,7 +72,7 @@ const ReasonPolicyViolated = "PolicyViolated"
 
 // RiskPolicySpec divides a budget among the Live agents of a namespace, and sets ceilings for their
 // limits. Under any policy, an agent must also use the bundled specs, and engine.type Embedded or
-// Both. An agent outside the policy sells its position and buys nothing.
+// Both. An agent outside the policy buys nothing, and sells if its own edit took it there.
 // ---
 // The suffix G turns a Decimal into an exact integer of 1e-9 units. The sum of the whole units comes
 // first, because the exact one could overflow.
