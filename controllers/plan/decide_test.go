@@ -82,6 +82,10 @@ func TestWhenTheTemplateChanges(t *testing.T) {
 		}, wanted, false, "", true},
 		"pod older than its ServiceAccount":                 {func(s *scene) { lostToken(s, 45*time.Second) }, wanted, true, "", false},
 		"pod older than its ServiceAccount, Lease not over": {func(s *scene) { lostToken(s, 44*time.Second) }, wanted, false, "", false},
+		"pod older than its ServiceAccount, Lease not over, outdated": {func(s *scene) {
+			lostToken(s, 44*time.Second)
+			s.OldPod = true
+		}, wanted, false, "", true},
 		"pod older than its ServiceAccount, invalid edit": {func(s *scene) {
 			lostToken(s, time.Hour)
 			s.TD.Spec.Economics.TradeQuantity = "0"
