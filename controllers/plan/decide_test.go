@@ -86,6 +86,9 @@ func TestWhenTheTemplateChanges(t *testing.T) {
 			lostToken(s, 44*time.Second)
 			s.OldPod = true
 		}, wanted, false, "", true},
+		"pod older than its ServiceAccount, still reporting": {func(s *scene) {
+			s.Pod.CreationTimestamp.Time, s.AccountAfterPod = s.Now.Add(-time.Hour), time.Second
+		}, wanted, false, "", false},
 		"pod older than its ServiceAccount, invalid edit": {func(s *scene) {
 			lostToken(s, time.Hour)
 			s.TD.Spec.Economics.TradeQuantity = "0"

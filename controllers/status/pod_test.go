@@ -55,3 +55,13 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		}
 	}
 }
+
+func TestReadyNamesARecreatedServiceAccount(t *testing.T) {
+	s := plantest.New(t)
+	s.AccountAfterPod, s.Now = time.Second, s.Now.Add(40*time.Second)
+	o := s.Observed()
+	ready := meta.FindStatusCondition(Compute(o, plan.Decide(o), Result{}).Conditions, v1alpha1.ConditionReady)
+	if ready.Status != "Unknown" || !strings.Contains(ready.Message, "its ServiceAccount was recreated") {
+		t.Errorf("want Ready Unknown with its cause, got %+v", ready)
+	}
+}

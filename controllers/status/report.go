@@ -51,6 +51,10 @@ func strategySilent(v view) (string, string, bool) {
 func reportUnusable(v view) (string, string, bool) {
 	switch v.o.ReportState.Verdict {
 	case plan.ReportStale:
+		if v.o.LostToken() {
+			return v1alpha1.ReasonStaleReport, "the daemon can't report, because its ServiceAccount was recreated: " +
+				"its pod is replaced once its Lease has ended", true
+		}
 		return v1alpha1.ReasonStaleReport, v.o.ReportState.Detail, true
 	case plan.ReportUndecodable:
 		return v1alpha1.ReasonUndecodableReport, v.o.ReportState.Detail, true
