@@ -622,3 +622,14 @@ func TestOnlyASoleGuardHasABudgetAndKeepsItsVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestAStopWaitsForADaemonThatWaitsForItsLease(t *testing.T) {
+	s := plantest.New(t)
+	s.TD.Spec.Risk.ExchangeStop = new(false)
+	s.Live()
+	s.TD.Spec.Suspend, s.TD.Spec.OnStop = true, v1alpha1.StopFlatten
+	s.Report, s.FlattenSince = nil, s.Now.Add(-340*time.Second)
+	if p := plan.Decide(s.Observed()); !p.Flattening || p.GaveUp != "" {
+		t.Errorf("expected the stop to outlast a takeover of 332 s, found Flattening %t and %q", p.Flattening, p.GaveUp)
+	}
+}

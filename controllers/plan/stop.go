@@ -21,9 +21,11 @@ import (
 // else stops an agent.
 
 // FlattenLimit returns how long a stop waits for the position to be sold. After that the stop
-// proceeds, the position is kept, and the agent is Stalled.
+// proceeds, the position is kept, and the agent is Stalled. The limit outlasts a new daemon's wait
+// for the Lease, which is a tenth longer than its duration.
 func FlattenLimit(td *v1alpha1.TauDaemon) time.Duration {
-	return 2*time.Minute + desired.ConfirmationTime(td)
+	takeover := desired.LeaseDuration(td) * 11 / 10
+	return max(2*time.Minute, takeover+time.Minute) + desired.ConfirmationTime(td)
 }
 
 // StopOrder is a request to stop the agent, with its reason.
