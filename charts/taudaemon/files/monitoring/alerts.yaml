@@ -161,8 +161,9 @@ spec:
         description: 'Buys are blocked. A position is sold after `oracle.maxAgeHeld`.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonOracleStale.md
     - alert: TauDaemonLeaseThin
+      # In mode Live without an exchange stop, every first start waits 332 s.
       expr: taud_lease_margin_seconds == 0 unless on (namespace, pod) taud_halted == 1
-      for: 5m
+      for: 7m
       labels: {severity: warning}
       annotations:
         summary: 'The agent {{ $labels.pod }} has lost its Lease, or is waiting for it'

@@ -117,6 +117,7 @@ var cases = []struct {
 	{"the policy is unreadable for a minute", "TauDaemonPolicyUnreadable", false, []string{`taud_policy{` + agent + `,verdict="Unreadable"} 1 stale`}},
 	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
 	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
+	{"a first start waits 332 s", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
