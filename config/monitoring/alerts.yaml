@@ -218,7 +218,8 @@ spec:
         description: 'Its state is unknown. Its node may be down.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonReportStale.md
     - alert: TauDaemonStalled
-      expr: 'max by (namespace, name) (taudaemon_state{state="Stalled"}) == 1'
+      # As in TauDaemonPending, a moment between two crashes must not reset the timer.
+      expr: 'max by (namespace, name) (last_over_time(taudaemon_state{state="Stalled"}[2m])) == 1'
       for: 10m
       labels: {severity: warning}
       annotations:

@@ -19,6 +19,9 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		c.State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}
 	}
+	exited := func(s *scene) {
+		s.Pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 2}}
+	}
 	pending := func(s *scene) { s.Pod.Status = corev1.PodStatus{Phase: corev1.PodPending} }
 	after := func(d time.Duration, trouble func(*scene)) func(*scene) {
 		return func(s *scene) {
@@ -33,6 +36,7 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled, Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited":                           {after(119*time.Second, oomKilled), Result{}},
 		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137":                 {after(2*time.Minute, oomKilled), Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2": {after(2*time.Minute, exited), Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending":                                       {after(9*time.Minute, pending), Result{}},
 		"Stalled PodFailed: pod eth-usd-taud-0 is Pending":                                           {after(10*time.Minute, pending), Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0: container": {func(s *scene) { // an old pod's first crash

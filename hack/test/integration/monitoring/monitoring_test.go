@@ -118,6 +118,8 @@ var cases = []struct {
 	{"a daemon waits for its Lease", "TauDaemonLeaseThin", true, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0x55`}},
 	{"a new pod takes the Lease over", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 25x5 0 0 25x55`}},
 	{"a first start waits 332 s", "TauDaemonLeaseThin", false, []string{`taud_lease_margin_seconds{` + agent + `} 0x5 290x55`}},
+	{"a pod runs for a moment between crashes", "TauDaemonStalled", true,
+		[]string{`taudaemon_state{` + operator + `,state="Stalled"} 1x5 stale 1x5 stale 1x5 stale`}},
 	{"the venue fails at one short tick", "TauDaemonNoExitPossible", false, []string{`taud_position_base{` + agent + `} 1x60`,
 		`taud_last_tick_anomaly{code="VenueUnreachable",` + agent + `} _ 1 stale`}},
 	{"three of four long ticks have an anomaly", "TauDaemonAnomalies", true,
