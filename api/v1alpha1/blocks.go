@@ -35,6 +35,10 @@ func (b Block) String() string {
 	return text
 }
 
+// Ticked reports whether r describes a tick of the daemon that sent it. Until then, its blocks are
+// unknown.
+func (r *Report) Ticked() bool { return r.Healthy || r.Anomaly != nil || r.Decision != "" }
+
 // Blocked returns the most important block that is not part of every trade. It returns the zero
 // value if there is none, and for nil.
 func (r *Report) Blocked() Block {

@@ -69,7 +69,7 @@ func noReport(v view) (string, string, bool) {
 // noTick: the daemon has just started, and has not reported a tick.
 func noTick(v view) (string, string, bool) {
 	r := v.o.ReportState.Current()
-	return v1alpha1.ReasonNoReport, "the daemon has started but not ticked yet", r != nil && !plan.Ticked(r)
+	return v1alpha1.ReasonNoReport, "the daemon has started but not ticked yet", r != nil && !r.Ticked()
 }
 
 func halted(v view) (string, string, bool) {

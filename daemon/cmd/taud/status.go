@@ -80,6 +80,8 @@ func askStatus(ctx context.Context, addr string) ([]byte, error) {
 // headline returns the daemon's phase, unless something blocks the buys of a running one.
 func headline(r *v1alpha1.Report) string {
 	switch kind := r.Blocked().Kind; {
+	case r.Phase == v1alpha1.PhaseRunning && !r.Ticked():
+		return "Starting"
 	case r.Phase != v1alpha1.PhaseRunning || kind == "":
 		return string(r.Phase)
 	case kind == v1alpha1.BlockPause:

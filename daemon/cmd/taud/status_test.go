@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
@@ -53,4 +54,20 @@ func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}
 	end()
+}
+
+func TestTheHeadlineOfStatusShowsWhatBlocksBuys(t *testing.T) {
+	const running = v1alpha1.PhaseRunning
+	blocks := func(kind v1alpha1.BlockKind) []v1alpha1.Block { return []v1alpha1.Block{{Code: "Code", Kind: kind}} }
+	for want, r := range map[string]v1alpha1.Report{
+		"Starting":   {Phase: running, Tick: 7},
+		"Running":    {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockTrade)},
+		"Not buying": {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockLimit)},
+		"Paused":     {Phase: running, Healthy: true, Blocks: blocks(v1alpha1.BlockPause)},
+		"Halted":     {Phase: v1alpha1.PhaseHalted, Blocks: blocks(v1alpha1.BlockPause)},
+	} {
+		if got := headline(&r); got != want {
+			t.Errorf("expected %q, found %q", want, got)
+		}
+	}
 }

@@ -58,7 +58,7 @@ func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{
 		Price: unknown, Position: r.KnownQuantity(), PositionCost: r.Position.Cost, ExitPending: r.Position.ExitPending,
 		Equity: cmp.Or(s.Equity, unknown), PnL: cmp.Or(r.Position.PnL, unknown), PnLToday: cmp.Or(r.Position.PnLToday, unknown),
 		MaxLossPerDay: cmp.Or(r.MaxLossPerDay, unknown), LastDecision: cmp.Or(r.Decision, unknown),
-		CanBuy: r.Blocked().Code == "", Blocks: r.Blocks,
+		CanBuy: r.Ticked() && r.Blocked().Code == "", Blocks: r.Blocks,
 	}
 	if price := h.Ticks[0].Price; price > 0 && r.OracleFresh {
 		out.Price = price.String()

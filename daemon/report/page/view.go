@@ -169,6 +169,8 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "Paused: " + plain(r.Blocked().Message)
 	case r.Blocked().Code != "":
 		return "warn", "Not buying: " + plain(r.Blocked().Message)
+	case !r.Ticked():
+		return "wait", "Starting: waiting for the first tick"
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
 	case r.OpenIntent:

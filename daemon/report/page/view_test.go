@@ -1,0 +1,21 @@
+package page
+
+import (
+	"testing"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/report"
+)
+
+func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
+	held := v1alpha1.PositionReport{Quantity: "2"}
+	for want, r := range map[string]v1alpha1.Report{
+		"good Trading: long 2":                      {Healthy: true, Position: held},
+		"wait Starting: waiting for the first tick": {Tick: 7, Position: held},
+	} {
+		r.Phase = v1alpha1.PhaseRunning
+		if level, text := state(&report.Status{Report: &r}); level+" "+text != want {
+			t.Errorf("expected %q, found %s %q", want, level, text)
+		}
+	}
+}
