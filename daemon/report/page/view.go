@@ -165,6 +165,8 @@ func state(s *report.Status) (level, text string) {
 		return "bad", "Not ready: " + plain(s.NotReady)
 	case r.UnresolvedOrder != nil && r.UnresolvedOrder.LastError != "":
 		return "bad", "Position unknown: a " + plain(r.UnresolvedOrder.Describe(time.Now()))
+	case r.Position.ExitPending: // before the block that may have caused it
+		return "warn", "Exit pending: retrying the sell"
 	case r.Blocked().Kind == v1alpha1.BlockPause:
 		return "warn", "Paused: " + plain(r.Blocked().Message)
 	case r.Blocked().Code != "":
@@ -175,8 +177,6 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
-	case r.Position.ExitPending:
-		return "warn", "Exit pending: retrying the sell"
 	case r.Position.Quantity != "0":
 		return "good", "Trading: long " + r.Position.Quantity
 	}

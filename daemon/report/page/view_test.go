@@ -12,6 +12,10 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 	for want, r := range map[string]v1alpha1.Report{
 		"good Trading: long 2":                      {Healthy: true, Position: held},
 		"wait Starting: waiting for the first tick": {Tick: 7, Position: held},
+		"warn Exit pending: retrying the sell": {
+			Healthy: true, Position: v1alpha1.PositionReport{Quantity: "2", ExitPending: true},
+			Blocks: []v1alpha1.Block{{Code: "Flatten", Kind: v1alpha1.BlockPause}},
+		},
 	} {
 		r.Phase = v1alpha1.PhaseRunning
 		if level, text := state(&report.Status{Report: &r}); level+" "+text != want {
