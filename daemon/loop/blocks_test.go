@@ -2,11 +2,15 @@ package loop_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr/funcr"
+
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
 )
@@ -48,5 +52,34 @@ func TestASaleIsReportedWithItsCauseAndRecord(t *testing.T) {
 	want := fmt.Sprintf("[{%d StopLoss %s %s}]", last, fill.Qty, fill.Price.Rounded())
 	if got := fmt.Sprint(g.Report(v1alpha1.PhaseRunning).Sales); got != want {
 		t.Errorf("expected %s, found %s", want, got)
+	}
+}
+
+func TestAnUnknownBidIsShownAsUnknown(t *testing.T) {
+	t.Parallel()
+	g := startGuarded(t)
+	for _, showsBid := range []bool{false, true} {
+		g.showsBid = showsBid
+		g.Idle(11 * time.Second)
+		p := g.Report(v1alpha1.PhaseRunning).Position
+		if got := explain.Mark(p.Mark, 0, p.StopPrice, p.IgnoredBid); strings.Contains(got, "the venue's bid is unknown") == showsBid {
+			t.Errorf("the venue shows its bid: %t; found %q", showsBid, got)
+		}
+	}
+}
+
+func TestWhyAndTheLogNameTheFailedSources(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	a := agenttest.New(t)
+	a.Price, a.Log = agenttest.At(""), funcr.New(func(_, line string) { log.WriteString(line) }, funcr.Options{})
+	a.Start()
+	a.Tick(1)
+	const want = "failed sources: s0 (scripted), s1 (scripted), s2 (scripted)"
+	if why := a.Report(v1alpha1.PhaseRunning).Decision; !strings.Contains(why, want) {
+		t.Errorf("expected %q, found %q", want, why)
+	}
+	if got := log.String(); !strings.Contains(got, `"code"="OracleStale"`) || !strings.Contains(got, "s2 (") {
+		t.Errorf("expected a warning that names the sources, found %s", got)
 	}
 }

@@ -1,9 +1,11 @@
 package page
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report"
 )
 
@@ -20,6 +22,27 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 		r.Phase = v1alpha1.PhaseRunning
 		if level, text := state(&report.Status{Report: &r}); level+" "+text != want {
 			t.Errorf("expected %q, found %s %q", want, level, text)
+		}
+	}
+}
+
+func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
+	for _, test := range []struct {
+		options Options
+		cards   []string
+	}{
+		{Options{Market: "ETH/USD", RealMoney: true}, []string{"Price, USD", "Position, ETH", "Equity, USD", "Tick"}},
+		{Options{}, []string{"Price", "Position", "Equity", "Tick"}},
+	} {
+		p := New(test.options)
+		p.last = &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}
+		c := p.contents(&report.Status{})
+		var cards []string
+		for _, card := range c.Cards {
+			cards = append(cards, card.Name)
+		}
+		if !slices.Equal(cards, test.cards) || c.RealMoney != test.options.RealMoney {
+			t.Errorf("expected %q and real money %t, found %q and %t", test.cards, test.options.RealMoney, cards, c.RealMoney)
 		}
 	}
 }
