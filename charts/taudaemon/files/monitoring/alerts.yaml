@@ -81,7 +81,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: 'The kill switch of the agent {{ $labels.pod }} is set to {{ $labels.mode }}'
-        description: 'Buys are blocked until the annotation is removed from the RiskPolicy. Flatten also sells.'
+        description: 'Buys are blocked until the owner of the RiskPolicy sets it to Off. Flatten also sells.'
         runbook_url: https://github.com/taudaemon/taudaemon/blob/main/docs/alerts/TauDaemonKillSwitch.md
     - alert: TauDaemonPolicyViolated
       expr: 'taud_policy{verdict=~"Violated|Required"} == 1'
