@@ -36,7 +36,7 @@ func TestReadyShowsWhyThePodDoesNotRun(t *testing.T) {
 		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited with code 137 (OOMKilled)": {oomKilled, Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0: container taud exited":                           {after(119*time.Second, oomKilled), Result{}},
 		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 137":                 {after(2*time.Minute, oomKilled), Result{}},
-		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2": {after(2*time.Minute, exited), Result{}},
+		"Stalled PodFailed: pod eth-usd-taud-0: container taud exited with code 2":                   {after(2*time.Minute, exited), Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0 is Pending":                                       {after(9*time.Minute, pending), Result{}},
 		"Stalled PodFailed: pod eth-usd-taud-0 is Pending":                                           {after(10*time.Minute, pending), Result{}},
 		"Pending WaitingForPod: pod eth-usd-taud-0: container": {func(s *scene) { // an old pod's first crash

@@ -116,7 +116,7 @@ func (a *agent) ticks(price int64, edit func(*core.Tick)) {
 	head := a.ledger.Head()
 	r := v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: int64(a.tick), Healthy: true,
 		Position: v1alpha1.PositionReport{Quantity: t.Position.String()},
-		Ledger: &v1alpha1.LedgerReport{Origin: a.ledger.Origin(), Size: int64(head.Size), Head: head.Leaf.String()}}
+		Ledger:   &v1alpha1.LedgerReport{Origin: a.ledger.Origin(), Size: int64(head.Size), Head: head.Leaf.String()}}
 	if q := t.Quarantine; q.Active {
 		r.Quarantine = v1alpha1.QuarantineReport{Active: true, Incident: q.Incident, Reason: string(q.Reason), SinceTick: int64(q.Since),
 			Release: v1alpha1.ReleaseManual}
