@@ -171,10 +171,10 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "Paused: " + plain(r.Blocked().Message)
 	case r.Blocked().Code != "":
 		return "warn", "Not buying: " + plain(r.Blocked().Message)
-	case !r.Ticked():
-		return "wait", "Starting: waiting for the first tick"
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
+	case !r.Ticked():
+		return "wait", "Starting: waiting for the first tick"
 	case r.OpenIntent:
 		return "good", "Trading: waiting for an order's status"
 	case r.Position.Quantity != "0":
@@ -253,7 +253,7 @@ func guards(t *core.Tick, r *v1alpha1.Report) (all []check) {
 	for _, b := range r.Blocks {
 		all = append(all, check{Name: b.Code, Text: plain(b.Message + "; " + b.Remedy)})
 	}
-	if all == nil {
+	if all == nil && r.Ticked() {
 		all = append(all, check{Name: "Entry checks", OK: true, Text: "nothing blocks a buy"})
 	}
 	if m := &t.Facts.Market; m.BelowBand && m.TrendUp && m.VolumeHigh {

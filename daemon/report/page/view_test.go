@@ -26,6 +26,15 @@ func TestTheHeadlineIsGreenOnlyWhileAllIsKnownToBeWell(t *testing.T) {
 	}
 }
 
+func TestNoEntryCheckPassesBeforeTheFirstTick(t *testing.T) {
+	earlier := &core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}} // read from the ledger
+	for _, c := range guards(earlier, &v1alpha1.Report{Phase: v1alpha1.PhaseRunning, Tick: 7}) {
+		if c.OK {
+			t.Errorf("expected no check to pass, found %+v", c)
+		}
+	}
+}
+
 func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 	for _, test := range []struct {
 		options Options
