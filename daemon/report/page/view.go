@@ -198,6 +198,9 @@ func cards(t *core.Tick, r *v1alpha1.Report) []fact {
 	}
 	equity := fact{Name: "Equity", Value: explain.Amount(f.Equity.String()), Small: bps(f.Risk.DrawdownBps) + " below its peak"}
 	price := fact{Name: "Price", Value: f.Price.String(), Small: time.UnixMilli(t.Obs.MS).UTC().Format("2 Jan 15:04:05 UTC")}
+	if !f.Fresh.OK {
+		price.Value = v1alpha1.QuantityUnknown
+	}
 	all := []fact{price, position, equity}
 	if r != nil && r.Position.Mark != "" {
 		p := &r.Position

@@ -55,3 +55,9 @@ func TestThePageShowsCurrenciesAndRealMoney(t *testing.T) {
 		}
 	}
 }
+
+func TestAPriceWithoutAQuorumIsUnknown(t *testing.T) {
+	if price := cards(&core.Tick{Facts: &core.Facts{}, Obs: &core.Observation{}}, nil)[0]; price.Value != "unknown" {
+		t.Errorf("expected an unknown price, found %+v", price)
+	}
+}
