@@ -3,7 +3,7 @@
 // parser.
 //
 // A quote is dated by the exchange's own clock, never by its arrival, so a feed that lags shows its
-// age. On a quiet market a heartbeat dates the last price anew. It counts only if it has a time and
+// age. On a quiet market a heartbeat refreshes the last price. It counts only if it has a time and
 // depends on the subscription, because a connection can outlive its subscription:
 //
 //	Kraken    the pong to our ping, while the subscription sends tickers or heartbeats
