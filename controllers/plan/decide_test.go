@@ -60,7 +60,7 @@ func TestWhenTheTemplateChanges(t *testing.T) {
 			s.NoSet, s.NoPod = true, true
 			s.ChangeEconomics()
 		}, wanted, false, "", false},
-		"an edit: at once, and the pod stays for now": {func(s *scene) {
+		"an edit: the template changes at once, before the pod is deleted": {func(s *scene) {
 			s.ChangeEconomics()
 		}, wanted, false, "", true},
 		"an edit, position held: an edit is at once all the same": {func(s *scene) {
