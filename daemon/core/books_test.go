@@ -53,6 +53,8 @@ func keys(t *testing.T, v any) []string {
 			for _, element := range v {
 				walk(path+"[]", element)
 			}
+		case float64: // how the decoder returns any JSON number; the books have only integers
+			found[path+" number"] = true
 		case nil:
 		default:
 			found[path+" "+reflect.TypeOf(v).String()] = true
