@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
@@ -25,7 +26,7 @@ type streamed struct {
 	stream   *remote.Stream
 	fallback Source
 	maxLag   time.Duration
-	start    sync.Once
+	started  atomic.Bool
 
 	mu       sync.Mutex // a poll that missed its deadline may overlap the next one
 	onSwitch func(source, why string)
@@ -76,7 +77,9 @@ func (s *streamed) live(nowMS int64) (q Quote, why string) {
 // Poll implements Source.
 func (s *streamed) Poll(ctx context.Context, tick uint64, nowMS int64) Quote {
 	began := time.Now()
-	s.start.Do(func() { s.connect(ctx) })
+	if !s.started.Swap(true) { // a later poll has its own deadline, and must not wait for the first
+		s.connect(ctx)
+	}
 	nowMS += time.Since(began).Milliseconds()
 	q, why := s.live(nowMS)
 	s.report(why)
