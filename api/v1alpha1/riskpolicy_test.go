@@ -81,7 +81,7 @@ func TestTheBudgetIsExact(t *testing.T) {
 	for _, p := range []*v1alpha1.RiskPolicy{
 		policyWith(ns, largest, largest, "0.000000001"), policyWith(ns, "5000", hundred("50.000000001")...), policyWith(ns, largest, hundred(largest)...),
 	} {
-		refused(t, c.Create(t.Context(), p, client.DryRunAll), "must not sum to more than the budget of "+string(p.Spec.Budget))
+		refused(t, c.Create(t.Context(), p, client.DryRunAll), "must not sum to more than the budget")
 	}
 }
 
@@ -148,4 +148,26 @@ func FuzzParseVerb(f *testing.F) {
 			t.Errorf("%q: want %+v again, got %+v, %v", value, v, again, err)
 		}
 	})
+}
+
+func TestAPolicyMayHaveWholeNumbers(t *testing.T) {
+	c, ns := envtest.Client(t), envtest.Namespace(t)
+	obj := &unstructured.Unstructured{}
+	const text = "spec: {budget: 5000, allocations: [{name: a, market: A/USD, secretRef: {name: a}, capital: 5000}]}"
+	if err := yaml.UnmarshalStrict([]byte(text), &obj.Object); err != nil {
+		t.Fatal(err)
+	}
+	obj.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("RiskPolicy"))
+	obj.SetNamespace(ns)
+	obj.SetName(v1alpha1.RiskPolicyName)
+	if err := c.Create(t.Context(), obj, strict); err != nil {
+		t.Fatal(err)
+	}
+	var p v1alpha1.RiskPolicy
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(obj), &p); err != nil {
+		t.Fatal(err)
+	}
+	if p.Spec.Budget != "5000" || p.Spec.Allocations[0].Capital != "5000" {
+		t.Errorf("expected a budget and a capital of 5000, found %+v", p.Spec)
+	}
 }

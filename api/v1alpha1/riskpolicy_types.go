@@ -77,10 +77,10 @@ const ReasonPolicyViolated = "PolicyViolated"
 // The suffix G turns a Decimal into an exact integer of 1e-9 units. The sum of the whole units comes
 // first, because the exact one could overflow.
 //
-// +kubebuilder:validation:XValidation:rule="!isQuantity(self.budget + 'G') || self.allocations.exists(a, !isQuantity(a.capital + 'G')) || self.allocations.map(a, int(double(a.capital))).sum() <= 1000000000 && self.allocations.map(a, quantity(a.capital + 'G').asInteger()).sum() <= quantity(self.budget + 'G').asInteger()",fieldPath=".allocations",messageExpression="'must not sum to more than the budget of ' + self.budget + ': lower a capital, or raise the budget'"
+// +kubebuilder:validation:XValidation:rule="type(self.budget) == string && !isQuantity(self.budget + 'G') || self.allocations.exists(a, type(a.capital) == string && !isQuantity(a.capital + 'G')) || self.allocations.map(a, int(double(a.capital))).sum() <= 1000000000 && self.allocations.map(a, type(a.capital) == int ? int(a.capital) * 1000000000 : quantity(a.capital + 'G').asInteger()).sum() <= (type(self.budget) == int ? int(self.budget) * 1000000000 : quantity(self.budget + 'G').asInteger())",fieldPath=".allocations",message="must not sum to more than the budget: lower a capital, or raise the budget"
 type RiskPolicySpec struct {
-	// budget is the most that the allocations may sum to, in quote units, as a string such as "5000".
-	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message="must not be negative"
+	// budget is the most that the allocations may sum to, in quote units, such as 5000.
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 : !self.startsWith('-')",message="must not be negative"
 	Budget Decimal `json:"budget"`
 
 	// allocations lists the agents that may trade in mode Live. All have the same quote currency. If
@@ -124,8 +124,8 @@ type Allocation struct {
 	// secretRef names the Secret that the agent's venue must use.
 	SecretRef SecretReference `json:"secretRef"`
 
-	// capital is the most that the agent's economics.capital may be, as a string such as "3000".
-	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-') && self.matches('[1-9]')",message="must be above 0: remove the allocation to stop the agent"
+	// capital is the most that the agent's economics.capital may be, such as 3000.
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self > 0 : !self.startsWith('-') && self.matches('[1-9]')",message="must be above 0: remove the allocation to stop the agent"
 	Capital Decimal `json:"capital"`
 }
 

@@ -113,7 +113,7 @@ type SignalStrategy struct {
 
 	// minVolume: the volume is high if the sum is at least this. 0: always high. Default: 0.
 	// +kubebuilder:default="0"
-	// +kubebuilder:validation:XValidation:rule="!self.startsWith('-')",message="must not be negative"
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 : !self.startsWith('-')",message="must not be negative"
 	// +optional
 	MinVolume Decimal `json:"minVolume,omitempty"`
 }

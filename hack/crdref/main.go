@@ -24,8 +24,8 @@ const head = ` reference
 This page lists every field of the manifest. It is generated from the CRD by ` + "`make generate`" + `.
 
 - A required field must be set only if the object that contains it is.
-- A decimal is a number in quotes, such as "0.02", with at most nine digits on each side of the
-  point.
+- A decimal is a whole number, or a number in quotes such as "0.02". It has at most nine digits on
+  each side of the point.
 - A duration is a number with the unit ms, s, m or h, such as 250ms, 1.5s or 5m.
 - 100 basis points (bps) are 1 %.
 `
@@ -39,7 +39,7 @@ var kubernetesTypes = map[string]string{
 }
 
 // formats maps the start of a validation message that many strings share to the name of their type.
-var formats = map[string]string{"must be a decimal number": "decimal", "must be a duration in ms": "duration"}
+var formats = map[string]string{"must be a whole number, or a decimal number": "decimal", "must be a duration in ms": "duration"}
 
 // defaultSentence ends a description for kubectl explain. The page has a column for it.
 var defaultSentence = regexp.MustCompile(` Default: \S+\.$`)

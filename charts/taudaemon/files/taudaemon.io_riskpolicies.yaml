@@ -85,16 +85,19 @@ spec:
                   properties:
                     capital:
                       description: capital is the most that the agent's economics.capital
-                        may be, as a string such as "3000".
+                        may be, such as 3000.
                       maxLength: 20
-                      type: string
+                      x-kubernetes-int-or-string: true
                       x-kubernetes-validations:
                       - message: 'must be above 0: remove the allocation to stop the
                           agent'
-                        rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
-                      - message: must be a decimal number in quotes, such as '0.02',
-                          with at most nine digits before and nine after the point
-                        rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                        rule: 'type(self) == int ? self > 0 : !self.startsWith(''-'')
+                          && self.matches(''[1-9]'')'
+                      - message: must be a whole number, or a decimal number in quotes
+                          such as '0.02', with at most nine digits before and nine
+                          after the point
+                        rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                          : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                     market:
                       description: market that the agent must have as spec.market,
                         such as ETH/USD.
@@ -150,15 +153,17 @@ spec:
                   rule: self.all(a, a.market.find('/.*') == self[0].market.find('/.*'))
               budget:
                 description: budget is the most that the allocations may sum to, in
-                  quote units, as a string such as "5000".
+                  quote units, such as 5000.
                 maxLength: 20
-                type: string
+                x-kubernetes-int-or-string: true
                 x-kubernetes-validations:
                 - message: must not be negative
-                  rule: '!self.startsWith(''-'')'
-                - message: must be a decimal number in quotes, such as '0.02', with
-                    at most nine digits before and nine after the point
-                  rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                  rule: 'type(self) == int ? self >= 0 : !self.startsWith(''-'')'
+                - message: must be a whole number, or a decimal number in quotes such
+                    as '0.02', with at most nine digits before and nine after the
+                    point
+                  rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                    : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
               limits:
                 description: |-
                   limits are ceilings for the settings of every Live agent. Where one is set, the agent's value
@@ -240,12 +245,15 @@ spec:
             type: object
             x-kubernetes-validations:
             - fieldPath: .allocations
-              messageExpression: '''must not sum to more than the budget of '' + self.budget
-                + '': lower a capital, or raise the budget'''
-              rule: '!isQuantity(self.budget + ''G'') || self.allocations.exists(a,
-                !isQuantity(a.capital + ''G'')) || self.allocations.map(a, int(double(a.capital))).sum()
-                <= 1000000000 && self.allocations.map(a, quantity(a.capital + ''G'').asInteger()).sum()
-                <= quantity(self.budget + ''G'').asInteger()'
+              message: 'must not sum to more than the budget: lower a capital, or
+                raise the budget'
+              rule: 'type(self.budget) == string && !isQuantity(self.budget + ''G'')
+                || self.allocations.exists(a, type(a.capital) == string && !isQuantity(a.capital
+                + ''G'')) || self.allocations.map(a, int(double(a.capital))).sum()
+                <= 1000000000 && self.allocations.map(a, type(a.capital) == int ?
+                int(a.capital) * 1000000000 : quantity(a.capital + ''G'').asInteger()).sum()
+                <= (type(self.budget) == int ? int(self.budget) * 1000000000 : quantity(self.budget
+                + ''G'').asInteger())'
           status:
             default: {}
             description: status is what the agents reported.

@@ -126,19 +126,22 @@ spec:
                     type: integer
                   capital:
                     description: |-
-                      capital is the money that the agent trades, in quote units, as a string such as "1000". Its
+                      capital is the money that the agent trades, in quote units, such as 1000. Its
                       equity is this amount plus its own gains and losses, whatever else the account holds, and the
                       loss limits are shares of that equity. A change keeps the losses so far. If a reduction leaves
                       too little for the open position, the position is sold. Required with mode Live. If absent on
                       paper, it is 100000.
                     maxLength: 20
-                    type: string
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: must be above 0
-                      rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
-                    - message: must be a decimal number in quotes, such as '0.02',
-                        with at most nine digits before and nine after the point
-                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                      rule: 'type(self) == int ? self > 0 : !self.startsWith(''-'')
+                        && self.matches(''[1-9]'')'
+                    - message: must be a whole number, or a decimal number in quotes
+                        such as '0.02', with at most nine digits before and nine after
+                        the point
+                      rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                        : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                   feeBpsBuy:
                     default: 30
                     description: 'feeBpsBuy: the venue''s fee on a buy, in basis points
@@ -160,24 +163,28 @@ spec:
                     description: 'gasUnitCost of one order, in quote units. Default:
                       0.'
                     maxLength: 20
-                    type: string
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: must not be negative
-                      rule: '!self.startsWith(''-'')'
-                    - message: must be a decimal number in quotes, such as '0.02',
-                        with at most nine digits before and nine after the point
-                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                      rule: 'type(self) == int ? self >= 0 : !self.startsWith(''-'')'
+                    - message: must be a whole number, or a decimal number in quotes
+                        such as '0.02', with at most nine digits before and nine after
+                        the point
+                      rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                        : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                   minProfit:
                     default: "0"
                     description: |-
                       minProfit is the net PnL that a trade needs to count as profitable, in quote units. It only
                       gates the burn, and never blocks a sell. Default: 0.
                     maxLength: 20
-                    type: string
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
-                    - message: must be a decimal number in quotes, such as '0.02',
-                        with at most nine digits before and nine after the point
-                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                    - message: must be a whole number, or a decimal number in quotes
+                        such as '0.02', with at most nine digits before and nine after
+                        the point
+                      rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                        : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                   slippageBpsLimit:
                     default: 10
                     description: |-
@@ -189,17 +196,20 @@ spec:
                     type: integer
                   tradeQuantity:
                     description: |-
-                      tradeQuantity is the size of one buy in base units, as a string such as "0.5". It is rounded
+                      tradeQuantity is the size of one buy in base units, such as 2 or "0.5". It is rounded
                       down to the venue's step. A position is a single buy: the agent never adds to it. Set either
                       this or tradeShareBps.
                     maxLength: 20
-                    type: string
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: must be above 0
-                      rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
-                    - message: must be a decimal number in quotes, such as '0.02',
-                        with at most nine digits before and nine after the point
-                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                      rule: 'type(self) == int ? self > 0 : !self.startsWith(''-'')
+                        && self.matches(''[1-9]'')'
+                    - message: must be a whole number, or a decimal number in quotes
+                        such as '0.02', with at most nine digits before and nine after
+                        the point
+                      rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                        : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                   tradeShareBps:
                     description: |-
                       tradeShareBps is the share of the agent's equity that one buy spends, in basis points, including
@@ -875,14 +885,16 @@ spec:
                               description: start is the price at tick 0, above zero;
                                 100 if absent.
                               maxLength: 20
-                              type: string
+                              x-kubernetes-int-or-string: true
                               x-kubernetes-validations:
                               - message: must be above 0
-                                rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
-                              - message: must be a decimal number in quotes, such
-                                  as '0.02', with at most nine digits before and nine
-                                  after the point
-                                rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                                rule: 'type(self) == int ? self > 0 : !self.startsWith(''-'')
+                                  && self.matches(''[1-9]'')'
+                              - message: must be a whole number, or a decimal number
+                                  in quotes such as '0.02', with at most nine digits
+                                  before and nine after the point
+                                rule: 'type(self) == int ? self > -1000000000 && self
+                                  < 1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                             stepBps:
                               description: 'stepBps: the largest move of one tick,
                                 in basis points; 20 if absent.'
@@ -916,14 +928,15 @@ spec:
                                 minReserve is the pair's minimum reserve of the other token. The lower the liquidity, the
                                 cheaper it is to manipulate the price. 0 if absent.
                               maxLength: 20
-                              type: string
+                              x-kubernetes-int-or-string: true
                               x-kubernetes-validations:
                               - message: must not be negative
-                                rule: '!self.startsWith(''-'')'
-                              - message: must be a decimal number in quotes, such
-                                  as '0.02', with at most nine digits before and nine
-                                  after the point
-                                rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                                rule: 'type(self) == int ? self >= 0 : !self.startsWith(''-'')'
+                              - message: must be a whole number, or a decimal number
+                                  in quotes such as '0.02', with at most nine digits
+                                  before and nine after the point
+                                rule: 'type(self) == int ? self > -1000000000 && self
+                                  < 1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                             pair:
                               description: pair is the address of the pair's contract.
                               maxLength: 42
@@ -2431,13 +2444,16 @@ spec:
                       tradeQuantity was lowered. If absent, it is tradeQuantity; with tradeShareBps there is then no
                       limit.
                     maxLength: 20
-                    type: string
+                    x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
                     - message: must be above 0
-                      rule: '!self.startsWith(''-'') && self.matches(''[1-9]'')'
-                    - message: must be a decimal number in quotes, such as '0.02',
-                        with at most nine digits before and nine after the point
-                      rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                      rule: 'type(self) == int ? self > 0 : !self.startsWith(''-'')
+                        && self.matches(''[1-9]'')'
+                    - message: must be a whole number, or a decimal number in quotes
+                        such as '0.02', with at most nine digits before and nine after
+                        the point
+                      rule: 'type(self) == int ? self > -1000000000 && self < 1000000000
+                        : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                   maxPositionTicks:
                     description: |-
                       maxPositionTicks is the maximum holding period, in ticks since the buy. If absent, it is 1000000
@@ -2851,13 +2867,15 @@ spec:
                         description: 'minVolume: the volume is high if the sum is
                           at least this. 0: always high. Default: 0.'
                         maxLength: 20
-                        type: string
+                        x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: must not be negative
-                          rule: '!self.startsWith(''-'')'
-                        - message: must be a decimal number in quotes, such as '0.02',
-                            with at most nine digits before and nine after the point
-                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                          rule: 'type(self) == int ? self >= 0 : !self.startsWith(''-'')'
+                        - message: must be a whole number, or a decimal number in
+                            quotes such as '0.02', with at most nine digits before
+                            and nine after the point
+                          rule: 'type(self) == int ? self > -1000000000 && self <
+                            1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                       targetBps:
                         default: 100
                         description: 'targetBps above the entry price at which a position
@@ -3182,13 +3200,15 @@ spec:
                           nativePrice is the price of one native coin in quote units, used to account for gas. Leave it at
                           0 if base is the wrapped native coin: the order's own price is then used. Default: 0.
                         maxLength: 20
-                        type: string
+                        x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: must not be negative
-                          rule: '!self.startsWith(''-'')'
-                        - message: must be a decimal number in quotes, such as '0.02',
-                            with at most nine digits before and nine after the point
-                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                          rule: 'type(self) == int ? self >= 0 : !self.startsWith(''-'')'
+                        - message: must be a whole number, or a decimal number in
+                            quotes such as '0.02', with at most nine digits before
+                            and nine after the point
+                          rule: 'type(self) == int ? self > -1000000000 && self <
+                            1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                       quote:
                         description: quote is the address of the token that pays for
                           it.
@@ -3535,11 +3555,13 @@ spec:
                       capital:
                         description: capital in quote units.
                         maxLength: 20
-                        type: string
+                        x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
-                        - message: must be a decimal number in quotes, such as '0.02',
-                            with at most nine digits before and nine after the point
-                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                        - message: must be a whole number, or a decimal number in
+                            quotes such as '0.02', with at most nine digits before
+                            and nine after the point
+                          rule: 'type(self) == int ? self > -1000000000 && self <
+                            1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                     type: object
                   lease:
                     description: lease of the spec.
@@ -3591,11 +3613,13 @@ spec:
                         description: maxPositionQuantity in base units; absent if
                           there is no limit.
                         maxLength: 20
-                        type: string
+                        x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
-                        - message: must be a decimal number in quotes, such as '0.02',
-                            with at most nine digits before and nine after the point
-                          rule: self.matches(r'^-?[0-9]{1,9}(\.[0-9]{1,9})?$')
+                        - message: must be a whole number, or a decimal number in
+                            quotes such as '0.02', with at most nine digits before
+                            and nine after the point
+                          rule: 'type(self) == int ? self > -1000000000 && self <
+                            1000000000 : self.matches(r''^-?[0-9]{1,9}(\.[0-9]{1,9})?$'')'
                       maxPositionTicks:
                         description: maxPositionTicks for which a position may be
                           held.

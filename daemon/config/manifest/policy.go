@@ -3,8 +3,6 @@ package manifest
 import (
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/runtime"
-
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
@@ -33,7 +31,7 @@ func (f *File) CheckPolicy() (*v1alpha1.RiskPolicy, error) {
 		return nil, err
 	}
 	policy := &v1alpha1.RiskPolicy{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(document.object, policy); err != nil {
+	if err := convert(document.object, policy); err != nil {
 		return nil, &agentspec.Error{File: f.origin.File, Message: err.Error()}
 	}
 	td, err := f.Unvalidated()

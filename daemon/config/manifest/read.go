@@ -13,6 +13,7 @@ import (
 	yamlv3 "go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/runtime"
 	kjson "k8s.io/apimachinery/pkg/util/json"
+	strictjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
@@ -255,8 +256,19 @@ func (f *File) admit(validated bool, problems agentspec.Problems) (*v1alpha1.Tau
 		return nil, err
 	}
 	td := &v1alpha1.TauDaemon{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(f.object, td, true); err != nil {
+	if err := convert(f.object, td); err != nil {
 		return nil, &agentspec.Error{File: f.origin.File, Message: err.Error()}
 	}
 	return td, nil
+}
+
+// convert decodes an object into its Go type. It goes through JSON, as a client does, because the
+// unstructured converter ignores that a Decimal may be a number.
+func convert(object map[string]any, into any) error {
+	text, err := kjson.Marshal(object)
+	if err != nil {
+		return err
+	}
+	unknown, err := strictjson.UnmarshalStrict(text, into)
+	return errors.Join(append(unknown, err)...)
 }

@@ -1,6 +1,6 @@
 economics:
   burnShareBps: 0
-  capital: "1000"
+  capital: 1000
   feeBpsBuy: 30
   feeBpsSell: 30
   gasUnitCost: "0"
