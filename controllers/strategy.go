@@ -16,7 +16,7 @@ import (
 	"github.com/taudaemon/taudaemon/controllers/plan"
 )
 
-// observeStrategy reads the children that run spec.strategy.container.
+// observeStrategy reads the children that run spec.strategy.program.
 func (r *Reconciler) observeStrategy(ctx context.Context, o *plan.Observed) (err error) {
 	s := &o.Strategy
 	s.StatefulSet, s.Service, s.NetworkPolicy = &appsv1.StatefulSet{}, &corev1.Service{}, &networkingv1.NetworkPolicy{}

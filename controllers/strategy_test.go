@@ -21,7 +21,7 @@ const strategyName = agentName + "-strategy"
 
 func withModel(image string) func(*v1alpha1.TauDaemonSpec) {
 	return func(s *v1alpha1.TauDaemonSpec) {
-		s.Strategy = &v1alpha1.StrategySpec{Container: &v1alpha1.ContainerStrategy{Image: image}}
+		s.Strategy = &v1alpha1.StrategySpec{Program: &v1alpha1.ProgramStrategy{Image: image}}
 	}
 }
 
@@ -86,7 +86,7 @@ func TestARejectedStrategyKeepsBothPods(t *testing.T) {
 	w.running(withModel("model:1"))
 	w.edit(func(s *v1alpha1.TauDaemonSpec) {
 		withModel("model:2")(s)
-		s.Strategy.Container.Resources.Limits = corev1.ResourceList{"no such": resource.MustParse("1")}
+		s.Strategy.Program.Resources.Limits = corev1.ResourceList{"no such": resource.MustParse("1")}
 	})
 	for range 3 {
 		if _, err := w.tryPass(); !rejected(err) {

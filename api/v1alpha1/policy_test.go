@@ -62,6 +62,7 @@ func TestOnlyWhoMayGoLiveGoesLive(t *testing.T) {
 		td.Spec.Mode, td.Spec.Market = v1alpha1.ModeLive, "ETH/USD"
 		td.Spec.Economics.Capital, td.Spec.Risk.MaxDailyLossBps = "1000", new(int32(200))
 		td.Spec.Oracle.Exchanges = []v1alpha1.Exchange{v1alpha1.ExchangeKraken}
+		td.Spec.Strategy = &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}}
 		td.Spec.Venue.Kraken = &v1alpha1.KrakenVenue{SecretRef: &v1alpha1.SecretReference{Name: "kraken"}}
 		return td
 	}

@@ -1,10 +1,13 @@
 package v1alpha1
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+)
 
 // StrategySpec selects the single source of proposals, and how it is queried.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.container), has(self.inbox)].exists_one(x, x)",message="must set exactly one of signal, http, container and inbox"
+// +kubebuilder:validation:XValidation:rule="[has(self.signal), has(self.http), has(self.program), has(self.container), has(self.inbox)].exists_one(x, x)",message="must set exactly one of program, http, inbox and signal"
 // +kubebuilder:validation:XValidation:rule="!has(self.inbox) || self.every == 1 && self.history == 0 && !has(self.timeout)",message="must not set every, history or timeout with inbox, which is never polled"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || !has(self.inbox)",fieldPath=".candles",message="must not be set with inbox, which gets no bars"
 // +kubebuilder:validation:XValidation:rule="!has(self.candles) || self.candles == 'Sampled' || self.every == 1",fieldPath=".every",message="must be 1 with the candles of an exchange: set tick.interval to the length of a candle"
@@ -17,10 +20,18 @@ type StrategySpec struct {
 	// +optional
 	HTTP *HTTPStrategy `json:"http,omitempty"`
 
-	// container runs your own image in a pod of its own, NAME-strategy-0, which only the daemon may
-	// call. The pod gets no Secret and no token, and may open no connection.
+	// program runs your own program. In a cluster its pod is NAME-strategy-0, which only the daemon
+	// may call. The pod gets no Secret and no token, and may open no connection.
 	// +optional
-	Container *ContainerStrategy `json:"container,omitempty"`
+	Program *ProgramStrategy `json:"program,omitempty"`
+
+	// container was replaced by program, and is rejected. An agent that still has it keeps its pods
+	// until it is edited.
+	// ---
+	// Without the field, the API server would drop it from stored resources.
+	// +kubebuilder:validation:XValidation:rule="false",message="was replaced: write program: {image: IMAGE, command: [PROGRAM, ARG]}, with args at the end of command; env and resources stay as they are"
+	// +optional
+	Container *runtime.RawExtension `json:"container,omitempty"`
 
 	// inbox receives proposals by webhook, such as TradingView alerts, on the port inbox of the
 	// Service NAME-taud.
@@ -47,7 +58,7 @@ type StrategySpec struct {
 	Timeout Duration `json:"timeout,omitempty"`
 
 	// history is the number of recent bars in the first request. Set it to your longest lookback
-	// window, because most edits also restart a strategy's container. Default: 0.
+	// window, because most edits also restart a strategy's program. Default: 0.
 	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=10000
@@ -133,30 +144,23 @@ type HTTPStrategy struct {
 	SecretRef *SecretReference `json:"secretRef,omitempty"`
 }
 
-// ContainerStrategy runs your own image. It must listen on the address in the environment variable
-// HOST, which is 0.0.0.0, and on the port in PORT. The container runs as a non-root user, with a
-// read-only root filesystem. Volumes cannot be mounted, so build files such as a model into the
-// image.
-type ContainerStrategy struct {
-	// image of the strategy. Pin it by digest, so that it cannot change under a running agent.
-	// +kubebuilder:validation:MinLength=1
-	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^\S+$')`,message="must be an image without spaces, such as registry.example/name:1"
-	Image string `json:"image"`
-
-	// command overrides the image's entrypoint.
+// ProgramStrategy runs your own program. On a host it is a sandboxed child of the daemon, works in
+// the manifest's folder, and responds on standard output. In a cluster it has a pod of its own, and
+// responds over HTTP at the address in the environment variables HOST and PORT. The Python module
+// of taud init does both.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.command) || has(self.image) && !has(self.configMapRef)",fieldPath=".command",message="is required, such as [python3, ema.py], unless the entrypoint of image is the strategy"
+type ProgramStrategy struct {
+	// command is the program and its arguments, such as [python3, ema.py]. No shell reads it, and
+	// $(NAME) is not expanded. If absent, a cluster runs the image's entrypoint.
+	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=atomic
 	// +optional
 	Command []string `json:"command,omitempty"`
 
-	// args overrides the image's arguments.
-	// +kubebuilder:validation:MaxItems=64
-	// +listType=atomic
-	// +optional
-	Args []string `json:"args,omitempty"`
-
-	// env of the container.
+	// env of the program. It inherits no other setting from the daemon's environment, except on a host
+	// what locates an interpreter, such as PATH. Whoever can read the manifest can read the values.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:XValidation:rule="!self.exists(v, v.name == 'PORT')",message="must not set PORT: the operator sets it to the port to listen on"
 	// +listType=map
@@ -164,8 +168,22 @@ type ContainerStrategy struct {
 	// +optional
 	Env []EnvVar `json:"env,omitempty"`
 
-	// resources of the container. Request a GPU as a limit, such as nvidia.com/gpu: 1. Without a memory
-	// limit, it is 512Mi, or the request if that is higher.
+	// image that runs command, such as python:3.13-slim. A cluster requires it, and a host ignores it.
+	// It runs as a non-root user, with a read-only root filesystem. Pin it by digest, so that it cannot
+	// change under a running agent.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:XValidation:rule=`self.matches(r'^\S+$')`,message="must be an image without spaces, such as registry.example/name:1"
+	// +optional
+	Image string `json:"image,omitempty"`
+
+	// configMapRef names the ConfigMap whose files are the working folder in a cluster. A host ignores
+	// it. Only a new name restarts the program, so use a configMapGenerator, as taud init does.
+	// +optional
+	ConfigMapRef *ConfigMapReference `json:"configMapRef,omitempty"`
+
+	// resources of the container in a cluster. Request a GPU as a limit, such as nvidia.com/gpu: 1.
+	// Without a memory limit, it is 512Mi, or the request if that is higher.
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 }

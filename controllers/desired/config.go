@@ -22,7 +22,7 @@ const digestDigits = 10
 type Agent struct {
 	ConfigMap *applycore.ConfigMapApplyConfiguration
 	Template  *Template
-	// Strategy is the pod of spec.strategy.container, or nil.
+	// Strategy is the pod of spec.strategy.program, or nil.
 	Strategy *applycore.PodSpecApplyConfiguration
 }
 

@@ -116,7 +116,7 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	mounted := func(td *v1alpha1.TauDaemon) string { return render(t, td).ConfigMap.Data["agent.yaml"] }
 	dryRun := func() *v1alpha1.TauDaemon {
 		td := fromSample(t, onKraken)
-		td.Spec.Mode, td.Spec.Strategy = v1alpha1.ModePaper, &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "a"}}
+		td.Spec.Mode, td.Spec.Strategy = v1alpha1.ModePaper, &v1alpha1.StrategySpec{Every: 1, Program: &v1alpha1.ProgramStrategy{Image: "a"}}
 		return td
 	}
 	td := dryRun()
@@ -124,7 +124,7 @@ func TestWhatDoesNotConcernTheDaemonIsNotMounted(t *testing.T) {
 	td.Labels, td.Annotations = map[string]string{"a": "b"}, map[string]string{"a": "b"}
 	td.Spec.Pod.NodeSelector = map[string]string{"disk": "nvme"}
 	td.Spec.Venue.Kraken.URL = "https://kraken.test"
-	td.Spec.Strategy.Container.Env = []v1alpha1.EnvVar{{Name: "MODEL_KEY", Value: "pasted"}}
+	td.Spec.Strategy.Program.Env = []v1alpha1.EnvVar{{Name: "MODEL_KEY", Value: "pasted"}}
 	if want, got := mounted(dryRun()), mounted(td); got != want || strings.Contains(got, "secretRef") {
 		t.Errorf("expected the same file, without the venue's Secret:\n%s\nfound\n%s", want, got)
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
-// This file builds the pod of spec.strategy.container, with its StatefulSet, Service and
+// This file builds the pod of spec.strategy.program, with its StatefulSet, Service and
 // NetworkPolicy. The strategy is untrusted, so it shares no network namespace, cgroup or volume
 // with the daemon.
 
@@ -48,7 +48,7 @@ const (
 // StrategyName returns the name of the strategy's StatefulSet, Service and NetworkPolicy.
 func StrategyName(name string) string { return agentspec.StrategyName(name) }
 
-// StrategyPodName returns the name of the pod of spec.strategy.container.
+// StrategyPodName returns the name of the pod of spec.strategy.program.
 func StrategyPodName(name string) string { return StrategyName(name) + "-0" }
 
 // ResourceName returns the name of the TauDaemon that an object with these labels belongs to.
@@ -58,19 +58,18 @@ func ResourceName(labels map[string]string) string {
 
 // HasStrategyPod reports whether the spec runs a strategy's container.
 func HasStrategyPod(td *v1alpha1.TauDaemon) bool {
-	return td.Spec.Strategy != nil && td.Spec.Strategy.Container != nil
+	return td.Spec.Strategy != nil && td.Spec.Strategy.Program != nil
 }
 
 // strategyPod returns the spec of the strategy's pod. It has no token and no Secret. Of spec.pod it
 // takes only what selects a node and pulls an image: labels, annotations and a priority could give
 // it the daemon's privileges.
 func strategyPod(td *v1alpha1.TauDaemon, settings *Settings) (*applycore.PodSpecApplyConfiguration, error) {
-	c, p := td.Spec.Strategy.Container, &td.Spec.Pod
+	c, p := td.Spec.Strategy.Program, &td.Spec.Pod
 	container := applycore.Container().
 		WithName(StrategyContainerName).
 		WithImage(c.Image).
 		WithCommand(c.Command...).
-		WithArgs(c.Args...).
 		WithPorts(containerPort(StrategyContainerName, agentspec.StrategyPort)).
 		WithResources(strategyResources(c.Resources)).
 		WithSecurityContext(restricted()).

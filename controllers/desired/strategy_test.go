@@ -19,7 +19,7 @@ import (
 func liveModel(t *testing.T) *v1alpha1.TauDaemon {
 	t.Helper()
 	td := fromSample(t, onKraken)
-	td.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "model:1"}}
+	td.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Program: &v1alpha1.ProgramStrategy{Image: "model:1"}}
 	return td
 }
 
@@ -44,7 +44,7 @@ func TestAStrategySharesNothingWithTheDaemon(t *testing.T) {
 	golden.Compare(t, "testdata/strategy.yaml", strings.NewReplacer(digest, "DIGEST", `"`+digest[:10]+`"`, "REVISION", digest[:10], "REVISION").
 		Replace(string(encoded)))
 
-	td.Spec.Strategy.Container.Args = []string{"--other"}
+	td.Spec.Strategy.Program.Command = []string{"--other"}
 	if render(t, td).Template.Digest == digest {
 		t.Error("expected an edit of the strategy to change the daemon's template, found the same")
 	}
@@ -65,7 +65,7 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 		"a limit":         {corev1.ResourceRequirements{Limits: memory("100Mi")}, "100Mi"},
 	} {
 		td := liveModel(t)
-		td.Spec.Strategy.Container.Resources = test.given
+		td.Spec.Strategy.Program.Resources = test.given
 		if got := render(t, td).Strategy.Containers[0].Resources.Limits.Memory().String(); got != test.want {
 			t.Errorf("%s: expected a limit of %s, found %s", name, test.want, got)
 		}

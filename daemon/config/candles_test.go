@@ -10,12 +10,12 @@ import (
 
 func TestSourceOfCandles(t *testing.T) {
 	for _, c := range []struct{ interval, strategy, effective, symbol string }{
-		{"5m", "container: {image: a}", "Coinbase", "BTC-USD"},
-		{"240m", "container: {image: a}", "Kraken", "XBTUSD"},
-		{"2h", "container: {image: a}", "Sampled", ""},
-		{"2h", "container: {image: a}, candles: Bitstamp", "Bitstamp", "btcusd"},
-		{"5m", "container: {image: a}, candles: Sampled", "Sampled", ""},
-		{"5m", "container: {image: a}, every: 2", "Sampled", ""},
+		{"5m", "program: {image: a}", "Coinbase", "BTC-USD"},
+		{"240m", "program: {image: a}", "Kraken", "XBTUSD"},
+		{"2h", "program: {image: a}", "Sampled", ""},
+		{"2h", "program: {image: a}, candles: Bitstamp", "Bitstamp", "btcusd"},
+		{"5m", "program: {image: a}, candles: Sampled", "Sampled", ""},
+		{"5m", "program: {image: a}, every: 2", "Sampled", ""},
 		{"5m", "signal: {}", "", ""},
 		{"5m", "inbox: {secretRef: {name: a}}", "", ""},
 	} {

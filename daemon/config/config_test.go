@@ -124,7 +124,7 @@ func TestNoStrategyIsTheSignalWithTheDefaultsOfTheCRD(t *testing.T) {
 
 func TestDefaultsFollowTheStrategy(t *testing.T) {
 	program := config.Machine{Program: []string{"python3", "ema.py"}}
-	for _, source := range []string{"signal: {}", "container: {image: a}", "http: {url: 'https://a.example', secretRef: {name: a}}"} {
+	for _, source := range []string{"signal: {}", "program: {image: a}", "http: {url: 'https://a.example', secretRef: {name: a}}"} {
 		c := configtest.New(t, program, quantity, "strategy: {history: 9, "+source+"}")
 		expect(t, source, c.Strategy, config.Strategy{Exec: program.Program, Every: 1, Timeout: 2500 * time.Millisecond, History: 9})
 		if p := c.Params; p.Risk.MaxPositionTicks != 1_000_000 || p.Risk.MaxDrawdownBps != 1000 || p.HeldMaxAgeMS[0] != 300_000 ||

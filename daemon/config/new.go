@@ -96,7 +96,7 @@ func Digest(td *v1alpha1.TauDaemon) string {
 func withoutSource(s *v1alpha1.TauDaemonSpec) *v1alpha1.TauDaemonSpec {
 	s = s.DeepCopy()
 	t := agentspec.Strategy(s)
-	t.Signal, t.HTTP, t.Container, t.Inbox = nil, nil, nil, nil
+	t.Signal, t.HTTP, t.Program, t.Inbox = nil, nil, nil, nil
 	s.Strategy = t
 	return s
 }
@@ -110,12 +110,12 @@ func newStrategy(td *v1alpha1.TauDaemon, t *v1alpha1.StrategySpec, m *Machine, d
 	switch {
 	case t.HTTP != nil:
 		s.HTTP, s.HTTPToken = t.HTTP.URL, m.secret(t.HTTP.SecretRef).File(credential.Token)
-	case t.Container != nil:
+	case t.Program != nil:
 		host := "127.0.0.1"
 		if m.Admitted {
 			host = agentspec.StrategyName(td.Name) + "." + td.Namespace + ".svc"
 		}
-		s.HTTP, s.Image = "http://"+net.JoinHostPort(host, strconv.Itoa(agentspec.StrategyPort)), t.Container.Image
+		s.HTTP, s.Image = "http://"+net.JoinHostPort(host, strconv.Itoa(agentspec.StrategyPort)), t.Program.Image
 	case t.Inbox != nil:
 		s.Inbox = &Inbox{Listen: m.InboxListen, Token: m.secret(&t.Inbox.SecretRef).File(credential.Token)}
 	}

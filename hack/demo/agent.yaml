@@ -20,7 +20,7 @@ spec:
   # config/samples/strategies/breakout.py wants to hold above the highest price of the last bars. The specs decide.
   strategy:
     history: 4
-    container: {image: localhost/breakout:dev, env: [{name: BARS, value: "4"}]}
+    program: {image: localhost/breakout:dev, env: [{name: BARS, value: "4"}]}
   risk: {maxDrawdownBps: 2000, cooldownTicks: 2, maxTradesPerDay: 3}
   ledger: {volume: {size: 64Mi}}
   lease: {duration: 10s}

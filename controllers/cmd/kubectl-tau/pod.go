@@ -114,7 +114,7 @@ func logsCommand(p *plugin) *cobra.Command {
 	}
 	c.Flags().BoolVarP(&options.Follow, "follow", "f", false, "follow the log until Ctrl-C")
 	c.Flags().BoolVarP(&options.Previous, "previous", "p", false, "print the log of the previous container")
-	c.Flags().BoolVar(&strategy, "strategy", false, "print the log of spec.strategy.container")
+	c.Flags().BoolVar(&strategy, "strategy", false, "print the log of spec.strategy.program")
 	c.Flags().Int64Var(&tail, "tail", -1, "number of recent lines to print; -1 prints all")
 	return c
 }

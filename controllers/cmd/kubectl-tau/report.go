@@ -124,8 +124,8 @@ var keyLike = regexp.MustCompile(`[\w+/.~-]{8,}`)
 func redactor(td *v1alpha1.TauDaemon, pod *corev1.Pod) *strings.Replacer {
 	var texts []string
 	env := td.Spec.Pod.Env
-	if s := td.Spec.Strategy; s != nil && s.Container != nil {
-		env, texts = slices.Concat(env, s.Container.Env), slices.Concat(s.Container.Command, s.Container.Args)
+	if s := td.Spec.Strategy; s != nil && s.Program != nil {
+		env, texts = slices.Concat(env, s.Program.Env), s.Program.Command
 	}
 	for _, v := range env {
 		texts = append(texts, v.Value)

@@ -115,7 +115,7 @@ func TestCheckSaysInWordsWhatTheConfigurationDoes(t *testing.T) {
 		"a strategy whose program is missing": {"risk: {stopLossBps: 250}", []string{"--", "no-such-program", "x"},
 			[]string{"strategy        the program no-such-program x", "stops           sell at 2.5 % below the entry price; 10 % below the highest equity"},
 			[]string{"the strategy's program was not found", "install it"}},
-		"a container": {"strategy: {container: {image: model}}", nil, []string{"strategy        the container model"},
+		"a container": {"strategy: {program: {image: model}}", nil, []string{"strategy        the container model"},
 			[]string{"only a pod starts the container"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,10 +7,11 @@ spec:
   tick: {interval: 1s, deadline: 5s}  # a busy machine must not be a reason to sell
   economics: {tradeQuantity: "1"}
   strategy:
-    container:
+    program:
       image: registry.example/eth-model:1.4
-      command: [/usr/bin/python3, -c]
-      args:
+      command:
+      - /usr/bin/python3
+      - -c
       - |
         import http.server, json, os, signal, sys
         class Long(http.server.BaseHTTPRequestHandler):

@@ -16,10 +16,12 @@ import (
 // glutton takes the daemon's port. At its third request it fills its disk and then its memory. The
 // image is only there for its Python.
 const glutton = `strategy:
-    container:
+    program:
       image: registry.example/eth-model:1.4
-      command: [/usr/bin/python3, -u, -c]
-      args:
+      command:
+      - /usr/bin/python3
+      - -u
+      - -c
       - |
         import http.server, json, os, socket
         port = socket.create_server(("", 8080))

@@ -143,19 +143,20 @@ risk:
   trailingStopBps: 500
 strategy:
   candles: Sampled
-  container:
-    args:
-    - -m
-    - model
+  every: 1
+  history: 200
+  program:
     command:
     - python
+    - -m
+    - model
+    configMapRef:
+      name: model
     env:
     - name: A
       value: b
     image: registry.example/model:1
     resources: {}
-  every: 1
-  history: 200
   silentTicks: 0
   timeout: 2s
 suspend: false

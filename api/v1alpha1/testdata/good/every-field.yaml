@@ -54,8 +54,8 @@ spec:
     emergencySlippageBps: 200
     tradingHours: {from: "07:00", to: "22:00", timeZone: Europe/Berlin, days: [Mon, Fri]}
   strategy:
-    container:
-      {image: registry.example/model:1, command: [python], args: [-m, model], env: [{name: A, value: b}], resources: {}}
+    program:
+      {image: registry.example/model:1, command: [python, -m, model], configMapRef: {name: model}, env: [{name: A, value: b}], resources: {}}
     candles: Sampled
     every: 1
     timeout: 2s
