@@ -314,7 +314,7 @@ func FuzzDecodeReport(f *testing.F) {
 func strategyIs(c corev1.ContainerStatus) func(*scene) {
 	c.Name = "strategy"
 	return func(s *scene) {
-		s.TD.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Container: &v1alpha1.ContainerStrategy{Image: "a"}}
+		s.TD.Spec.Strategy = &v1alpha1.StrategySpec{Every: 1, Program: &v1alpha1.ProgramStrategy{Image: "a"}}
 		s.Running.Strategy = s.TD.Spec.Strategy
 		s.Strategy.Pod = plan.SlimPod(&corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{c}}})
 	}

@@ -279,8 +279,8 @@ func TestStatusShowsAnUnresolvedOrder(t *testing.T) {
 
 func TestAReportHidesKeysThatStandInTheResource(t *testing.T) {
 	td := quarantined()
-	td.Spec.Strategy = &v1alpha1.StrategySpec{Container: &v1alpha1.ContainerStrategy{
-		Args: []string{"--key=secret-1"}, Env: []v1alpha1.EnvVar{{Name: "KEY", Value: "secret-1-longer"}, {Name: "WINDOW", Value: "50"}}}}
+	td.Spec.Strategy = &v1alpha1.StrategySpec{Program: &v1alpha1.ProgramStrategy{
+		Command: []string{"--key=secret-1"}, Env: []v1alpha1.EnvVar{{Name: "KEY", Value: "secret-1-longer"}, {Name: "WINDOW", Value: "50"}}}}
 	td.Spec.Oracle.Sources = []v1alpha1.OracleSource{{HTTP: &v1alpha1.HTTPSource{
 		Headers: map[string]v1alpha1.HeaderValue{"Authorization": "Bearer secret-3"}}}}
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Env: []corev1.EnvVar{{Name: "KEY", Value: "secret-4"}}}}}}

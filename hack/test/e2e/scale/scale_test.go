@@ -290,6 +290,7 @@ func desk(ns string, n int) (all []client.Object) {
 			Mode: v1alpha1.ModeLive, Market: a.Market,
 			Economics: v1alpha1.EconomicsSpec{Capital: a.Capital, TradeQuantity: "0.1"},
 			Risk:      v1alpha1.RiskSpec{MaxDailyLossBps: policy.Spec.Limits.MaxDailyLossBps},
+			Strategy:  &v1alpha1.StrategySpec{Signal: &v1alpha1.SignalStrategy{}},
 			Oracle:    v1alpha1.OracleSpec{Exchanges: []v1alpha1.Exchange{v1alpha1.ExchangeKraken}},
 			Venue:     v1alpha1.VenueSpec{Kraken: &v1alpha1.KrakenVenue{SecretRef: &a.SecretRef}},
 		}})
