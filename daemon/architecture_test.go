@@ -37,7 +37,8 @@ var mayImport = map[string][]string{
 	"daemon/sys/bounded":          nil,
 	"daemon/sys/durable":          nil,
 	"daemon/ledger":               nil,
-	"daemon/sys/logging":          nil,
+	"daemon/sys/logging":          {"daemon/sys/terminal"},
+	"daemon/sys/spelling":         nil,
 	"daemon/sys/ratelimit":        nil,
 	"daemon/sys/terminal":         nil,
 	"daemon/tau/lang":             nil,
@@ -64,7 +65,7 @@ var mayImport = map[string][]string{
 	"daemon/config/agentspec": {
 		"api/v1alpha1", "daemon/config/proof", "daemon/core/maxloss", "daemon/fixed", "daemon/sys/credential",
 	},
-	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed"},
+	"daemon/config/manifest": {"api/v1alpha1", "config/crd", "daemon/config/...", "daemon/fixed", "daemon/sys/spelling"},
 	// The prover runs core and the specs against an environment of its own. Nothing that decides
 	// imports it. The operator links proof, so that must not import core.
 	"daemon/config/proof": {"daemon/core/contract", "specs"},

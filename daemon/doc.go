@@ -78,6 +78,7 @@
 //	sys/logging                the log
 //	sys/ratelimit              recognizes each exchange's "too many requests"
 //	sys/sandbox                Landlock and seccomp for programs that the daemon does not trust
+//	sys/spelling               finds the name that a user meant
 //	sys/terminal               escapes untrusted text where it is printed
 //
 //	lease                      leader election and fencing

@@ -39,7 +39,7 @@ func TestBadInputIsOneLineExitTwoNothingStartedNothingWritten(t *testing.T) {
 		want  string
 	}{
 		"an unknown field":     {head + "  risk: {feeBps: 3}", nil, "agent.yaml:6: spec.risk.feeBps: unknown field"},
-		"a wrong type":         {head + "  risk: {stopLossBps: fast}", nil, "agent.yaml:6: spec.risk.stopLossBps: must be of type integer"},
+		"a wrong type":         {head + "  risk: {stopLossBps: fast}", nil, "agent.yaml:6: spec.risk.stopLossBps: must be a whole number"},
 		"out of bounds":        {head + "  tick: {interval: 3ms}", nil, `agent.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "3ms"`},
 		"a missing kernel":     {head, []string{"--kernel", "gone.tau"}, "--kernel: expected a readable file at gone.tau, found none"},
 		"no YAML at all":       {head + "  tick: a: b", nil, "agent.yaml:6: invalid YAML"},

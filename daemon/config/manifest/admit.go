@@ -3,7 +3,6 @@ package manifest
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -84,6 +83,16 @@ func must(err error) {
 	}
 }
 
+// admit fills in the defaults of a new resource, and validates it. It stops at the first step that
+// finds a problem, because later ones would report its consequences.
+func (d definition) admit(object map[string]any, p *agentspec.Problems) {
+	for _, step := range []func(map[string]any, *agentspec.Problems){d.checkShape, d.setDefaults, d.validate} {
+		if len(*p) == 0 {
+			step(object, p)
+		}
+	}
+}
+
 // setDefaults does what an API server does when it decodes a new resource with strict field
 // validation.
 func (d definition) setDefaults(object map[string]any, p *agentspec.Problems) {
@@ -106,26 +115,40 @@ func (d definition) validate(object map[string]any, p *agentspec.Problems) {
 		p.Add(path, "unknown field")
 	}
 	if err != nil || meta == nil || meta.Name == "" {
-		p.Add("metadata", "must be object metadata with a name")
+		p.Add("metadata", "must have a name that is a string, such as {name: my-agent}")
 		return
 	}
-	errs := metavalidation.ValidateObjectMeta(meta, meta.Namespace != "", metavalidation.NameIsDNSSubdomain, field.NewPath("metadata"))
+	errs := metavalidation.ValidateObjectMeta(meta, meta.Namespace != "", anyName, field.NewPath("metadata"))
 	errs = append(errs, validation.ValidateCustomResource(nil, object, d.openAPI())...)
 	errs = append(errs, listtype.ValidateListSetsAndMaps(nil, d.structural(), object)...)
 	if !slices.ContainsFunc(errs, blocksRules) {
 		more, _ := d.rules().Validate(context.Background(), nil, d.structural(), object, nil, celconfig.RuntimeCELCostBudget)
+		slices.Reverse(more) // a value's format comes before its range, and that before its relation to others
 		errs = append(errs, more...)
 	}
+	// A rule that can't be evaluated has met a value that another error is about.
+	if causes := slices.DeleteFunc(slices.Clone(errs), isUnevaluated); len(causes) > 0 {
+		errs = causes
+	}
+	reported := map[string]bool{}
 	for _, e := range errs {
-		path := e.Field
-		if text, at, found := strings.Cut(e.Detail, " in spec."); path == "<nil>" && found { // an integer out of its type's range
-			path, e.Detail, e.BadValue = "spec."+at, strings.TrimPrefix(text, "Checked value "), nil
-		} else if path == "<nil>" { // the only rule on the whole resource is about its name
-			path = "metadata.name"
+		if e.Field == "<nil>" { // the only rule on the whole resource is about its name
+			e.Field = "metadata.name"
 		}
-		p.Add(path, "%s", message(e))
+		if !reported[e.Field] {
+			p.Add(e.Field, "%s", message(e))
+		}
+		reported[e.Field] = true
 	}
 }
+
+// anyName leaves the name to the CRD's own rule, which is stricter than that of Kubernetes.
+func anyName(string, bool) []string { return nil }
+
+// evaluating separates the error of a rule's evaluation from the rule's message.
+const evaluating = " evaluating rule: "
+
+func isUnevaluated(e *field.Error) bool { return strings.Contains(e.Detail, evaluating) }
 
 // blocksRules reports whether CEL rules cannot be evaluated after e, as the API server decides it.
 func blocksRules(e *field.Error) bool {
@@ -134,29 +157,30 @@ func blocksRules(e *field.Error) bool {
 	}, e.Type)
 }
 
-// harmless matches the values that an error may quote. Anything longer may be a pasted credential.
-var harmless = regexp.MustCompile(`^[\w ./,:+-]{1,20}$`)
-
-// message returns the API server's message without the path that it repeats.
+// message returns the API server's message, without the path that it repeats, and without what is
+// meant for programmers.
 func message(e *field.Error) string {
-	text := strings.TrimPrefix(e.Detail, e.Field+" in body ")
-	switch e.Type {
-	case field.ErrorTypeRequired:
+	text := strings.TrimPrefix(strings.TrimPrefix(e.Detail, e.Field+" "), "in body ")
+	text, _, _ = strings.Cut(text, " (e.g. ") // a regular expression follows
+	if _, own, found := strings.Cut(text, evaluating); found {
+		return own // its value is only the name of a type
+	}
+	switch {
+	case e.Type == field.ErrorTypeRequired:
 		return "is required"
-	case field.ErrorTypeTypeInvalid:
-		if strings.HasPrefix(text, "must be of type string") {
-			return text + "; put the value in quotes"
-		}
-		return text
-	case field.ErrorTypeDuplicate:
+	case e.Type == field.ErrorTypeDuplicate:
 		return "duplicate entry"
+	case strings.HasPrefix(text, "should match") && strings.Contains(text, "[KMGTPE]i"):
+		text = "must be a quantity, such as 10Gi, 256Mi or 500m"
+	case strings.HasPrefix(text, "should match"):
+		text = "has a character that is not allowed"
 	}
 	switch v := e.BadValue.(type) {
 	case int64:
-		return fmt.Sprintf("%s, got %d", text, v)
+		return text + got(v)
 	case string:
-		if harmless.MatchString(v) && v != "object" && v != "array" {
-			return fmt.Sprintf("%s, got %q", text, v)
+		if v != "object" && v != "array" && v != "" {
+			return text + got(v)
 		}
 	}
 	return text

@@ -2,9 +2,9 @@
 // applies the embedded CRD with the API server's own packages: unknown fields, defaults, the
 // OpenAPI schema, list types and CEL rules. So taud accepts a manifest only if kubectl apply does.
 //
-// An invalid file gets all its errors, one line each:
+// An invalid file gets one line for each wrong field, and none for what follows from it:
 //
-//	agent.yaml:14: spec.economics.feeBpsBuy: should be greater than or equal to 0, got -3
+//	agent.yaml:14: spec.economics.feeBpsBuy: must be 0 to 5000, got -3
 //
 // The CRD is parsed and its rules are compiled on first use, once per process. Neither happens for
 // a manifest that the operator mounted. The package also converts the mission's TOML file.

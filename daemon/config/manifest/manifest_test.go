@@ -76,28 +76,64 @@ func TestDefaultsAreThoseOfTheAPIServer(t *testing.T) {
 var badFiles = map[string]string{
 	"":                            "a.yaml: expected one YAML document of kind TauDaemon, found 0",
 	shortest + "---\n" + shortest: "a.yaml: expected one YAML document of kind TauDaemon, found 2",
-	"kind: Secret\n---\n" + shortest + "  risk: {stopLossBps: 0}": "a.yaml:8: spec.risk.stopLossBps: should be greater than or equal to 1, got 0",
+	"kind: Secret\n---\n" + shortest + "  risk: {stopLossBps: 0}": "a.yaml:8: spec.risk.stopLossBps: must be 1 to 9999, got 0",
 	shortest + "  economics: {}":                                  "a.yaml:6: spec.economics: duplicate key, first set on line 5",
-	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field",
-	shortest + "  tick: a: b":                                     "a.yaml:6: invalid YAML: mapping values are not allowed in this context",
-	head + "  economics: {}":                                      "a.yaml:5: spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
-	head + "  economics: {tradeQuantity: 0.5}": `a.yaml:5: spec.economics.tradeQuantity: must be of type string: "number"; ` +
-		`put the value in quotes`,
-	shortest + "  market: on":                                  `a.yaml:6: spec.market: must be of type string: "boolean"; put the value in quotes`,
+	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field; did you mean spec.engine.specs?",
+	shortest + "  tick: a: b": "a.yaml:6: invalid YAML: unexpected ':': check the indentation and the ': ' of the line above, " +
+		"and quote a value that contains ': '",
+	head + "  economics: {}":                                   "a.yaml:5: spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
+	head + "  economics: {tradeQuantity: 0.5}":                 `a.yaml:5: spec.economics.tradeQuantity: must be in quotes unless it is a whole number: write "0.5"`,
 	strings.Replace(shortest, "v1alpha1", "v1", 1):             "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
 	strings.Replace(shortest, "name: a", "name: a, nme: b", 1): "a.yaml:3: metadata.nme: unknown field",
-	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must be object metadata with a name",
-	strings.Replace(shortest, "name: a", "name: a.b", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters " +
-		"that begins with a letter: the names of child objects are derived from it",
-	strings.Replace(shortest, "name: a", "name: 1inch", 1): "a.yaml:3: metadata.name: metadata.name must be a DNS label of at most 40 characters " +
-		"that begins with a letter: the names of child objects are derived from it",
-	shortest + "  risk: {stopLossBps: 99999999999}": "a.yaml:6: spec.risk.stopLossBps: must be of type integer with format int32\n" +
-		"a.yaml:6: spec.risk.stopLossBps: should be less than or equal to 9999, got 99999999999",
+	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must have a name that is a string, such as {name: my-agent}",
+	strings.Replace(shortest, "name: a", "name: a.b", 1):       badName,
+	strings.Replace(shortest, "name: a", "name: 1inch", 1):     badName,
+	strings.Replace(shortest, "name: a", "name: My_Agent", 1):  badName,
 	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +
 		"two attempts to exit must fit into half of it",
-	shortest + "  tick: {interval: 1ms, foo: 2}\n  quarantine: {clearTicks: 0}": `a.yaml:6: spec.tick.foo: unknown field
-a.yaml:6: spec.tick.interval: must be from 50ms to 24h, got "1ms"
-a.yaml:7: spec.quarantine.clearTicks: should be greater than or equal to 1, got 0`,
+	shortest + "  tick: {interval: 1ms, foo: 2}\n  quarantine: {clearTicks: 0}": `a.yaml:6: spec.tick.foo: unknown field; expected one of deadline, interval
+a.yaml:7: spec.quarantine.clearTicks: must be 1 to 100000, got 0`,
+}
+
+const badName = "a.yaml:3: metadata.name: must be a DNS label of at most 40 characters that begins with a letter: " +
+	"the names of child objects are derived from it"
+
+func TestAMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
+	const bps = "must be a whole number of basis points (3 % is 300), got "
+	const duration = "must be a duration in ms, s, m or h without spaces, such as 250ms, 1.5s or 5m; a day is 24h, got "
+	for _, c := range [][2]string{
+		{"risk: {stopLossBps: 0.03}", "risk.stopLossBps: " + bps + "0.03"},
+		{"risk: {stopLossBps: 2.5%}", "risk.stopLossBps: " + bps + `"2.5%": write 250`},
+		{"risk: {takeProfitAfter: [{ticks: 1, bps: 1 %}]}", "risk.takeProfitAfter[0].bps: " + bps + `"1 %": write 100`},
+		{"risk: {stopLossBps: '300'}", `risk.stopLossBps: must be a whole number without quotes, got "300"`},
+		{"risk: {stopLossBps: 99999999999}", "risk.stopLossBps: must be 1 to 9999, got 99999999999"},
+		{"risk: {cooldownTicks: 5m}", `risk.cooldownTicks: must be a whole number, got "5m"`},
+		{"risk: {stoplossBps: 300, exchangeStop: true}", "risk.stoplossBps: unknown field; did you mean stopLossBps?"},
+		{"stopLossBps: 300", "stopLossBps: unknown field; did you mean spec.risk.stopLossBps?"},
+		{"risk: {exchangeStop: 'true'}", `risk.exchangeStop: must be true or false, without quotes, got "true"`},
+		{"risk: {maxPositionQuantity: 1 ETH}", "risk.maxPositionQuantity: must be a whole number, or a decimal number in quotes such as '0.02', " +
+			`with at most nine digits before and nine after the point, got "1 ETH"`},
+		{"risk: {tradingHours: {from: '09:00', to: '17:00', timeZone: Berlin}}",
+			`risk.tradingHours.timeZone: must be an IANA time zone name, such as Europe/Berlin`},
+		{"mode: live", `mode: must be one of Paper, Live, got "live"; did you mean Live?`},
+		{"market: [ETH/USD, BTC/USD]", "market: must be one market, such as ETH/USD: one agent trades one market, so write a manifest for each"},
+		{"tick: {interval: 1d}", "tick.interval: " + duration + `"1d"`},
+		{"tick: {interval: 60}", "tick.interval: " + duration + "60"},
+		{"tick: 5m", `tick: must have fields below it (deadline, interval), got "5m"`},
+		{"oracle: {exchanges: Kraken}", `oracle.exchanges: must be a list, such as [a, b], got "Kraken"`},
+		{"ledger: {volume: {size: 10GB}}", `ledger.volume.size: must be a quantity, such as 10Gi, 256Mi or 500m, got "10GB"`},
+	} {
+		if _, found := load(t, "a.yaml", shortest+"  "+c[0], config.Machine{}); found != "a.yaml:6: spec."+c[1] {
+			t.Errorf("%s\nexpected a.yaml:6: spec.%s\nfound    %s", c[0], c[1], found)
+		}
+	}
+}
+
+func TestADecimalMayBeAWholeNumber(t *testing.T) {
+	c, problems := load(t, "a.yaml", head+"  economics: {capital: 200, tradeQuantity: 2}", config.Machine{})
+	if problems != "" || c.Params.Capital != fixed.MustParse("200") || c.Params.TradeQty != fixed.MustParse("2") {
+		t.Errorf("expected a capital of 200 and a quantity of 2, found %+v, %s", c, problems)
+	}
 }
 
 func TestABadFileIsRejectedWithItsLineAndField(t *testing.T) {
@@ -184,12 +220,12 @@ func TestSettings(t *testing.T) {
 		t.Errorf("expected %s, found %s", want, found)
 	}
 	for s, want := range map[manifest.Setting]string{
-		{Key: "risk.stopLossBps", Value: "10000"}:       "a.yaml: spec.risk.stopLossBps: should be less than or equal to 9999, got 10000",
-		{Key: "risk.stopLossBps", Value: ""}:            "--set risk.stopLossBps: expected a value, or null",
-		{Key: "risk.stop_loss_bps", Value: "1"}:         `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; expected one of [cooldownTicks`,
-		{Key: "oracle.sources[1].name", Value: "b"}:     "expected an index into a list of length 1, found [1]",
-		{Key: "economics.tradeQuantity", Value: "1e3"}:  "must be a decimal number",
-		{Key: "economics", Value: "{tradeQuantity: 1}"}: "must be of type string",
+		{Key: "risk.stopLossBps", Value: "10000"}:         "a.yaml: spec.risk.stopLossBps: must be 1 to 9999, got 10000",
+		{Key: "risk.stopLossBps", Value: ""}:              "--set risk.stopLossBps: expected a value, or null",
+		{Key: "risk.stop_loss_bps", Value: "1"}:           `--set risk.stop_loss_bps: unknown field "stop_loss_bps"; did you mean stopLossBps?`,
+		{Key: "oracle.sources[1].name", Value: "b"}:       "expected an index into a list of length 1, found [1]",
+		{Key: "economics.tradeQuantity", Value: "1e3"}:    "or a decimal number in quotes",
+		{Key: "economics", Value: "{tradeQuantity: 0.1}"}: "must be in quotes",
 	} {
 		if _, found := load(t, "a.yaml", text, config.Machine{}, s); !strings.Contains(found, want) {
 			t.Errorf("%v: expected %q, found %q", s, want, found)
@@ -276,11 +312,11 @@ func TestBadTOMLIsRejected(t *testing.T) {
 		quantity + "[risk]\nstop_loss_bps = 1":              "a.toml:3: risk.stop_loss_bps: unknown key: TOML has only the mission's keys; use a manifest",
 		quantity + "[venue.paper]":                          "a.toml:2: venue.paper: unknown key",
 		quantity + quantity:                                 "a.toml:2: ",
-		quantity + "tick.interval_ms = 250.0":               "a.toml:2: ",
+		quantity + "tick.interval_ms = 250.0":               "a.toml:2: must be a whole number",
 		quantity + "tick.interval_ms = 1":                   "a.toml: spec.tick.interval: must be from 50ms to 24h",
 		quantity + "tick.interval_ms = 9223372036854775807": "a.toml: spec.tick.interval: ",
 		quantity + "economics.scale = 500":                  "a.toml: economics.scale: must be a power of ten",
-		"economics = {scale = 1, trade_qty = 9223372037}":   "a.toml: spec.economics.tradeQuantity: must be a decimal number",
+		"economics = {scale = 1, trade_qty = 9223372037}":   "a.toml: spec.economics.tradeQuantity: must be a whole number, or",
 		"": "a.toml: spec.economics.tradeQuantity: must be above 0",
 	} {
 		if _, found := load(t, "a.toml", text, config.Machine{}); !strings.HasPrefix(found, want) {

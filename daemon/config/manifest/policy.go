@@ -25,8 +25,7 @@ func (f *File) CheckPolicy() (*v1alpha1.RiskPolicy, error) {
 		return nil, err
 	}
 	var problems agentspec.Problems
-	riskPolicies.setDefaults(document.object, &problems)
-	riskPolicies.validate(document.object, &problems)
+	riskPolicies.admit(document.object, &problems)
 	if err := problems.Err(document.origin); err != nil {
 		return nil, err
 	}

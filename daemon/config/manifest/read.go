@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -96,7 +97,7 @@ func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s: expected a manifest, found none: %w", path, errors.Unwrap(err))
+		return nil, fmt.Errorf("%s: expected a manifest, found none (%w): taud init writes one, and --config names another", path, errors.Unwrap(err))
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s: expected a manifest, found a folder or a special file", path)
 	case info.Size() > maxFileBytes:
@@ -151,8 +152,22 @@ func (f *File) syntaxError(err error) error {
 	if strings.HasPrefix(e.Message, "unknown anchor") { // its name may be a password that begins with *
 		e.Message = "an alias (*) refers to an unknown anchor"
 	}
-	e.Message = "invalid YAML: " + e.Message
+	e.Message = "invalid YAML: " + cmp.Or(syntaxHints[e.Message], e.Message)
 	return e
+}
+
+const checkIndentation = "check the indentation from this line on: the fields of one block begin in the same column"
+
+// syntaxHints replace the parser's messages for the common mistakes.
+var syntaxHints = map[string]string{
+	"found character that cannot start any token":     "indent with spaces, not tabs, and quote a value that begins with %, @ or `",
+	"found a tab character that violates indentation": "indent with spaces, not tabs",
+	"mapping values are not allowed in this context": "unexpected ':': check the indentation and the ': ' of the line above, " +
+		"and quote a value that contains ': '",
+	"could not find expected ':'":         "expected NAME: VALUE, with a space after the colon",
+	"did not find expected key":           checkIndentation,
+	"did not find expected '-' indicator": checkIndentation,
+	"found unexpected end of stream":      "a quote is not closed",
 }
 
 func hasKind(n *yamlv3.Node, kind string) bool {
@@ -246,11 +261,12 @@ func Defaults() *config.Config {
 
 // admit fills in the defaults of f's object, validates it if asked to, and decodes it.
 func (f *File) admit(validated bool, problems agentspec.Problems) (*v1alpha1.TauDaemon, error) {
-	if !f.Machine.Admitted {
+	switch {
+	case f.Machine.Admitted:
+	case validated:
+		tauDaemons.admit(f.object, &problems)
+	default:
 		tauDaemons.setDefaults(f.object, &problems)
-		if validated {
-			tauDaemons.validate(f.object, &problems)
-		}
 	}
 	if err := problems.Err(f.origin); err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -79,31 +78,31 @@ func set(parent any, s *schema.Structural, path []string, value string) (_ any, 
 		list[i], err = set(list[i], s.Items, path[1:], value)
 		return list, err
 	}
-	child, known := s.Properties[step]
-	if more := s.AdditionalProperties; more != nil && more.Structural != nil {
-		child, known = *more.Structural, true
+	child := fieldOf(s, step)
+	if child == nil && len(s.Properties) == 0 {
+		return parent, fmt.Errorf("expected the path to end before %q", step)
 	}
-	if !known {
-		return parent, fmt.Errorf("unknown field %q; expected one of %v", step, slices.Sorted(maps.Keys(s.Properties)))
+	if child == nil {
+		return parent, fmt.Errorf("unknown field %q; %s", step, tauDaemons.fieldHint(step, s))
 	}
 	object, ok := parent.(map[string]any)
 	if !ok {
 		object = map[string]any{}
 	}
-	object[step], err = set(object[step], &child, path[1:], value)
+	object[step], err = set(object[step], child, path[1:], value)
 	return object, err
 }
 
 func parseValue(s *schema.Structural, text string) (any, error) {
-	if s.Type == "string" && text != "null" {
+	if (s.Type == "string" || s.XIntOrString) && text != "null" {
 		return text, nil
 	}
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil { // YAML would read 050 as octal
 		return n, nil
 	}
 	var n yamlv3.Node
-	if err := yamlv3.Unmarshal([]byte(text), &n); err != nil {
-		return nil, err
+	if yamlv3.Unmarshal([]byte(text), &n) != nil {
+		return nil, fmt.Errorf("expected a YAML value, found %q", text)
 	}
 	if n.IsZero() { // a stray comma must not remove a limit
 		return nil, fmt.Errorf("expected a value, or null to remove the field, found %q", text)
@@ -153,7 +152,7 @@ func parseValues(text string) (values []string, err error) {
 	if !strings.ContainsAny(text[:1], `"'[{`) {
 		return strings.Split(text, ","), nil
 	} else if err := yamlv3.Unmarshal([]byte("["+text+"]"), &items); err != nil || len(items) == 0 {
-		return nil, errors.Join(fmt.Errorf("expected YAML values with commas between them, found %q", text), err)
+		return nil, fmt.Errorf("expected YAML values with commas between them, found %q", text)
 	}
 	for i := range items {
 		value := items[i].Value

@@ -8,6 +8,7 @@ import (
 	"math"
 	"math/big"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -114,11 +115,23 @@ func (f *File) tomlError(err error) error {
 		}
 	case errors.As(err, &syntax):
 		line, _ := syntax.Position()
-		problems = append(problems, &agentspec.Error{Line: line, Message: syntax.Error()})
+		problems = append(problems, &agentspec.Error{Line: line, Message: tomlMessage(syntax)})
 	default:
 		problems.Add("", "%v", err)
 	}
 	return problems.Err(f.origin)
+}
+
+// goType matches the end of the decoder's message for a value of the wrong type.
+var goType = regexp.MustCompile(`cannot .*(?:of type|into|in a) (int64|string|bool|struct)( \{.*)?$`)
+
+// tomlMessage returns the decoder's message, with Go's types in the user's words.
+func tomlMessage(err error) string {
+	found := goType.FindStringSubmatch(err.Error())
+	if found == nil {
+		return "invalid TOML: " + strings.TrimPrefix(err.Error(), "toml: ")
+	}
+	return "must be " + map[string]string{"int64": "a whole number", "string": "a string", "bool": "true or false", "struct": "a table"}[found[1]]
 }
 
 func (t *mission) spec() (map[string]any, error) {

@@ -16,28 +16,21 @@ import (
 
 // New returns a logger that writes messages at or above level to w, with one Write per line.
 func New(w io.Writer, level slog.Leveler) logr.Logger {
-	return logr.FromSlogHandler(slog.NewJSONHandler(w, options(level)))
-}
-
-// NewText is New for a terminal: its lines are easier to read than JSON.
-func NewText(w io.Writer, level slog.Leveler) logr.Logger {
-	return logr.FromSlogHandler(slog.NewTextHandler(w, options(level)))
-}
-
-func options(level slog.Leveler) *slog.HandlerOptions {
-	return &slog.HandlerOptions{
-		Level: level,
-		ReplaceAttr: func(groups []string, a slog.Attr) slog.Attr {
-			if len(groups) == 0 && a.Key == slog.TimeKey {
-				a.Value = slog.StringValue(a.Value.Time().UTC().Format("2006-01-02T15:04:05.000Z"))
-			}
-			if a.Value.Kind() == slog.KindDuration {
-				// slog's JSON would print nanoseconds without a unit.
-				a.Value = slog.StringValue(a.Value.Duration().Round(time.Microsecond).String())
-			}
-			return a
-		},
+	replace := func(groups []string, a slog.Attr) slog.Attr {
+		if len(groups) == 0 && a.Key == slog.TimeKey && a.Value.Kind() == slog.KindTime {
+			a.Value = slog.StringValue(a.Value.Time().UTC().Format("2006-01-02T15:04:05.000Z"))
+		}
+		return readableDuration(a)
 	}
+	return logr.FromSlogHandler(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: replace}))
+}
+
+// readableDuration rounds a duration and gives it a unit. slog's JSON would print nanoseconds.
+func readableDuration(a slog.Attr) slog.Attr {
+	if a.Value.Kind() == slog.KindDuration {
+		a.Value = slog.StringValue(a.Value.Duration().Round(time.Microsecond).String())
+	}
+	return a
 }
 
 // Warn logs a warning. logr itself knows only information and errors.

@@ -93,3 +93,16 @@ func TestLibrariesLogTheSameWay(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestATerminalGetsOneReadableLineForEachMessage(t *testing.T) {
+	var b bytes.Buffer
+	l := NewText(&b, slog.LevelInfo)
+	l.Info("ticking")
+	Warn(l.WithValues("source", "a"), "slow\n\x1b[2Jforged", "took", 1500*time.Millisecond, "detail", "x\ny")
+	l.V(1).Info("facts")
+	got := regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ `).ReplaceAllString(b.String(), "TIME ")
+	const want = "TIME INFO  ticking\n" + `TIME WARN  slow\n\u001b[2Jforged  source=a took=1.5s detail="x\ny"` + "\n"
+	if got != want {
+		t.Errorf("want\n%sgot\n%s", want, got)
+	}
+}

@@ -1,0 +1,244 @@
+package manifest
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
+)
+
+// checkShape reports unknown fields, and values of the wrong type or outside their enum or range.
+// The API server's packages find these too, but word them for programmers, and add the errors that
+// follow from them. So this runs first, and they run only if it finds nothing.
+func (d definition) checkShape(object map[string]any, p *agentspec.Problems) {
+	own := maps.Clone(object)
+	for _, name := range []string{"apiVersion", "kind", "metadata", "status"} {
+		delete(own, name)
+	}
+	d.checkValue("", own, d.structural(), p)
+}
+
+func (d definition) checkValue(path string, value any, s *schema.Structural, p *agentspec.Problems) {
+	if problem := mismatch(path, value, s); problem != "" {
+		p.Add(path, "%s", problem)
+		return
+	}
+	switch value := value.(type) {
+	case []any:
+		for i, item := range value {
+			d.checkValue(fmt.Sprintf("%s[%d]", path, i), item, s.Items, p)
+		}
+	case map[string]any:
+		for name, child := range value {
+			at := strings.TrimPrefix(path+"."+name, ".")
+			switch field := fieldOf(s, name); {
+			case field == nil && !s.XPreserveUnknownFields:
+				p.Add(at, "unknown field; %s", d.fieldHint(name, s))
+			case field != nil && child != nil: // null is the same as absent
+				d.checkValue(at, child, field, p)
+			}
+		}
+	}
+}
+
+// fieldOf returns the schema of a field of an object, or nil if it has no such field.
+func fieldOf(object *schema.Structural, name string) *schema.Structural {
+	if more := object.AdditionalProperties; more != nil {
+		return more.Structural
+	}
+	if field, known := object.Properties[name]; known {
+		return &field
+	}
+	return nil
+}
+
+// fieldHint names the field that an unknown one may stand for: in the same object, or, because
+// indentation is easy to get wrong, in another.
+func (d definition) fieldHint(name string, object *schema.Structural) string {
+	siblings, paths := slices.Sorted(maps.Keys(object.Properties)), map[string][]string{}
+	collectPaths("", d.structural(), paths)
+	meant := spelling.Closest(name, slices.Concat(siblings, slices.Sorted(maps.Keys(paths))))
+	if len(paths[meant]) == 1 && !slices.Contains(siblings, meant) {
+		return "did you mean " + paths[meant][0] + "?"
+	}
+	return spelling.Hint(name, siblings)
+}
+
+// collectPaths adds the path of each field below s to those of its name. It enters no list.
+func collectPaths(prefix string, s *schema.Structural, paths map[string][]string) {
+	for name, field := range s.Properties {
+		paths[name] = append(paths[name], prefix+name)
+		collectPaths(prefix+name+".", &field, paths)
+	}
+}
+
+// mismatch returns why a value does not fit the type, enum or range of its field, or "".
+func mismatch(path string, value any, s *schema.Structural) string {
+	limits := s.ValueValidation
+	if limits == nil {
+		limits = &schema.ValueValidation{}
+	}
+	if len(limits.Enum) > 0 {
+		return enumMismatch(value, limits.Enum)
+	}
+	if !hasType(value, s) {
+		return typeMismatch(path, value, s)
+	}
+	n, isInteger := value.(int64)
+	if !isInteger || s.XIntOrString {
+		return ""
+	}
+	low, high := int64(math.MinInt64), int64(math.MaxInt64)
+	if limits.Format == "int32" {
+		low, high = math.MinInt32, math.MaxInt32
+	}
+	if limits.Minimum != nil {
+		low = int64(*limits.Minimum)
+	}
+	if limits.Maximum != nil {
+		high = int64(*limits.Maximum)
+	}
+	switch {
+	case n < low && limits.Maximum == nil:
+		return fmt.Sprintf("must be at least %d, got %d", low, n)
+	case n < low || n > high:
+		return fmt.Sprintf("must be %d to %d, got %d", low, high, n)
+	}
+	return ""
+}
+
+func enumMismatch(value any, enum []schema.JSON) string {
+	var names []string
+	for _, allowed := range enum {
+		names = append(names, fmt.Sprint(allowed.Object))
+	}
+	isScalar := !isCollection(value)
+	if isScalar && slices.Contains(names, fmt.Sprint(value)) {
+		return ""
+	}
+	text := "must be one of " + strings.Join(names, ", ") + got(value)
+	if meant := spelling.Closest(fmt.Sprint(value), names); isScalar && meant != "" {
+		return text + "; did you mean " + meant + "?"
+	}
+	return text
+}
+
+func hasType(value any, s *schema.Structural) bool {
+	switch value.(type) {
+	case map[string]any:
+		return s.Type == "object"
+	case []any:
+		return s.Type == "array"
+	case string:
+		return s.Type == "string" || s.XIntOrString
+	case int64:
+		return s.Type == "integer" || s.Type == "number" || s.XIntOrString
+	case float64:
+		return s.Type == "number"
+	case bool:
+		return s.Type == "boolean"
+	}
+	return false
+}
+
+func isCollection(value any) bool {
+	switch value.(type) {
+	case []any, map[string]any:
+		return true
+	}
+	return false
+}
+
+// typeMismatch says what to write instead of a value of the wrong type.
+func typeMismatch(path string, value any, s *schema.Structural) string {
+	_, isFraction := value.(float64)
+	switch {
+	case s.Type == "object" && len(s.Properties) > 0:
+		return "must have fields below it (" + strings.Join(slices.Sorted(maps.Keys(s.Properties)), ", ") + ")" + got(value)
+	case s.Type == "object":
+		return "must be a map, such as {key: value}" + got(value)
+	case s.Type == "array":
+		return "must be a list, such as [a, b]" + got(value)
+	case s.Type == "boolean":
+		return "must be true or false, without quotes" + got(value)
+	case s.Type == "integer":
+		return integerMismatch(path, value)
+	case strings.HasSuffix(path, ".market") && isCollection(value):
+		return "must be one market, such as ETH/USD: one agent trades one market, so write a manifest for each"
+	case s.XIntOrString && isFraction:
+		return fmt.Sprintf("must be in quotes unless it is a whole number: write %q", plain(value))
+	case formatOf(s) != "":
+		return formatOf(s) + got(value)
+	case isCollection(value) || value == nil:
+		return "must be a single value" + got(value)
+	}
+	return "must be a string: put the value in quotes"
+}
+
+// formatOf returns the message of the rule that gives a string's format, or "" if there is none.
+// The rule of a type comes after those of the field.
+func formatOf(s *schema.Structural) string {
+	for _, rule := range slices.Backward(s.XValidations) {
+		if strings.Contains(rule.Rule, "self.matches(") && strings.HasPrefix(rule.Message, "must be") {
+			return rule.Message
+		}
+	}
+	return ""
+}
+
+func integerMismatch(path string, value any) string {
+	if _, err := strconv.ParseInt(plain(value), 10, 64); err == nil {
+		return "must be a whole number without quotes" + got(value)
+	}
+	if !strings.HasSuffix(strings.ToLower(path), "bps") {
+		return "must be a whole number" + got(value)
+	}
+	text := "must be a whole number of basis points (3 % is 300)" + got(value)
+	// Without a percent sign, 0.25 may mean 25 % or 0.25 %.
+	number, isPercent := strings.CutSuffix(plain(value), "%")
+	percent, err := fixed.Parse(strings.TrimSpace(number))
+	const basisPoint = fixed.One / 100
+	if err == nil && isPercent && percent > 0 && percent%basisPoint == 0 {
+		return fmt.Sprintf("%s: write %d", text, int64(percent/basisPoint))
+	}
+	return text
+}
+
+// plain returns a scalar as a user writes it.
+func plain(value any) string {
+	if number, ok := value.(float64); ok {
+		return strconv.FormatFloat(number, 'f', -1, 64)
+	}
+	return fmt.Sprint(value)
+}
+
+// harmless matches the values that an error may quote. Anything longer may be a pasted credential.
+var harmless = regexp.MustCompile(`^[\w ./,:+%$-]{1,20}$`)
+
+// got returns ", got VALUE" for the end of an error, or "" if the value must not be shown.
+func got(value any) string {
+	switch value.(type) {
+	case nil:
+		return ", got nothing"
+	case []any:
+		return ", got a list"
+	case map[string]any:
+		return ", got a map"
+	}
+	if !harmless.MatchString(plain(value)) {
+		return ""
+	}
+	if text, ok := value.(string); ok {
+		return fmt.Sprintf(", got %q", text)
+	}
+	return ", got " + plain(value)
+}
