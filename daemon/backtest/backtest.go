@@ -141,16 +141,18 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	book := newBook(c, o)
 	f, candles := newFeed(c, o, book)
-	benchmark, err := hold(ctx, c, o.Data)
-	if err != nil {
-		return nil, err
-	}
+	measured := newPeriod(c, o, f.clock())
 	user := &simulatedUser{Unfenced: lease.NewUnfenced(1), pause: o.ReleaseAfter}
 	l, err := loop.New(ctx, loop.Parts{
 		Config: c, Specs: specs, Gather: f.gather, Check: f.check, Strategy: o.Strategy, Candles: candles, Ledger: led,
 		Unrecorded: o.Dir == "", Leadership: user, Clock: f.clock(), Log: logr.Discard(),
+		Gates: []loop.Gate{measured},
 		Observers: []loop.Observer{
-			{Outcome: book.outcome, Tick: func(e *loop.TickEvent) { book.tick(e.Obs, e.Decision, e.State) }},
+			{Outcome: book.outcome, Tick: func(e *loop.TickEvent) {
+				if measured.tick(e) {
+					book.tick(e.Obs, e.Decision, e.State)
+				}
+			}},
 			{Tick: func(e *loop.TickEvent) { user.look(e.State, e.Obs.MS) }},
 		},
 		NewVenue: func(*core.State) (venue.Venue, error) { return paperVenue(c, f), nil },
@@ -181,16 +183,20 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 		return nil, err
 	}
 	if book.refused != nil {
-		return nil, fmt.Errorf("the strategy's signal at tick %d: %w", book.ticks, book.refused)
+		return nil, fmt.Errorf("the strategy's signal at tick %d: %w", measured.ticks, book.refused)
 	}
 	if exited != "" {
-		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", book.ticks, exited)
+		return nil, fmt.Errorf("the strategy ended the run at tick %d: %s; use --restart-strategy to restart it", measured.ticks, exited)
 	}
 	s, err := book.summary(o.Data)
 	if err != nil {
 		return nil, err
 	}
-	s.Ended, s.Releases, s.Hold = user.ended, user.releases, benchmark
+	s.Ended, s.Releases = user.ended, user.releases
+	s.Hold, err = hold(ctx, c, measured.measure(s, book.held))
+	if err != nil {
+		return nil, err
+	}
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
 	s.Notes = append(s.Notes, stopNotes(c, o.Data, book.hadLevels)...)
 	return s, nil

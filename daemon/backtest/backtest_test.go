@@ -116,7 +116,8 @@ func lines(t testing.TB, dir string) (all []string) {
 //	17    107    bought at 107 * 1.0005 = 107.0535, fee 0.214107; the end
 func TestARunWorkedOutByHand(t *testing.T) {
 	want := backtest.Summary{
-		Ticks: 17, FreshTicks: 14, QuarantinedTicks: 5, Buys: 3, Sells: 2, Won: 2,
+		Period: backtest.Period{FromMS: 1700000001000, ToMS: 1700000016000}, // tick 1 is the warm-up
+		Ticks:  17, FreshTicks: 14, QuarantinedTicks: 5, Buys: 3, Sells: 2, Won: 2,
 		Trades: []backtest.Trade{
 			{
 				EntryTick: 3, EntryMS: 1700000002000, ExitTick: 5, ExitMS: 1700000004000, Qty: val("2"), Entry: val("101.0505"), Exit: val("103.948"),
@@ -142,7 +143,7 @@ func TestARunWorkedOutByHand(t *testing.T) {
 		Burned: val("0.5157107"), EquityStart: val("1000"), EquityEnd: val("1004.4418948"), OpenQty: val("2"),
 		OpenEntry: val("107.0535"), OpenMS: 1700000016000,
 		// From 1005.2887125 after the second trade down to 1004.9576055 after the third buy.
-		MaxDrawdown: val("0.331107"), MaxDrawdownBps: 4, ExposureBps: 8 * 10_000 / 17,
+		MaxDrawdown: val("0.331107"), MaxDrawdownBps: 4, ExposureBps: 8 * 10_000 / 16,
 		Quarantines: []backtest.Quarantines{{Reason: core.OracleStale, Incidents: 1, Ticks: 5}},
 	}
 	got := run(t, byHand(t, "oracle: {maxAge: 1s}"), readFile(t, "testdata/trades.csv"), filepath.Join(t.TempDir(), "ledger"))

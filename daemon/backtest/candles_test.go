@@ -89,7 +89,8 @@ func (s *script) run(t *testing.T, d *backtest.Data, changes ...string) (*backte
 // story lists a run's trades as "candle@price", its open position, missed entries and quarantines.
 func story(s *backtest.Summary) string {
 	at := func(ms int64) int {
-		return slices.IndexFunc(s.Curve, func(p backtest.Point) bool { return p.MS == ms })
+		warmUp := (s.Period.FromMS + s.Data.SpacingMS - s.Data.FirstMS) / s.Data.SpacingMS
+		return int(warmUp) + slices.IndexFunc(s.Curve, func(p backtest.Point) bool { return p.MS == ms })
 	}
 	var all []string
 	for i := range s.Trades {

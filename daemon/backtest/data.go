@@ -37,6 +37,8 @@ type Data struct {
 	SpacingMS int64
 	// Aggregated is set if the candles were built from trades, at the configured tick interval.
 	Aggregated bool
+	// LeadIn is the number of rows at the beginning that only warm up the strategy: see Between.
+	LeadIn int
 	// Digest is "sha256:" and the hex digest of the files' bytes.
 	Digest string
 	// Notes report what the reader detected and repaired.

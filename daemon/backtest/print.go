@@ -119,6 +119,7 @@ func (s *Summary) printFigures(w io.Writer) {
 	if s.Ended != "" {
 		row("ended early", "%s; use --release-after to continue", s.Ended)
 	}
+	row("period", "%s", s.describePeriod())
 	row("trades", "%d, %d won; %d buys, %d sells, %d orders rejected", len(s.Trades), s.Won, s.Buys, s.Sells, s.RejectedOrders)
 	for i, e := range s.Exits {
 		row(first(i, "  exits"), "%s: %d, %d won, net %s", e.Reason, e.Trades, e.Won, s.gain(e.Net))
@@ -223,6 +224,10 @@ func (s *Summary) describeData() string {
 	}
 	begin, end := s.Data.FirstMS-s.Data.SpacingMS, s.Data.LastMS-s.Data.SpacingMS // candles are named by their open
 	return fmt.Sprintf("%d %s, %s to %s UTC", s.Data.Rows, kind, s.clock(begin), s.clock(end))
+}
+
+func (s *Summary) describePeriod() string {
+	return fmt.Sprintf("%s to %s UTC", s.clock(s.Period.FromMS), s.clock(s.Period.ToMS-s.Data.SpacingMS))
 }
 
 // clock formats a UTC time as finely as the data needs.

@@ -58,7 +58,7 @@ func Report(w io.Writer, name string, s *Summary) error {
 		Style                         template.CSS
 		Charts                        template.HTML
 		Script                        template.JS
-	}{s, name, s.describeData(), chart.Policy(style, script), data, s.figures(), s.years(),
+	}{s, name, s.describeData() + "; measured from " + s.describePeriod(), chart.Policy(style, script), data, s.figures(), s.years(),
 		template.CSS(style), template.HTML(chart.HTML), template.JS(script)})
 }
 

@@ -119,10 +119,10 @@ func (s *Search) Run(ctx context.Context) (*SearchResult, error) {
 // parts splits the recording: first the in-sample part, then the folds.
 func (s *Search) parts() ([]*Data, error) {
 	rows := s.Data.Rows
-	begun, span := rows[0].MS, rows[len(rows)-1].MS-rows[0].MS
+	from := s.Data.LeadIn
+	begun, span := rows[from].MS, rows[len(rows)-1].MS-rows[from].MS
 	searched := span * (100 - s.HoldoutPercent) / 100
 	var parts []*Data
-	from := 0
 	for i := range s.Folds + 1 {
 		end := begun + searched + (span-searched)*int64(i)/int64(s.Folds)
 		to, _ := slices.BinarySearchFunc(rows, end, func(r Row, ms int64) int { return cmp.Compare(r.MS, ms) })
@@ -134,11 +134,12 @@ func (s *Search) parts() ([]*Data, error) {
 				"or use fewer folds",
 				i+1, s.Folds+1, to-from)
 		}
-		part := *s.Data
-		if part.Rows = rows[from:to]; part.Kind == Candles {
-			part.Candles = part.Candles[from:to]
+		part := s.Data.slice(from, to)
+		if i == 0 {
+			part = s.Data.slice(0, to)
+			part.LeadIn = from
 		}
-		parts, from = append(parts, &part), to
+		parts, from = append(parts, part), to
 	}
 	return parts, nil
 }
@@ -241,7 +242,9 @@ func (s *Search) found(parts []*Data, results []Result) (*SearchResult, error) {
 	return f, m.err
 }
 
-func periodOf(d *Data) Period { return Period{FromMS: d.Rows[0].MS, ToMS: d.Rows[len(d.Rows)-1].MS} }
+func periodOf(d *Data) Period {
+	return Period{FromMS: d.Rows[d.LeadIn].MS, ToMS: d.Rows[len(d.Rows)-1].MS}
+}
 
 func (r *Result) plus(o *Result, m *checked) {
 	r.Net, r.Hold = m.add(r.Net, o.Net), m.add(r.Hold, o.Hold)

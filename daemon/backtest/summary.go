@@ -12,8 +12,11 @@ import (
 // basis points.
 type Summary struct {
 	Data DataSummary `json:"data"`
-	// Ticks counts all ticks. The others count those with a quorum of fresh prices, and those in
-	// quarantine.
+	// Period is what the statistics, the curve and the benchmark cover: from the end of the lead-in
+	// and of the strategy's warm-up to the end of the run.
+	Period Period `json:"period"`
+	// Ticks counts all ticks after the lead-in. The others count those with a quorum of fresh prices,
+	// and those in quarantine.
 	Ticks            uint64 `json:"ticks"`
 	FreshTicks       uint64 `json:"fresh_ticks"`
 	QuarantinedTicks uint64 `json:"quarantined_ticks"`
@@ -56,7 +59,7 @@ type Summary struct {
 	// MaxDrawdownBps is the largest fall in basis points of its peak.
 	MaxDrawdown    fixed.Value `json:"max_drawdown"`
 	MaxDrawdownBps int64       `json:"max_drawdown_bps"`
-	// ExposureBps is the share of ticks after which the agent held a position.
+	// ExposureBps is the share of the period's ticks after which the agent held a position.
 	ExposureBps int64         `json:"exposure_bps"`
 	Quarantines []Quarantines `json:"quarantines"`
 	// Strategy counts the responses of a user-supplied strategy; nil for the built-in signal.
@@ -71,7 +74,7 @@ type Summary struct {
 }
 
 // Hold is the buy-and-hold benchmark: the quantity of one buy, bought at the first price of the
-// recording and sold at the last one. Net is its PnL after the costs of both.
+// period and sold at the last one. Net is its PnL after the costs of both.
 type Hold struct {
 	Qty   fixed.Value `json:"qty"`
 	Entry fixed.Value `json:"entry"`
