@@ -110,6 +110,9 @@ type Report struct {
 	Draining bool `json:"draining,omitempty"`
 	// verb is the effect of pause, flatten, halt and resume.
 	Verb VerbReport `json:"verb,omitzero"`
+	// buyRequest is the buy that waits for approval, and approval the response to the last approval.
+	BuyRequest *BuyRequest    `json:"buyRequest,omitempty"`
+	Approval   ApprovalReport `json:"approval,omitzero"`
 }
 
 // BooksCopy is the operator's copy of the books that a Live daemon reported last. If the volume is
@@ -377,6 +380,8 @@ type RejectedHead struct {
 type Commands struct {
 	// verb is the value of the resource's AnnotationVerb.
 	Verb string `json:"verb,omitempty"`
+	// approve is the value of the resource's AnnotationApprove.
+	Approve string `json:"approve,omitempty"`
 	// flatten: sell the position and open no new one.
 	Flatten bool `json:"flatten,omitempty"`
 	// reduceOnly: the daemon buys nothing; it keeps a position, which the strategy may still

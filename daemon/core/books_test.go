@@ -15,7 +15,7 @@ import (
 // notInTheBooks are the fields of State that start again under another rules version, or that follow
 // from the boot record. docs/running.md names what a user can notice.
 var notInTheBooks = []string{
-	"SellTried", "Resolved", "Foreign", "StopTerms", "Signal", "Config", "Specs",
+	"SellTried", "Resolved", "Foreign", "StopTerms", "Signal", "Request", "Config", "Specs",
 }
 
 func TestEveryFieldOfTheStateIsInTheBooksOrListed(t *testing.T) {

@@ -43,6 +43,7 @@ func TestEachCheckAloneDeniesABuy(t *testing.T) {
 		{func(e *buyCheck) { e.Affordable = false }, reason.InsufficientFunds},
 		{func(e *buyCheck) { e.Position = 1 }, reason.PositionOpen},
 		{func(e *buyCheck) { e.Quantity = 11 }, reason.OrderTooLarge},
+		{func(e *buyCheck) { e.Unapproved = true }, reason.AwaitingApproval},
 	} {
 		t.Run(string(c.why), func(t *testing.T) {
 			e := allowed()

@@ -13,7 +13,7 @@ import (
 //  1. A full entry is Params.TradeQty. With Params.TradeShareBps, it is what that share of equity
 //     pays for, including fee, slippage and gas, up to the account's balance and the position
 //     limit.
-//  2. The size in a strategy's proposal scales it.
+//  2. The size in a strategy's proposal scales it. A request for approval caps it.
 //  3. The result is rounded down to the venue's step.
 //  4. Nothing is bought if the result is below the venue's minimum, or if cash or the account
 //     cannot pay for it.
@@ -52,6 +52,9 @@ func (f *Facts) sizeBuy(p *Params, s *State, o *Observation, size fixed.Value) e
 	funds, lot := min(s.Cash, o.Account.Quote), &o.Account.Lot
 	full := m.keep(p.FullEntry(f.Equity, funds, f.Ask()))
 	f.BuyQty = m.mul(full, min(cmp.Or(size, fixed.One), fixed.One), fixed.Floor)
+	if held := s.RequestAt(o.MS); held != nil {
+		f.BuyQty = min(f.BuyQty, held.Qty)
+	}
 	if lot.Step > 0 {
 		f.BuyQty -= f.BuyQty % lot.Step
 	}

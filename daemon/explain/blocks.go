@@ -64,12 +64,13 @@ var remedies = map[reason.Code]struct {
 	reason.OrderTooLarge:       {Limit, "raise risk.maxPositionQuantity, or buy less at a time"},
 	reason.BuyAndSell:          {Limit, "correct the kernel"},
 
-	reason.PositionOpen:    {Trade, "it ends with the sale"},
-	reason.OrderUnresolved: {Trade, "it ends when the venue reports its status"},
-	reason.Cooldown:        {Trade, "it ends by itself"},
-	reason.LevelReached:    {Trade, "it ends with the strategy's next levels"},
-	reason.BurnPending:     {Trade, "it ends by itself"},
-	reason.NonceSet:        {Trade, "it ends by itself"},
+	reason.PositionOpen:     {Trade, "it ends with the sale"},
+	reason.OrderUnresolved:  {Trade, "it ends when the venue reports its status"},
+	reason.Cooldown:         {Trade, "it ends by itself"},
+	reason.AwaitingApproval: {Trade, "run approve with the ID of the request"},
+	reason.LevelReached:     {Trade, "it ends with the strategy's next levels"},
+	reason.BurnPending:      {Trade, "it ends by itself"},
+	reason.NonceSet:         {Trade, "it ends by itself"},
 }
 
 // Blocks returns everything that blocks buys now, ordered by kind. Every status shows this list. The

@@ -119,7 +119,11 @@ func describeSignal(t *core.Tick) string {
 func result(t *core.Tick) string {
 	switch a := t.Act; {
 	case a != nil && a.Side == core.Buy:
-		return fmt.Sprintf("ordered a buy of %s at up to %s", amount(a.Qty), amount(a.Limit))
+		text := fmt.Sprintf("ordered a buy of %s at up to %s", amount(a.Qty), amount(a.Limit))
+		if t.Facts.Approved != "" {
+			text += ", as approved in request " + t.Facts.Approved
+		}
+		return text
 	case a != nil && a.Side == core.Sell:
 		return fmt.Sprintf("ordered a sell of %s at %s or more: %s", amount(a.Qty), amount(a.Limit), withCause(a.Reason, t))
 	case a != nil:
@@ -135,10 +139,32 @@ func result(t *core.Tick) string {
 	case t.Position > 0:
 		return fmt.Sprintf("the position of %s is held", amount(t.Position))
 	}
+	if r := t.Request; r != nil {
+		return describeRequest(r)
+	}
 	if why := blocked(t); why != "" {
 		return "nothing was bought: " + why
 	}
 	return "nothing is held"
+}
+
+// describeRequest describes the request that a tick leaves open. The sentence stays true after its
+// expiry, and has no ID, so that nobody is invited to approve a request that has lapsed.
+func describeRequest(r *core.BuyRequest) string {
+	seconds := r.Expires / 1000
+	until := fmt.Sprintf("%02d:%02d:%02d UTC", seconds/3600%24, seconds/60%60, seconds%60)
+	if r.Approved {
+		return fmt.Sprintf("the price was outside the band of the approved buy at %s, which lapses at %s", amount(r.Ask), until)
+	}
+	return fmt.Sprintf("a buy of %s at about %s needed approval by %s", amount(r.Qty), amount(r.Ask), until)
+}
+
+// Lapse explains why a tick ended a request for approval that had not expired, without a buy.
+func Lapse(t *core.Tick) string {
+	if t.Facts.Want == core.Flat && t.Facts.WantWhy == "" {
+		return "the strategy wanted flat"
+	}
+	return cmp.Or(blocked(t), InTick(t.Blocked, t), "the kernel did not buy")
 }
 
 // waitsFor describes a tick that waits for an order's status.

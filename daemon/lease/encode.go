@@ -83,7 +83,7 @@ func last(sales []v1alpha1.Sale, n int) []v1alpha1.Sale { return sales[max(0, le
 // shortened returns the report with its longest free-text fields cut to textWithBooks, one
 // block and one sale.
 func shortened(r v1alpha1.Report) v1alpha1.Report {
-	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening, &r.Verb.Response}
+	texts := []*string{&r.Decision, &r.FreshSources, &r.PreflightFindings, &r.StrategyDown, &r.NotListening, &r.Verb.Response, &r.Approval.Response}
 	r.Blocks, r.Sales = firstCode(r.Blocks), last(r.Sales, 1)
 	if r.Anomaly != nil {
 		r.Anomaly = new(*r.Anomaly)
@@ -163,6 +163,8 @@ func urgent(sent *v1alpha1.Report, next v1alpha1.Report) bool {
 		sent.Quarantine.Incident != next.Quarantine.Incident ||
 		sent.Quarantine.Release != next.Quarantine.Release ||
 		sent.Verb != next.Verb ||
+		sent.Approval != next.Approval ||
+		!reflect.DeepEqual(sent.BuyRequest, next.BuyRequest) ||
 		sent.Draining != next.Draining ||
 		sent.ReduceOnly != next.ReduceOnly ||
 		(sent.UnresolvedOrder == nil) != (next.UnresolvedOrder == nil) && !next.Healthy ||

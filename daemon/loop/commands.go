@@ -27,6 +27,8 @@ type requests struct {
 	halt string
 	// responses are sent once the next tick's record is durable.
 	responses []response
+	// approvals get their responses after that tick's order.
+	approvals []command.Request
 }
 
 // response is a queued response to a request. releases is true if it confirms the release of an
@@ -64,13 +66,14 @@ func (l *Loop) takeCommands(obs *core.Observation) error {
 	return l.command(obs.MS, &core.Command{Flatten: c.Flatten})
 }
 
-// pending returns the manual requests, oldest first, and then the annotation's verb if that is new. An
-// unreadable request folder is an error that does not hide the annotation.
+// pending returns the manual requests, oldest first, and then what is new in the annotations. An
+// unreadable request folder is an error that does not hide the annotations.
 func (l *Loop) pending() (all []command.Request, err error) {
 	if l.Local != nil {
 		all, err = l.Local.Pending()
 	}
-	if v := l.newVerb(l.Leadership.Commands()); v.Serial != 0 {
+	commands := l.Leadership.Commands()
+	if v := l.newVerb(commands); v.Serial != 0 {
 		r := command.Request{Serial: v.Serial, Pause: v.Name == v1alpha1.VerbPause, Flatten: v.Name == v1alpha1.VerbFlatten}
 		switch v.Name {
 		case v1alpha1.VerbHalt:
@@ -78,6 +81,9 @@ func (l *Loop) pending() (all []command.Request, err error) {
 		case v1alpha1.VerbResume:
 			r.Release, r.Incident = true, v.Argument
 		}
+		all = append(all, r)
+	}
+	if r, ok := l.annotatedApproval(&commands); ok {
 		all = append(all, r)
 	}
 	return all, err
@@ -126,6 +132,8 @@ func (l *Loop) takeRequests(ms int64) error {
 			l.reply(request, command.Response{Text: "the annotation has delivered this verb, or a later one: see the status"})
 		case ahead != nil:
 			l.reply(request, command.Response{Text: ahead.Error()})
+		case request.Approve != "":
+			err = l.takeApproval(ms, request)
 		case request.Resolve.ID != "":
 			err = l.resolve(request)
 		default:
@@ -315,7 +323,7 @@ func (l *Loop) respondToRequests() {
 			l.respond(r)
 		}
 	}
-	l.requests = requests{responses: flattens}
+	l.requests = requests{responses: flattens, approvals: l.requests.approvals}
 }
 
 // confirmFlatten responds to the flatten requests once the tick's order has an outcome. A flatten
@@ -388,6 +396,7 @@ func (l *Loop) haltManually(ctx context.Context, why string) error {
 	}
 	l.respondToRequests()
 	l.confirmFlatten()
+	l.confirmApprovals(true)
 	return manualHaltError(why)
 }
 

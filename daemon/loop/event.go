@@ -22,6 +22,10 @@ type Status struct {
 	Flatten bool
 	// Verb is the effect of the user's verbs.
 	Verb v1alpha1.VerbReport
+	// Request is the buy that waits for approval, or nil. Unlike State.Request, it has not expired.
+	// Approval is the response to the last approval.
+	Request  *core.BuyRequest
+	Approval v1alpha1.ApprovalReport
 	// Unresolved is the order whose final status is awaited, or nil. Reconciling is set until
 	// startup reconciliation is complete. With either, the position may differ from State's.
 	Unresolved  *core.UnresolvedOrder
@@ -88,6 +92,7 @@ type Observer struct {
 func (l *Loop) Status() Status {
 	s := Status{State: &l.state, Boot: &l.boot, Step: l.due.step, Flatten: l.flatten, DiskLow: l.diskLow, Blocks: l.obs.Blocks, Policy: l.policyStatus()}
 	s.EngineFailure, s.Verb, s.loop = l.Specs.Failure(), l.verbReport(), l
+	s.Request, s.Approval = l.openRequest(), l.approval
 	if l.state.Position.Qty > 0 {
 		s.Mark = l.mark
 	}

@@ -16,12 +16,13 @@ type Work string
 
 // The kinds of work.
 const (
-	RecordPolicy Work = "record the policy"
-	Unlock       Work = "unlock"
-	Retry        Work = "retry"
-	ExpireQuorum Work = "tick for the expired quorum"
-	CheckStops   Work = "check the stops"
-	CheckStreams Work = "check the streamed prices"
+	RecordPolicy  Work = "record the policy"
+	Unlock        Work = "unlock"
+	Retry         Work = "retry"
+	ExpireQuorum  Work = "tick for the expired quorum"
+	CheckStops    Work = "check the stops"
+	CheckStreams  Work = "check the streamed prices"
+	ExpireRequest Work = "report the expired request"
 )
 
 // Never is the time of work that is not wanted.
@@ -63,6 +64,7 @@ func (s *situation) next() Task {
 		Task{ExpireQuorum, when(guards(s.state), s.quorumExpires)},
 		Task{CheckStops, when(s.checks(), s.due.checkAt)},
 		Task{CheckStreams, when(s.watchesStreams, s.due.watch.dueAt())},
+		Task{ExpireRequest, when(s.state.Request != nil, s.due.requestExpires)},
 	)
 }
 

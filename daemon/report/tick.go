@@ -232,6 +232,11 @@ func (r *Reporter) Report(status loop.Status, phase v1alpha1.Phase) v1alpha1.Rep
 		Draining: status.Flatten, Verb: status.Verb, ReduceOnly: r.leadership.Commands().ReduceOnly, Policy: policyReport(status),
 	}
 	out.Verb.Response = clip(out.Verb.Response)
+	out.Approval = status.Approval
+	out.Approval.Response = clip(out.Approval.Response)
+	if phase == v1alpha1.PhaseRunning {
+		out.BuyRequest = BuyRequest(status)
+	}
 	if u := status.Unresolved; u != nil {
 		out.UnresolvedOrder = &v1alpha1.UnresolvedOrder{
 			ID: u.ID, Side: string(u.Side), Quantity: u.Qty.String(), Since: metav1.NewTime(time.UnixMilli(u.Since)), LastError: u.Err,
@@ -318,6 +323,18 @@ func ExchangeStop(p *core.Params, s *core.State) *v1alpha1.ExchangeStopReport {
 		return &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}
 	}
 	return nil
+}
+
+// BuyRequest returns the report of the buy that waits for approval, or nil.
+func BuyRequest(status loop.Status) *v1alpha1.BuyRequest {
+	r := status.Request
+	if r == nil {
+		return nil
+	}
+	return &v1alpha1.BuyRequest{
+		ID: r.ID, Quantity: r.Qty.String(), Price: r.Ask.String(), WorstPrice: r.WorstPrice(&status.Boot.Params).String(),
+		Expires: metav1.NewTime(time.UnixMilli(r.Expires)), Approved: r.Approved,
+	}
 }
 
 // freshSources lists the fresh sources, followed by each stale one with its reason.

@@ -2392,6 +2392,34 @@ spec:
                 default: {}
                 description: risk limits what the strategy may do.
                 properties:
+                  approval:
+                    description: |-
+                      approval makes each buy wait for taud approve or kubectl tau approve. Write {} for the defaults.
+                      Sells never wait, and backtests ignore it. If absent, buys need no approval.
+                    properties:
+                      bandBps:
+                        default: 50
+                        description: |-
+                          bandBps is how far the ask may have moved since the signal, up or down, in basis points.
+                          Default: 50.
+                        format: int32
+                        maximum: 1000
+                        minimum: 1
+                        type: integer
+                      timeout:
+                        default: 10m
+                        description: 'timeout is how long after its signal a buy may
+                          be approved and ordered. Default: 10m.'
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: must be from 10s to 24h
+                          rule: duration(self) >= duration('10s') && duration(self)
+                            <= duration('24h')
+                        - message: must be a duration in ms, s, m or h without spaces,
+                            such as 250ms, 1.5s or 5m; a day is 24h
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,3})?(ms|s|m|h))+$')
+                    type: object
                   cooldownTicks:
                     default: 8
                     description: |-
@@ -3460,6 +3488,19 @@ spec:
                   apiKeyID identifies the API key of a Live agent on an exchange, by a hash. While it is here, any
                   other agent with that key is Stalled.
                 type: string
+              approval:
+                description: approval is the daemon's response to the last approval.
+                properties:
+                  done:
+                    description: done is false if the request ended without a buy.
+                    type: boolean
+                  id:
+                    description: id of the request that was approved.
+                    type: string
+                  response:
+                    description: response describes what the next tick did with it.
+                    type: string
+                type: object
               books:
                 description: books that a Live daemon last reported with an accepted
                   head, for the case that the volume is lost.
@@ -3477,6 +3518,40 @@ spec:
                 required:
                 - ledger
                 - text
+                type: object
+              buyRequest:
+                description: buyRequest is the buy that waits for kubectl tau approve.
+                  It is absent without a running daemon.
+                properties:
+                  approved:
+                    description: approved is true if the buy waits only for the ask
+                      to return to the band.
+                    type: boolean
+                  expires:
+                    description: expires is when the request lapses, on the daemon's
+                      clock.
+                    format: date-time
+                    type: string
+                  id:
+                    description: id is the argument of taud approve and kubectl tau
+                      approve.
+                    type: string
+                  price:
+                    description: price is the ask at the signal, in quote units.
+                    type: string
+                  quantity:
+                    description: quantity is the most that is bought, in base units.
+                    type: string
+                  worstPrice:
+                    description: worstPrice is price plus the band and the slippage
+                      limit.
+                    type: string
+                required:
+                - expires
+                - id
+                - price
+                - quantity
+                - worstPrice
                 type: object
               conditions:
                 description: |-

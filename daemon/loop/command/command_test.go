@@ -172,8 +172,8 @@ func TestABadFileIsAnsweredAndIsNoOrder(t *testing.T) {
 		"an unknown key":      {`{"halt":"x","sell":true}`, `unknown field "sell"`},
 		"a wrong type":        {`{"halt":true}`, "cannot unmarshal"},
 		"two requests":        {`{"halt":"x"}{"release":true}`, "unexpected data after the request"},
-		"neither":             {`null`, "expected one of pause, flatten, halt, resume and resolve"},
-		"both":                {`{"halt":"x","release":true}`, "expected one of pause, flatten, halt, resume and resolve"},
+		"neither":             {`null`, "expected one of pause, flatten, halt, resume, approve and resolve"},
+		"both":                {`{"halt":"x","release":true}`, "expected one of pause, flatten, halt, resume, approve and resolve"},
 		"more than one reads": {`{"halt":"` + strings.Repeat("x", maxRequest) + `"}`, fmt.Sprintf("at most %d bytes", maxRequest)},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -21,7 +21,7 @@ const (
 	maxRequest, maxText = 16 << 10, 500
 )
 
-// Request is a manual request. Exactly one of Halt, Pause, Flatten, Release and Resolve is set.
+// Request is a manual request. Exactly one of Halt, Pause, Flatten, Release, Approve and Resolve is set.
 type Request struct {
 	// Halt asks the daemon to stop ticking. Its value is the reason.
 	Halt string `json:"halt,omitempty"`
@@ -34,6 +34,9 @@ type Request struct {
 	Incident string `json:"incident,omitempty"`
 	// Serial is that of the annotation that has the same verb, or 0. Only the first to arrive counts.
 	Serial int64 `json:"serial,omitzero"`
+	// Approve is the ID of the buy to approve, and By the name that the sender gives.
+	Approve string `json:"approve,omitempty"`
+	By      string `json:"by,omitempty"`
 	// Resolve states the outcome of an order whose status is unknown.
 	Resolve core.Resolution `json:"resolve,omitzero"`
 
@@ -53,20 +56,20 @@ type Response struct {
 // check validates the request.
 func (o *Request) check() error {
 	kinds := 0
-	for _, asked := range []bool{o.Halt != "", o.Pause, o.Flatten, o.Release, o.Resolve != core.Resolution{}} {
+	for _, asked := range []bool{o.Halt != "", o.Pause, o.Flatten, o.Release, o.Approve != "", o.Resolve != core.Resolution{}} {
 		if asked {
 			kinds++
 		}
 	}
 	switch {
 	case kinds != 1:
-		return errors.New("expected one of pause, flatten, halt, resume and resolve")
+		return errors.New("expected one of pause, flatten, halt, resume, approve and resolve")
 	case o.Resolve != core.Resolution{} && (o.Resolve.ID == "" || o.Resolve.By == ""):
 		return errors.New("expected a resolution with an order ID and the name of who states it")
 	case o.Incident != "" && !o.Release:
 		return errors.New("expected an incident only with a resume")
 	}
-	for _, text := range []string{o.Halt, o.Incident, o.Resolve.ID, o.Resolve.By} {
+	for _, text := range []string{o.Halt, o.Incident, o.Approve, o.By, o.Resolve.ID, o.Resolve.By} {
 		if len(text) > maxText || !utf8.ValidString(text) || strings.ContainsFunc(text, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			return fmt.Errorf("expected at most %d bytes of text in one line, found %.*q", maxText, maxText, text)
 		}

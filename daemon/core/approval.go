@@ -1,0 +1,131 @@
+package core
+
+import (
+	"github.com/taudaemon/taudaemon/daemon/core/guard"
+	"github.com/taudaemon/taudaemon/daemon/core/signal"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+)
+
+// This file holds the complete rule for a buy that needs the owner's approval:
+//
+//  1. A buy signal that nothing else blocks opens a request, and the kernel is told not to buy.
+//  2. The request holds the signal with its size, stop and target, because a push or a candle does not
+//     come again. A later long changes none of them.
+//  3. It lapses at its expiry, at a flat signal, at a boot, and at any other reason not to buy.
+//  4. A command record approves it by its ID. The first tick whose ask is within the band then uses it
+//     up, and buys at most its quantity.
+//
+// No sell ever needs an approval.
+
+// ApprovalParams configures approvals. It is zero if buys need none.
+type ApprovalParams struct {
+	// TimeoutMS is the life of a request, in milliseconds.
+	TimeoutMS int64 `json:"timeout_ms"`
+	// BandBps is how far the ask may be from that of the request, in either direction.
+	BandBps int64 `json:"band_bps"`
+}
+
+// Required reports whether buys need an approval.
+func (a ApprovalParams) Required() bool { return a.TimeoutMS > 0 }
+
+// RequestIDLength is the number of hex digits in a BuyRequest's ID.
+const RequestIDLength = 12
+
+// BuyRequest is a buy that waits for approval. It is never modified once a State has it.
+type BuyRequest struct {
+	// ID is Observation.RequestID of the tick that asked. Qty and Ask are that tick's too.
+	ID  string      `json:"id"`
+	Qty fixed.Value `json:"qty"`
+	Ask fixed.Value `json:"ask"`
+	// Size, Stop and Target are the proposal's.
+	Size   fixed.Value `json:"size,omitzero"`
+	Stop   fixed.Value `json:"stop,omitzero"`
+	Target fixed.Value `json:"target,omitzero"`
+	// Expires is in Unix milliseconds.
+	Expires  int64 `json:"expires"`
+	Approved bool  `json:"approved,omitempty"`
+}
+
+// WorstPrice returns the highest limit price that an approval of r allows: the band, and the slippage
+// limit on top of it.
+func (r *BuyRequest) WorstPrice(p *Params) fixed.Value {
+	var m math
+	highestAsk := m.keep(guard.LimitAbove(r.Ask, p.Approval.BandBps))
+	worst := m.keep(guard.LimitAbove(highestAsk, p.Costs.SlippageBps))
+	if m.err != nil {
+		return fixed.Max
+	}
+	return worst
+}
+
+// Approval is the owner's approval of a BuyRequest.
+type Approval struct {
+	ID string `json:"id"`
+	// Via is how it reached the daemon. That is all that the daemon knows of the sender.
+	Via Channel `json:"via"`
+	// ClaimedBy is the name that the sender gave. Nothing verifies it.
+	ClaimedBy string `json:"claimed_by,omitempty"`
+}
+
+// Channel is a way in which an approval reaches the daemon.
+type Channel string
+
+// The channels.
+const (
+	// ViaFile means that the sender could write to the agent's state folder.
+	ViaFile Channel = "file"
+	// ViaLease means that the sender could edit the resource, or its Lease.
+	ViaLease Channel = "lease"
+)
+
+// RequestAt returns the request that is open at a Unix time in milliseconds, or nil.
+func (s *State) RequestAt(ms int64) *BuyRequest {
+	if s.Request == nil || ms >= s.Request.Expires || s.Holds() {
+		return nil
+	}
+	return s.Request
+}
+
+// applyApproval applies the command's approval, if it has one. It runs after the command's verb.
+func (s *State) applyApproval(c *Command) {
+	switch {
+	case s.Request == nil:
+	case s.Incident() != "":
+		s.Request = nil
+	case c.Approval != nil && c.Approval.ID == s.Request.ID:
+		approved := *s.Request
+		approved.Approved = true
+		s.Request = &approved
+	}
+}
+
+// proposal returns the signal that r holds.
+func (r *BuyRequest) proposal() *Proposal {
+	return &Proposal{Want: Long, Size: r.Size, Stop: r.Stop, Target: r.Target}
+}
+
+// entryBits are the market bits with which the specs buy.
+var entryBits = signal.Bits{Warm: true, BelowBand: true, VolumeHigh: true, TrendUp: true}
+
+// awaitApproval opens, keeps, uses or drops the request. size is that of the proposal in effect.
+func (f *Facts) awaitApproval(p *Params, s *State, o *Observation, size fixed.Value) {
+	if !p.Approval.Required() {
+		return
+	}
+	f.Unapproved, f.Approved, f.request = true, "", nil
+	signals := f.Market.BelowBand && f.Market.TrendUp && f.Market.VolumeHigh
+	if !signals || f.EntryBlocked(s, o) != "" {
+		return
+	}
+	switch held := s.RequestAt(o.MS); {
+	case held == nil && o.RequestID != "":
+		f.request = &BuyRequest{
+			ID: o.RequestID, Qty: f.BuyQty, Ask: f.Ask(), Size: size, Stop: f.strategy.Stop, Target: f.strategy.Target,
+			Expires: o.MS + p.Approval.TimeoutMS,
+		}
+	case held != nil && held.Approved && guard.Move(p.Approval.BandBps, held.Ask, f.Ask()).OK:
+		f.Unapproved, f.Approved = false, held.ID
+	default:
+		f.request = held
+	}
+}

@@ -1,0 +1,228 @@
+package loop_test
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/loop/command"
+	"github.com/taudaemon/taudaemon/daemon/strategy"
+	"github.com/taudaemon/taudaemon/hack/test/harness/agenttest"
+)
+
+const withApproval = "risk: {approval: {}}\n"
+
+// signalsOnce proposes first as soon as it may enter, and from then on next.
+type signalsOnce struct {
+	first, next core.Proposal
+	done        bool
+}
+
+func (*signalsOnce) WantsHistory() bool { return false }
+
+func (s *signalsOnce) Ask(_ context.Context, q *strategy.Request) core.Proposal {
+	if !s.done && q.May.Enter {
+		s.done = true
+		return s.first
+	}
+	return s.next
+}
+
+// asking is an agent whose strategy has signalled once, and whose request has the ID id.
+type asking struct {
+	*agenttest.Agent
+	strategy *signalsOnce
+	data, id string
+}
+
+func newAsking(t *testing.T, signal core.Proposal, spec ...string) *asking {
+	a := &asking{strategy: &signalsOnce{first: signal, next: core.Proposal{Want: core.Keep}}}
+	a.Agent, a.data = ordering(t)
+	a.Spec += "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}\n" + withApproval + strings.Join(spec, "\n") + "\n"
+	a.Strategy = a.strategy
+	a.Start()
+	a.Tick(5)
+	a.id = waitingID(a.Agent)
+	if !regexp.MustCompile(`^[0-9a-f]{12}$`).MatchString(a.id) || !a.Flat() || len(a.Anomalies(0)) > 0 {
+		t.Fatalf("want a healthy agent that waits, got %+v", a.State())
+	}
+	return a
+}
+
+// waitingID returns the ID of the request in the agent's report, or "".
+func waitingID(a *agenttest.Agent) string {
+	if r := a.Report(v1alpha1.PhaseRunning).BuyRequest; r != nil {
+		return r.ID
+	}
+	return ""
+}
+
+func TestABuyNeedsTheApprovalOfItsOwnRequest(t *testing.T) {
+	t.Parallel()
+	price := func(p string) func(*asking) { return func(a *asking) { a.Price = agenttest.At(p) } }
+	const refused, outside = "nothing was approved: no buy waits as", "approved, but not bought yet"
+	for name, c := range map[string]struct {
+		meanwhile  func(*asking)
+		response   string
+		done, buys bool
+	}{
+		"approved":        {func(*asking) {}, "approved, and bought 1 at 100", true, true},
+		"within the band": {price("100.5"), "approved, and bought 1 at 100.5", true, true},
+		"above the band":  {price("100.51"), outside, true, false},
+		"below the band":  {price("99.49"), outside, true, false},
+		"stale prices":    {price(""), "the request has lapsed: stale prices", false, false},
+		"another ID":      {func(a *asking) { a.id = "0123456789ab" }, refused, false, false},
+		"too late":        {func(a *asking) { a.Clock.Advance(10 * time.Minute) }, refused, false, false},
+		"a crash":         {func(a *asking) { a.Restart() }, refused, false, false},
+		"a flat signal":   {func(a *asking) { a.strategy.next.Want = core.Flat }, "lapsed: the strategy wanted flat", false, false},
+		"reduce-only":     {func(a *asking) { a.Lease.Command.ReduceOnly = true }, "lapsed: the agent is in reduce-only mode", false, false},
+		"a pause that has ended": {func(a *asking) {
+			request(a.Agent, a.data, command.Request{Pause: true})
+			request(a.Agent, a.data, command.Request{Release: true})
+		}, refused, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := newAsking(t, core.Proposal{Want: core.Long})
+			c.meanwhile(a)
+			sent := request(a.Agent, a.data, command.Request{Approve: a.id, By: "ada"})
+			a.Tick(1)
+			if got := answered(a.Agent, sent); got.Done != c.done || !strings.Contains(got.Text, c.response) {
+				t.Errorf("want done %t and %q, got %+v", c.done, c.response, got)
+			}
+			a.Tick(2)
+			if a.Holding() != c.buys {
+				t.Errorf("want a position: %t, got %s", c.buys, a.Report(v1alpha1.PhaseRunning).Decision)
+			}
+			a.CheckReplay()
+		})
+	}
+}
+
+func TestAnApprovedBuyHasTheTermsOfItsRequest(t *testing.T) {
+	t.Parallel()
+	signal := core.Proposal{Want: core.Long, Size: fixed.One / 2, Stop: 95 * fixed.One, Target: 120 * fixed.One}
+	a := newAsking(t, signal, "economics: {tradeQuantity: null, tradeShareBps: 5000}")
+	asked := a.State().Request.Qty
+	a.strategy.next = core.Proposal{Want: core.Long, Stop: fixed.One} // a full entry, with a stop that protects nothing
+	a.Price = agenttest.At("99")
+	request(a.Agent, a.data, command.Request{Approve: a.id})
+	a.Tick(2)
+	a.Price = agenttest.At("99.6") // back in the band, where the share pays for more
+	a.Tick(1)
+	if s := a.State(); s.Position.Qty != asked || asked > 3*fixed.One || s.Strategy.Stop != signal.Stop || s.Strategy.Target != signal.Target {
+		t.Errorf("want %s, half of an entry, with the levels of the first signal, got %s and %+v", asked, s.Position.Qty, s.Strategy)
+	}
+	a.CheckReplay()
+}
+
+func TestAFlatResponseToAHeldSignalReplays(t *testing.T) {
+	t.Parallel()
+	a := newAsking(t, core.Proposal{Want: core.Long, Size: fixed.One / 2})
+	a.strategy.next.Want = core.Flat
+	a.Tick(1)
+	a.CheckReplay()
+}
+
+func TestAnAnnotationApprovesOnceAndNoSellWaits(t *testing.T) {
+	t.Parallel()
+	a := agenttest.New(t, withApproval) // the built-in signal, which always wants to buy
+	a.Start()
+	a.Until("a request", 5, func() bool { return waitingID(a) != "" })
+	id := waitingID(a)
+	a.Lease.Command.Approve = id + " ada lovelace"
+	if !a.Loop.CommandsWait() {
+		t.Error("want a tick at once")
+	}
+	a.Until("a position", 1, a.Holding)
+	if got := a.Report(v1alpha1.PhaseRunning); got.BuyRequest != nil || got.Approval.ID != id || !got.Approval.Done {
+		t.Errorf("want the response to %s and no request, got %+v and %+v", id, got.Approval, got.BuyRequest)
+	}
+	a.Until("the sale", 5, a.Flat)
+	a.Tick(15)
+	a.Restart()
+	a.Tick(5)
+	if next := waitingID(a); !a.Flat() || next == "" || next == id || a.Loop.CommandsWait() || len(a.Anomalies(0)) > 0 {
+		t.Errorf("want a new request that the old annotation leaves alone, got %+v", a.State())
+	}
+	want := core.Approval{ID: id, Via: core.ViaLease, ClaimedBy: "ada lovelace"}
+	if got := a.Commands(); len(got) != 1 || *got[0].Approval != want {
+		t.Errorf("want one command with %+v, got %+v", want, got)
+	}
+	a.CheckReplay()
+}
+
+func TestEqualHistoriesGetDifferentRequestIDs(t *testing.T) {
+	t.Parallel()
+	long := core.Proposal{Want: core.Long}
+	if one, other := newAsking(t, long), newAsking(t, long); one.id == other.id {
+		t.Errorf("want IDs that do not follow from the ledger, got %s twice", one.id)
+	}
+}
+
+func TestAHaltOvertakesAnApproval(t *testing.T) {
+	t.Parallel()
+	a := newAsking(t, core.Proposal{Want: core.Long})
+	sent := request(a.Agent, a.data, command.Request{Approve: a.id})
+	a.Lease.Give(v1alpha1.VerbHalt, "second thoughts")
+	haltOrderedBy(t, a.TryTick(1), "second thoughts")
+	if got := answered(a.Agent, sent); got.Done || !a.Flat() || a.State().Request != nil {
+		t.Errorf("want no buy and no request, got %+v and %+v", got, a.State())
+	}
+}
+
+func TestAPushedSignalWaitsForItsApproval(t *testing.T) {
+	t.Parallel()
+	a := agenttest.New(t)
+	a.Spec += withInbox + withApproval
+	push := openInbox(a)
+	a.Start()
+	a.Tick(1)
+	push(`{"want":"long","id":"once"}`)
+	a.Tick(20)
+	a.Lease.Command.Approve = waitingID(a)
+	a.Until("a position", 1, a.Holding)
+	push(`{"want":"flat","id":"enough"}`)
+	a.Until("the sale", 1, a.Flat)
+	a.CheckReplay()
+}
+
+func TestAnApprovalWithinACandleBuysAtOnce(t *testing.T) {
+	t.Parallel()
+	a := newCandleAgent(t, core.Long, withApproval)
+	a.Until("a request", 3, func() bool { return waitingID(a.Agent) != "" })
+	asked, next := len(a.asked), a.Loop.NextTick()
+	a.Idle(20 * time.Second)
+	a.Lease.Command.Approve = waitingID(a.Agent)
+	if !a.Loop.CommandsWait() {
+		t.Error("want a tick at once")
+	}
+	a.tickNow()
+	if !a.Holding() || len(a.asked) != asked || a.Loop.NextTick() > next {
+		t.Errorf("want a position, no request to the strategy and no later close, got %+v, %d after %d requests, and %v after %v",
+			a.State().Position, len(a.asked), asked, a.Loop.NextTick(), next)
+	}
+	a.CheckReplay()
+}
+
+func TestAnExpiredRequestIsHiddenWithoutATick(t *testing.T) {
+	t.Parallel()
+	a := agenttest.New(t, withApproval)
+	var published []loop.Status
+	a.Observers = []loop.Observer{{Idle: func(s loop.Status) { published = append(published, s) }}}
+	a.Start()
+	a.Until("a request", 5, func() bool { return waitingID(a) != "" })
+	a.Idle(10*time.Minute - time.Millisecond)
+	if waitingID(a) == "" || len(published) > 0 {
+		t.Fatalf("want the request to last 10 minutes, got %d statuses", len(published))
+	}
+	a.Idle(time.Millisecond)
+	if waitingID(a) != "" || len(published) != 1 || published[0].Request != nil {
+		t.Errorf("want one status without the request, got %+v", published)
+	}
+}
