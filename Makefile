@@ -89,7 +89,7 @@ screenshots: build ## Pictures of the daemon's page in every state, into bin/scr
 	@cp bin/screenshots/trading-1280.webp docs/page.webp
 
 .PHONY: generate
-generate: ## Deepcopy code, CRD, RBAC and docs/configuration.md from the Go types
+generate: ## Deepcopy code, CRD, JSON Schema, RBAC and docs/configuration.md from the Go types
 	@hack/generate.sh
 
 .PHONY: clean

@@ -93,7 +93,8 @@ var mayImport = map[string][]string{
 	"daemon/sys/httpx":    nil,
 	"daemon/loop/command": {"daemon/sys/bounded", "daemon/core"},
 	"daemon/report/notify": {
-		"daemon/config", "daemon/core", "daemon/explain", "daemon/loop", "daemon/report", "daemon/sys/credential", "daemon/sys/httpx",
+		"api/v1alpha1", "daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/loop", "daemon/venue", "daemon/sys/bounded",
+		"daemon/sys/httpx", "daemon/sys/logging",
 	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.

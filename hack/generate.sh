@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # hack/generate.sh generates what follows from Go types: the deepcopy code, the CRDs, the manager's
-# ClusterRole, and the CRDs' reference pages. It copies the CRDs, the RBAC rules, the alerts and the
-# dashboards into the Helm chart, because a chart can only read its own files.
+# ClusterRole, the CRDs' reference pages and the JSON Schema. It copies the CRDs, the RBAC rules, the
+# alerts and the dashboards into the Helm chart, because a chart can only read its own files.
 #
 #   hack/generate.sh           writes them into the tree
 #   hack/generate.sh --check   writes nothing; exit 1 with the names of the files that differ
@@ -25,6 +25,7 @@ esac
 generated=(
 	api/v1alpha1/zz_generated.deepcopy.go
 	config/crd/bases
+	config/crd/taudaemon.schema.json
 	config/rbac/role.yaml
 	charts/taudaemon/files
 	docs/configuration.md
@@ -47,6 +48,7 @@ cd "$root"
 mkdir -p "$work/tree/docs"
 go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/docs/configuration.md"
 go run ./hack/crdref <"$work/tree/config/crd/bases/taudaemon.io_riskpolicies.yaml" >"$work/tree/docs/risk-policy-reference.md"
+go run ./hack/crdschema <"$work/tree/config/crd/bases/taudaemon.io_taudaemons.yaml" >"$work/tree/config/crd/taudaemon.schema.json"
 files=$work/tree/charts/taudaemon/files
 mkdir -p "$files/rbac" "$files/monitoring"
 cp "$work/tree"/config/crd/bases/*.yaml config/crd/user_roles.yaml "$files/"

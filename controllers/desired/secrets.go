@@ -83,6 +83,12 @@ func secretsOf(s *v1alpha1.TauDaemonSpec) (secretKeys, error) {
 			return nil, fieldError("oracle.sources["+source.Name+"]", err)
 		}
 	}
+	for _, r := range s.Notifications.Receivers {
+		all.add(r.SecretRef, credential.NotifyURL) // the key's name allows this use
+	}
+	if h := s.Notifications.Heartbeat; h != nil {
+		all.add(h.SecretRef, credential.HeartbeatURL)
+	}
 	if t := s.Strategy; t != nil && t.HTTP != nil {
 		all.add(t.HTTP.SecretRef, credential.Token, credential.AllowedHosts)
 	} else if t != nil && t.Inbox != nil {

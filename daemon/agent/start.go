@@ -176,9 +176,10 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	if err == nil {
 		d.log.Info("ticking", "version", d.version, "every", s.Config.Tick.Interval, "epoch", d.leadership.Epoch(),
 			"ledger", d.ledger.Origin(), "records", d.ledger.Head().Size, "kernel", s.Specs.Info().SpecDigest, "venue", l.Executor.Venue.Name())
+		d.notifier.Started(l.State())
 		err = l.Run(running)
 		if d.haltedManually(err) {
-			d.notifier.Stopped(err)
+			d.notifier.Stopped(l, err)
 			d.log.Info("halted manually: run taud resume, then start the daemon again", "why", err.Error())
 			return d.end(ctx, l, nil)
 		}
@@ -284,7 +285,8 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.reporter.Books = cmp.Or(d.known.report.Books, d.leadership.Commands().Books) // the operator's may have come meanwhile
-	d.notifier.Resume(&recovered.State)
+	d.notifier.Resume(&recovered.State, recovered.Boot != nil && !recovered.Stopped)
+	d.reporter.OnReport = d.notifier.Observe
 	parts := loop.Parts{
 		Config: c, Specs: d.Specs, Leadership: d.leadership, WatchDisk: true,
 		Ledger: boundedLedger{d.host.wrap(d.page.Wrap(d.ledger)), c.Paths.LedgerDir, c.ReportLife() / 2},

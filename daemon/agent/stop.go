@@ -68,7 +68,7 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 func (d *daemon) end(ctx context.Context, l *loop.Loop, err error) error {
 	var halt *loop.HaltError
 	if failedAgain := d.known.report.Retrying && l == nil && errors.As(err, &halt) && reopens(halt.Reason, &d.known.report); !failedAgain {
-		d.notifier.Stopped(err)
+		d.notifier.Stopped(l, err)
 	}
 	defer d.notifier.Close()
 	if d.Setup != nil { // before a halt, which may last indefinitely

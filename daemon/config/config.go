@@ -28,11 +28,10 @@ type Config struct {
 	Ledger Ledger
 	Report Report
 	Log    Log
-	// Notify is where notifications are posted; nil for nowhere.
-	Notify *Notify
+	Notify Notify
 
 	// Digest is the SHA-256 of agentspec.ForDaemon in lower-case hex. It does not depend on the
-	// machine, or on the manifest's comments and layout.
+	// machine, on the notifications, or on the manifest's comments and layout.
 	Digest string
 	// Resource is agentspec.ForDaemon, which a RiskPolicy judges.
 	Resource *v1alpha1.TauDaemon
@@ -185,14 +184,6 @@ type Report struct {
 	LeaseDuration time.Duration
 	// Listen is the address of the HTTP server.
 	Listen string
-}
-
-// Notify is the service that notifications are posted to.
-type Notify struct {
-	// Secret has the keys that URL and Headers ask for as $(KEY).
-	Secret  credential.Dir
-	URL     string
-	Headers map[string]string
 }
 
 // Log is the daemon's log.

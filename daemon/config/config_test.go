@@ -198,10 +198,6 @@ func TestBadFlagsAreRejected(t *testing.T) {
 		{config.Machine{LedgerAnchor: "/x"}, "", "--ledger-anchor: has no use without spec.ledger.retention"},
 		{config.Machine{LedgerDir: "data/../l", LedgerAnchor: "./l/checkpoint"}, retention, "--ledger-anchor: must be outside the ledger's folder"},
 		{config.Machine{ReplayFiles: map[string]string{"a": "a.csv"}}, "", "--replay-file: must name a replay source"},
-		{config.Machine{NotifyURL: "$(url)"}, "", "--notify-secret: is needed"},
-		{config.Machine{NotifySecret: "s"}, "", "--notify-url: must be an http or https URL"},
-		{config.Machine{NotifyURL: "http://a.example", NotifySecret: "s", NotifyHeaders: map[string]string{"X": "$(token)"}}, "",
-			"--notify-url: must be https"},
 	} {
 		if found := rejection(c.m, quantity, c.spec); !strings.HasPrefix(found, c.want) {
 			t.Errorf("expected %q, found %s", c.want, found)

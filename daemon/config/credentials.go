@@ -17,6 +17,8 @@ type Credential struct {
 	IsURL bool
 	// Inbound reports whether the credential is compared with what others send. It goes nowhere.
 	Inbound bool
+	// Webhook reports whether the file holds a URL that is only ever requested. It has no limits.
+	Webhook bool
 	// Optional reports whether the file may be missing.
 	Optional bool
 	// Usual hosts are allowed where the owner wrote no others.
@@ -54,9 +56,7 @@ func (c *Config) Credentials() (all []Credential) {
 		all = append(all, Credential{Key: "spec.strategy.inbox.secretRef", File: i.Token, Inbound: true,
 			Check: func() error { _, err := i.Token.Expected(); return err }})
 	}
-	if n := c.Notify; n != nil {
-		all = append(all, inserted("--notify-secret", n.Secret, n.URL, n.Headers)...)
-	}
+	all = append(all, c.Notify.credentials()...)
 	return append(all, c.venueCredentials()...)
 }
 

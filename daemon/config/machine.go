@@ -44,10 +44,6 @@ type Machine struct {
 	ReplayFiles map[string]string
 	// ReplayBeginMS is when the first row of a Recorded replay is due, in Unix milliseconds.
 	ReplayBeginMS int64
-
-	// NotifyURL and NotifyHeaders may refer to the keys of the Secret NotifySecret as $(KEY).
-	NotifyURL, NotifySecret string
-	NotifyHeaders           map[string]string
 }
 
 // Defaults of a Machine that do not depend on the manifest's folder.
@@ -115,12 +111,6 @@ func (m *Machine) check(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) {
 		if !hasReplay(s, name) {
 			p.Add("--replay-file", "must name a replay source in spec.oracle.sources, got %q", name)
 		}
-	}
-	if m.NotifyURL != "" || m.NotifySecret != "" || len(m.NotifyHeaders) > 0 {
-		p.CheckRequest(agentspec.Request{
-			URL: m.NotifyURL, Headers: m.NotifyHeaders, HasSecret: m.NotifySecret != "",
-			URLPath: "--notify-url", HeadersPath: "--notify-header", SecretPath: "--notify-secret",
-		})
 	}
 }
 

@@ -72,19 +72,17 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	if m.LedgerAnchor != "" {
 		c.Ledger.Retention, c.Ledger.Anchor = duration(s.Ledger.Retention), m.LedgerAnchor
 	}
-	if m.NotifyURL != "" {
-		c.Notify = &Notify{URL: m.NotifyURL, Headers: m.NotifyHeaders}
-		if m.NotifySecret != "" {
-			c.Notify.Secret = m.secret(&v1alpha1.SecretReference{Name: m.NotifySecret})
-		}
-	}
+	c.Notify = newNotify(&s.Notifications, &m)
 	c.Warnings = warnings(c, s, &m)
 	return c, nil
 }
 
 // Digest returns the Config.Digest of a resource that has the CRD's defaults.
 func Digest(td *v1alpha1.TauDaemon) string {
-	canonical, err := json.Marshal(agentspec.ForDaemon(td))
+	resource := agentspec.ForDaemon(td)
+	// Another digest clears the signal's windows, and sells a position that is outside the RiskPolicy.
+	resource.Spec.Notifications = v1alpha1.NotificationsSpec{}
+	canonical, err := json.Marshal(resource)
 	if err != nil {
 		panic(err) // it holds only strings and integers
 	}

@@ -37,6 +37,8 @@ type Reporter struct {
 	// Books is Report.Books. Set it to those of the previous report: they stay until this process has
 	// ticked, and has found every order that an earlier one may have submitted.
 	Books string
+	// OnReport, if set, is called with each report that is published. It must not wait.
+	OnReport func(loop.Status, *v1alpha1.Report)
 
 	server     *Server
 	leadership lease.Leadership
@@ -208,6 +210,9 @@ func (r *Reporter) Publish(status loop.Status) {
 	s.Report.NotListening = clip(r.server.NotListening())
 	r.server.Set(s)
 	r.leadership.Publish(s.Report)
+	if r.OnReport != nil {
+		r.OnReport(status, &s.Report)
+	}
 }
 
 // reportedText is the maximum length in bytes of each free-text field in a report. It leaves room

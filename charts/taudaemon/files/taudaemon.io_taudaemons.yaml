@@ -470,6 +470,111 @@ spec:
                 - Paper
                 - Live
                 type: string
+              notifications:
+                description: |-
+                  notifications tell the owner of trades and problems. An edit restarts the daemon, and changes
+                  none of its decisions.
+                properties:
+                  heartbeat:
+                    description: |-
+                      heartbeat gets a GET request about every 30 seconds while the agent works, so that a service
+                      such as healthchecks.io or Uptime Kuma notices when it does not.
+                    properties:
+                      secretRef:
+                        description: |-
+                          secretRef names the Secret with the whole https URL: in its key notify-url for a receiver, and in
+                          heartbeat-url for the heartbeat.
+                        properties:
+                          name:
+                            description: name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: 'must be a valid object name: lowercase letters
+                                and digits, with ''-'' or ''.'' between them'
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            - message: 'looks like a secret value, not the name of
+                                a Secret. It is now in your terminal and in the audit
+                                log: rotate it'
+                              rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
+                        required:
+                        - name
+                        type: object
+                      url:
+                        description: url, if it is no secret. Whoever can read the
+                          resource can read it.
+                        maxLength: 2048
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'must begin with https:// or http://, and have
+                            no spaces or $(KEY): put a URL with a token into a Secret,
+                            and set secretRef'
+                          rule: self.matches(r'^https?://[^\s]+$') && !self.contains('$(')
+                    type: object
+                    x-kubernetes-validations:
+                    - message: must have either url or secretRef
+                      rule: has(self.url) != has(self.secretRef)
+                  receivers:
+                    description: |-
+                      receivers each get every event: trades, problems and their ends, starts and stops, and a daily
+                      summary.
+                    items:
+                      description: Receiver is a webhook that notifications are posted
+                        to.
+                      properties:
+                        format:
+                          description: |-
+                            format that the receiver expects: Slack, Discord, Telegram, Ntfy, or JSON with all fields of an
+                            event.
+                          enum:
+                          - Slack
+                          - Discord
+                          - Telegram
+                          - Ntfy
+                          - JSON
+                          type: string
+                        secretRef:
+                          description: |-
+                            secretRef names the Secret with the whole https URL: in its key notify-url for a receiver, and in
+                            heartbeat-url for the heartbeat.
+                          properties:
+                            name:
+                              description: name of the Secret.
+                              maxLength: 253
+                              minLength: 1
+                              type: string
+                              x-kubernetes-validations:
+                              - message: 'must be a valid object name: lowercase letters
+                                  and digits, with ''-'' or ''.'' between them'
+                                rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                              - message: 'looks like a secret value, not the name
+                                  of a Secret. It is now in your terminal and in the
+                                  audit log: rotate it'
+                                rule: '!self.matches(''^[A-Za-z0-9]{40,}$'')'
+                          required:
+                          - name
+                          type: object
+                        url:
+                          description: url, if it is no secret. Whoever can read the
+                            resource can read it.
+                          maxLength: 2048
+                          type: string
+                          x-kubernetes-validations:
+                          - message: 'must begin with https:// or http://, and have
+                              no spaces or $(KEY): put a URL with a token into a Secret,
+                              and set secretRef'
+                            rule: self.matches(r'^https?://[^\s]+$') && !self.contains('$(')
+                      required:
+                      - format
+                      type: object
+                      x-kubernetes-validations:
+                      - message: must have either url or secretRef
+                        rule: has(self.url) != has(self.secretRef)
+                    maxItems: 4
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               onStop:
                 default: Keep
                 description: |-

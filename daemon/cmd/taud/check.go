@@ -144,8 +144,14 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 	if c.Hours != nil {
 		lines = append(lines, [2]string{"trading hours", "buys only from " + c.Hours.String()})
 	}
+	for _, r := range c.Notify.Receivers {
+		lines = append(lines, [2]string{"notifications", r.Field + ", in format " + string(r.Format)})
+	}
+	if h := c.Notify.Heartbeat; h != nil {
+		lines = append(lines, [2]string{"notifications", h.Field})
+	}
 	for _, each := range c.Credentials() {
-		if !each.Inbound {
+		if !each.Inbound && !each.Webhook {
 			lines = append(lines, [2]string{"credential", fmt.Sprintf("%s: %s %s", each.Key, filepath.Base(string(each.File)),
 				each.File.Terms(each.Usual...))})
 		}

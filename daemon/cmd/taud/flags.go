@@ -56,9 +56,6 @@ func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
 	f.StringVar(&m.LedgerAnchor, "ledger-anchor", "", "a copy of the ledger's checkpoint; spec.ledger.retention deletes only what it covers")
 	f.StringToStringVar(&m.ReplayFiles, "replay-file", nil, "SOURCE=FILE: a price file, as for taud backtest --data, to play instead of a replay source's series")
 	f.Int64Var(&m.ReplayBeginMS, "replay-begin-ms", 0, "the Unix time at which a Recorded replay begins (default: each row at its own time)")
-	f.StringVar(&m.NotifyURL, "notify-url", "", "where to post notifications; $(KEY) is replaced with a key of --notify-secret")
-	f.StringToStringVar(&m.NotifyHeaders, "notify-header", nil, "NAME=VALUE: a header of each notification; may contain $(KEY)")
-	f.StringVar(&m.NotifySecret, "notify-secret", "", "the name of the folder in --secrets-dir with the keys for notifications")
 }
 
 // addTo gives a command the location flags and more. Each flag can also be set by its variable,

@@ -186,25 +186,6 @@ func TestTheDocsListEveryFlagOfRun(t *testing.T) {
 	}
 }
 
-func TestTheRecipesForNotificationsAreAccepted(t *testing.T) {
-	recipes := regexp.MustCompile("(?s)```text\n(TAUD_NOTIFY_.*?)```").FindAllStringSubmatch(readText(t, "../../../docs/notifications.md"), -1)
-	if len(recipes) != 3 {
-		t.Fatalf("expected a recipe for each of three services, found %d", len(recipes))
-	}
-	for i, recipe := range recipes {
-		t.Run(strconv.Itoa(i), func(t *testing.T) {
-			for line := range strings.Lines(recipe[1]) {
-				name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-				t.Setenv(name, strings.Trim(value, "'"))
-			}
-			c := configFor(t, "--config", filepath.Join(folder(t), "agent.yaml"))
-			if all := c.Credentials(); len(all) != 1 || all[0].Key != "--notify-secret" {
-				t.Errorf("%s\nexpected one credential, found %+v", recipe[1], all)
-			}
-		})
-	}
-}
-
 // TestTheMissionsFileRunsAndConverts runs it next to the specs that it names.
 func TestTheMissionsFileRunsAndConverts(t *testing.T) {
 	dir := t.TempDir()

@@ -24,19 +24,17 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 		}
 	}))
 	defer service.Close()
-	dir := folder(t)
-	put(t, secretOf(dir), "url", service.URL)
-	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
-	flags := []string{"--notify-url", "$(url)", "--notify-secret", "secret"}
+	dir := folder(t, "notifications: {receivers: [{format: JSON, secretRef: {name: secret}}]}")
+	put(t, secretOf(dir), credential.NotifyURL, service.URL)
 	config := filepath.Join(dir, "agent.yaml")
 	runAndHalt := func() {
-		end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), flags...)
+		end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
 		exited(t, taud(t, "halt", "--config", config))
 		end()
 	}
 	runAndHalt()
 	for range 3 {
-		exited(t, taud(t, append([]string{"run", "--config", config}, flags...)...))
+		exited(t, taud(t, "run", "--config", config))
 	}
 	if n := halts.Load(); n != 2 {
 		t.Fatalf("expected two posts, because the service refused the first; found %d", n)
@@ -45,5 +43,13 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 	runAndHalt()
 	if n := halts.Load(); n != 3 {
 		t.Errorf("expected a third post for a new halt, found %d posts", n)
+	}
+}
+
+func TestTheExampleOfNotificationsIsAccepted(t *testing.T) {
+	_, example, _ := strings.Cut(readText(t, "../../../docs/notifications.md"), "```yaml\n")
+	example, _, _ = strings.Cut(example, "```")
+	if all := configFor(t, "--config", filepath.Join(folder(t, example), "agent.yaml")).Credentials(); len(all) != 2 {
+		t.Errorf("expected the URLs of a receiver and of the heartbeat, found %+v", all)
 	}
 }

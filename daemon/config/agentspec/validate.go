@@ -42,6 +42,10 @@ func Validate(s *v1alpha1.TauDaemonSpec) (p Problems) {
 	if h := Strategy(s).HTTP; h != nil {
 		p.checkTokenURL("spec.strategy.http.url", h.URL, h.SecretRef)
 	}
+	for i := range s.Notifications.Receivers {
+		p.checkEndpoint(fmt.Sprintf("spec.notifications.receivers[%d]", i), &s.Notifications.Receivers[i].Endpoint)
+	}
+	p.checkEndpoint("spec.notifications.heartbeat", s.Notifications.Heartbeat)
 	if s.Mode == v1alpha1.ModeLive {
 		p.checkLive(s)
 	}
@@ -155,6 +159,14 @@ func (p *Problems) checkNode(at string, node v1alpha1.NodeURL, secret *v1alpha1.
 		p.needHTTPS(at+".rpcURL", url, "whoever can change a node's responses can make the daemon trade on them")
 	}
 	p.CheckRequest(Request{URL: url, HasSecret: secret != nil, URLPath: at + ".rpcURL", SecretPath: at + ".secretRef"})
+}
+
+// checkEndpoint checks an endpoint, which may be nil. It quotes no part of the URL, whose path may be
+// a token.
+func (p *Problems) checkEndpoint(at string, e *v1alpha1.Endpoint) {
+	if e != nil && e.SecretRef == nil && !isURL(e.URL) {
+		p.Add(at+".url", "must be an http or https URL with a host")
+	}
 }
 
 // checkTokenURL checks a URL that receives the Secret's token, if there is a Secret.

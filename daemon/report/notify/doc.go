@@ -1,7 +1,16 @@
-// Package notify posts notifications about an agent to the user's webhook, such as Slack.
+// Package notify tells an agent's owner what it does, through the receivers and the heartbeat of
+// spec.notifications. It works in the same way on a host and in a cluster.
 //
-// It never blocks the caller. A [Notifier] queues each notification, and drops it if the queue is
-// full. The service's URL is a credential and is never logged.
+// events.go lists the events, problems.go decides when a problem begins and ends, format.go has the
+// body that each service expects, and sender.go delivers it.
 //
-// Notifications still queued when the process exits are lost. The ledger still records the events.
+// # Guarantees
+//
+// The loop never waits for a receiver, and no receiver waits for another. [Notifier.Close] waits for
+// five seconds at most. No log line or error has a part of a URL or of a response.
+//
+// # Limitations
+//
+// The queues are in memory. A crash loses them, and a full one drops new notifications. One whose
+// response is lost may arrive twice. The ledger is the complete record.
 package notify

@@ -3,162 +3,208 @@ package notify
 import (
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"strings"
 	"time"
 
-	"github.com/go-logr/logr"
-
-	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/explain"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
-	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// lateExit is the number of ticks after which a pending exit triggers a notification.
-const lateExit = 10
+// Event is the type of a Notification.
+type Event string
 
-// warningPause is how long a warning must have been absent before it is sent again, unless two ticks
-// take longer.
-const warningPause = time.Hour
+// The events. docs/notifications.md describes them.
+const (
+	Bought     Event = "bought"
+	Sold       Event = "sold"
+	WrittenOff Event = "written-off"
+	Problem    Event = "problem"
+	Resolved   Event = "resolved"
+	Started    Event = "started"
+	Stopped    Event = "stopped"
+	Halted     Event = "halted"
+	Summary    Event = "summary"
+)
 
-// Notifier sends notifications about the agent to the user. A nil Notifier sends none.
-type Notifier struct {
-	send         func(Notification)
-	close        func(time.Duration) (arrived bool)
-	agent        string
-	last         core.State      // as last seen
-	pendingTicks int             // consecutive ticks that ended with an exit pending
-	halt         loop.HaltReason // the halt that this run has notified of
-	// haltFile holds the reason of the halt that an earlier run notified of. The first tick removes
-	// it.
-	haltFile string
-	ticked   bool
-	// warned holds when each warning was last seen, in Unix milliseconds.
-	warned map[core.Code]int64
-	pause  time.Duration
+// Notification is one event, and the body of format JSON. Amounts are exact decimals. Quantities are
+// in the market's base asset, and all others in its quote asset.
+type Notification struct {
+	// Text has all that matters, rounded for people.
+	Text  string    `json:"text"`
+	Event Event     `json:"event"`
+	Time  time.Time `json:"time"`
+	Agent string    `json:"agent"`
+	// Mode is Paper, Testnet or Live.
+	Mode   string `json:"mode"`
+	Market string `json:"market,omitempty"`
+	// Reason is the code of an order's cause, of a problem or of a halt.
+	Reason string `json:"reason,omitempty"`
+	// Quantity, average Price and Value, before fees, are those of a trade.
+	Quantity string `json:"quantity,omitempty"`
+	Price    string `json:"price,omitempty"`
+	Value    string `json:"value,omitempty"`
+	// Position is the quantity that is held afterwards.
+	Position string `json:"position,omitempty"`
+	// PnL is that of the trade that the event closes, or of the day of a summary, after all costs.
+	PnL string `json:"pnl,omitempty"`
+	// TotalPnL is since the start of the ledger.
+	TotalPnL string `json:"totalPnL,omitempty"`
 }
 
-// New returns a Notifier, or nil if the configuration names no webhook.
-func New(c *config.Config, log logr.Logger) *Notifier {
-	if c.Notify == nil {
-		return nil
+// coins and money format an amount of the base and of the quote asset.
+func (n *Notifier) coins(v fixed.Value) string { return withUnit(v, n.base) }
+func (n *Notifier) money(v fixed.Value) string { return withUnit(v, n.quote) }
+
+func withUnit(v fixed.Value, unit string) string {
+	return strings.TrimSpace(explain.Amount(v.String()) + " " + unit)
+}
+
+// holding describes the position.
+func (n *Notifier) holding(s *core.State) string {
+	if s.Position.Qty == 0 {
+		return "no position"
 	}
-	n := newWebhook(c.Notify.Secret, c.Notify.URL, c.Notify.Headers, log.WithName("notify"))
-	return &Notifier{
-		send: n.Send, close: n.Close, agent: c.Name, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt"),
-		warned: map[core.Code]int64{}, pause: max(warningPause, 2*c.Tick.Interval),
+	return fmt.Sprintf("holds %s, bought at %s", n.coins(s.Position.Qty), n.money(s.Position.Entry))
+}
+
+// trade is the sum of one outcome's fills.
+type trade struct {
+	side            core.Side
+	cause           reason.Code
+	quantity, value fixed.Value
+}
+
+// noteOutcome keeps an outcome's fills until the state that they lead to is known.
+func (n *Notifier) noteOutcome(order venue.Order, out *core.Outcome) {
+	t := trade{side: out.Side, cause: order.Reason}
+	for _, f := range out.Fills {
+		worth, _ := f.Qty.Mul(f.Price, fixed.Floor) // core has booked the same sums without an overflow
+		t.quantity, t.value = t.quantity+f.Qty, t.value+worth
+	}
+	if t.quantity > 0 {
+		n.trades = append(n.trades, t)
 	}
 }
 
-func (n *Notifier) post(event, format string, args ...any) {
-	n.send(Notification{Event: event, Text: n.agent + ": " + fmt.Sprintf(format, args...), Agent: n.agent, Time: time.Now().UTC()})
-}
-
-// Resume sets the recovered state, with which the first tick is compared.
-func (n *Notifier) Resume(s *core.State) {
-	if n != nil {
-		n.last = *s
+// announceWriteOff announces a position that has ended without a sale.
+func (n *Notifier) announceWriteOff(s *core.State) {
+	if gone := n.last.Position.Qty; len(n.trades) == 0 && gone > 0 && s.Position.Qty == 0 {
+		text := "wrote off " + n.coins(gone) + ", which could not be sold"
+		n.post(n.withResult(Notification{Event: WrittenOff, Quantity: gone.String(), Text: text}, s))
 	}
 }
 
-// Observer returns the Notifier as an observer of the loop.
-func (n *Notifier) Observer() loop.Observer {
-	return loop.Observer{Tick: n.Tick, Idle: n.idle}
+// announceTrades announces the trades that have led to s.
+func (n *Notifier) announceTrades(s *core.State) {
+	for i, t := range n.trades {
+		price, _ := t.value.Div(t.quantity, fixed.Floor) // it lies between the prices of the fills
+		m := Notification{Event: Bought, Reason: string(t.cause), Quantity: t.quantity.String(), Price: price.String(), Value: t.value.String()}
+		m.Text = fmt.Sprintf("%s at %s for %s", n.coins(t.quantity), n.money(price), n.money(t.value))
+		if t.side == core.Sell {
+			m.Event, m.Text = Sold, m.Text+" ("+explain.Reason(t.cause)+")"
+		}
+		m.Text = string(m.Event) + " " + m.Text
+		if i == len(n.trades)-1 {
+			m = n.withResult(m, s)
+		}
+		n.post(m)
+	}
+	n.trades = nil
 }
 
-// idle sends notifications for what happened between ticks. A bid far from the market does not wait
-// for the next tick's warning.
-func (n *Notifier) idle(s loop.Status) {
+// withResult adds what is left after a trade.
+func (n *Notifier) withResult(m Notification, s *core.State) Notification {
+	m.Position = s.Position.Qty.String()
+	switch {
+	case s.Position.Qty == 0:
+		m.PnL = s.TradePnL.String()
+		m.Text += "; the trade's PnL is " + n.money(s.TradePnL)
+	case m.Event == Sold:
+		m.Text += "; still " + n.holding(s)
+	}
+	return m
+}
+
+// announceDay sends the summary of a UTC day at the first tick of a later one. The ledger has both
+// days, so a restart does not repeat it.
+func (n *Notifier) announceDay(s loop.Status, r *v1alpha1.Report) {
+	if n.last.Tick == 0 || s.State.DayStart.Day <= n.last.DayStart.Day {
+		return
+	}
+	day, dayErr := n.last.PnL(&s.Boot.Params)
+	now, err := s.State.PnL(&s.Boot.Params)
+	if dayErr != nil || err != nil {
+		return // an overflow is an anomaly, which is announced
+	}
+	date := time.Unix(0, 0).UTC().AddDate(0, 0, int(n.last.DayStart.Day)).Format(time.DateOnly)
+	text := fmt.Sprintf("the PnL of %s is %s, and %s in total; %s", date, n.money(day.Today), n.money(now.Total), n.holding(s.State))
+	for _, p := range problemsOf(r) {
+		text += "; " + p.text
+	}
+	n.post(Notification{Event: Summary, Text: text, PnL: day.Today.String(), TotalPnL: now.Total.String(), Position: s.State.Position.Qty.String()})
+}
+
+// Started announces that the daemon leads, and is about to tick. A standby announces nothing.
+func (n *Notifier) Started(s *core.State) {
 	if n == nil {
 		return
 	}
-	n.changed(s)
-	if report.IgnoredBid(s) > 0 {
-		n.warn(core.BidBelowFloor, explain.Meaning(core.BidBelowFloor), s, s.Mark.MS)
+	n.started = true
+	if n.announcedHalt() != "" {
+		n.rememberHalt("")
 	}
+	text := "started"
+	if n.unclean {
+		text += " after an unclean stop"
+	}
+	n.post(Notification{Event: Started, Text: text + "; " + n.holding(s), Position: s.Position.Qty.String()})
 }
 
-// warn sends a warning, unless it was seen recently.
-func (n *Notifier) warn(code core.Code, text string, s loop.Status, nowMS int64) {
-	last, seen := n.warned[code]
-	n.warned[code] = max(last, nowMS)
-	if !seen || nowMS-last > n.pause.Milliseconds() {
-		n.post("warning", "warning %s: %s%s", code, text, describeMark(s))
-	}
-}
-
-// describeMark returns the position's mark and stop price as the end of a sentence, or "" without a
-// mark.
-func describeMark(s loop.Status) string {
-	if s.Mark.Price == 0 {
-		return ""
-	}
-	p := report.Position(s)
-	return "; mark " + explain.Mark(p.Mark, time.Since(p.MarkTime.Time).Milliseconds(), p.StopPrice, p.IgnoredBid)
-}
-
-// Tick sends notifications for what changed since the last tick.
-func (n *Notifier) Tick(e *loop.TickEvent) {
-	if n == nil {
+// Stopped announces that the run has ended with err, which is nil after a signal. l is nil if there was
+// no loop. Only the first call has an effect.
+func (n *Notifier) Stopped(l *loop.Loop, err error) {
+	if n == nil || n.ended {
 		return
 	}
-	if !n.ticked {
-		n.ticked = true
-		_ = os.Remove(n.haltFile) // it usually does not exist
+	n.ended = true
+	var m Notification
+	if l != nil {
+		n.announceTrades(l.State())
+		m.Position, m.Text = l.State().Position.Qty.String(), "; "+n.leaves(l.State())
 	}
-	now := e.State
-	n.changed(e.Status)
-	for _, w := range report.Warnings(e) {
-		n.warn(w.Code, explain.Anomaly(&w), e.Status, e.Obs.MS)
-	}
-	if n.pendingTicks++; now.Exit == "" {
-		n.pendingTicks = 0
-	}
-	if n.pendingTicks == lateExit {
-		n.post("unsold", "its position of %s should have been sold %d ticks ago (%s)%s", now.Position.Qty, lateExit, explain.Reason(now.Exit),
-			describeMark(e.Status))
-	}
-}
-
-// changed sends notifications for what changed in the position and the quarantine.
-func (n *Notifier) changed(s loop.Status) {
-	before, now := n.last, s.State
-	n.last = *now
-	switch held, had := now.Position.Qty, before.Position.Qty; {
-	case had == 0 && held > 0:
-		n.post("opened", "bought %s at %s%s", held, now.Position.Entry, describeMark(s))
-	case had > 0 && held == 0:
-		n.post("closed", "sold its position of %s; the trade's PnL is %s", had, now.TradePnL)
-	}
-	switch q := &now.Quarantine; {
-	case q.Active && q.Incident != before.Quarantine.Incident && q.Manual:
-		n.post("quarantined", "quarantined (%s), and buys nothing until you release incident %s", q.Reason, q.Incident)
-	case q.Active && q.Incident != before.Quarantine.Incident:
-		n.post("quarantined", "quarantined (%s), and buys nothing until it has been healthy for a while", q.Reason)
-	case !q.Active && before.Quarantine.Active:
-		n.post("released", "released from quarantine")
-	}
-}
-
-// Stopped sends a halt notification, if err is a halt. A daemon that systemd restarts repeatedly
-// notifies of the same halt only once.
-func (n *Notifier) Stopped(err error) {
-	var halt *loop.HaltError
-	if n == nil || !errors.As(err, &halt) {
+	halt, halted := errors.AsType[*loop.HaltError](err)
+	switch {
+	case halted && halt.Reason == loop.HaltLedgerLocked: // the daemon that has the ledger speaks for the agent
 		return
-	}
-	if notified, _ := os.ReadFile(n.haltFile); string(notified) == string(halt.Reason) {
+	case halted && halt.Reason == n.announcedHalt(): // a supervisor has restarted the daemon into the same halt
 		return
+	case halted:
+		n.halt = halt.Reason
+		m.Event, m.Reason, m.Text = Halted, string(halt.Reason), "halted"+m.Text+"; "+halt.Error()
+	case !n.started:
+		return
+	case err != nil:
+		m.Event, m.Text = Stopped, "stopped"+m.Text+"; "+err.Error()
+	default:
+		m.Event, m.Text = Stopped, "stopped"+m.Text
 	}
-	n.post("halted", "halted, and needs manual intervention: %s", halt)
-	n.halt = halt.Reason
+	n.post(m)
 }
 
-// Close returns when all notifications are sent, or after a few seconds.
-func (n *Notifier) Close() {
-	if n != nil && n.close(5*time.Second) && n.halt != "" {
-		_ = os.WriteFile(n.haltFile, []byte(n.halt), 0o600) // without the file, the notification is repeated
+// leaves describes what a daemon leaves behind when it stops.
+func (n *Notifier) leaves(s *core.State) string {
+	switch {
+	case s.Protected():
+		return n.holding(s) + ", which only the exchange stop at " + n.money(s.Stop().Trigger) + " guards now"
+	case s.Open != nil:
+		return n.holding(s) + ", and has an open order that nothing watches now"
+	case s.Position.Qty > 0:
+		return n.holding(s) + ", which nothing guards now"
 	}
+	return n.holding(s)
 }

@@ -2,87 +2,163 @@ package notify
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
-	"github.com/taudaemon/taudaemon/daemon/core/guard"
 	"github.com/taudaemon/taudaemon/daemon/core/reason"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
 	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/venue"
 )
 
-// tick returns a tick with a quorum, at a Unix time in milliseconds.
-func tick(s loop.Status, ms int64, warnings ...core.Anomaly) *loop.TickEvent {
-	s.Boot = &core.Boot{}
-	e := &loop.TickEvent{Status: s, Obs: &core.Observation{MS: ms}, Decision: &core.Decision{}}
-	e.Decision.Facts.Fresh.OK, e.Decision.Facts.Warnings = true, warnings
-	return e
+// recorder is a Notifier whose queue the test reads.
+type recorder struct {
+	*Notifier
+	t *testing.T
 }
 
-func TestAWarningIsSentOnceUntilItHasBeenAbsentForAWhile(t *testing.T) {
-	var sent []string
-	n := &Notifier{agent: "eth", send: func(m Notification) { sent = append(sent, m.Text) }, warned: map[core.Code]int64{}, pause: time.Hour}
-	flat := loop.Status{State: &core.State{}}
-	for _, minute := range []int64{0, 1, 50, 100, 161} {
-		n.Tick(tick(flat, minute*60_000, core.Anomaly{Code: core.DiskLow, Detail: fmt.Sprint("minute ", minute)}))
-	}
-	blind := tick(flat, 0)
-	blind.Decision.Facts.Fresh = guard.FreshnessResult{Reason: reason.NoFreshSource}
-	n.Tick(blind)
-
-	held := loop.Status{State: &core.State{Position: core.Position{Qty: fixed.One, Entry: 2000 * fixed.One}}, Boot: &core.Boot{}}
-	held.Boot.Params.Risk.Stops.LossBps = 300
-	held.Mark = loop.Mark{Price: 2000 * fixed.One, Bid: 260 * fixed.One, MS: time.Now().Add(time.Hour).UnixMilli()} // its age stays 0
-	n.Resume(held.State)
-	n.idle(held)
-	n.idle(held)
-	want := []string{
-		"eth: warning DiskLow: minute 0", "eth: warning DiskLow: minute 161", "eth: warning OracleStale: no fresh source: 0 of 0 sources agree, 0 needed",
-		"eth: warning BidBelowFloor: the venue's bid is far below the market; mark 2,000, 0 s old; stop price 1,940; " +
-			"the venue's bid of 260 is far below the market, and ignored",
-	}
-	if !slices.Equal(sent, want) {
-		t.Errorf("expected %q, found %q", want, sent)
-	}
+func newRecorder(t *testing.T) recorder {
+	r := &receiver{endpoint: newEndpoint(config.Endpoint{}, logr.Discard()), queue: make(chan Notification, queueSize)}
+	about := Notification{Agent: "eth", Mode: "Live", Market: "ETH/USD"}
+	return recorder{&Notifier{receivers: []*receiver{r}, about: about, base: "ETH", quote: "USD", haltFile: t.TempDir() + "/halt"}, t}
 }
 
-func TestOnlyChangesAreNotified(t *testing.T) {
-	var sent []string
-	n := &Notifier{agent: "eth", send: func(m Notification) { sent = append(sent, m.Event+": "+m.Text) }}
-	var s core.State
-	expect := func(what string, want ...string) {
-		t.Helper()
-		n.Tick(tick(loop.Status{State: &s}, 0))
-		if !slices.Equal(sent, want) {
-			t.Errorf("%s: expected %q, found %q", what, want, sent)
-		}
-		sent = nil
+// expect takes the queued notifications, and compares their texts.
+func (r recorder) expect(want ...string) (all []Notification) {
+	r.t.Helper()
+	var texts []string
+	for queue := r.receivers[0].queue; len(queue) > 0; {
+		n := <-queue
+		all, texts = append(all, n), append(texts, n.Text)
 	}
-	expect("nothing happens")
-	s.Position = core.Position{Qty: fixed.MustParse("0.5"), Entry: fixed.MustParse("2000")}
-	expect("a buy", "opened: eth: bought 0.5 at 2000")
-	expect("it is held")
-	s.Quarantine = core.Quarantine{Active: true, Incident: "q7", Reason: core.OracleStale}
-	expect("a quarantine", "quarantined: eth: quarantined (OracleStale), and buys nothing until it has been healthy for a while")
-	s.Quarantine = core.Quarantine{Active: true, Incident: "q8", Reason: core.RiskHalted, Manual: true}
-	expect("a worse one", "quarantined: eth: quarantined (RiskHalted), and buys nothing until you release incident q8")
-	s.Exit = reason.StopLoss
-	for range lateExit - 1 {
-		expect("an exit that waits")
+	for i := range want {
+		want[i] = "eth (Live ETH/USD): " + want[i]
 	}
-	expect("an exit that waits for long", "unsold: eth: its position of 0.5 should have been sold 10 ticks ago (stop-loss)")
-	expect("it is sent once")
-	s.Position, s.Exit, s.TradePnL, s.Quarantine = core.Position{}, "", fixed.MustParse("-3.5"), core.Quarantine{}
-	expect("sold and released", "closed: eth: sold its position of 0.5; the trade's PnL is -3.5", "released: eth: released from quarantine")
+	if !slices.Equal(texts, want) {
+		r.t.Fatalf("expected %q, found %q", want, texts)
+	}
+	return all
+}
 
-	n.Stopped(errors.New("asked to stop"))
-	n.Stopped(&loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("key")})
-	if want := []string{"halted: eth: halted, and needs manual intervention: LedgerDamaged: key"}; !slices.Equal(sent, want) {
-		t.Errorf("expected %q, found %q", want, sent)
+func (r recorder) fill(side core.Side, why reason.Code, fills ...core.Fill) {
+	r.Observer().Outcome(venue.Order{Action: core.Action{Reason: why}}, &core.Outcome{Side: side, Fills: fills})
+}
+
+func (r recorder) see(s core.State) {
+	boot := &core.Boot{}
+	r.Observe(loop.Status{State: &s, Boot: boot}, &v1alpha1.Report{})
+}
+
+func at(qty, price string) core.Fill {
+	return core.Fill{Qty: fixed.MustParse(qty), Price: fixed.MustParse(price)}
+}
+
+func held(qty string) core.State {
+	return core.State{Position: core.Position{Qty: fixed.MustParse(qty), Entry: 2000 * fixed.One}}
+}
+
+func TestEachTradeIsAnnounced(t *testing.T) {
+	r := newRecorder(t)
+	r.fill(core.Buy, reason.Kernel) // rejected
+	r.fill(core.Buy, reason.Kernel, at("0.25", "1999"), at("0.25", "2001"))
+	r.see(held("0.5"))
+	r.see(held("0.5"))
+	r.expect("bought 0.5 ETH at 2,000 USD for 1,000 USD")
+
+	r.fill(core.Sell, reason.StopLoss, at("0.2", "1940"))
+	r.see(held("0.3"))
+	r.expect("sold 0.2 ETH at 1,940 USD for 388 USD (stop-loss); still holds 0.3 ETH, bought at 2,000 USD")
+
+	r.fill(core.Sell, reason.ExchangeStop, at("0.3", "1930.12345"))
+	r.see(core.State{TradePnL: fixed.MustParse("-34.9629651")})
+	got := r.expect("sold 0.3 ETH at 1,930.12 USD for 579.037 USD (exchange stop); the trade's PnL is -34.963 USD")[0]
+	got.Text, got.Time = "", time.Time{}
+	want := Notification{
+		Event: Sold, Agent: "eth", Mode: "Live", Market: "ETH/USD", Reason: "ExchangeStop",
+		Quantity: "0.3", Price: "1930.12345", Value: "579.037035", Position: "0", PnL: "-34.9629651",
 	}
-	(*Notifier)(nil).Stopped(&loop.HaltError{})
-	(*Notifier)(nil).Close()
+	if got != want {
+		t.Errorf("expected %+v, found %+v", want, got)
+	}
+
+	r.Resume(new(held("0.001")), false)
+	r.see(core.State{TradePnL: -2 * fixed.One})
+	r.expect("wrote off 0.001 ETH, which could not be sold; the trade's PnL is -2 USD")
+}
+
+func TestADayIsSummedUpOnceAlsoAcrossARestart(t *testing.T) {
+	day := func(day int64, start, cash fixed.Value) core.State {
+		return core.State{Tick: 1, Capital: 1000 * fixed.One, Cash: cash * fixed.One, DayStart: core.DayStart{Day: day, Equity: start * fixed.One}}
+	}
+	r := newRecorder(t)
+	r.see(day(20000, 1050, 1040))
+	r.expect()
+	r = newRecorder(t)
+	r.Resume(new(day(20000, 1050, 1040)), false)
+	r.see(day(20001, 1040, 1040))
+	r.see(day(20001, 1040, 1040))
+	r.expect("the PnL of 2024-10-04 is -10 USD, and 40 USD in total; no position")
+}
+
+func TestOnlyTheLeaderAnnouncesAStartOrAStop(t *testing.T) {
+	for _, err := range []error{nil, errors.New("no Lease"), &loop.HaltError{Reason: loop.HaltLedgerLocked, Err: errors.New("in use")}} {
+		standby := newRecorder(t)
+		standby.Stopped(nil, err)
+		standby.expect()
+	}
+	r := newRecorder(t)
+	r.Resume(new(held("1")), true)
+	r.Started(new(held("1")))
+	r.Stopped(nil, &loop.HaltError{Reason: loop.HaltLedgerDamaged, Err: errors.New("a bad hash")})
+	r.Stopped(nil, nil)
+	r.expect("started after an unclean stop; holds 1 ETH, bought at 2,000 USD", "halted; LedgerDamaged: a bad hash")
+}
+
+func TestProblems(t *testing.T) {
+	block := func(code reason.Code, kind v1alpha1.BlockKind, remedy string) v1alpha1.Report {
+		return v1alpha1.Report{Blocks: []v1alpha1.Block{{Code: string(code), Kind: kind, Message: "why", Remedy: remedy}}}
+	}
+	type step struct {
+		at     time.Duration
+		report v1alpha1.Report
+		want   []string
+	}
+	var well v1alpha1.Report
+	stale, begins := block(reason.StalePrices, v1alpha1.BlockLimit, "check"), []string{"buys are blocked: why; check"}
+	ends := []string{"StalePrices has ended (it was: buys are blocked: why)"}
+	closed, open := block(reason.OutsideTradingHours, v1alpha1.BlockLimit, ""), block(reason.PositionOpen, v1alpha1.BlockTrade, "")
+	unsold := v1alpha1.Report{Position: v1alpha1.PositionReport{ExitPending: true}, Decision: "no bid"}
+	flat := v1alpha1.Report{ExchangeStop: &v1alpha1.ExchangeStopReport{State: v1alpha1.ExchangeStopNone}}
+	unprotected := v1alpha1.Report{ExchangeStop: flat.ExchangeStop, Position: v1alpha1.PositionReport{Cost: "1"}}
+	const s, m = time.Second, time.Minute
+	for name, steps := range map[string][]step{
+		"a short one is not announced": {{0, stale, nil}, {29 * s, stale, nil}, {30 * s, well, nil}, {31 * s, stale, nil}},
+		"once, with its end":           {{0, stale, nil}, {m, stale, begins}, {99 * m, stale, nil}, {100 * m, well, ends}, {101 * m, well, nil}},
+		"flapping": {
+			{0, stale, nil}, {m, stale, begins}, {2 * m, well, ends}, {3 * m, stale, nil}, {4 * m, stale, begins},
+			{5 * m, well, nil}, {6 * m, stale, nil}, {7 * m, stale, nil}, {8 * m, well, nil}, {37 * m, well, nil}, {38 * m, well, ends},
+		},
+		"routine blocks": {{0, closed, nil}, {m, closed, nil}, {2 * m, open, nil}, {3 * m, open, nil}},
+		"a quarantine becomes manual": {
+			{0, block(reason.Quarantined, v1alpha1.BlockPause, "wait"), []string{"buys are blocked: why; wait"}},
+			{s, block(reason.Quarantined, v1alpha1.BlockPause, "resume"), []string{"buys are blocked: why; resume"}},
+		},
+		"a dead strategy":  {{0, v1alpha1.Report{StrategyDown: "missed 3"}, []string{"the strategy is down: it missed 3"}}},
+		"a late exit":      {{0, unsold, nil}, {m, unsold, []string{"the position must be sold, and is not yet: no bid"}}},
+		"no exchange stop": {{0, flat, nil}, {m, flat, nil}, {2 * m, unprotected, nil}, {3 * m, unprotected, []string{"the position has no working exchange stop"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRecorder(t)
+			for _, step := range steps {
+				r.announceProblems(&step.report, time.Unix(0, 0).Add(step.at))
+				r.expect(slices.Clone(step.want)...)
+			}
+		})
+	}
 }

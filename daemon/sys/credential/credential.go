@@ -65,6 +65,20 @@ func (f File) Token(address string, usual ...string) (Hidden[string], error) {
 	return Hide(text), err
 }
 
+// Webhook returns a credential that is a whole URL, for requests to that URL only. Its owner has chosen
+// the host, so it needs no allowed-hosts. That list would not protect it anyway: on a host such as
+// ntfy.sh, an editor can read what is sent to another path.
+func (f File) Webhook() (Hidden[string], error) {
+	text, err := f.line()
+	if err != nil {
+		return Hidden[string]{}, err
+	}
+	if u, err := url.Parse(text); err != nil || u.Hostname() == "" || !Private(text) {
+		return Hidden[string]{}, fmt.Errorf("%s: expected a whole https URL (http on this machine only), found another text", f)
+	}
+	return Hide(text), nil
+}
+
 // Digest identifies the credential at the server with that address, without revealing it. It returns
 // "" if the credential can't be read.
 func (f File) Digest(address string) string {

@@ -22,6 +22,9 @@ const (
 	PrivateKey = "private-key" // of an exchange; it signs requests
 	Key        = "key"         // of an account on a chain, in hex or as a keystore
 	Password   = "password"    // of that keystore
+
+	NotifyURL    = "notify-url"    // of a receiver of notifications
+	HeartbeatURL = "heartbeat-url" // of the heartbeat
 )
 
 // neverSent are a venue's keys, and the passwords that decrypt them. Only the venue's own code uses
@@ -45,6 +48,9 @@ func Inserted(text string) (keys []string, err error) {
 		if slices.Contains(neverSent, found[1]) {
 			return nil, fmt.Errorf("expected a key that may be sent, found %s: %s belong to a venue, and are never sent elsewhere", found[0],
 				strings.Join(neverSent, ", "))
+		}
+		if strings.EqualFold(found[1], NotifyURL) || strings.EqualFold(found[1], HeartbeatURL) { // a file system may ignore case
+			return nil, fmt.Errorf("expected a key that may be sent, found %s, which only spec.notifications can use", found[0])
 		}
 		keys = append(keys, found[1])
 	}

@@ -34,7 +34,8 @@
 //
 // # Limitations
 //
-// A token that clients present to us (File.Expected) is never sent and has no limits.
+// A token that clients present to us (File.Expected) is never sent and has no limits. A webhook's
+// URL (File.Webhook) has none either, because it goes only to itself.
 //
 // The package cannot see what a caller does with a revealed value. Callers follow no redirect to
 // another host, and quote neither an expanded URL nor a response, which may echo the request.

@@ -1,0 +1,163 @@
+package notify
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/loop"
+	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
+)
+
+const (
+	// beatInterval is the least time between two heartbeats. It is half of Uptime Kuma's default.
+	beatInterval = 30 * time.Second
+	// drainTime is how long Close waits for the receivers.
+	drainTime = 5 * time.Second
+)
+
+// Notifier sends notifications about one run of the daemon. Its methods must be called on the loop's
+// goroutine, or after the loop has stopped. A nil Notifier sends nothing.
+type Notifier struct {
+	receivers []*receiver
+	beats     chan struct{} // nil without a heartbeat
+	senders   sync.WaitGroup
+	cancel    context.CancelFunc
+
+	// about has the fields that all notifications share. base and quote are the market's assets, or "".
+	about       Notification
+	base, quote string
+
+	last     core.State // as last seen
+	trades   []trade    // since then
+	problems []*problem
+	lastBeat time.Time
+	// started and ended are set by Started and Stopped.
+	started, ended bool
+	unclean bool
+	// halt is the halt that this run has announced. haltFile holds that of an earlier run, until the
+	// next start.
+	halt     loop.HaltReason
+	haltFile string
+}
+
+// New returns a Notifier, or nil if the configuration has no notifications. Call Close after use.
+func New(c *config.Config, log logr.Logger) *Notifier {
+	if len(c.Notify.Receivers) == 0 && c.Notify.Heartbeat == nil {
+		return nil
+	}
+	spec := &c.Resource.Spec
+	ctx, cancel := context.WithCancel(context.Background())
+	n := &Notifier{
+		cancel: cancel, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt"),
+		about: Notification{Agent: c.Name, Mode: string(spec.Mode), Market: string(spec.Market)},
+	}
+	if e := spec.Venue.Exchange(); e != nil && e.Testnet { // Resource has no exchange in mode Paper
+		n.about.Mode = "Testnet"
+	}
+	n.base, n.quote, _ = strings.Cut(n.about.Market, "/")
+	log = log.WithName("notify")
+	for _, to := range c.Notify.Receivers {
+		r := &receiver{endpoint: newEndpoint(to, log), queue: make(chan Notification, queueSize)}
+		n.receivers = append(n.receivers, r)
+		n.senders.Go(func() { r.run(ctx) })
+	}
+	if to := c.Notify.Heartbeat; to != nil {
+		heartbeat := newEndpoint(*to, log)
+		n.beats = make(chan struct{}, 1)
+		n.senders.Go(func() { heartbeat.ping(ctx, n.beats) })
+	}
+	return n
+}
+
+// post completes a notification, and queues it for every receiver.
+func (n *Notifier) post(m Notification) {
+	m.Agent, m.Mode, m.Market, m.Time = n.about.Agent, n.about.Mode, n.about.Market, time.Now().UTC()
+	m.Text = m.Agent + " (" + strings.TrimSpace(m.Mode+" "+m.Market) + "): " + m.Text
+	for _, r := range n.receivers {
+		r.send(m)
+	}
+}
+
+// Resume sets the recovered state, with which the next one is compared. unclean is set if an earlier
+// daemon left no shutdown record.
+func (n *Notifier) Resume(s *core.State, unclean bool) {
+	if n != nil {
+		n.last, n.unclean = *s, unclean
+	}
+}
+
+// Observer returns the Notifier as an observer of the loop.
+func (n *Notifier) Observer() loop.Observer {
+	if n == nil {
+		return loop.Observer{}
+	}
+	return loop.Observer{Outcome: n.noteOutcome}
+}
+
+// Observe announces what has changed since the last report. It is report.Reporter.OnReport.
+func (n *Notifier) Observe(s loop.Status, r *v1alpha1.Report) {
+	if n == nil {
+		return
+	}
+	n.announceWriteOff(s.State)
+	n.announceTrades(s.State)
+	n.announceProblems(r, time.Now())
+	n.announceDay(s, r)
+	n.last = *s.State
+	n.beat(r)
+}
+
+// beat requests a heartbeat if one is due and the agent works: its loop runs and has ticked, its prices
+// are fresh, and its strategy responds. An agent that may not buy still works.
+func (n *Notifier) beat(r *v1alpha1.Report) {
+	works := r.OracleFresh && r.StrategyDown == ""
+	if !works || time.Since(n.lastBeat) < beatInterval {
+		return
+	}
+	n.lastBeat = time.Now()
+	select {
+	case n.beats <- struct{}{}:
+	default:
+	}
+}
+
+// Close returns when all notifications are delivered, or after drainTime. No method may follow.
+func (n *Notifier) Close() {
+	if n == nil {
+		return
+	}
+	for _, r := range n.receivers {
+		close(r.queue)
+	}
+	if n.beats != nil {
+		close(n.beats)
+	}
+	deadline := time.AfterFunc(drainTime, n.cancel)
+	n.senders.Wait()
+	deadline.Stop()
+	n.cancel()
+	if n.halt != "" && slices.ContainsFunc(n.receivers, func(r *receiver) bool { return r.arrived }) {
+		n.rememberHalt(n.halt)
+	}
+}
+
+// announcedHalt returns what rememberHalt has stored.
+func (n *Notifier) announcedHalt() loop.HaltReason {
+	text, _ := bounded.Do(n.haltFile, bounded.FileTime, func() ([]byte, error) { return os.ReadFile(n.haltFile) }) // it is usually missing
+	return loop.HaltReason(text)
+}
+
+// rememberHalt stores a halt, or "", for later runs. After a failure, the halt is announced again.
+func (n *Notifier) rememberHalt(halt loop.HaltReason) {
+	_ = bounded.Run(n.haltFile, bounded.FileTime, func() error { return os.WriteFile(n.haltFile, []byte(halt), 0o600) })
+}

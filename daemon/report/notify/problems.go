@@ -1,0 +1,110 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+)
+
+// This file holds the rule for problems. One is announced when it has lasted for its grace period, and
+// again only if its remedy changes. Its end is announced at once. If it then returns within quietTime,
+// it is flapping: its next end is announced only when it has been absent for quietTime.
+
+const (
+	// usualGrace is longer than what passes by itself at a start, an update or an exit.
+	usualGrace = 30 * time.Second
+	quietTime  = 30 * time.Minute
+)
+
+// finding is a problem as one report shows it.
+type finding struct {
+	code, text, remedy string
+	grace              time.Duration
+}
+
+// problemsOf returns what needs the owner's attention. It is all in the report, so every status shows
+// it too.
+func problemsOf(r *v1alpha1.Report) (all []finding) {
+	for _, b := range r.Blocks {
+		if explain.Routine(reason.Code(b.Code)) {
+			continue
+		}
+		f := finding{code: b.Code, text: "buys are blocked: " + b.Message, remedy: b.Remedy, grace: usualGrace}
+		if b.Kind == v1alpha1.BlockPause {
+			f.grace = 0
+		}
+		all = append(all, f)
+	}
+	if r.StrategyDown != "" {
+		all = append(all, finding{code: "StrategyDown", text: "the strategy is down: it " + r.StrategyDown})
+	}
+	p := &r.Position
+	switch unprotected := p.Cost != "" && r.ExchangeStop != nil && !r.ExchangeStop.Working(); {
+	case p.ExitPending:
+		all = append(all, finding{code: "ExitPending", text: "the position must be sold, and is not yet: " + r.Decision, grace: usualGrace})
+	case unprotected:
+		all = append(all, finding{code: "NoExchangeStop", text: "the position has no working exchange stop", grace: usualGrace})
+	}
+	if p.IgnoredBid != "" && p.IgnoredBid != v1alpha1.QuantityUnknown {
+		all = append(all, finding{code: string(core.BidBelowFloor), text: explain.Meaning(core.BidBelowFloor), grace: usualGrace})
+	}
+	return all
+}
+
+// problem is the history of one code.
+type problem struct {
+	code string
+	// present is as of the last report, and changed is since when.
+	present bool
+	changed time.Time
+	// announced is the finding that the owner believes to last, or zero.
+	announced finding
+	// resolved is when an end was last announced. flapping is set if the problem soon returned.
+	resolved time.Time
+	flapping bool
+}
+
+// announceProblems announces the problems that have begun or ended.
+func (n *Notifier) announceProblems(r *v1alpha1.Report, now time.Time) {
+	findings := problemsOf(r)
+	for _, f := range findings {
+		if !slices.ContainsFunc(n.problems, func(p *problem) bool { return p.code == f.code }) {
+			n.problems = append(n.problems, &problem{code: f.code})
+		}
+	}
+	for _, p := range n.problems {
+		i := slices.IndexFunc(findings, func(f finding) bool { return f.code == p.code })
+		if present := i >= 0; present != p.present {
+			p.present, p.changed = present, now
+		}
+		if p.present {
+			n.begin(p, findings[i], now)
+		} else {
+			n.end(p, now)
+		}
+	}
+}
+
+func (n *Notifier) begin(p *problem, f finding, now time.Time) {
+	known := p.announced.code != "" && p.announced.remedy == f.remedy
+	if known || now.Sub(p.changed) < f.grace {
+		return
+	}
+	p.announced, p.flapping = f, now.Sub(p.resolved) < quietTime
+	if f.remedy != "" {
+		f.text += "; " + f.remedy
+	}
+	n.post(Notification{Event: Problem, Reason: f.code, Text: f.text})
+}
+
+func (n *Notifier) end(p *problem, now time.Time) {
+	if p.announced.code == "" || p.flapping && now.Sub(p.changed) < quietTime {
+		return
+	}
+	n.post(Notification{Event: Resolved, Reason: p.code, Text: p.code + " has ended (it was: " + p.announced.text + ")"})
+	p.announced, p.resolved = finding{}, now
+}

@@ -1,0 +1,134 @@
+package notify
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/cenkalti/backoff/v5"
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
+	"github.com/taudaemon/taudaemon/daemon/sys/logging"
+)
+
+const (
+	// queueSize is the capacity of a receiver's queue.
+	queueSize = 64
+	// tryFor is how long one notification is retried.
+	tryFor = 15 * time.Minute
+	// requestTimeout bounds one request.
+	requestTimeout = 15 * time.Second
+)
+
+// endpoint makes requests to one URL.
+type endpoint struct {
+	config.Endpoint
+	client *http.Client
+	log    logr.Logger
+	// failure is the error of the last request, or "".
+	failure string
+}
+
+func newEndpoint(c config.Endpoint, log logr.Logger) *endpoint {
+	client := httpx.NewClient()
+	// A redirect may turn a POST into a GET, which succeeds and delivers nothing.
+	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &endpoint{Endpoint: c, client: client, log: log.WithValues("to", c.Field)}
+}
+
+// request makes one request, and logs a failure unless the last one failed in the same way.
+func (e *endpoint) request(ctx context.Context, method, contentType string, body []byte) error {
+	err := e.do(ctx, method, contentType, body)
+	switch {
+	case err == nil:
+		e.failure = ""
+	case ctx.Err() == nil && err.Error() != e.failure:
+		e.failure = err.Error()
+		logging.Warn(e.log, "a request of spec.notifications failed", "why", e.failure)
+	}
+	return err
+}
+
+// do makes one request. Its errors include neither the URL nor the response.
+func (e *endpoint) do(ctx context.Context, method, contentType string, body []byte) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	address, err := e.Address()
+	if err != nil {
+		return err // the owner of the Secret may fix it meanwhile
+	}
+	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), bytes.NewReader(body))
+	if err != nil {
+		return backoff.Permanent(errors.New("expected a URL, found another text"))
+	}
+	request.Header.Set("User-Agent", "taud")
+	if contentType != "" {
+		request.Header.Set("Content-Type", contentType)
+	}
+	response, err := e.client.Do(request)
+	if err != nil {
+		return httpx.Cause(err)
+	}
+	_ = response.Body.Close() // nothing was read
+	switch status := response.StatusCode; {
+	case status/100 == 2:
+		return nil
+	case status >= 500 || status == http.StatusTooManyRequests || status == http.StatusRequestTimeout:
+		return fmt.Errorf("expected status 200, found %d", status)
+	default:
+		return backoff.Permanent(fmt.Errorf("expected status 200, found %d: check the URL and the format", status))
+	}
+}
+
+// receiver posts the notifications of its queue in order.
+type receiver struct {
+	*endpoint
+	queue chan Notification
+	// arrived reports whether the last notification was accepted. Read it after run has returned.
+	arrived bool
+}
+
+// send queues a notification. It never blocks.
+func (r *receiver) send(n Notification) {
+	select {
+	case r.queue <- n:
+	default:
+		logging.Warn(r.log, "a notification was dropped, because the queue is full", "event", string(n.Event))
+	}
+}
+
+// run delivers notifications until the queue is closed. Once ctx is done, it only logs them.
+func (r *receiver) run(ctx context.Context) {
+	defer r.client.CloseIdleConnections()
+	for n := range r.queue {
+		r.arrived = ctx.Err() == nil && r.deliver(ctx, n)
+		if !r.arrived {
+			logging.Warn(r.log, "a notification was not delivered", "event", string(n.Event))
+		}
+	}
+}
+
+// deliver retries a notification until it is accepted, or rejected for good.
+func (r *receiver) deliver(ctx context.Context, n Notification) (accepted bool) {
+	contentType, body := encode(r.Format, n)
+	post := func() (struct{}, error) { return struct{}{}, r.request(ctx, http.MethodPost, contentType, body) }
+	pauses := &backoff.ExponentialBackOff{InitialInterval: time.Second, RandomizationFactor: 0.5, Multiplier: 2, MaxInterval: time.Minute}
+	_, err := backoff.Retry(ctx, post, backoff.WithBackOff(pauses), backoff.WithMaxElapsedTime(tryFor))
+	return err == nil
+}
+
+// ping makes a request for each beat. None is retried, because it would be no sign of life by then.
+// It uses GET, the one method that all versions of Uptime Kuma accept.
+func (e *endpoint) ping(ctx context.Context, beats <-chan struct{}) {
+	defer e.client.CloseIdleConnections()
+	for range beats {
+		if ctx.Err() == nil {
+			_ = e.request(ctx, http.MethodGet, "", nil) // it logs
+		}
+	}
+}

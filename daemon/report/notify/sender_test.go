@@ -1,0 +1,152 @@
+package notify
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+	"unicode/utf8"
+
+	"github.com/go-logr/logr/funcr"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+// Responses of a service that are no status.
+const hangs, refuses = -1, -2
+
+// service gives its responses in turn, and then 200.
+type service struct {
+	responses []int
+	bodies    []string // of all requests
+}
+
+func (s *service) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, _ := io.ReadAll(r.Body)
+	s.bodies = append(s.bodies, strings.TrimPrefix(string(body), "test (Paper): "))
+	status := http.StatusOK
+	if len(s.responses) > 0 {
+		status, s.responses = s.responses[0], s.responses[1:]
+	}
+	switch status {
+	case hangs:
+		<-r.Context().Done()
+		return nil, r.Context().Err()
+	case refuses:
+		return nil, errors.New("dial " + r.URL.String())
+	}
+	return &http.Response{StatusCode: status, Header: http.Header{"Location": {"/s3cr3t/moved"}}, Body: http.NoBody}, nil
+}
+
+// connect returns a Notifier with a receiver for each service, and its log. Read that after Close.
+func connect(t *testing.T, services ...*service) (*Notifier, *strings.Builder) {
+	receivers := strings.Repeat("{format: Ntfy, url: 'https://ntfy.example/s3cr3t'},", len(services))
+	c := configtest.New(t, config.Machine{}, "economics: {tradeQuantity: '1'}\nnotifications: {receivers: ["+receivers+"]}")
+	c.Name = "test"
+	var mu sync.Mutex
+	var log strings.Builder
+	n := New(c, funcr.New(func(_, line string) {
+		mu.Lock()
+		defer mu.Unlock()
+		log.WriteString(line + "\n")
+	}, funcr.Options{}))
+	for i, s := range services {
+		n.receivers[i].client.Transport = s
+	}
+	return n, &log
+}
+
+func TestDelivery(t *testing.T) {
+	for name, c := range map[string]struct {
+		responses []int
+		want      []string
+		logged    string
+	}{
+		"retried in order":     {[]int{500, 429, refuses, hangs}, []string{"a", "a", "a", "a", "a", "b"}, "found 429"},
+		"rejected for good":    {[]int{404}, []string{"a", "b"}, "found 404"},
+		"redirected, and lost": {[]int{301}, []string{"a", "b"}, "found 301"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &service{responses: c.responses}
+				n, log := connect(t, s)
+				n.post(Notification{Text: "a"})
+				n.post(Notification{Text: "b"})
+				time.Sleep(time.Hour)
+				n.Close()
+				if !slices.Equal(s.bodies, c.want) {
+					t.Errorf("expected the requests %q, found %q", c.want, s.bodies)
+				}
+				if text := log.String(); !strings.Contains(text, c.logged) || strings.Contains(text, "s3cr3t") {
+					t.Errorf("expected %q and no part of the URL in the log, found %s", c.logged, text)
+				}
+			})
+		})
+	}
+}
+
+func TestADeadReceiverHoldsUpNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dead, alive := &service{responses: []int{hangs}}, &service{}
+		n, log := connect(t, dead, alive)
+		begun := time.Now()
+		for range 2 * queueSize {
+			n.post(Notification{Text: "a"})
+			synctest.Wait()
+		}
+		if len(alive.bodies) != 2*queueSize || time.Since(begun) > 0 {
+			t.Errorf("expected all notifications at the other receiver at once, found %d after %v", len(alive.bodies), time.Since(begun))
+		}
+		n.Close()
+		if took := time.Since(begun); took != drainTime || !strings.Contains(log.String(), "the queue is full") {
+			t.Errorf("expected Close to take %v, and a full queue in the log, found %v and %s", drainTime, took, log)
+		}
+	})
+}
+
+func TestTheHeartbeatNeedsAnAgentThatWorks(t *testing.T) {
+	for name, c := range map[string]struct {
+		report v1alpha1.Report
+		want   int
+	}{
+		"working":         {v1alpha1.Report{OracleFresh: true}, 4},
+		"without prices":  {v1alpha1.Report{}, 0},
+		"a dead strategy": {v1alpha1.Report{OracleFresh: true, StrategyDown: "missed 3"}, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := &Notifier{beats: make(chan struct{}, 100)}
+			for range 24 {
+				n.beat(&c.report)
+				time.Sleep(5 * time.Second)
+			}
+			if len(n.beats) != c.want {
+				t.Errorf("%s: expected %d heartbeats in two minutes, found %d", name, c.want, len(n.beats))
+			}
+		})
+	}
+}
+
+func TestFormats(t *testing.T) {
+	n := Notification{Text: "<!channel> @everyone", Event: Problem, Agent: "eth", Mode: "Paper", Time: time.Unix(0, 0).UTC()}
+	for format, want := range map[v1alpha1.NotificationFormat]string{
+		v1alpha1.FormatNtfy:     `<!channel> @everyone`,
+		v1alpha1.FormatSlack:    `{"text":"\u0026lt;!channel\u0026gt; @everyone"}`,
+		v1alpha1.FormatDiscord:  `{"allowed_mentions":{"parse":[]},"content":"\u003c!channel\u003e @everyone"}`,
+		v1alpha1.FormatTelegram: `{"text":"\u003c!channel\u003e @everyone"}`,
+		v1alpha1.FormatJSON:     `{"text":"\u003c!channel\u003e @everyone","event":"problem","time":"1970-01-01T00:00:00Z","agent":"eth","mode":"Paper"}`,
+	} {
+		if _, body := encode(format, n); string(body) != want {
+			t.Errorf("%s: expected %s, found %s", format, want, body)
+		}
+	}
+	if _, body := encode(v1alpha1.FormatNtfy, Notification{Text: strings.Repeat("€", 3000)}); len(body) > 2000 || !utf8.Valid(body) {
+		t.Errorf("expected at most 2000 bytes of UTF-8, found %d", len(body))
+	}
+}
