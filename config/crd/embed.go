@@ -13,3 +13,8 @@ var TauDaemon []byte
 //
 //go:embed bases/taudaemon.io_riskpolicies.yaml
 var RiskPolicy []byte
+
+// TauDaemonSchema is the JSON Schema of a TauDaemon's manifest, for editors.
+//
+//go:embed taudaemon.schema.json
+var TauDaemonSchema []byte

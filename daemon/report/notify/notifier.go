@@ -43,7 +43,7 @@ type Notifier struct {
 	lastBeat time.Time
 	// started and ended are set by Started and Stopped.
 	started, ended bool
-	unclean bool
+	unclean        bool
 	// halt is the halt that this run has announced. haltFile holds that of an earlier run, until the
 	// next start.
 	halt     loop.HaltReason

@@ -41,12 +41,13 @@ var traits = []trait{
 	{name: "trailing", percent: 50, spec: "risk: {stopLossBps: null, trailingStopBps: 300}"},
 	{name: "signal", percent: 10, spec: "strategy: null\n" + configtest.Eager},
 	{name: "allin", spec: "economics: {capital: '202'}\nrisk: {maxDailyLossBps: 200}"}, // never drawn: see TestMarks
-	{name: "streams"},                                        // the sources are exchanges: see addStreams
-	{name: "cluster", percent: 50},                           // in a pod, with a Lease and a RiskPolicy
-	{name: "foreign", percent: 60, venues: "kraken binance"}, // the account has coins of its owner
-	{name: "lowtier", percent: 30, venues: "kraken"},         // the lowest rate limit
-	{name: "coinfee", percent: 50, venues: "binance"},        // a buy's fee is taken in coins
-	{name: "bnb", percent: 25, venues: "binance"},            // fees are taken in BNB
+	{name: "notify", spec: notifySpec},                                                 // never drawn: see TestNotifications
+	{name: "streams"},                                                                  // the sources are exchanges: see addStreams
+	{name: "cluster", percent: 50},                                                     // in a pod, with a Lease and a RiskPolicy
+	{name: "foreign", percent: 60, venues: "kraken binance"},                           // the account has coins of its owner
+	{name: "lowtier", percent: 30, venues: "kraken"},                                   // the lowest rate limit
+	{name: "coinfee", percent: 50, venues: "binance"},                                  // a buy's fee is taken in coins
+	{name: "bnb", percent: 25, venues: "binance"},                                      // fees are taken in BNB
 	{name: "latency", percent: 50, venues: "paper", spec: "venue: {paper: {latency: 1500ms, slippageBps: 5}}"},
 	{name: "gas", percent: 30, venues: "paper", spec: "economics: {gasUnitCost: '0.02'}"},
 	{name: "flaky", percent: 60, venues: "paper", spec: "venue: {paper: {partialBps: 3000, rejectBps: 1000, ambiguousBps: 3000}}"},

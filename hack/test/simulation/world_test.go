@@ -65,6 +65,7 @@ type world struct {
 	halted, flattened, paused bool
 	quarantine                core.Quarantine // as of the last tick
 
+	owner owner
 	evidence
 }
 
@@ -284,6 +285,8 @@ func (w *world) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 		w.streams[n].ServeHTTP(rw, r)
 	case n >= 0:
 		w.serveSource(rw, r, n)
+	case r.Host == "hook.example":
+		w.serveHook(r, body)
 	case r.Host == "strategy.example":
 		w.serveStrategy(rw, r, body)
 	default:

@@ -1,0 +1,60 @@
+package simulation
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/report/notify"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// notifySpec has a receiver that never responds, before one that does.
+const notifySpec = `notifications:
+  receivers: [{format: JSON, url: "https://hook.example/deaf"}, {format: JSON, url: "https://hook.example/events"}]
+  heartbeat: {url: "https://hook.example/heartbeat"}
+`
+
+// owner is what has reached the agent's owner.
+type owner struct {
+	events     []string // each with its reason, if any
+	heartbeats int
+}
+
+func (w *world) serveHook(r *http.Request, body []byte) {
+	switch r.Method + " " + r.URL.Path {
+	case "POST /deaf":
+		w.wait(r.Context().Done())
+	case "GET /heartbeat":
+		w.owner.heartbeats++
+	case "POST /events":
+		var n notify.Notification
+		check(json.Unmarshal(body, &n))
+		w.logf("NOTIFIED %s", n.Text)
+		w.owner.events = append(w.owner.events, strings.TrimSuffix(string(n.Event)+":"+n.Reason, ":"))
+	}
+}
+
+// TestNotifications runs on a host and in a cluster. All invariants hold despite the deaf receiver.
+func TestNotifications(t *testing.T) {
+	tier.Long(t)
+	for events, want := range map[string]string{
+		"hold want=flat wait=15s":                        "started bought:Kernel sold:StrategyFlat",
+		"hold crash=clean wait=1m restart wait=20s":      "started bought:Kernel started stopped started",
+		"hold nostrategy=40s wait=1m":                    "started bought:Kernel problem:StrategyDown resolved:StrategyDown",
+		"hold pause wait=4m release wait=15s":            "started bought:Kernel problem:Paused summary resolved:Paused",
+		"hold wait=15s pause wait=15s fall=700 wait=20s": "started bought:Kernel problem:Paused sold:ExchangeStop",
+	} {
+		for _, place := range []string{"", " cluster"} {
+			s := must(parse("kraken 5s stop notify" + place + ": " + events))
+			var got owner
+			if f := runWith(t, s, nil, func(w *world) { got = w.owner }).failure; f != nil {
+				t.Errorf("%s\n%s", f, s.command())
+			}
+			if found := strings.Join(got.events, " "); found != want || got.heartbeats == 0 {
+				t.Errorf("expected %q and heartbeats, found %q and %d\n%s", want, found, got.heartbeats, s.command())
+			}
+		}
+	}
+}
