@@ -38,6 +38,7 @@ var mayImport = map[string][]string{
 	"daemon/sys/durable":          nil,
 	"daemon/ledger":               nil,
 	"daemon/sys/logging":          {"daemon/sys/terminal"},
+	"daemon/sys/usage":            {"daemon/sys/spelling"},
 	"daemon/sys/spelling":         nil,
 	"daemon/sys/ratelimit":        nil,
 	"daemon/sys/terminal":         nil,
@@ -171,7 +172,7 @@ var mayImport = map[string][]string{
 	// The plugin for kubectl checks a ledger on its user's machine, and says what core's codes mean.
 	"controllers/cmd/kubectl-tau": {
 		"api/v1alpha1", "controllers/admission", "controllers/desired", "daemon/config/agentspec", "daemon/core", "daemon/explain",
-		"daemon/ledger", "daemon/sys/terminal",
+		"daemon/ledger", "daemon/sys/terminal", "daemon/sys/usage",
 	},
 
 	"hack": {"api/...", "config/crd", "controllers/...", "daemon/...", "specs"},

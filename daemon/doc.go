@@ -80,6 +80,7 @@
 //	sys/sandbox                Landlock and seccomp for programs that the daemon does not trust
 //	sys/spelling               finds the name that a user meant
 //	sys/terminal               escapes untrusted text where it is printed
+//	sys/usage                  words the mistakes on a command line
 //
 //	lease                      leader election and fencing
 //	ledger                     records, hash chain, Merkle tree, proofs, backup

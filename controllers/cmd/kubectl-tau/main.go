@@ -33,6 +33,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/controllers/desired"
 	"github.com/taudaemon/taudaemon/daemon/sys/terminal"
+	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
 // version is set at link time: -X main.version=...
@@ -40,7 +41,7 @@ var version = "dev"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := newRoot(&plugin{}).ExecuteContext(ctx)
+	err := usage.Execute(ctx, newRoot(&plugin{}), os.Args[1:])
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "error:", terminal.Clean(err.Error()))

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"time"
@@ -20,6 +22,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/market/candle"
 	"github.com/taudaemon/taudaemon/daemon/market/oracle/series"
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
 type backtestFlags struct {
@@ -32,6 +35,7 @@ type backtestFlags struct {
 	sets               []string
 	holdout            string
 	folds              int
+	from, to           time.Time
 }
 
 func backtestCommand() *cobra.Command {
@@ -49,6 +53,8 @@ func backtestCommand() *cobra.Command {
 	f.addTo(c, inputFlags)
 	c.Flags().StringArrayVar(&f.data, "data", nil,
 		"files of candles or trades (CSV or JSON, also in zip or gzip) that make one series, or sp500-daily, which comes with taud")
+	c.Flags().TimeVar(&f.from, "from", time.Time{}, dates, "the first day, such as 2025-01-01, in UTC; earlier data only warms up the strategy")
+	c.Flags().TimeVar(&f.to, "to", time.Time{}, dates, "the day after the last (default: the end of the data)")
 	c.Flags().StringVar(&f.ledger, "ledger", "", "a new or empty folder for the ledger (default: nothing is recorded)")
 	c.Flags().StringVar(&f.report, "report", "", "write a self-contained HTML report: statistics, candles, equity and trades")
 	c.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
@@ -63,6 +69,9 @@ func backtestCommand() *cobra.Command {
 	c.Flags().IntVar(&f.folds, "folds", 1, "in a search: the number of walk-forward folds in the out-of-sample share")
 	c.Flags().BoolVar(&f.csv, "csv", false, "in a search: print all combinations as CSV")
 	_ = c.MarkFlagRequired("data")
+	for _, name := range []string{"data-dir", "listen", "segment-bytes"} { // they come with the flags of taud run
+		_ = c.Flags().MarkHidden(name)
+	}
 	return c
 }
 
@@ -90,11 +99,18 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 	if err != nil {
 		return err
 	}
+	data, err = data.Between(f.from, f.to)
+	if err != nil {
+		return fmt.Errorf("--from and --to: %w", err)
+	}
 	if c.Engine.Type == config.EngineTau || c.Engine.Type == config.EngineBoth {
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, regardless of spec.engine.type")
 	}
 	if grid.Len() > 1 {
 		return search(ctx, out, warn, f, file, grid, data)
+	}
+	for _, warning := range tinyLimits(&c.Params, buyWorthAt(&c.Params, data.Rows[data.LeadIn].Price)) {
+		fmt.Fprintln(warn, "warning:", warning)
 	}
 	return single(ctx, out, warn, f, backtest.Options{Config: c, Data: data, Specs: specs})
 }
@@ -133,6 +149,9 @@ func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
 	shipped, err := series.Get(names[0])
 	if err != nil {
 		s, err := candle.ReadFiles(names, tick)
+		if missing, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(err, fs.ErrNotExist) {
+			return nil, missingRecording(missing.Path)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -151,6 +170,16 @@ func readRecording(names []string, tick time.Duration) (*backtest.Data, error) {
 	}
 	s.Notes = nil // they would describe the text above, not a file of the user's
 	return backtest.NewData(s), nil
+}
+
+// missingRecording returns the error for a name that is neither a file nor a bundled recording.
+func missingRecording(name string) error {
+	files, _ := filepath.Glob(filepath.Join(filepath.Dir(name), "*.csv*")) // none if the pattern is malformed
+	if meant := spelling.Closest(name, append(series.Names(), files...)); meant != "" {
+		return fmt.Errorf("--data: found no file %s; did you mean %s?", name, meant)
+	}
+	return fmt.Errorf("--data: found no file %s; taud download fetches an exchange's candles, and %s comes with taud",
+		name, strings.Join(series.Names(), ", "))
 }
 
 // single runs one configuration.

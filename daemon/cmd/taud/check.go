@@ -272,10 +272,8 @@ func buyWorth(ctx context.Context, s *agent.Setup) (worth fixed.Value, source st
 			continue
 		}
 		quote := oracle.Gather(ctx, s.Sources[i:i+1], 1, time.Now().UnixMilli())[0]
-		p := &s.Config.Params
-		qty, _ := p.FullEntry(p.Capital, p.Capital, quote.Price) // 0 after an overflow
-		if worth, err := qty.Mul(quote.Price, fixed.Floor); quote.Err == "" && err == nil {
-			return worth, configured.Name
+		if quote.Err == "" {
+			return buyWorthAt(&s.Config.Params, quote.Price), configured.Name
 		}
 	}
 	return 0, ""
@@ -295,7 +293,9 @@ func warnings(ctx context.Context, s *agent.Setup) []string {
 	if c.Params.TradeShareBps > 0 {
 		field, tiny = "tradeShareBps", false
 	}
-	switch worth, source := buyWorth(ctx, s); {
+	worth, source := buyWorth(ctx, s)
+	all = append(all, tinyLimits(&c.Params, worth)...)
+	switch {
 	case tiny || source != "" && worth < leastWorth:
 		all = append(all, fmt.Sprintf("spec.economics.%s: the order size is below the minimum of any exchange: %s", field, orderSize(ctx, s)))
 	case worth > c.Params.Capital:

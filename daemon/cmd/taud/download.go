@@ -13,6 +13,9 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/market/candle/exchange"
 )
 
+// dates are the layouts of --from and --to.
+var dates = []string{time.DateOnly, time.RFC3339}
+
 func downloadCommand() *cobra.Command {
 	var (
 		a    agentFlags
@@ -56,7 +59,6 @@ func downloadCommand() *cobra.Command {
 		},
 	}
 	a.addTo(c)
-	dates := []string{time.DateOnly, time.RFC3339}
 	c.Flags().StringVar(&name, "exchange", "", "Binance, Bitstamp, Coinbase or Kraken (default: as for spec.strategy.candles)")
 	c.Flags().TimeVar(&d.From, "from", time.Time{}, dates, "the first day, such as 2025-01-01, in UTC (default: a year before --to)")
 	c.Flags().TimeVar(&d.To, "to", time.Time{}, dates, "the day after the last (default: now)")

@@ -1,0 +1,114 @@
+package main
+
+import (
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/usage"
+)
+
+const firstSteps = `
+
+First steps, in an empty folder:
+  taud init                         write agent.yaml and a strategy
+  taud backtest --data sp500-daily  test them on recorded prices
+  taud run                          trade on paper, with a dashboard`
+
+// helpGroups are the sections of taud --help, each with its commands in the order of their use.
+var helpGroups = []struct {
+	title    string
+	commands []string
+}{
+	{"Build and test an agent:", []string{"init", "check", "download", "backtest", "schema"}},
+	{"Run and watch it:", []string{"run", "status", "why", "trades", "report", "mcp"}},
+	{"Control it:", []string{"pause", "flatten", "halt", "resume", "approve", "resolve"}},
+	{"Audit it:", []string{"replay", "ledger", "spec"}},
+	{"Other:", []string{"allowance", "version"}},
+}
+
+// examples has the examples of each command, without the leading "taud". The first one also ends the
+// command's usage errors.
+var examples = map[string][]string{
+	"init":     {"init", "init my-agent  # in a new folder", "init --from taud.toml > agent.yaml"},
+	"check":    {"check", "check --config live.yaml --venue  # also the key, the fees and the balance"},
+	"download": {"download --from 2024-01-01", "download --exchange Binance --from 2024-01-01 --to 2025-01-01"},
+	"backtest": {
+		"backtest --data sp500-daily",
+		"backtest --data sp500-daily --from 2010-01-01 --to 2015-01-01 --report report.html",
+		"backtest --data kraken-ETH-USD-5m.csv --set risk.stopLossBps=100..500/100  # a search",
+	},
+	"run":     {"run", "run --config live.yaml --log-level debug"},
+	"status":  {"status", "status --config live.yaml --json"},
+	"why":     {"why", "why --tick 120"},
+	"mcp":     {"mcp --token-file secrets/inbox/token"},
+	"pause":   {"pause", "pause --config live.yaml"},
+	"flatten": {"flatten", "flatten --config live.yaml --wait 2m"},
+	"halt":    {"halt", "halt --reason maintenance"},
+	"resume":  {"resume", "resume --config live.yaml"},
+	"resolve": {"resolve ORDER-ID --not-executed", "resolve ORDER-ID --quantity 0.5 --price 2000 --fee 4"},
+	"approve": {"approve --base 10 --quote 25000"},
+	"replay":  {"replay data/ledger"},
+	"version": {"version"},
+
+	"ledger":              {"ledger verify data/ledger"},
+	"ledger verify":       {"ledger verify data/ledger", "ledger verify backup --checkpoint trusted-checkpoint"},
+	"ledger show":         {"ledger show data/ledger --since 24h", "ledger show data/ledger --kind outcome --follow"},
+	"ledger prove":        {"ledger prove LEDGER 42 --out record.tlog-proof"},
+	"ledger verify-proof": {"ledger verify-proof record.tlog-proof --key verifier.txt"},
+	"ledger export":       {"ledger export LEDGER tiles"},
+	"ledger repair":       {"ledger repair LEDGER --backup /mnt/backup"},
+	"ledger backup":       {"ledger backup LEDGER /mnt/backup"},
+	"ledger restore":      {"ledger restore /mnt/backup LEDGER"},
+	"ledger rotate-key":   {"ledger rotate-key LEDGER"},
+
+	"spec":       {"spec prove specs"},
+	"spec check": {"spec check kernel.tau"},
+	"spec run":   {"spec run kernel.tau --inputs inputs.csv"},
+	"spec prove": {"spec prove specs", "spec prove specs --config agent.yaml"},
+}
+
+// synonyms are words that users try for a command.
+var synonyms = map[string][]string{
+	"init": {"new", "create"}, "check": {"validate", "lint"}, "download": {"fetch"}, "backtest": {"test", "optimize", "hyperopt"},
+	"run": {"start", "trade", "paper", "live"}, "why": {"explain"}, "flatten": {"sell", "close", "exit"}, "halt": {"stop", "kill"},
+	"resume": {"continue", "unpause"}, "ledger show": {"logs"},
+}
+
+func init() { cobra.EnableCommandSorting = false } // helpGroups has the order
+
+// addHelp gives the commands below root their groups, order and examples.
+func addHelp(root *cobra.Command) {
+	root.Long = root.Short + "." + firstSteps
+	for _, group := range helpGroups {
+		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
+		for _, name := range group.commands {
+			if c, _, _ := root.Find([]string{name}); c != root {
+				c.GroupID = group.title
+				root.RemoveCommand(c)
+				root.AddCommand(c)
+			}
+		}
+	}
+	last := helpGroups[len(helpGroups)-1].title
+	root.SetHelpCommandGroupID(last)
+	root.SetCompletionCommandGroupID(last)
+	usage.Walk(root, func(c *cobra.Command) {
+		path := strings.TrimPrefix(c.CommandPath(), "taud ")
+		if lines := examples[path]; lines != nil {
+			c.Example = "  taud " + strings.Join(lines, "\n  taud ")
+		}
+		c.SuggestFor = synonyms[path]
+		addFilenameFlag(c)
+	})
+}
+
+// addFilenameFlag lets -f stand for --config, as in kubectl, unless it has another meaning.
+func addFilenameFlag(c *cobra.Command) {
+	flags := c.Flags()
+	if flags.Lookup("config") == nil || flags.ShorthandLookup("f") != nil {
+		return
+	}
+	flags.FuncP("filename", "f", "the manifest, as for --config", func(file string) error { return flags.Set("config", file) })
+	flags.Lookup("filename").Hidden = true
+}

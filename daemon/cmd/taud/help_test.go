@@ -1,0 +1,108 @@
+package main
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/usage"
+)
+
+func TestEveryCommandHasAGroupAndAnExample(t *testing.T) {
+	root := rootCommand()
+	usage.Walk(root, func(c *cobra.Command) {
+		if c == root || c.Hidden {
+			return
+		}
+		if c.Parent() == root && c.GroupID == "" {
+			t.Errorf("%s: want it in helpGroups", c.CommandPath())
+		}
+		if c.Example == "" {
+			t.Errorf("%s: want it in examples", c.CommandPath())
+		}
+	})
+}
+
+func TestEveryExampleIsAValidCommandLine(t *testing.T) {
+	usage.Walk(rootCommand(), func(owner *cobra.Command) {
+		for line := range strings.Lines(owner.Example) {
+			words := strings.Fields(line)
+			if i := slices.IndexFunc(words, func(w string) bool { return w == "#" || w == ">" || w == "|" }); i >= 0 {
+				words = words[:i]
+			}
+			if len(words) == 0 || words[0] != "taud" {
+				continue
+			}
+			c, rest, err := rootCommand().Find(words[1:])
+			if err != nil || !c.Runnable() || !strings.HasPrefix(c.CommandPath(), owner.CommandPath()) {
+				t.Errorf("%s: want the command %s, got %s, %v", line, owner.CommandPath(), c.CommandPath(), err)
+				continue
+			}
+			for _, err := range []error{c.ParseFlags(rest), c.ValidateArgs(c.Flags().Args()), c.ValidateRequiredFlags(), c.ValidateFlagGroups()} {
+				if err != nil {
+					t.Errorf("%s: %v", line, err)
+				}
+			}
+		}
+	})
+}
+
+func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
+	file := filepath.Join(folder(t), "agent.yaml")
+	for line, want := range map[string]string{
+		"statsu --json":                 `unknown command "statsu"; did you mean taud status?`,
+		"start":                         `unknown command "start"; did you mean taud run?`,
+		"verify":                        `unknown command "verify"; did you mean taud ledger verify?`,
+		"ledger shwo":                   `unknown command "shwo"; did you mean taud ledger show?`,
+		"xyzzy":                         `unknown command "xyzzy"; taud --help lists the commands`,
+		"run --conifg a.yaml":           "unknown flag --conifg; did you mean --config?",
+		"run -config a.yaml":            "unknown flag -config; did you mean --config?",
+		"run --xyzzy":                   "unknown flag --xyzzy; taud run --help lists the flags",
+		"why live.yaml":                 `unexpected argument "live.yaml"; did you mean taud why --config live.yaml?`,
+		"spec check":                    "an argument is missing; usage: taud spec check FILE...; for example: taud spec check kernel.tau",
+		"backtest":                      "missing --data; for example: taud backtest --data sp500-daily",
+		"backtest --data":               "--data needs a value: files of candles",
+		"backtest --from 2010":          `--from: expected a date such as 2025-01-31, found "2010"`,
+		"pause --wait 5":                `--wait: expected a duration in s, m or h, such as 30s or 24h, found "5"`,
+		"resolve a --quantity 1":        "missing --fee and --price; for example:",
+		"spec check gone.tau":           "gone.tau: no such file or directory",
+		"backtest -f FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",
+		"backtest -f FILE --data sp500-daily --from 2030-01-01":   "--from and --to: expected a period within the data, which is from 2000-01-03",
+		"resolve a --quantity 1 --price 1 --fee 0 --not-executed": "use only one of --not-executed and --quantity",
+	} {
+		code, stdout, stderr := command(t, strings.Fields(strings.Replace(line, "FILE", file, 1))...)
+		if code != 2 || stdout != "" || strings.Count(stderr, "\n") != 1 || !strings.HasPrefix(stderr, want) {
+			t.Errorf("taud %s: want exit 2 and one line with %q, got %d, %q and %q", line, want, code, stdout, stderr)
+		}
+	}
+}
+
+func TestHelpAndVersion(t *testing.T) {
+	for line, want := range map[string]string{"": "First steps", "ledger": "rotate-key", "--version": "taud dev", "help backtest": "--from"} {
+		code, stdout, stderr := command(t, append([]string{}, strings.Fields(line)...)...)
+		if code != 0 || !strings.Contains(stdout, want) || strings.Contains(stdout, "--listen") {
+			t.Errorf("taud %s: want %q and no --listen, got %d, %s%s", line, want, code, stdout, stderr)
+		}
+	}
+}
+
+func TestALimitInPercentGetsAWarning(t *testing.T) {
+	const costs = "economics: {capital: 1000, tradeQuantity: null, tradeShareBps: 5000}\n" // a round trip of 80.33 bps
+	for risk, want := range map[string]string{
+		"stopLossBps: 3":      "spec.risk.stopLossBps: 3 bps is only 0.03 %, and a round trip costs up to 80.33 bps of the price; 3 % is 300",
+		"trailingStopBps: 40": "spec.risk.trailingStopBps: 40 bps",
+		"takeProfitBps: 5":    "spec.risk.takeProfitBps: 5 bps",
+		"maxDailyLossBps: 2":  "spec.risk.maxDailyLossBps: 2 bps is only 0.02 %, and a round trip costs up to 40.16 bps of equity",
+		"maxDrawdownBps: 10":  "spec.risk.maxDrawdownBps: 10 bps",
+
+		"stopLossBps: 41, maxDailyLossBps: 21": "",
+	} {
+		code, _, stderr := command(t, "check", "-f", filepath.Join(folder(t, costs+"risk: {"+risk+"}"), "agent.yaml"))
+		if code != 0 || !strings.Contains(stderr, want) || strings.Contains(stderr, "spec.risk.") != (want != "") {
+			t.Errorf("%s: want the warning %q, got %d, %q", risk, want, code, stderr)
+		}
+	}
+}

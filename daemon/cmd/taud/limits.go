@@ -1,0 +1,49 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/solver"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/report"
+)
+
+// tinyLimits warns of each limit below half of what a round trip costs. The costs of a buy alone
+// can reach such a limit, so it was probably written in percent. worth is the notional of a buy,
+// or 0 if it is unknown.
+func tinyLimits(p *core.Params, worth fixed.Value) (warnings []string) {
+	ofPrice, err := solver.RoundTrip(p.Costs) // in hundredths of a basis point
+	if err != nil {
+		return nil
+	}
+	ofEquity := ofPrice
+	if p.TradeShareBps > 0 {
+		ofEquity = ofPrice * p.TradeShareBps / 10_000
+	} else if worth > 0 && worth < p.Capital {
+		scaled, _ := fixed.MulDiv(fixed.Value(ofPrice), worth, p.Capital, fixed.Floor) // less than ofPrice
+		ofEquity = int64(scaled)
+	}
+	check := func(field string, bps, cost int64, of string) {
+		if bps > 0 && 100*bps < cost/2 {
+			warnings = append(warnings, fmt.Sprintf("spec.risk.%s: %d bps is only %s %%, and a round trip costs up to %s bps of %s; 3 %% is 300",
+				field, bps, report.Hundredths(bps), report.Hundredths(cost), of))
+		}
+	}
+	check("stopLossBps", p.Risk.Stops.LossBps, ofPrice, "the price")
+	check("trailingStopBps", p.Risk.Stops.TrailingBps, ofPrice, "the price")
+	check("takeProfitBps", p.Risk.Stops.ProfitBps, ofPrice, "the price")
+	check("maxDailyLossBps", p.Risk.MaxDailyLossBps, ofEquity, "equity")
+	check("maxDrawdownBps", p.Risk.MaxDrawdownBps, ofEquity, "equity")
+	return warnings
+}
+
+// buyWorthAt returns the notional of the first buy at a price, at most fixed.Max.
+func buyWorthAt(p *core.Params, price fixed.Value) fixed.Value {
+	qty, _ := p.FullEntry(p.Capital, p.Capital, price) // 0 after an overflow
+	worth, err := qty.Mul(price, fixed.Floor)
+	if err != nil {
+		return fixed.Max
+	}
+	return worth
+}

@@ -1,0 +1,196 @@
+// Package usage runs a tree of cobra commands, and words what the libraries report for a beginner.
+// A mistake on the command line gets one line: what is wrong, and what was probably meant.
+package usage
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
+)
+
+// Execute runs the command that args name. Call it once for a tree, when that is complete.
+func Execute(ctx context.Context, root *cobra.Command, args []string) error {
+	root.SetArgs(args)
+	root.SetFlagErrorFunc(flagError)
+	Walk(root, checkArgs)
+	if err := checkDashes(root, args); err != nil {
+		return err
+	}
+	return plain(root.ExecuteContext(ctx))
+}
+
+// Walk visits c and all commands below it.
+func Walk(c *cobra.Command, visit func(*cobra.Command)) {
+	visit(c)
+	for _, sub := range c.Commands() {
+		Walk(sub, visit)
+	}
+}
+
+// checkArgs makes c report wrong arguments, and missing or conflicting flags, before cobra does.
+func checkArgs(c *cobra.Command) {
+	if !c.Runnable() { // cobra would print the help, and succeed, whatever follows
+		c.Args = func(c *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return unknownCommand(c, args[0])
+			}
+			return pflag.ErrHelp
+		}
+		c.Run = func(*cobra.Command, []string) {} // cobra checks the arguments only of what it can run
+		return
+	}
+	own := c.Args
+	c.Args = func(c *cobra.Command, args []string) error {
+		if own != nil {
+			if err := own(c, args); err != nil {
+				return argsError(c, own, args, err)
+			}
+		}
+		return flagSetError(c, cmp.Or(c.ValidateRequiredFlags(), c.ValidateFlagGroups()))
+	}
+}
+
+// cobraCount matches cobra's errors for a wrong number of arguments.
+var cobraCount = regexp.MustCompile(`^(accepts|requires) .*arg\(s\)|^unknown command`)
+
+var manifestName = regexp.MustCompile(`[.](ya?ml|toml)$`)
+
+func argsError(c *cobra.Command, accepts cobra.PositionalArgs, args []string, err error) error {
+	if !cobraCount.MatchString(err.Error()) {
+		return err
+	}
+	problem := "an argument is missing"
+	for n := range args {
+		if accepts(c, args[:n]) == nil {
+			problem = fmt.Sprintf("unexpected argument %q", args[n])
+		}
+	}
+	if i := slices.IndexFunc(args, manifestName.MatchString); i >= 0 && c.Flag("config") != nil {
+		return fmt.Errorf("%s; did you mean %s --config %s?", problem, c.CommandPath(), args[i])
+	}
+	return fmt.Errorf("%s; usage: %s%s", problem, strings.TrimSuffix(c.UseLine(), " [flags]"), example(c))
+}
+
+// example returns the end of an error: the command's first example, or else where its help is.
+func example(c *cobra.Command) string {
+	first, _, _ := strings.Cut(c.Example, "\n")
+	first, _, _ = strings.Cut(first, " #")
+	if first = strings.TrimSpace(first); first == "" || first == c.CommandPath() {
+		return "; see " + c.CommandPath() + " --help"
+	}
+	return "; for example: " + first
+}
+
+var (
+	requiredFlags  = regexp.MustCompile(`^required flag\(s\) "(.*)" not set`)
+	missingInGroup = regexp.MustCompile(`they must all be set; missing \[(.*)\]`)
+	exclusiveFlags = regexp.MustCompile(`none of the others can be; \[(.*)\] were all set`)
+	flagName       = regexp.MustCompile(`[\w-]+`)
+)
+
+// flagSetError words cobra's errors for required flags and for groups of flags. err may be nil.
+func flagSetError(c *cobra.Command, err error) error {
+	if err == nil {
+		return nil
+	}
+	for pattern, problem := range map[*regexp.Regexp]string{requiredFlags: "missing", missingInGroup: "missing", exclusiveFlags: "use only one of"} {
+		if found := pattern.FindStringSubmatch(err.Error()); found != nil {
+			return fmt.Errorf("%s --%s%s", problem, strings.Join(flagName.FindAllString(found[1], -1), " and --"), example(c))
+		}
+	}
+	return err
+}
+
+// unknownCommand suggests a command from anywhere in the tree, by its name or its SuggestFor. Those
+// below parent come first.
+func unknownCommand(parent *cobra.Command, word string) error {
+	var names []string
+	paths := map[string]string{}
+	add := func(c *cobra.Command) {
+		for _, name := range append([]string{c.Name()}, c.SuggestFor...) {
+			if c.HasParent() && !c.Hidden && paths[name] == "" {
+				names, paths[name] = append(names, name), c.CommandPath()
+			}
+		}
+	}
+	for _, c := range parent.Commands() {
+		add(c)
+	}
+	Walk(parent.Root(), add)
+	if meant := spelling.Closest(word, names); meant != "" {
+		return fmt.Errorf("unknown command %q; did you mean %s?", word, paths[meant])
+	}
+	return fmt.Errorf("unknown command %q; %s --help lists the commands", word, parent.CommandPath())
+}
+
+// expected describes the values of each type of flag.
+var expected = map[string]string{
+	"bool": "true or false", "duration": "a duration in s, m or h, such as 30s or 24h", "time": "a date such as 2025-01-31",
+	"int": "a whole number", "int64": "a whole number", "uint64": "a whole number of at least 0", "stringToString": "NAME=VALUE",
+}
+
+// Expected describes the values that a flag accepts, such as "a whole number". It returns "" for a
+// flag with a parser of its own.
+func Expected(f *pflag.Flag) string { return expected[f.Value.Type()] }
+
+func flagError(c *cobra.Command, err error) error {
+	if before := c.Flags().Args(); c.HasSubCommands() && len(before) > 0 { // the flag is one of the command that was meant
+		return unknownCommand(c, before[0])
+	}
+	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		return unknownFlag(c, unknown)
+	}
+	if empty, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
+		return fmt.Errorf("--%s needs a value: %s", empty.GetFlag().Name, empty.GetFlag().Usage)
+	}
+	invalid, ok := errors.AsType[*pflag.InvalidValueError](err)
+	if !ok {
+		return fmt.Errorf("%w; see %s --help", err, c.CommandPath())
+	}
+	f := invalid.GetFlag()
+	if Expected(f) == "" {
+		return fmt.Errorf("--%s: %w", f.Name, invalid.Unwrap())
+	}
+	return fmt.Errorf("--%s: expected %s, found %q", f.Name, Expected(f), invalid.GetValue())
+}
+
+func unknownFlag(c *cobra.Command, e *pflag.NotExistError) error {
+	given := "--" + e.GetSpecifiedName()
+	if letters := e.GetSpecifiedShortnames(); letters != "" {
+		given = "-" + letters
+	}
+	var names []string
+	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, "--"+f.Name)
+		}
+	})
+	if meant := spelling.Closest(given, names); meant != "" {
+		return fmt.Errorf("unknown flag %s; did you mean %s?", given, meant)
+	}
+	return fmt.Errorf("unknown flag %s; %s --help lists the flags", given, c.CommandPath())
+}
+
+// checkDashes refuses a long flag with one dash, because -config would be read as -c onfig.
+func checkDashes(root *cobra.Command, args []string) error {
+	c, _, _ := root.Find(args) // it fails only for a command without Args
+	for _, arg := range args {
+		if arg == "--" {
+			break
+		}
+		name, _, _ := strings.Cut(arg, "=")
+		if name, isFlag := strings.CutPrefix(name, "-"); isFlag && c.Flag(name) != nil {
+			return fmt.Errorf("unknown flag -%s; did you mean --%[1]s?", name)
+		}
+	}
+	return nil
+}
