@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -323,12 +324,12 @@ func (s *Exec) begin() error {
 	}
 	childOut := os.NewFile(uintptr(out[1]), "strategy")
 	defer childOut.Close()
-	stderr := &logged{log: s.Log, plain: s.Stderr, budget: &s.logs}
+	stderr := &logged{log: s.Log, plain: s.Stderr, budget: &s.logs, confined: s.confined()}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = childIn, childOut, stderr
 	exited := make(chan error, 1)
 	err = unix.SetNonblock(out[0], true)
 	if err == nil {
-		err = s.spawn(cmd, stdin, exited)
+		err = s.spawn(cmd, exited)
 	}
 	if err != nil {
 		return errors.Join(err, stdin.Close(), unix.Close(out[0]))
@@ -337,42 +338,29 @@ func (s *Exec) begin() error {
 	return nil
 }
 
-// gate is a shell script that becomes the program once it has read a line. Limits can only be set
-// on a running process, and the program must not start a child before it has them.
-const gate = `read -r _ && exec "$@"`
+// confined reports whether the program runs in a sandbox.
+func (p *Program) confined() bool {
+	return !p.Unconfined && !errors.Is(sandbox.Check(), sandbox.ErrUnsupported)
+}
 
 // spawn starts the program in its sandbox, and later sends its result to exited.
-func (s *Exec) spawn(cmd *exec.Cmd, stdin io.Writer, exited chan error) error {
-	confined := !s.Unconfined && !errors.Is(sandbox.Check(), sandbox.ErrUnsupported)
-	if confined {
-		cmd.Path, cmd.Args = "/bin/sh", slices.Concat([]string{"sh", "-c", gate, "sh", cmd.Path}, cmd.Args[1:])
-	}
+func (s *Exec) spawn(cmd *exec.Cmd, exited chan<- error) error {
 	started := make(chan error)
-	sandbox.Go(func() { // the kernel sends the death signal when the starting thread ends, so this one waits
+	go func() {
+		runtime.LockOSThread() // the kernel sends the death signal when the starting thread ends
+		defer runtime.UnlockOSThread()
 		var err error
-		if confined {
-			err = sandbox.Confine(sandbox.Rules{Read: s.readable(), Write: []string{s.tmp}, Network: true, ExceptPort: s.Port})
-		}
-		if err == nil {
+		if s.confined() {
+			err = sandbox.Start(cmd, sandbox.Rules{Read: s.readable(), Write: []string{s.tmp}, Network: true, ExceptPort: s.Port, Limited: true})
+		} else {
 			err = cmd.Start()
 		}
 		started <- err
 		if err == nil {
 			exited <- cmd.Wait()
 		}
-	})
-	if err := <-started; err != nil || !confined {
-		return err
-	}
-	err := sandbox.Limit(cmd.Process.Pid)
-	if err == nil {
-		_, err = io.WriteString(stdin, "\n")
-	}
-	if err != nil {
-		_ = cmd.Process.Kill() // it may be gone already
-		<-exited
-	}
-	return err
+	}()
+	return <-started
 }
 
 // environment returns the variables that a program needs, without whatever else the daemon has.
@@ -400,6 +388,9 @@ func (s *Exec) stop(why string) {
 		}
 		if r.stderr.last != "" {
 			why += ": " + r.stderr.last
+		}
+		if r.stderr.denied(r.stderr.last) {
+			why += "; " + sandboxHint
 		}
 	}
 	s.run, s.ended, s.why = nil, time.Now(), why

@@ -120,6 +120,31 @@ func TestAProgramReachesOnlyItsOwnFiles(t *testing.T) {
 	}
 }
 
+func TestADeniedWriteNamesTheSandbox(t *testing.T) {
+	needSandbox(t)
+	const hint = "the strategy runs in a sandbox: it can write only to $TMPDIR"
+	for name, c := range map[string]struct {
+		script           string
+		unconfined       bool
+		logged, inReason int
+	}{
+		"it ends the program": {"echo >a; echo >b", false, 1, 1},
+		"the program goes on": {"echo >a; echo later >&2", false, 1, 0},
+		"in TMPDIR":           {"echo >$TMPDIR/a", false, 0, 0},
+		"unconfined":          {"echo Permission denied >&2", true, 0, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var stderr strings.Builder
+			why := lastWords(t, strategy.Program{
+				Command: []string{"sh", "-c", "LC_ALL=C; read -r _; " + c.script + "; exit"}, Dir: t.TempDir(), Stderr: &stderr, Unconfined: c.unconfined,
+			})
+			if strings.Count(stderr.String(), hint) != c.logged || strings.Count(why, hint) != c.inReason {
+				t.Errorf("expected the hint %d times in the log and %d in the reason, found %q and %q", c.logged, c.inReason, &stderr, why)
+			}
+		})
+	}
+}
+
 // deserter tries to leave its process group, closes its output and stays alive. After 20 s it ends
 // by itself, so that a failure does not hang the test.
 const deserter = `

@@ -3,6 +3,7 @@ package strategy
 import (
 	"fmt"
 	"io"
+	"strings"
 	"sync/atomic"
 
 	"github.com/go-logr/logr"
@@ -33,11 +34,16 @@ func (b *logBudget) take() bool {
 	return true
 }
 
+// sandboxHint follows a denial. The kernel does not tell the daemon whether the sandbox caused it.
+const sandboxHint = "the strategy runs in a sandbox: it can write only to $TMPDIR, and read only its own folder and the system's files"
+
 // logged copies a program's standard error to the log, line by line.
 type logged struct {
 	log      logr.Logger
 	budget   *logBudget
 	plain    io.Writer // replaces log if it is set
+	confined bool      // the program runs in a sandbox
+	hinted   bool      // sandboxHint was logged
 	dropping atomic.Bool
 	line     []byte
 	last     string // complete line, such as the exception that ended a Python program
@@ -50,11 +56,20 @@ func (l *logged) Write(b []byte) (int, error) {
 		case c == '\n':
 			l.last, l.line = string(l.line), l.line[:0]
 			l.print(l.last)
+			if !l.hinted && l.denied(l.last) {
+				l.hinted = true
+				l.print("taud: " + sandboxHint)
+			}
 		case len(l.line) < maxLogLine:
 			l.line = append(l.line, c)
 		}
 	}
 	return len(b), nil
+}
+
+// denied reports whether a line may be about something that the sandbox denied.
+func (l *logged) denied(line string) bool {
+	return l.confined && strings.Contains(strings.ToLower(line), "permission denied")
 }
 
 // print logs a line within the budget. It is safe for concurrent use.

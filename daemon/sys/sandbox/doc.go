@@ -3,14 +3,15 @@
 //
 // Landlock limits a program to the files that its [Rules] name. A seccomp filter denies what
 // Landlock does not cover: Unix sockets, ways around its TCP rules, changing a file's mode or owner,
-// and tracing another process or changing its limits. [Limit] bounds resources. None of this needs
-// privileges.
+// and tracing another process or changing its limits or scheduling. None of this needs privileges.
+// No thread of the daemon is ever inside a sandbox: see [Start].
 //
 // # Limitations
 //
-// It needs Linux 5.13 on amd64 or arm64. Before Linux 6.12 a program can still send signals to the
-// daemon: see [Check]. A program can learn a file's name, size and times, can send UDP, and can use
-// up the CPU. Limits hold for each process and file, so many of them can use up memory and disk.
+// It needs Linux 5.13 on amd64 or arm64, and /proc. Before Linux 6.12 a program can still send
+// signals to the daemon: see [Check]. A program can learn a file's name, size and times, can send UDP,
+// and can use up the CPU. Limits hold for each process and file, so many of them can use up memory
+// and disk.
 package sandbox
 
 import "errors"
@@ -30,6 +31,10 @@ type Rules struct {
 	Network bool
 	// ExceptPort, if not 0, is excluded from Network, on every host: Landlock's rules have no address.
 	ExceptPort uint16
+	// Limited gives each process at most half of the machine's memory, files of 1 GiB and 4096
+	// descriptors, and makes it the OOM killer's first choice. The memory bound is at least 4 GiB,
+	// because numerical libraries reserve much more than they use.
+	Limited bool
 }
 
 // System returns the system's programs and libraries, and the other files that a process needs to

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"runtime"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -29,7 +28,7 @@ func landlockVersion() int {
 	return int(version)
 }
 
-// Check returns nil if Confine is complete on this system, and otherwise what it lacks.
+// Check returns nil if the sandbox is complete on this system, and otherwise what it lacks.
 func Check() error {
 	switch version := landlockVersion(); {
 	case version == 0:
@@ -40,28 +39,9 @@ func Check() error {
 	return nil
 }
 
-// Go runs f on a thread that ends with it, so that f may call Confine. That is never the main
-// thread, which cannot end, and which stands for the whole daemon when a signal is checked.
-func Go(f func()) {
-	go func() {
-		runtime.LockOSThread()
-		if unix.Gettid() != unix.Getpid() {
-			f()
-			return
-		}
-		defer runtime.UnlockOSThread()
-		moved := make(chan struct{})
-		Go(func() { close(moved); f() })
-		<-moved
-	}()
-}
-
-// Confine confines the calling thread and all processes that it starts. Call it only under Go.
-func Confine(r Rules) error {
+// confine confines the calling thread, and the program that it executes. Only a launcher may call it.
+func confine(r Rules) error {
 	version := landlockVersion()
-	if version == 0 {
-		return ErrUnsupported
-	}
 	rights := handled(version)
 	if r.Network && r.ExceptPort == 0 {
 		rights.Handled_access_net = 0

@@ -9,12 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Limit bounds the resources of a process and of those that it starts later, and makes them the
-// OOM killer's first choice. A confined process cannot undo that. Do not call it under Confine.
-//
-// Each process may have half of the machine's memory, files of 1 GiB and 4096 descriptors. The
-// memory bound is at least 4 GiB, because numerical libraries reserve much more than they use.
-func Limit(pid int) error {
+// limit applies Rules.Limited to this process and to those that it starts. A confined process cannot
+// raise the limits again.
+func limit() error {
 	var machine unix.Sysinfo_t
 	if err := unix.Sysinfo(&machine); err != nil {
 		return fmt.Errorf("reading the machine's memory size: %w", err)
@@ -32,14 +29,14 @@ func Limit(pid int) error {
 		// keeps the other half.
 		unix.RLIMIT_NPROC: processes.Cur / 2,
 	} {
-		var limit unix.Rlimit
-		err := unix.Prlimit(pid, resource, nil, &limit)
+		var old unix.Rlimit
+		err := unix.Getrlimit(resource, &old)
 		if err == nil {
-			err = unix.Prlimit(pid, resource, &unix.Rlimit{Cur: min(limit.Cur, most), Max: min(limit.Max, most)}, nil)
+			err = unix.Setrlimit(resource, &unix.Rlimit{Cur: min(old.Cur, most), Max: min(old.Max, most)})
 		}
 		if err != nil {
 			return fmt.Errorf("setting resource limit %d: %w", resource, err)
 		}
 	}
-	return os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", pid), []byte("1000"), 0o600)
+	return os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0o600)
 }

@@ -2,21 +2,10 @@
 
 package sandbox
 
-import "runtime"
+import "os/exec"
 
 // Check returns ErrUnsupported.
 func Check() error { return ErrUnsupported }
 
-// Confine returns ErrUnsupported.
-func Confine(Rules) error { return ErrUnsupported }
-
-// Limit returns ErrUnsupported.
-func Limit(int) error { return ErrUnsupported }
-
-// Go runs f on a thread that ends with it.
-func Go(f func()) {
-	go func() {
-		runtime.LockOSThread()
-		f()
-	}()
-}
+// Start returns ErrUnsupported.
+func Start(*exec.Cmd, Rules) error { return ErrUnsupported }

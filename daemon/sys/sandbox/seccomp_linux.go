@@ -22,7 +22,7 @@ var deniedCalls = []uint32{
 	unix.SYS_FCHMODAT, unix.SYS_FCHMODAT2, unix.SYS_FCHOWNAT, unix.SYS_SETXATTR, unix.SYS_LSETXATTR, unix.SYS_SETXATTRAT,
 	unix.SYS_REMOVEXATTR, unix.SYS_LREMOVEXATTR, unix.SYS_REMOVEXATTRAT,
 	unix.SYS_FCHMOD, unix.SYS_FCHOWN, unix.SYS_FSETXATTR, unix.SYS_FREMOVEXATTR, // a read-only descriptor is enough for these
-	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETATTR, unix.SYS_IOPRIO_SET,
+	unix.SYS_SETPRIORITY, unix.SYS_SCHED_SETSCHEDULER, unix.SYS_SCHED_SETPARAM, unix.SYS_SCHED_SETATTR, unix.SYS_IOPRIO_SET,
 	unix.SYS_KEYCTL, unix.SYS_ADD_KEY, unix.SYS_REQUEST_KEY,
 	unix.SYS_IO_URING_SETUP, // its operations bypass this filter
 }
@@ -51,12 +51,7 @@ func filterCalls(landlock int) error {
 	for _, call := range denied {
 		program = append(program, equal(call, 0, 1), deny)
 	}
-	// This thread is inside the sandbox, so Landlock lets the program signal it. A fatal signal
-	// would end the whole daemon.
-	thread := uint32(unix.Gettid())
 	for _, rule := range []struct{ call, arg, value uint32 }{
-		{unix.SYS_KILL, 0, thread}, {unix.SYS_TKILL, 0, thread}, {unix.SYS_TGKILL, 1, thread}, {unix.SYS_PIDFD_OPEN, 0, thread},
-		{unix.SYS_RT_SIGQUEUEINFO, 0, thread}, {unix.SYS_RT_TGSIGQUEUEINFO, 1, thread}, {unix.SYS_FCNTL, 1, unix.F_SETOWN_EX},
 		// The user's service manager and Docker start any program for whoever reaches their sockets.
 		{unix.SYS_SOCKET, 0, unix.AF_UNIX},
 		// These protocols fall back to TCP, and Landlock's TCP rules do not apply to them.
@@ -74,8 +69,11 @@ func filterCalls(landlock int) error {
 		set := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: rule.bit, Jf: 1}
 		program = append(program, load(callOffset), equal(rule.call, 0, 3), load(argsOffset+8*rule.arg), set, deny)
 	}
-	// A process may change only its own limits, which it names as process 0.
-	program = append(program, load(callOffset), equal(unix.SYS_PRLIMIT64, 0, 3), load(argsOffset), equal(0, 1, 0), deny, allow)
+	// A process may change only its own limits and CPUs, which it names as process 0.
+	for _, call := range []uint32{unix.SYS_PRLIMIT64, unix.SYS_SCHED_SETAFFINITY} {
+		program = append(program, load(callOffset), equal(call, 0, 3), load(argsOffset), equal(0, 1, 0), deny)
+	}
+	program = append(program, allow)
 	filter := unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]}
 	if _, _, errno := unix.Syscall(unix.SYS_PRCTL, unix.PR_SET_SECCOMP, unix.SECCOMP_MODE_FILTER, uintptr(unsafe.Pointer(&filter))); errno != 0 {
 		return errno

@@ -9,11 +9,10 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // binary identifies the binary's file. Size and time are compared before each start. The digest
@@ -124,20 +123,17 @@ func Version(ctx context.Context, o Options, deadline time.Duration) (string, er
 	cmd.Dir, cmd.Env = dir, environment()
 	cmd.Stderr = &limited{w: &stderr, left: keepOutput}
 	cmd.Stdout = &limited{w: &out, left: maxVersion + 1}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.SysProcAttr = childAttributes()
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = time.Second
-	ended := make(chan error, 1)
-	sandbox.Go(func() {
-		err := o.confine()
-		if err == nil {
-			// The exit code is meaningless. An error matters only if the process could not start or
-			// was killed.
-			err = cmd.Run()
-		}
-		ended <- err
-	})
-	err = <-ended
+	runtime.LockOSThread() // the kernel sends the death signal when the starting thread ends
+	defer runtime.UnlockOSThread()
+	err = o.startConfined(cmd)
+	if err == nil {
+		// The exit code is meaningless. An error matters only if the process could not start or was
+		// killed.
+		err = cmd.Wait()
+	}
 	version := strings.TrimSpace(out.String())
 	switch {
 	case ctx.Err() != nil:

@@ -7,12 +7,11 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/taudaemon/taudaemon/daemon/sys/sandbox"
 )
 
 // child is one process of the binary, in a folder of its own.
@@ -80,11 +79,10 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		cmd.Stdin, c.stdin = r, w
 	}
 	started := make(chan error)
-	sandbox.Go(func() { // the kernel sends the death signal when the starting thread ends, so this one waits
-		err := o.confine()
-		if err == nil {
-			err = cmd.Start()
-		}
+	go func() {
+		runtime.LockOSThread() // the kernel sends the death signal when the starting thread ends
+		defer runtime.UnlockOSThread()
+		err := o.startConfined(cmd)
 		started <- err
 		if err != nil {
 			return
@@ -94,7 +92,7 @@ func spawn(o *Options, args []string, dir, commands string, keepOpen bool, onFai
 		c.out.finish()
 		c.fail(&deathError{fmt.Sprintf("the binary died: %s%s", ending(cmd, err), c.out.tail())})
 		close(c.done)
-	})
+	}()
 	if err := <-started; err != nil {
 		if c.stdin != nil {
 			_ = c.stdin.Close() // it may be closed already, and is unbuffered

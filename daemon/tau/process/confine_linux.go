@@ -2,7 +2,7 @@ package process
 
 import (
 	"errors"
-	"fmt"
+	"os/exec"
 	"path/filepath"
 	"strings"
 
@@ -15,26 +15,22 @@ import (
 // the ledger or its signing key, nor the daemon's memory and environment under /proc, other
 // processes, or the network.
 
-// confine confines the calling thread and all processes that it starts. Call it only under
-// sandbox.Go.
+// startConfined starts the binary in its sandbox.
 //
 // Without Landlock it returns an error if Guard is set. Otherwise it only logs that the binary runs
 // unconfined.
-func (o *Options) confine() error {
+func (o *Options) startConfined(cmd *exec.Cmd) error {
 	// The rule is on Root itself. A rule on a path inside could follow a link to a credential.
 	own := []string{o.Root}
 	if o.Root == "" {
 		own = []string{o.Binary, ownFolder(o.Binary)}
 	}
-	err := sandbox.Confine(sandbox.Rules{Read: append(own, sandbox.System()...), Write: []string{o.RunDir}})
+	err := sandbox.Start(cmd, sandbox.Rules{Read: append(own, sandbox.System()...), Write: []string{o.RunDir}})
 	if errors.Is(err, sandbox.ErrUnsupported) && !o.Guard {
 		o.Log.Warn("tau: the binary is not sandboxed, and can read the daemon's files", "why", err)
-		return nil
+		return cmd.Start()
 	}
-	if err != nil {
-		return fmt.Errorf("sandboxing the binary: %w", err)
-	}
-	return nil
+	return err
 }
 
 // ownFolder returns the folder /opt/NAME of a binary below it, where a package keeps its libraries.

@@ -54,21 +54,31 @@ func mirror(t *testing.T, root, file string) {
 }
 
 // TestADebianProgramRunsInAnEmptyFileSystem runs apt-get, a C++ program with more than ten
-// libraries, as in a pod: under Landlock, with nothing but /opt/tau and a working directory.
+// libraries, as in a pod: under Landlock, with nothing but /opt/tau, /proc and a working directory.
 func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	tier.Root(t)
 	program, pod := tier.Program(t, "apt-get"), t.TempDir()
-	sh(t, pod, "mkdir -p opt/tau run")
+	sh(t, pod, "mkdir -p opt/tau run proc")
+	// The launcher is this test, which unlike a released taud may be linked with the C library.
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, fmt.Sprintf("ldd /proc/%d/exe 2>/dev/null || true", os.Getpid())), -1) {
+		mirror(t, pod, file)
+	}
 	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(program+" "+sh(t, pod, "ldd "+program), -1) {
 		mirror(t, pod+"/opt/tau", file)
 	}
 	o := Options{Root: "/opt/tau", Binary: program, RunDir: "/run", Guard: true}
-	var out []byte
+	var out bytes.Buffer
 	ended := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: only this thread changes its root
+		runtime.LockOSThread() // never unlocked: only this thread changes its root and its mounts
 		ended <- func() error {
-			if err := unix.Unshare(unix.CLONE_FS); err != nil {
+			if err := unix.Unshare(unix.CLONE_FS | unix.CLONE_NEWNS); err != nil {
+				return err
+			}
+			if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
+				return err
+			}
+			if err := unix.Mount("/proc", pod+"/proc", "", unix.MS_REC|unix.MS_BIND, ""); err != nil {
 				return err
 			}
 			if err := unix.Chroot(pod); err != nil {
@@ -78,18 +88,19 @@ func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			if err := o.confine(); err != nil {
-				return err
-			}
 			cmd := exec.CommandContext(t.Context(), line[0], append(line[1:], "--version")...)
 			cmd.Dir, cmd.Stdin = o.RunDir, strings.NewReader("")
-			out, _ = cmd.CombinedOutput() // judged by its output
+			cmd.Stdout, cmd.Stderr = &out, &out
+			if err := o.startConfined(cmd); err != nil {
+				return err
+			}
+			_ = cmd.Wait() // judged by its output
 			return nil
 		}()
 	}()
 	// It gets as far as looking for dpkg's tables, which are not there.
-	if err := <-ended; err != nil || !regexp.MustCompile(`(?m)^(apt \d|E: )`).Match(out) {
-		t.Errorf("expected output of apt-get, found %v: %s", err, out)
+	if err := <-ended; err != nil || !regexp.MustCompile(`(?m)^(apt \d|E: )`).Match(out.Bytes()) {
+		t.Errorf("expected output of apt-get, found %v: %s", err, &out)
 	}
 }
 

@@ -97,6 +97,11 @@ func TestRegressions(t *testing.T) {
 		"the clock is set back in a rate limit":              "binance 5s: hold limited=read wait=5s clock=-1h",
 		"the operator withdraws a halt while it is recorded": "paper 5m cluster: hold diskslow=20s operator=halt",
 		"the paper venue keeps its stop in a clock step":     "paper 5m stop: hold clock=-1h",
+
+		"streams, faults and a blocked log hang the run": "binance 10s stop trailing cluster foreign streams: hold wait=1s stream=denied " +
+			"gitops=old drop wait=10s wait=20s fall=350 usercancel killswitch=Pause crash=clean gitops=prune wait=1s diskkept=2 drop " +
+			"wait=3s fall=350 wait=10s stream=late lostreply=query pause wait=2s wait=5s wait=5s wait=1s wait=1s stream=ok " +
+			"stream=crossed limited=cancel wait=20s blocklog diebefore=3 lostreply=query wait=5s lostrequest=read wait=1m",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := must(parse(text))
