@@ -288,7 +288,7 @@ const (
 // warnings returns what the user should know before the daemon trades, one line each.
 func warnings(ctx context.Context, s *agent.Setup) []string {
 	c := s.Config
-	all := slices.Clone(c.Warnings)
+	all := slices.Concat(c.Warnings, gitWarnings(ctx, c))
 	field, tiny := "tradeQuantity", c.Params.TradeQty < leastQuantity
 	if c.Params.TradeShareBps > 0 {
 		field, tiny = "tradeShareBps", false

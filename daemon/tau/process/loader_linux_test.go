@@ -54,13 +54,13 @@ func mirror(t *testing.T, root, file string) {
 }
 
 // TestADebianProgramRunsInAnEmptyFileSystem runs apt-get, a C++ program with more than ten
-// libraries, as in a pod: under Landlock, with nothing but /opt/tau, /proc and a working directory.
+// libraries, as in a pod: under Landlock, with nothing but /opt/tau, the launcher and a working directory.
 func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	tier.Root(t)
 	program, pod := tier.Program(t, "apt-get"), t.TempDir()
-	sh(t, pod, "mkdir -p opt/tau run proc")
+	sh(t, pod, fmt.Sprintf("mkdir -p opt/tau run proc/self; cp /proc/%d/exe proc/self", os.Getpid()))
 	// The launcher is this test, which unlike a released taud may be linked with the C library.
-	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, fmt.Sprintf("ldd /proc/%d/exe 2>/dev/null || true", os.Getpid())), -1) {
+	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(sh(t, pod, "ldd proc/self/exe 2>/dev/null || true"), -1) {
 		mirror(t, pod, file)
 	}
 	for _, file := range regexp.MustCompile(`/\S+`).FindAllString(program+" "+sh(t, pod, "ldd "+program), -1) {
@@ -70,15 +70,9 @@ func TestADebianProgramRunsInAnEmptyFileSystem(t *testing.T) {
 	var out bytes.Buffer
 	ended := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: only this thread changes its root and its mounts
+		runtime.LockOSThread() // never unlocked: only this thread changes its root
 		ended <- func() error {
-			if err := unix.Unshare(unix.CLONE_FS | unix.CLONE_NEWNS); err != nil {
-				return err
-			}
-			if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
-				return err
-			}
-			if err := unix.Mount("/proc", pod+"/proc", "", unix.MS_REC|unix.MS_BIND, ""); err != nil {
+			if err := unix.Unshare(unix.CLONE_FS); err != nil {
 				return err
 			}
 			if err := unix.Chroot(pod); err != nil {
