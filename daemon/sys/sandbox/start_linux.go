@@ -32,6 +32,8 @@ type launch struct {
 	Rules     Rules
 	Path, Dir string
 	Args, Env []string
+	// DeathSignal is set again, because executing a taud with file capabilities clears it.
+	DeathSignal unix.Signal
 }
 
 // Start is like cmd.Start, but confines the program. It returns nil once the program runs, and the
@@ -49,6 +51,9 @@ func Start(cmd *exec.Cmd, r Rules) error {
 		return cmd.Err
 	}
 	l := launch{Rules: r, Path: cmd.Path, Dir: cmd.Dir, Args: cmd.Args, Env: cmd.Environ()}
+	if cmd.SysProcAttr != nil {
+		l.DeathSignal = cmd.SysProcAttr.Pdeathsig
+	}
 	launchIn, launchOut, err := os.Pipe()
 	if err != nil {
 		return err
@@ -82,8 +87,8 @@ func Start(cmd *exec.Cmd, r Rules) error {
 	return fmt.Errorf("the sandbox ended before the program started: %w", errors.Join(err, ending))
 }
 
-// init makes every executable that can call Start a launcher, tests included. It runs on the main
-// thread, which is the one that has the parent-death signal.
+// init makes every executable that can call Start a launcher, tests included. Go runs it locked to the
+// main thread, so the thread that is confined is the one that calls exec.
 func init() {
 	if len(os.Args) != 1 || os.Args[0] != launcherName {
 		return
@@ -117,7 +122,12 @@ func execute(from io.Reader, report io.Writer) error {
 			return err
 		}
 	}
-	fmt.Fprint(report, executing)
+	if err := unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(l.DeathSignal), 0, 0, 0); err != nil {
+		return fmt.Errorf("sandbox: setting the parent-death signal: %w", err)
+	}
+	if _, err := io.WriteString(report, executing); err != nil {
+		return err // the parent is already dead
+	}
 	err := unix.Exec(l.Path, l.Args, l.Env)
 	return fmt.Errorf("executing %s: %w%s", l.Path, err, execAdvice[err])
 }
