@@ -97,7 +97,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		}
 	}
 	want("a daemon that never ran", taud(t, "halt", "--config", config), 2, "",
-		"the daemon's data folder is not accessible: stat "+filepath.Join(dir, "data"))
+		"the daemon's data folder is not accessible: "+filepath.Join(dir, "data"))
 
 	end := running(t, config, segment)
 	want("nothing to release", taud(t, "resume", "--config", config), 1, "", "nothing to resume: there is no pause, flatten, halt or quarantine")

@@ -83,13 +83,13 @@ func must(err error) {
 	}
 }
 
-// admit fills in the defaults of a new resource, and validates it. It stops at the first step that
-// finds a problem, because later ones would report its consequences.
+// admit fills in the defaults of a new resource, and validates it.
 func (d definition) admit(object map[string]any, p *agentspec.Problems) {
-	for _, step := range []func(map[string]any, *agentspec.Problems){d.checkShape, d.setDefaults, d.validate} {
-		if len(*p) == 0 {
-			step(object, p)
-		}
+	shape := shapeCheck{definition: d, problems: p, malformed: len(*p) > 0}
+	shape.resource(object)
+	if !shape.malformed {
+		d.setDefaults(object, p)
+		d.validate(object, p)
 	}
 }
 
@@ -131,8 +131,13 @@ func (d definition) validate(object map[string]any, p *agentspec.Problems) {
 		errs = causes
 	}
 	reported := map[string]bool{}
+	for _, earlier := range *p {
+		reported[earlier.Path] = true
+	}
 	for _, e := range errs {
-		if e.Field == "<nil>" { // the only rule on the whole resource is about its name
+		if _, at, found := strings.Cut(e.Detail, " in spec."); e.Field == "<nil>" && found { // an integer out of its type's range
+			e.Field = "spec." + at
+		} else if e.Field == "<nil>" { // the only rule on the whole resource is about its name
 			e.Field = "metadata.name"
 		}
 		if !reported[e.Field] {

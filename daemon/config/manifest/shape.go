@@ -16,35 +16,48 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
-// checkShape reports unknown fields, and values of the wrong type or outside their enum or range.
+// shapeCheck reports unknown fields, and values of the wrong type or outside their enum or range.
 // The API server's packages find these too, but word them for programmers, and add the errors that
-// follow from them. So this runs first, and they run only if it finds nothing.
-func (d definition) checkShape(object map[string]any, p *agentspec.Problems) {
+// follow from them.
+type shapeCheck struct {
+	definition
+	problems *agentspec.Problems
+	// malformed is set by a problem that would make the CRD's rules misjudge other fields.
+	malformed bool
+}
+
+func (c *shapeCheck) resource(object map[string]any) {
 	own := maps.Clone(object)
 	for _, name := range []string{"apiVersion", "kind", "metadata", "status"} {
 		delete(own, name)
 	}
-	d.checkValue("", own, d.structural(), p)
+	c.value("", own, c.structural())
 }
 
-func (d definition) checkValue(path string, value any, s *schema.Structural, p *agentspec.Problems) {
+func (c *shapeCheck) value(path string, value any, s *schema.Structural) {
 	if problem := mismatch(path, value, s); problem != "" {
-		p.Add(path, "%s", problem)
+		c.problems.Add(path, "%s", problem)
+		c.malformed = true
 		return
 	}
 	switch value := value.(type) {
+	case int64:
+		if problem := outOfRange(value, s); problem != "" {
+			c.problems.Add(path, "%s", problem)
+		}
 	case []any:
 		for i, item := range value {
-			d.checkValue(fmt.Sprintf("%s[%d]", path, i), item, s.Items, p)
+			c.value(fmt.Sprintf("%s[%d]", path, i), item, s.Items)
 		}
 	case map[string]any:
 		for name, child := range value {
 			at := strings.TrimPrefix(path+"."+name, ".")
 			switch field := fieldOf(s, name); {
 			case field == nil && !s.XPreserveUnknownFields:
-				p.Add(at, "unknown field; %s", d.fieldHint(name, s))
+				c.problems.Add(at, "unknown field; %s", c.fieldHint(name, s))
+				c.malformed = true
 			case field != nil && child != nil: // null is the same as absent
-				d.checkValue(at, child, field, p)
+				c.value(at, child, field)
 			}
 		}
 	}
@@ -81,20 +94,21 @@ func collectPaths(prefix string, s *schema.Structural, paths map[string][]string
 	}
 }
 
-// mismatch returns why a value does not fit the type, enum or range of its field, or "".
+// mismatch returns why a value does not fit the type or the enum of its field, or "".
 func mismatch(path string, value any, s *schema.Structural) string {
-	limits := s.ValueValidation
-	if limits == nil {
-		limits = &schema.ValueValidation{}
-	}
-	if len(limits.Enum) > 0 {
-		return enumMismatch(value, limits.Enum)
-	}
-	if !hasType(value, s) {
+	switch {
+	case s.ValueValidation != nil && len(s.ValueValidation.Enum) > 0:
+		return enumMismatch(value, s.ValueValidation.Enum)
+	case !hasType(value, s):
 		return typeMismatch(path, value, s)
 	}
-	n, isInteger := value.(int64)
-	if !isInteger || s.XIntOrString {
+	return ""
+}
+
+// outOfRange returns why a number does not fit the range of its field, or "".
+func outOfRange(n int64, s *schema.Structural) string {
+	limits := s.ValueValidation
+	if limits == nil {
 		return ""
 	}
 	low, high := int64(math.MinInt64), int64(math.MaxInt64)
