@@ -75,6 +75,8 @@ func TestAStrategyAlwaysHasAMemoryLimit(t *testing.T) {
 func TestASecretIsMountedOnlyForAUseThatItAllows(t *testing.T) {
 	source := func(text string) string { return `oracle: {sources: [{name: a, ` + text + `}]}` }
 	for spec, want := range map[string]string{
+		`notifications: {receivers: [{format: Slack, secretRef: {name: other}}]}`:                                 "notify-url",
+		`notifications: {heartbeat: {secretRef: {name: other}}}`:                                                  "heartbeat-url",
 		`strategy: {inbox: {secretRef: {name: other}}}`:                                                           "allowed-inbox token",
 		`strategy: {http: {url: "https://a.test", secretRef: {name: other}}}`:                                     "allowed-hosts token",
 		source(`http: {url: "https://a.test/$(dsn)", price: $.p, secretRef: {name: other}}`):                      "allowed-hosts dsn",

@@ -29,8 +29,12 @@ type finding struct {
 // problemsOf returns what needs the owner's attention. It is all in the report, so every status shows
 // it too.
 func problemsOf(r *v1alpha1.Report) (all []finding) {
+	p := &r.Position
+	holds := p.Cost != ""
 	for _, b := range r.Blocks {
-		if explain.Routine(reason.Code(b.Code)) {
+		// After a restart, the preflight waits for the end of the position.
+		awaitsSale := holds && b.Code == string(reason.PreflightNotPassed) && r.Preflight == v1alpha1.PreflightPending
+		if awaitsSale || explain.Routine(reason.Code(b.Code)) {
 			continue
 		}
 		f := finding{code: b.Code, text: "buys are blocked: " + b.Message, remedy: b.Remedy, grace: usualGrace}
@@ -42,8 +46,7 @@ func problemsOf(r *v1alpha1.Report) (all []finding) {
 	if r.StrategyDown != "" {
 		all = append(all, finding{code: "StrategyDown", text: "the strategy is down: it " + r.StrategyDown})
 	}
-	p := &r.Position
-	switch unprotected := p.Cost != "" && r.ExchangeStop != nil && !r.ExchangeStop.Working(); {
+	switch unprotected := holds && r.ExchangeStop != nil && !r.ExchangeStop.Working(); {
 	case p.ExitPending:
 		all = append(all, finding{code: "ExitPending", text: "the position must be sold, and is not yet: " + r.Decision, grace: usualGrace})
 	case unprotected:

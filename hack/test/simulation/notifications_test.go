@@ -44,7 +44,7 @@ func TestNotifications(t *testing.T) {
 		"hold crash=clean wait=1m restart wait=20s":      "started bought:Kernel started stopped started",
 		"hold nostrategy=40s wait=1m":                    "started bought:Kernel problem:StrategyDown resolved:StrategyDown",
 		"hold pause wait=4m release wait=15s":            "started bought:Kernel problem:Paused summary resolved:Paused",
-		"hold wait=15s pause wait=15s fall=700 wait=20s": "started bought:Kernel problem:Paused sold:ExchangeStop",
+		"hold wait=15s pause wait=15s fall=700 wait=20s": "started bought:Kernel problem:Paused sold:StopLoss",
 	} {
 		for _, place := range []string{"", " cluster"} {
 			s := must(parse("kraken 5s stop notify" + place + ": " + events))
