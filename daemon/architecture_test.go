@@ -95,7 +95,7 @@ var mayImport = map[string][]string{
 	"daemon/loop/command": {"daemon/sys/bounded", "daemon/core"},
 	"daemon/report/notify": {
 		"api/v1alpha1", "daemon/config", "daemon/core", "daemon/explain", "daemon/fixed", "daemon/loop", "daemon/venue", "daemon/sys/bounded",
-		"daemon/sys/httpx", "daemon/sys/logging",
+		"daemon/core/reason", "daemon/sys/httpx", "daemon/sys/logging",
 	},
 	// evm has JSON-RPC and amounts for the sources and the venue on EVM chains. Only these know
 	// go-ethereum.
@@ -155,7 +155,7 @@ var mayImport = map[string][]string{
 	},
 	// The agent wires the packages above into a process.
 	"daemon/agent":    {"api/v1alpha1", "daemon/...", "specs"},
-	"daemon/cmd/taud": {"api/v1alpha1", "config/samples/strategies", "daemon/...", "specs"},
+	"daemon/cmd/taud": {"api/v1alpha1", "config/crd", "config/samples/strategies", "daemon/...", "specs"},
 
 	// The operator checks a configuration and a spec before it touches a pod. Nothing else of the
 	// daemon is its business. A user's spec is good if the language accepts it and its streams are
