@@ -115,7 +115,7 @@ func (d definition) validate(object map[string]any, p *agentspec.Problems) {
 		p.Add(path, "unknown field")
 	}
 	if err != nil || meta == nil || meta.Name == "" {
-		p.Add("metadata", "must have a name that is a string, such as {name: my-agent}")
+		p.Add("metadata", "must have a name, such as {name: my-agent}; quote a name, label or annotation that is a number")
 		return
 	}
 	errs := metavalidation.ValidateObjectMeta(meta, meta.Namespace != "", anyName, field.NewPath("metadata"))

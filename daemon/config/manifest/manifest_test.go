@@ -81,19 +81,26 @@ var badFiles = map[string]string{
 	shortest + "specs: {}":                                        "a.yaml:6: specs: unknown field; did you mean spec.engine.specs?",
 	shortest + "  tick: a: b": "a.yaml:6: invalid YAML: unexpected ':': check the indentation and the ': ' of the line above, " +
 		"and quote a value that contains ': '",
-	head + "  economics: {}":                                   "a.yaml:5: spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
-	head + "  economics: {tradeQuantity: 0.5}":                 `a.yaml:5: spec.economics.tradeQuantity: must be in quotes unless it is a whole number: write "0.5"`,
-	strings.Replace(shortest, "v1alpha1", "v1", 1):             "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
-	strings.Replace(shortest, "name: a", "name: a, nme: b", 1): "a.yaml:3: metadata.nme: unknown field",
-	strings.Replace(shortest, "name: a", "", 1):                "a.yaml:3: metadata: must have a name that is a string, such as {name: my-agent}",
-	strings.Replace(shortest, "name: a", "name: a.b", 1):       badName,
-	strings.Replace(shortest, "name: a", "name: 1inch", 1):     badName,
-	strings.Replace(shortest, "name: a", "name: My_Agent", 1):  badName,
+	head + "  economics: {feeBpsBuy: 0.1%}": `a.yaml:5: spec.economics.feeBpsBuy: must be a whole number of basis points (3 % is 300), got "0.1%": write 10`,
+	shortest + "  risk:\n    cooldownTicks: 1\n   stopLossBps: 300\n  mode: Paper": "a.yaml:8: invalid YAML: check this line and the one above: " +
+		"the fields of a block begin in one column, a space follows each colon, and quotes are closed",
+	strings.Replace(shortest, "TauDaemon", "Taudaemon", 1):             `a.yaml:2: kind: must be TauDaemon, got "Taudaemon"`,
+	strings.Replace(shortest, "name: a", "name: a, labels: {b: 1}", 1): badMetadata,
+	head + "  economics: {}":                                           "a.yaml:5: spec.economics: must set exactly one of tradeQuantity and tradeShareBps",
+	head + "  economics: {tradeQuantity: 0.5}":                         `a.yaml:5: spec.economics.tradeQuantity: must be in quotes unless it is a whole number: write "0.5"`,
+	strings.Replace(shortest, "v1alpha1", "v1", 1):                     "a.yaml:1: apiVersion: must be taudaemon.io/v1alpha1",
+	strings.Replace(shortest, "name: a", "name: a, nme: b", 1):         "a.yaml:3: metadata.nme: unknown field",
+	strings.Replace(shortest, "name: a", "", 1):                        badMetadata,
+	strings.Replace(shortest, "name: a", "name: a.b", 1):               badName,
+	strings.Replace(shortest, "name: a", "name: 1inch", 1):             badName,
+	strings.Replace(shortest, "name: a", "name: My_Agent", 1):          badName,
 	shortest + "  lease:\n    duration: 10s": "a.yaml:7: spec.lease.duration: must be at least four times tick.deadline (5s), got 10s: " +
 		"two attempts to exit must fit into half of it",
 	shortest + "  tick: {interval: 1ms, foo: 2}\n  quarantine: {clearTicks: 0}": `a.yaml:6: spec.tick.foo: unknown field; expected one of deadline, interval
 a.yaml:7: spec.quarantine.clearTicks: must be 1 to 100000, got 0`,
 }
+
+const badMetadata = "a.yaml:3: metadata: must have a name, such as {name: my-agent}; quote a name, label or annotation that is a number"
 
 const badName = "a.yaml:3: metadata.name: must be a DNS label of at most 40 characters that begins with a letter: " +
 	"the names of child objects are derived from it"
@@ -105,6 +112,10 @@ func TestAMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
 		{"risk: {stopLossBps: 0.03}", "risk.stopLossBps: " + bps + "0.03"},
 		{"risk: {stopLossBps: 2.5%}", "risk.stopLossBps: " + bps + `"2.5%": write 250`},
 		{"risk: {takeProfitAfter: [{ticks: 1, bps: 1 %}]}", "risk.takeProfitAfter[0].bps: " + bps + `"1 %": write 100`},
+		{"venue: {paper: {slippageBps: 0.1%}}", "venue.paper.slippageBps: " + bps + `"0.1%": write 10`},
+		{"risk: {stopLossBps: 0300}", "risk.stopLossBps: must not begin with 0, which makes it an octal number: remove the zero, or quote a string"},
+		{"risk: {stopLossBps: }", "risk.stopLossBps: has no value, so there would be no such limit: give it one, or delete the line"},
+		{"risk: {stopLossBps: .inf}", "risk.stopLossBps: must be a finite number"},
 		{"risk: {stopLossBps: '300'}", `risk.stopLossBps: must be a whole number without quotes, got "300"`},
 		{"risk: {stopLossBps: 99999999999}", "risk.stopLossBps: must be 1 to 9999, got 99999999999"},
 		{"risk: {cooldownTicks: 5m}", `risk.cooldownTicks: must be a whole number, got "5m"`},
@@ -120,7 +131,7 @@ func TestAMistakeGetsOneErrorThatSaysWhatToWrite(t *testing.T) {
 		{"tick: {interval: 1d}", "tick.interval: " + duration + `"1d"`},
 		{"tick: {interval: 60}", "tick.interval: " + duration + "60"},
 		{"tick: 5m", `tick: must have fields below it (deadline, interval), got "5m"`},
-		{"oracle: {exchanges: Kraken}", `oracle.exchanges: must be a list, such as [a, b], got "Kraken"`},
+		{"oracle: {exchanges: Kraken}", `oracle.exchanges: must be a list: [a, b], or lines that begin with '- ', got "Kraken"`},
 		{"ledger: {volume: {size: 10GB}}", `ledger.volume.size: must be a quantity, such as 10Gi, 256Mi or 500m, got "10GB"`},
 	} {
 		if _, found := load(t, "a.yaml", shortest+"  "+c[0], config.Machine{}); found != "a.yaml:6: spec."+c[1] {

@@ -1,11 +1,8 @@
 package manifest
 
 import (
-	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +17,7 @@ import (
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/spelling"
 )
 
 // maxFileBytes bounds what Read reads: a real file has a few KiB, and a ConfigMap holds at most 1
@@ -109,18 +107,21 @@ func readFile(path string) ([]byte, error) {
 // parseYAML finds the TauDaemon among the documents. Its errors never quote a file that is no
 // manifest, because that file may be a key.
 func (f *File) parseYAML(text []byte) error {
+	all, err := documents(text)
+	if err != nil {
+		e := f.syntaxError(err)
+		e.Line = failingLine(text, err)
+		return e
+	}
 	var found []*yamlv3.Node
-	for decoder := yamlv3.NewDecoder(bytes.NewReader(text)); ; {
-		var document yamlv3.Node
-		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return f.syntaxError(err)
-		}
-		if len(document.Content) == 1 && hasKind(document.Content[0], kind) {
-			found = append(found, document.Content[0])
-		} else if len(document.Content) == 1 && hasKind(document.Content[0], policyKind) {
-			f.policies = append(f.policies, document.Content[0])
+	for _, document := range all {
+		switch name := kindOf(document); {
+		case name.Value == kind:
+			found = append(found, document)
+		case name.Value == policyKind:
+			f.policies = append(f.policies, document)
+		case len(all) == 1 && spelling.Closest(name.Value, []string{kind}) != "":
+			return &agentspec.Error{File: f.origin.File, Line: name.Line, Path: "kind", Message: "must be " + kind + got(name.Value)}
 		}
 	}
 	if len(found) != 1 {
@@ -144,43 +145,21 @@ func (f *File) parseDocument(n *yamlv3.Node) error {
 	return nil
 }
 
-func (f *File) syntaxError(err error) error {
-	e := &agentspec.Error{File: f.origin.File, Message: strings.Join(strings.Fields(strings.TrimPrefix(err.Error(), "yaml: ")), " ")}
-	if _, err := fmt.Sscanf(e.Message, "line %d:", &e.Line); err == nil {
-		_, e.Message, _ = strings.Cut(e.Message, ": ")
-	}
-	if strings.HasPrefix(e.Message, "unknown anchor") { // its name may be a password that begins with *
-		e.Message = "an alias (*) refers to an unknown anchor"
-	}
-	e.Message = "invalid YAML: " + cmp.Or(syntaxHints[e.Message], e.Message)
-	return e
-}
-
-const checkIndentation = "check the indentation from this line on: the fields of one block begin in the same column"
-
-// syntaxHints replace the parser's messages for the common mistakes.
-var syntaxHints = map[string]string{
-	"found character that cannot start any token":     "indent with spaces, not tabs, and quote a value that begins with %, @ or `",
-	"found a tab character that violates indentation": "indent with spaces, not tabs",
-	"mapping values are not allowed in this context": "unexpected ':': check the indentation and the ': ' of the line above, " +
-		"and quote a value that contains ': '",
-	"could not find expected ':'":         "expected NAME: VALUE, with a space after the colon",
-	"did not find expected key":           checkIndentation,
-	"did not find expected '-' indicator": checkIndentation,
-	"found unexpected end of stream":      "a quote is not closed",
-}
-
-func hasKind(n *yamlv3.Node, kind string) bool {
+// kindOf returns the value of a document's kind, which is empty if it has none.
+func kindOf(n *yamlv3.Node) *yamlv3.Node {
 	for i := 0; n.Kind == yamlv3.MappingNode && i < len(n.Content); i += 2 {
-		if n.Content[i].Value == "kind" && n.Content[i+1].Value == kind {
-			return true
+		if n.Content[i].Value == "kind" {
+			return n.Content[i+1]
 		}
 	}
-	return false
+	return &yamlv3.Node{}
 }
 
-// index records the line of every field below n, and reports duplicate keys.
+// index records the line of every field below n, and reports duplicate keys and misread values.
 func (f *File) index(path string, n *yamlv3.Node, p *agentspec.Problems) {
+	if problem := misread(path, n); problem != "" {
+		p.Add(path, "%s", problem)
+	}
 	for i, child := range n.Content {
 		switch {
 		case n.Kind == yamlv3.SequenceNode:

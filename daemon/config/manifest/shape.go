@@ -181,7 +181,7 @@ func typeMismatch(path string, value any, s *schema.Structural) string {
 	case s.Type == "object":
 		return "must be a map, such as {key: value}" + got(value)
 	case s.Type == "array":
-		return "must be a list, such as [a, b]" + got(value)
+		return "must be a list: [a, b], or lines that begin with '- '" + got(value)
 	case s.Type == "boolean":
 		return "must be true or false, without quotes" + got(value)
 	case s.Type == "integer":
@@ -213,7 +213,7 @@ func integerMismatch(path string, value any) string {
 	if _, err := strconv.ParseInt(plain(value), 10, 64); err == nil {
 		return "must be a whole number without quotes" + got(value)
 	}
-	if !strings.HasSuffix(strings.ToLower(path), "bps") {
+	if name := path[strings.LastIndexByte(path, '.')+1:]; name != "bps" && !strings.Contains(name, "Bps") {
 		return "must be a whole number" + got(value)
 	}
 	text := "must be a whole number of basis points (3 % is 300)" + got(value)
