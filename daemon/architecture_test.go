@@ -143,6 +143,7 @@ var mayImport = map[string][]string{
 	"daemon/agent/gate": {
 		"daemon/config", "daemon/core/...", "daemon/loop", "daemon/sys/logging", "daemon/venue", "daemon/venue/preflight",
 	},
+	"daemon/agent/state": {"daemon/config", "daemon/config/agentspec", "daemon/ledger", "daemon/loop/replay", "daemon/sys/durable"},
 	"daemon/agent/policy": {
 		"api/v1alpha1", "daemon/config/agentspec", "daemon/core", "daemon/fixed", "daemon/loop", "daemon/sys/logging",
 	},

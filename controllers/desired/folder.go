@@ -4,28 +4,15 @@ import (
 	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // AnnotationLedger holds, on a pod and its template, the name of the ledger's folder, which
 // identifies the mode and market that the pod runs.
 const AnnotationLedger = "taudaemon.io/ledger"
 
-// livePrefix is the prefix of every live ledger's folder.
-const livePrefix = "live"
-
-// LedgerFolder returns the name of the ledger's folder, such as paper-ETH-USD. Each mode and market
-// has its own ledger, because a paper position does not exist at the venue and a live one must not
-// be lost.
-func LedgerFolder(td *v1alpha1.TauDaemon) string {
-	folder := strings.ToLower(string(td.Spec.Mode))
-	if e := td.Spec.Venue.Exchange(); e != nil && e.Testnet && td.Spec.Mode == v1alpha1.ModeLive {
-		folder = testnetFolder
-	}
-	if td.Spec.Market != "" {
-		folder += "-" + strings.ReplaceAll(string(td.Spec.Market), "/", "-")
-	}
-	return folder
-}
+// LedgerFolder returns the name of the ledger's folder, such as paper-ETH-USD.
+func LedgerFolder(td *v1alpha1.TauDaemon) string { return agentspec.IdentityOf(td).Folder() }
 
 // LiveFolder returns the LedgerFolder of an agent that trades a market with real money.
 func LiveFolder(market v1alpha1.Market) string {
@@ -35,13 +22,9 @@ func LiveFolder(market v1alpha1.Market) string {
 // Testnet is status.environment of an agent that trades on an exchange's testnet.
 const Testnet = "Testnet"
 
-// testnetFolder begins the name of a testnet's ledger. A market is in uppercase, so no real
-// ledger's name begins with it.
-const testnetFolder = "live-testnet"
-
 // EnvironmentOf returns status.environment for the ledger in a folder.
 func EnvironmentOf(folder string) string {
-	if strings.HasPrefix(folder, testnetFolder) {
+	if strings.HasPrefix(folder, agentspec.Testnet) {
 		return Testnet
 	}
 	return string(ModeOf(folder))
@@ -58,7 +41,7 @@ func MarketOf(td *v1alpha1.TauDaemon) string {
 
 // ModeOf returns the mode of the ledger in a folder.
 func ModeOf(folder string) v1alpha1.Mode {
-	if strings.HasPrefix(folder, livePrefix) {
+	if strings.HasPrefix(folder, agentspec.Live) {
 		return v1alpha1.ModeLive
 	}
 	return v1alpha1.ModePaper

@@ -16,6 +16,7 @@ import (
 	applymeta "k8s.io/client-go/applyconfigurations/meta/v1"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 )
 
 // Paths in the pod.
@@ -187,7 +188,7 @@ func machineEnv(td *v1alpha1.TauDaemon, kernel string) (env []*applycore.EnvVarA
 	set("TAUD_SPECS_DIR", ConfigDir)
 	set("TAUD_KERNEL", ConfigDir+"/"+kernel)
 	set("TAUD_DATA_DIR", DataDir)
-	set("TAUD_LEDGER_DIR", LedgerDir+"/"+LedgerFolder(td))
+	set(agentspec.EnvLedgerDir, LedgerDir+"/"+LedgerFolder(td))
 	set("TAUD_SECRETS_DIR", secretsDir)
 	set("TAUD_LISTEN", ":"+strconv.Itoa(HTTPPort))
 	if hasInbox(td) {

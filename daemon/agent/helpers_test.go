@@ -27,7 +27,7 @@ func loader(dir string) func() (*config.Config, error) {
 		if err != nil {
 			return nil, err
 		}
-		var m config.Machine
+		m := config.Machine{LedgerDir: filepath.Join(dir, "data", "ledger")} // one layout for hosts and pods
 		if _, err := os.Stat(filepath.Join(dir, "tau")); err == nil {
 			m.TauBin, m.TauIfPresent = filepath.Join(dir, "tau"), true
 		}

@@ -51,7 +51,7 @@ func (d *daemon) gateSpecs(ctx context.Context, run func(context.Context, *proof
 	}
 	// The proof covers the daemon's decision code, so a result holds for one version of it.
 	version := sha256.Sum256([]byte(d.version))
-	file := filepath.Join(d.Config.Paths.DataDir, fmt.Sprintf("proof-%s-rules%d-%x.json", digest[:16], core.Rules, version[:4]))
+	file := filepath.Join(d.Config.Paths.StateDir, fmt.Sprintf("proof-%s-rules%d-%x.json", digest[:16], core.Rules, version[:4]))
 	saved, _ := os.ReadFile(file) // without a readable result, the proof runs again
 	if result := proof.ParseResult(saved, digest); result.Outcome.Final() {
 		logProof(log, result)

@@ -168,7 +168,7 @@ func (d *daemon) openLedger() (*ledger.Recovery, error) {
 	dir := d.Config.Paths.LedgerDir
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltLedgerUnreadable,
-			Err: fmt.Errorf("--ledger-dir: expected a folder that this user may write to: %w", err)}
+			Err: fmt.Errorf("--data-dir: expected a folder that this user may write to: %w", err)}
 	}
 	known, origin, err := d.known.head()
 	if err != nil {

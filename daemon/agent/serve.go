@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/report"
 	"github.com/taudaemon/taudaemon/daemon/report/history"
@@ -23,11 +24,16 @@ func labels[T ~string](values ...T) []string {
 	return all
 }
 
-func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick) (err error) {
+func (d *daemon) listen(ctx context.Context, addresses []string, tick config.Tick) (err error) {
 	options := report.Options{
-		Listen: addr, Interval: tick.Interval, Deadline: tick.Deadline, Version: d.version, Log: d.log.WithName("http"),
+		Listen: addresses[0], Fallbacks: addresses[1:], AgentID: d.home.id(),
+		Interval: tick.Interval, Deadline: tick.Deadline, Version: d.version, Log: d.log.WithName("http"),
 		DroppedLogLines: d.logQueue.Dropped,
 		Anomalies:       labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),
+	}
+	if d.Setup != nil {
+		id := agentspec.IdentityOf(d.Config.Resource)
+		options.Name, options.Mode = id.Name, id.Mode
 	}
 	d.server, err = report.Listen(options) //nolint:contextcheck // it outlives the signal
 	if err != nil {

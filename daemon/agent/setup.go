@@ -59,12 +59,12 @@ func readSetup(c *config.Config) (*Setup, error) {
 }
 
 // runDir returns the folder of the Tau binary's files, which is emptied at every start. In a pod,
-// TMPDIR names a small file system in memory for it. Elsewhere it is in the data folder.
+// TMPDIR names a small file system in memory for it. Elsewhere it is in the state folder.
 func runDir(c *config.Config) string {
 	if dir := os.Getenv("TMPDIR"); dir != "" && os.Getenv(lease.EnvPodUID) != "" {
 		return filepath.Join(dir, "taud-run")
 	}
-	return filepath.Join(c.Paths.DataDir, "taud-run")
+	return filepath.Join(c.Paths.StateDir, "taud-run")
 }
 
 // ReadSpecs reads the kernel and the supporting specs. If the user's folder holds one of the

@@ -38,6 +38,7 @@ import (
 type daemon struct {
 	*Setup      // nil until the configuration was read
 	load        func() (*config.Config, error)
+	home        *home
 	version     string
 	host        Host
 	log         logr.Logger
@@ -90,6 +91,8 @@ type daemon struct {
 type Options struct {
 	// Load reads the configuration. It is called again whenever the agent starts over.
 	Load func() (*config.Config, error)
+	// Manifest is the file that Load reads. Commands find the daemon by it, also once it is invalid.
+	Manifest string
 	// Version is the program's version, for the boot record and the metrics.
 	Version string
 	// Warnings returns what to log about a valid configuration before the first tick.
@@ -107,9 +110,11 @@ func Run(ctx context.Context, o Options) error {
 	var retried v1alpha1.Report
 	logQueue := logging.NewQueue(terminal.NewWriter(o.Host.log()))
 	defer logQueue.Close()
+	var held home
+	defer held.leave()
 	for {
 		d := &daemon{
-			load: o.Load, version: o.Version, host: o.Host, logQueue: logQueue, level: new(slog.LevelVar),
+			load: o.Load, home: &held, version: o.Version, host: o.Host, logQueue: logQueue, level: new(slog.LevelVar),
 			bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID),
 		}
 		d.noSandbox = sandbox.Check()
@@ -152,23 +157,29 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 	if err := d.configure(); err != nil {
 		return d.refuse(ctx, loop.HaltInvalidConfig, err)
 	}
+	if err := d.moveIn(o.Manifest); err != nil {
+		return err
+	}
 	s := d.Setup
 	for _, w := range o.Warnings(ctx, s) {
 		logging.Warn(d.log, w)
 	}
-	if err := d.listen(ctx, s.Config.Report.Listen, s.Config.Tick); err != nil {
+	dashboard, inbox := d.addresses()
+	if err := d.listen(ctx, dashboard, s.Config.Tick); err != nil {
 		return err
 	}
 	if i := s.Config.Strategy.Inbox; i != nil {
 		//nolint:contextcheck // it outlives the signal
-		d.pushes, err = strategy.NewInbox(i.Listen, i.Token, s.Config.Paths.DataDir, s.Config.Tick.Interval, d.log.WithName("inbox"))
+		d.pushes, err = strategy.NewInbox(inbox[0], i.Token, s.Config.Paths.StateDir, s.Config.Tick.Interval, d.log.WithName("inbox"), inbox[1:]...)
 		if err != nil {
 			return err
 		}
+		d.pushes.AgentID = d.home.id()
 		d.pushes.OnUnauthorized = d.server.Metrics().InboxUnauthorized
 		d.server.WatchInbox(d.pushes.Listener())
 		d.log.Info("proposals may be pushed", "to", d.pushes.Listener().Addr().String())
 	}
+	d.publishAddresses()
 	running, stopLoop := context.WithCancelCause(ctx)
 	defer stopLoop(nil)
 	d.stopLoop = stopLoop
@@ -196,6 +207,7 @@ func (d *daemon) configure() error {
 	if err != nil {
 		return err
 	}
+	c = d.sameAgent(c)
 	level, err := logging.ParseLevel(c.Log.Level)
 	if err != nil {
 		return fmt.Errorf("--log-level: %w", err)
@@ -220,7 +232,7 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.inbox, err = requests.Open(c.Paths.DataDir); err != nil {
+	if d.inbox, err = requests.Open(c.Paths.StateDir); err != nil {
 		return nil, &loop.HaltError{Reason: loop.HaltCommandsUnreadable, Err: err}
 	}
 	d.server.Waiting("replaying the ledger")
@@ -281,7 +293,9 @@ func (d *daemon) start(ctx context.Context) (_ *loop.Loop, err error) {
 	if err := checkSandbox(c, d.noSandbox); err != nil {
 		d.strategy = absentStrategy{}
 	} else {
-		d.strategy = NewStrategy(c, c.Strategy.Timeout, d.log)
+		bound := *c // the sandbox closes the port that the daemon has got
+		bound.Report.Listen = d.server.Addr().String()
+		d.strategy = NewStrategy(&bound, c.Strategy.Timeout, d.log)
 	}
 	d.reporter = report.NewReporter(d.server, d.leadership, d.ledger, &recovered.State, d.log)
 	d.reporter.Books = cmp.Or(d.known.report.Books, d.leadership.Commands().Books) // the operator's may have come meanwhile

@@ -64,7 +64,7 @@ func portOf(address string) uint16 {
 // privatePaths returns what a local strategy must not read. A Secret or a key may be a link to
 // another place, so each is listed.
 func privatePaths(c *config.Config) []string {
-	paths := []string{c.Paths.DataDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
+	paths := []string{c.Paths.DataRoot, c.Paths.StateDir, c.Paths.LedgerDir, c.Paths.SecretsDir}
 	for _, pattern := range []string{"*", "*/*"} {
 		names, _ := fs.Glob(os.DirFS(c.Paths.SecretsDir), pattern) // it fails only for a bad pattern
 		for _, name := range names {

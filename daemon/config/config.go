@@ -113,8 +113,10 @@ type Paths struct {
 	TauBin, TauRoot string
 	// KernelSpec and SpecsRoot locate the user's specs. Both are empty for the bundled ones.
 	KernelSpec, SpecsRoot string
-	// DataDir and LedgerDir are created if they are missing.
-	DataDir, LedgerDir string
+	// DataRoot is the data folder, which other agents may share. No file of this agent belongs there.
+	DataRoot string
+	// StateDir holds all that this agent writes. It and LedgerDir are created if they are missing.
+	StateDir, LedgerDir string
 	// SecretsDir has a folder for each Secret.
 	SecretsDir string
 }
@@ -142,7 +144,8 @@ type Strategy struct {
 	Candles *CandleSource
 }
 
-// Inbox receives pushed proposals at the address Listen. Each must carry the token.
+// Inbox receives pushed proposals at the address Listen, or at one that the daemon chooses if that
+// is empty. Each must carry the token.
 type Inbox struct {
 	Listen string
 	Token  credential.File

@@ -97,7 +97,9 @@ oracle:
 			TrailingStartBps: 18, ProfitByAge: []guard.AgedProfit{{Ticks: 2, Bps: 19}}},
 	})
 	expect(t, "tick", c.Tick, config.Tick{Interval: 2 * time.Second, Deadline: 900 * time.Millisecond, StopCheck: 17 * time.Second})
-	expect(t, "paths", c.Paths, config.Paths{DataDir: "/agent/data", LedgerDir: "/agent/data/ledger", SecretsDir: "/agent/secrets"})
+	expect(t, "paths", c.Paths, config.Paths{
+		DataRoot: "/agent/data", StateDir: "/agent/data/test/paper", LedgerDir: "/agent/data/test/paper/ledger", SecretsDir: "/agent/secrets",
+	})
 	expect(t, "venue", c.Venue, config.Venue{Kind: "paper", Paper: config.PaperVenue{SlippageBps: 2, Seed: 11,
 		Latency: 40 * time.Millisecond, PartialBps: 1000, RejectBps: 200, AmbiguousBps: 100}})
 	expect(t, "ledger", c.Ledger, config.Ledger{SnapshotTicks: 1000, SegmentBytes: 1 << 20, Retention: 720 * time.Hour, Anchor: m.LedgerAnchor})
@@ -142,7 +144,7 @@ func TestDefaultsFollowTheStrategy(t *testing.T) {
 
 func TestAnInboxNeedsItsToken(t *testing.T) {
 	c := configtest.New(t, config.Machine{}, quantity, "strategy: {inbox: {secretRef: {name: in}}}")
-	expect(t, "inbox", c.Strategy.Inbox, &config.Inbox{Listen: "127.0.0.1:8081", Token: "/agent/secrets/in/token"})
+	expect(t, "inbox", c.Strategy.Inbox, &config.Inbox{Token: "/agent/secrets/in/token"})
 	if err := c.CheckFiles(); err == nil || !strings.Contains(err.Error(), "openssl rand -hex 20 > /agent/secrets/in/token") {
 		t.Errorf("expected instructions for creating a token, found %v", err)
 	}
@@ -191,7 +193,7 @@ func TestBadFlagsAreRejected(t *testing.T) {
 	}{
 		{config.Machine{Listen: "localhost"}, "", `--listen: must be an address such as 127.0.0.1:8080 or :8080, got "localhost"`},
 		{config.Machine{InboxListen: ":65536"}, "", "--inbox-listen: must be an address"},
-		{config.Machine{InboxListen: config.DefaultListen}, "strategy: {inbox: {secretRef: {name: a}}}", "--inbox-listen: must differ from --listen"},
+		{config.Machine{Listen: ":8080", InboxListen: ":8080"}, "strategy: {inbox: {secretRef: {name: a}}}", "--inbox-listen: must differ from --listen"},
 		{config.Machine{TauBin: "tau", TauRoot: "/opt/tau"}, "", "--tau-bin: must be an absolute path inside --tau-root"},
 		{config.Machine{TauStartDeadline: time.Hour}, "", "--tau-start-deadline: must be from 1s to 2m"},
 		{config.Machine{SegmentBytes: 1}, "", "--segment-bytes: must be from 65536"},

@@ -23,9 +23,12 @@ type Machine struct {
 	// UnconfinedStrategy runs Program without its sandbox.
 	UnconfinedStrategy bool
 
-	DataDir, LedgerDir, SecretsDir string
+	DataDir, SecretsDir string
+	// LedgerDir is no flag. Only the operator and the mission's TOML set it: see Folders.
+	LedgerDir string
 	// SpecsDir holds the user's specs, and Kernel is the file of the user's kernel.
-	SpecsDir, Kernel    string
+	SpecsDir, Kernel string
+	// Listen and InboxListen are empty if the daemon chooses its addresses.
 	Listen, InboxListen string
 	LogLevel            string
 
@@ -48,8 +51,6 @@ type Machine struct {
 
 // Defaults of a Machine that do not depend on the manifest's folder.
 const (
-	DefaultListen           = "127.0.0.1:8080"
-	DefaultInboxListen      = "127.0.0.1:8081"
 	DefaultTauStartDeadline = time.Minute
 	DefaultSegmentBytes     = 4 << 20
 )
@@ -57,12 +58,20 @@ const (
 // WithDefaults returns m with its defaults filled in. dir is the folder of the manifest.
 func (m Machine) WithDefaults(dir string) Machine {
 	m.DataDir = cmp.Or(m.DataDir, filepath.Join(dir, "data"))
-	m.LedgerDir = cmp.Or(m.LedgerDir, filepath.Join(m.DataDir, "ledger"))
 	m.SecretsDir = cmp.Or(m.SecretsDir, filepath.Join(dir, "secrets"))
-	m.Listen, m.InboxListen = cmp.Or(m.Listen, DefaultListen), cmp.Or(m.InboxListen, DefaultInboxListen)
 	m.TauStartDeadline = cmp.Or(m.TauStartDeadline, DefaultTauStartDeadline)
 	m.SegmentBytes = cmp.Or(m.SegmentBytes, DefaultSegmentBytes)
 	return m
+}
+
+// Folders returns the state folder of an agent, and its ledger's folder. A machine that has a
+// LedgerDir serves one agent, whose state folder is the data folder itself.
+func (m *Machine) Folders(id agentspec.Identity) (state, ledger string) {
+	if m.LedgerDir != "" {
+		return m.DataDir, m.LedgerDir
+	}
+	state = filepath.Join(m.DataDir, id.Path())
+	return state, filepath.Join(state, "ledger")
 }
 
 // secret returns the folder of a Secret, or "" without one.
@@ -81,11 +90,12 @@ func (m *Machine) buysFile() string { return filepath.Join(m.DataDir, "buys.json
 func (m *Machine) check(s *v1alpha1.TauDaemonSpec, p *agentspec.Problems) {
 	for flag, address := range map[string]string{"--listen": m.Listen, "--inbox-listen": m.InboxListen} {
 		_, port, _ := net.SplitHostPort(address)
-		if _, err := strconv.ParseUint(port, 10, 16); err != nil {
+		if _, err := strconv.ParseUint(port, 10, 16); err != nil && address != "" {
 			p.Add(flag, "must be an address such as 127.0.0.1:8080 or :8080, got %q", address)
 		}
 	}
-	if agentspec.Strategy(s).Inbox != nil && m.InboxListen == m.Listen && !strings.HasSuffix(m.Listen, ":0") {
+	fixedPort := m.Listen != "" && !strings.HasSuffix(m.Listen, ":0")
+	if agentspec.Strategy(s).Inbox != nil && m.InboxListen == m.Listen && fixedPort {
 		p.Add("--inbox-listen", "must differ from --listen, got %q for both", m.Listen)
 	}
 	if m.TauRoot != "" && m.TauBin != "" && !filepath.IsAbs(m.TauBin) {

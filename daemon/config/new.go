@@ -33,6 +33,8 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 	if len(m.Program) > 0 {
 		s = withoutSource(s)
 	}
+	dataRoot := m.DataDir
+	m.DataDir, m.LedgerDir = m.Folders(agentspec.IdentityOf(td)) // from here on, m serves this agent alone
 	problems := agentspec.Validate(s)
 	m.check(s, &problems)
 	hours := newHours(s, &problems)
@@ -44,7 +46,7 @@ func New(td *v1alpha1.TauDaemon, m Machine, origin agentspec.Origin) (*Config, e
 		Name:     path.Join(td.Namespace, td.Name),
 		Mode:     Mode(strings.ToLower(string(s.Mode))),
 		Tick:     Tick{Interval: duration(s.Tick.Interval), Deadline: duration(e.Tick.Deadline), StopCheck: duration(s.Risk.StopCheckInterval)},
-		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataDir: m.DataDir, LedgerDir: m.LedgerDir, SecretsDir: m.SecretsDir},
+		Paths:    Paths{KernelSpec: m.Kernel, SpecsRoot: m.SpecsDir, DataRoot: dataRoot, StateDir: m.DataDir, LedgerDir: m.LedgerDir, SecretsDir: m.SecretsDir},
 		Oracle:   Oracle{Sources: newSources(s, &m), MaxAge: duration(s.Oracle.MaxAge), MaxAgeHeld: duration(e.Oracle.MaxAgeHeld), VenueSource: venueSource(s)},
 		Strategy: newStrategy(td, agentspec.Strategy(s), &m, duration(e.Tick.Deadline)),
 		Hours:    hours,

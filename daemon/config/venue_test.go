@@ -41,7 +41,7 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		RPCURL: "https://node.example", ChainID: 1, Router: "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D",
 		Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
 		Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: dir, Confirmations: 12, GasMarginBps: 15000, MaxGasPriceGwei: 100,
-		BuysFile: "/agent/data/buys.json",
+		BuysFile: "/agent/data/test/live-ETH-USD/buys.json",
 	}
 	tuned := pair
 	tuned.Router, tuned.BurnAddress, tuned.NativePrice = "0x11", "0xdEaD", fixed.MustParse("2500")
@@ -50,11 +50,11 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		onKraken: &config.ExchangeVenue{
 			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://api.kraken.com", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
-			Market: "ETH/USD", BuysFile: "/agent/data/buys.json", Phase: 40838},
+			Market: "ETH/USD", BuysFile: "/agent/data/test/live-ETH-USD/buys.json", Phase: 40838},
 		kraken("url: 'https://kraken.example'"): &config.ExchangeVenue{
 			Name: "kraken", Host: "api.kraken.com",
 			URL: "https://kraken.example", Pair: "ETHUSD", KeyFile: dir + "/api-key", SecretFile: dir + "/private-key",
-			Market: "ETH/USD", BuysFile: "/agent/data/buys.json", Phase: 40838},
+			Market: "ETH/USD", BuysFile: "/agent/data/test/live-ETH-USD/buys.json", Phase: 40838},
 		uniswap("router: null"): &pair,
 		uniswap("router: '0x11', burnAddress: '0xdEaD', nativePrice: '2500', confirmations: 2, gasMarginBps: 0, maxGasPriceGwei: 7"): &tuned,
 	} {

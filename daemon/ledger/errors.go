@@ -44,5 +44,5 @@ type LockedError struct {
 
 // Error names the lock file.
 func (e *LockedError) Error() string {
-	return fmt.Sprintf("ledger is in use: %s is locked by another writer; stop it, or use another --ledger-dir", e.Path)
+	return fmt.Sprintf("ledger is in use: %s is locked by another writer; stop that one first", e.Path)
 }

@@ -25,6 +25,10 @@ import (
 type Options struct {
 	// Listen is the TCP address, such as ":8080".
 	Listen string
+	// Fallbacks are tried in order if Listen is busy.
+	Fallbacks []string
+	// Name and Mode begin the status. AgentID is the one value of httpx.AgentHeader that is served.
+	Name, Mode, AgentID string
 	// Interval is the tick interval, and Deadline the tick's deadline.
 	Interval, Deadline time.Duration
 	// DroppedLogLines counts the lines that the log has lost. It may be nil.
@@ -41,11 +45,12 @@ type Options struct {
 
 // Server serves the daemon's HTTP endpoints. All methods are safe for concurrent use.
 type Server struct {
-	http     *http.Server
-	mux      *http.ServeMux
-	listener *httpx.Listener
-	limit    time.Duration
-	metrics  *Metrics
+	http       *http.Server
+	mux        *http.ServeMux
+	listener   *httpx.Listener
+	limit      time.Duration
+	metrics    *Metrics
+	name, mode string
 
 	state   atomic.Pointer[state]
 	fence   atomic.Pointer[lease.Fence]
@@ -58,7 +63,7 @@ const shutdownTime = 3 * time.Second
 
 // Listen binds the address. It fails for a malformed one. If it is busy, Serve keeps trying.
 func Listen(o Options) (*Server, error) {
-	l, err := httpx.Listen(o.Listen, o.Log)
+	l, err := httpx.Listen(o.Listen, o.Log, o.Fallbacks...)
 	if err != nil {
 		return nil, fmt.Errorf("--listen: expected an address such as \":8080\", found %q: %w", o.Listen, err)
 	}
@@ -66,7 +71,7 @@ func Listen(o Options) (*Server, error) {
 		o.Log = logr.Discard()
 	}
 	mux := http.NewServeMux()
-	s := &Server{mux: mux, listener: l, limit: wedgeLimit(o.Deadline)}
+	s := &Server{mux: mux, listener: l, limit: wedgeLimit(o.Deadline), name: o.Name, mode: o.Mode}
 	s.metrics = newMetrics(s, &o)
 
 	mux.HandleFunc("GET /livez", func(w http.ResponseWriter, _ *http.Request) {
@@ -78,7 +83,7 @@ func Listen(o Options) (*Server, error) {
 	mux.HandleFunc("GET /statusz", s.statusz)
 	mux.Handle("GET /metrics", s.metrics.handler())
 	s.http = &http.Server{
-		Handler:           http.MaxBytesHandler(ownNames(mux), 1<<10),
+		Handler:           http.MaxBytesHandler(ownNames(httpx.OnlyFor(o.AgentID, mux)), 1<<10),
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		WriteTimeout:      10 * time.Second,
@@ -178,6 +183,9 @@ func respond(w http.ResponseWriter, wrong string) {
 
 // Status is the response of /statusz.
 type Status struct {
+	// Name and Mode are absent if the daemon could not read its manifest.
+	Name string `json:"name,omitempty"`
+	Mode string `json:"mode,omitempty"`
 	// Report is the last published report; absent before the first.
 	Report *v1alpha1.Report `json:"report,omitempty"`
 	// NotReady is why /readyz is not 200.
@@ -204,7 +212,7 @@ type Status struct {
 // Status returns the current response of /statusz.
 func (s *Server) Status() Status {
 	now, st, f := time.Now(), s.state.Load(), s.loadFence()
-	out := Status{NotReady: notReady(st, f, s.loadWaiting(), now, s.limit)}
+	out := Status{Name: s.name, Mode: s.mode, NotReady: notReady(st, f, s.loadWaiting(), now, s.limit)}
 	if st != nil {
 		out.Report, out.Equity, out.Sources, out.Why, out.Solver, out.Detail = &st.Report, st.Equity, st.Sources, st.Why, st.Solver, st.Detail
 		out.TickAgeMillis, out.Preflight = now.Sub(st.ticked).Milliseconds(), st.Preflight

@@ -45,6 +45,8 @@ const (
 type Inbox struct {
 	// OnUnauthorized, if set before the first Expect, is called for each request without the token.
 	OnUnauthorized func()
+	// AgentID, if set before the first Expect, is the one value of httpx.AgentHeader that is served.
+	AgentID string
 
 	token    credential.File
 	kept     string // the file of the last flat: see saved_flat.go
@@ -78,17 +80,16 @@ type Next struct {
 	Seen []string
 }
 
-// NewInbox binds the address, or keeps trying if it is busy. It serves no requests until the first
-// call of Expect. dataDir is the daemon's data directory, which must exist by then. interval is the
-// time between two ticks.
-func NewInbox(listen string, token credential.File, dataDir string, interval time.Duration, log logr.Logger) (*Inbox, error) {
-	l, err := httpx.Listen(listen, log)
+// NewInbox binds the address or a fallback, or keeps trying if all are busy. It serves no requests
+// until the first call of Expect. stateDir is the agent's state folder, which must exist by then.
+// interval is the time between two ticks.
+func NewInbox(listen string, token credential.File, stateDir string, interval time.Duration, log logr.Logger, fallbacks ...string) (*Inbox, error) {
+	l, err := httpx.Listen(listen, log, fallbacks...)
 	if err != nil {
 		return nil, fmt.Errorf("--inbox-listen: expected an address such as \":8081\", found %q: %w", listen, err)
 	}
-	i := &Inbox{token: token, kept: filepath.Join(dataDir, "pushed-flat.json"), interval: interval, listener: l, log: log}
+	i := &Inbox{token: token, kept: filepath.Join(stateDir, "pushed-flat.json"), interval: interval, listener: l, log: log}
 	i.server = &http.Server{
-		Handler:     i,
 		ReadTimeout: sendTime, WriteTimeout: 2 * sendTime, IdleTimeout: time.Minute, MaxHeaderBytes: 8 << 10,
 		ConnState: new(httpx.ConnLimit).Changed,
 		ErrorLog:  slog.NewLogLogger(logr.ToSlogHandler(log), slog.LevelDebug),
@@ -108,6 +109,7 @@ func (i *Inbox) Expect(next Next) {
 	i.next = next
 	i.mu.Unlock()
 	i.begin.Do(func() {
+		i.server.Handler = httpx.OnlyFor(i.AgentID, i)
 		go func() {
 			if err := i.server.Serve(i.listener); !errors.Is(err, http.ErrServerClosed) {
 				i.log.Error(err, "inbox server stopped")

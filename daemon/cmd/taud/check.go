@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -106,7 +107,7 @@ func meaning(ctx context.Context, s *agent.Setup) [][2]string {
 			strategy = "the container " + asked.Image
 		}
 	case "inbox":
-		strategy = "proposals that are pushed to " + asked.Inbox.Listen
+		strategy = "proposals that are pushed to " + cmp.Or(asked.Inbox.Listen, "its inbox")
 	}
 	burned := "none"
 	if share := c.Params.BurnShareBps; share > 0 {

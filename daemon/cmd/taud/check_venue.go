@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
 	"github.com/taudaemon/taudaemon/daemon/agent"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/ledger"
@@ -23,6 +25,9 @@ func checkVenue(ctx context.Context, p *printer, s *agent.Setup) error {
 	result, err := preflightOf(ctx, p, s)
 	if err != nil {
 		return err
+	}
+	if _, err := state.CheckStrays(s.Config); err != nil && !inPod() {
+		result = append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail, Text: strings.ReplaceAll(err.Error(), "\n", "; ")})
 	}
 	for _, c := range result {
 		p.line("%-8s %-15s %s", c.Verdict, c.Name, terminal.Line(c.Text))
@@ -42,8 +47,9 @@ func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Res
 	if err != nil {
 		return nil, fmt.Errorf("reading the position from the ledger: %w", err)
 	}
+	own := state.Of(c)
 	var status report.Status
-	if body, err := askStatus(ctx, c.Report.Listen); err != nil || json.Unmarshal(body, &status) != nil {
+	if body, err := askStatus(ctx, own, c.Report.Listen); err != nil || json.Unmarshal(body, &status) != nil {
 		status = report.Status{}
 	}
 	sameManifest := status.Report != nil && status.Report.ConfigDigest == "sha256:"+c.Digest
@@ -51,7 +57,7 @@ func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Res
 	if c.Mode == config.ModeLive && (sameManifest || !paperLedger && ledger.Locked(c.Paths.LedgerDir)) {
 		switch {
 		case !sameManifest:
-			return nil, errors.New("a daemon is using this ledger and its key, and does not report this manifest at --listen; " +
+			return nil, errors.New("a daemon is using this ledger and its key, and does not report this manifest; " +
 				"restart it to run the preflight, or stop it and check again")
 		case status.Preflight == nil || status.Report.Preflight == v1alpha1.PreflightPending:
 			return nil, errors.New("a daemon is using this key, and runs its preflight once no position is held and no order is open; " +
@@ -65,5 +71,5 @@ func preflightOf(ctx context.Context, p *printer, s *agent.Setup) (preflight.Res
 	}
 	result, err := s.Preflight(ctx, &core.State{})
 	return append(result, preflight.Check{Name: "ledger", Verdict: preflight.Fail,
-		Text: c.Paths.LedgerDir + " belongs to another mode, market or account; name a new folder with --ledger-dir"}), err
+		Text: c.Paths.LedgerDir + " belongs to another venue or account; set the venue back, or give the agent another name"}), err
 }

@@ -49,14 +49,14 @@ func (n *newcomer) write(spec ...string) {
 	put(n.t, n.dir, "agent.yaml", configtest.Admitted(append([]string{n.sources}, spec...)...))
 }
 
-func (n *newcomer) flags(ledger string) []string {
-	return []string{"--admitted", "--config", filepath.Join(n.dir, "agent.yaml"), "--listen", n.listen, "--ledger-dir", filepath.Join(n.dir, ledger)}
+func (n *newcomer) flags() []string {
+	return []string{"--admitted", "--config", filepath.Join(n.dir, "agent.yaml"), "--listen", n.listen}
 }
 
 // check runs taud check --venue, and expects an exit code and lines of output.
-func (n *newcomer) check(ledger string, want int, lines ...string) {
+func (n *newcomer) check(want int, lines ...string) {
 	n.t.Helper()
-	code, stdout, stderr := command(n.t, append([]string{"check", "--venue"}, n.flags(ledger)...)...)
+	code, stdout, stderr := command(n.t, append([]string{"check", "--venue"}, n.flags()...)...)
 	output := strings.Join(strings.Fields(stdout+stderr), " ")
 	if code != want || slices.ContainsFunc(lines, func(line string) bool { return !strings.Contains(output, line) }) {
 		n.t.Fatalf("expected exit code %d and %q, found %d:\n%s%s", want, lines, code, stdout, stderr)
@@ -66,10 +66,10 @@ func (n *newcomer) check(ledger string, want int, lines ...string) {
 }
 
 // run starts taud run, waits for a buy, and returns a function that stops it.
-func (n *newcomer) run(ledger string) (stop func()) {
+func (n *newcomer) run() (stop func()) {
 	n.t.Helper()
 	var output bytes.Buffer
-	daemon := taud(n.t, append([]string{"run"}, n.flags(ledger)...)...)
+	daemon := taud(n.t, append([]string{"run"}, n.flags()...)...)
 	daemon.Stdout, daemon.Stderr = &output, &output
 	if err := daemon.Start(); err != nil {
 		n.t.Fatal(err)
@@ -113,8 +113,8 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	t.Parallel()
 	n := newNewcomer(t)
 	n.write()
-	n.check("paper", exitGood, "unknown venue it is simulated", "ok prices 1 of 1 sources agree on 2,000")
-	n.run("paper")()
+	n.check(exitGood, "unknown venue it is simulated", "ok prices 1 of 1 sources agree on 2,000")
+	n.run()()
 
 	binance := binancetest.New(apiKey, apiSecret, time.Now)
 	binance.With(func(s *binancetest.State) { s.Testnet = true })
@@ -124,8 +124,8 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	put(t, secretOf(n.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(n.dir), credential.AllowedHosts, "127.0.0.1")
 	n.write(configtest.Live, fmt.Sprintf("market: ETH/USDT\nvenue: {binance: {testnet: true, url: %q, secretRef: {name: secret}}}", testnet.URL))
-	n.check("testnet", exitGood, "unknown permissions", "ok fee 10 bps", "ok test order", "on the binance testnet, without real money")
-	stopTestnet := n.run("testnet")
+	n.check(exitGood, "unknown permissions", "ok fee 10 bps", "ok test order", "on the binance testnet, without real money")
+	stopTestnet := n.run()
 	if page := n.get("/events"); !strings.Contains(page, "live on the testnet") {
 		t.Errorf("expected the page to name the testnet, found %s", page)
 	}
@@ -141,15 +141,15 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	t.Cleanup(server.Close)
 	live := fmt.Sprintf(krakenVenue, server.URL) + "economics: {capital: '200'}\n"
 	n.write(live)
-	n.check("testnet", exitWrong, "failed fee", "feeBpsBuy: 80", "failed ledger", "--ledger-dir")
+	n.check(exitWrong, "failed fee", "feeBpsBuy: 80")
 	n.write(live, "economics: {feeBpsBuy: 80, feeBpsSell: 80}")
-	n.check("live", exitGood, "ok permissions", "ok test order", "covers the capital of 200")
+	n.check(exitGood, "ok permissions", "ok test order", "covers the capital of 200")
 	if orders := exchange.Orders(); len(orders) > 0 {
 		t.Fatalf("expected no order, found %+v", orders)
 	}
 
-	stop := n.run("live")
-	n.check("live", exitGood, "the result of its last preflight", "ok fee")
+	stop := n.run()
+	n.check(exitGood, "the result of its last preflight", "ok fee")
 	if count := strings.Count(strings.Join(exchange.Log(), "\n"), "GetApiKeyInfo"); count != 3 {
 		t.Errorf("expected the preflights of two checks and the daemon, and none while the daemon runs, found %d", count)
 	}
@@ -157,5 +157,7 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 		t.Errorf("expected the preflight's metric, found\n%s", metrics)
 	}
 	stop()
-	n.check("live", exitGood, "in cash that trading has left of the capital of 200")
+	n.check(exitGood, "in cash that trading has left of the capital of 200")
+	n.write(live, "market: ETH/EUR")
+	n.check(exitWrong, "failed ledger", "test, live, ETH/USD holds a position of 0.02, and no daemon guards it")
 }

@@ -87,7 +87,7 @@ func TestADiskThatFailsWhileAPositionIsHeld(t *testing.T) {
 			put(t, secretOf(dir), credential.APIKey, apiKey)
 			put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 			put(t, secretOf(dir), "allowed-hosts", "127.0.0.1")
-			config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
+			config, ledgerDir := filepath.Join(dir, "agent.yaml"), ledgerOf(t, dir)
 
 			daemon := taud(t, "run", "--admitted", "--config", config)
 			var said bytes.Buffer

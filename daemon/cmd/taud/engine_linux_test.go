@@ -105,7 +105,7 @@ func (a *binaryAgent) run(what string, done func([]core.Tick) bool, env ...strin
 
 // recordsOf returns the bodies of the complete records of one kind.
 func recordsOf[T any](a *binaryAgent, kind ledger.Kind) (all []T) {
-	for rec, err := range ledger.Scan(a.path("data/ledger"), 0) {
+	for rec, err := range ledger.Scan(ledgerOf(a.t, a.path("")), 0) {
 		if err != nil {
 			break
 		}
@@ -120,7 +120,7 @@ func recordsOf[T any](a *binaryAgent, kind ledger.Kind) (all []T) {
 
 func (a *binaryAgent) replays() {
 	a.t.Helper()
-	if code, out, stderr := exited(a.t, taud(a.t, "replay", a.path("data/ledger"))); code != 0 {
+	if code, out, stderr := exited(a.t, taud(a.t, "replay", ledgerOf(a.t, a.path("")))); code != 0 {
 		a.t.Errorf("replay: exit %d: %s %s", code, out, stderr)
 	}
 }

@@ -65,7 +65,7 @@ risk: {maxDailyLossBps: 9000, maxDrawdownBps: 9000, cooldownTicks: 0, stopLossBp
 	put(t, secretOf(dir), credential.APIKey, apiKey)
 	put(t, secretOf(dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(dir), credential.AllowedHosts, "127.0.0.1")
-	ledgerDir := filepath.Join(dir, "data", "ledger")
+	ledgerDir := ledgerOf(t, dir)
 	var output bytes.Buffer
 	start := func() *exec.Cmd {
 		daemon := taud(t, "run", "--admitted", "--config", filepath.Join(dir, "agent.yaml"))

@@ -62,7 +62,7 @@ func TestADaemonThatHungStartsOverInItsProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := folder(t, "lease: {duration: 5s}")
-	ledgerDir := filepath.Join(dir, "data", "ledger")
+	ledgerDir := ledgerOf(t, dir)
 	start := func(pod string) (process *os.Process, end func() (int, string)) {
 		c := taud(t, "run", "--config", filepath.Join(dir, "agent.yaml"))
 		c.Env = append(c.Env, lease.EnvPodUID+"="+pod, lease.EnvNamespace+"="+ns, lease.EnvLease+"=eth-usd-taud", testAPI+"="+access,

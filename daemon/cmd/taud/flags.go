@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 )
 
@@ -19,6 +21,10 @@ const defaultManifest = "agent.yaml"
 type agentFlags struct {
 	file    string
 	machine config.Machine
+	// fileGiven is set if the user named the manifest. For its use, and for agent and all, see locate.go.
+	fileGiven bool
+	agent     string
+	all       bool
 }
 
 // flagGroup declares some of the flags.
@@ -28,11 +34,15 @@ type flagGroup func(*agentFlags, *pflag.FlagSet)
 func locationFlags(a *agentFlags, f *pflag.FlagSet) {
 	m := &a.machine
 	f.StringVar(&a.file, "config", defaultManifest, "the TauDaemon manifest")
-	f.StringVar(&m.DataDir, "data-dir", "", "the daemon's folder (default: data, next to the manifest)")
-	f.StringVar(&m.LedgerDir, "ledger-dir", "", "the ledger's folder (default: ledger, in the data folder)")
-	f.StringVar(&m.Listen, "listen", config.DefaultListen, "the address of the dashboard, the status and the metrics")
+	f.StringVar(&m.DataDir, "data-dir", "", "the folder with each agent's state (default: data, next to the manifest)")
+	f.StringVar(&m.Listen, "listen", "", "where taud run serves the dashboard and the metrics (default: a port of 127.0.0.1, from 8080 on)")
 	f.BoolVar(&m.Admitted, "admitted", false, "the API server has defaulted and validated the manifest; set by the operator")
 	_ = f.MarkHidden("admitted")
+}
+
+// selectionFlags name an agent that has run before, without its manifest.
+func selectionFlags(a *agentFlags, f *pflag.FlagSet) {
+	f.StringVar(&a.agent, "agent", "", "instead of --config: NAME or NAME/MODE-MARKET, as in the data folder")
 }
 
 // inputFlags name the files that both a backtest and a run read.
@@ -49,7 +59,7 @@ func inputFlags(a *agentFlags, f *pflag.FlagSet) {
 func daemonFlags(a *agentFlags, f *pflag.FlagSet) {
 	m := &a.machine
 	f.StringVar(&m.LogLevel, "log-level", "", "debug, info, warn or error (default: spec.logLevel)")
-	f.StringVar(&m.InboxListen, "inbox-listen", config.DefaultInboxListen, "the address of spec.strategy.inbox")
+	f.StringVar(&m.InboxListen, "inbox-listen", "", "the address of spec.strategy.inbox (default: a port of 127.0.0.1, from 8081 on)")
 	f.StringVar(&m.TauBin, "tau-bin", "", "the Tau binary (default: spec.engine.tau.path)")
 	f.StringVar(&m.TauRoot, "tau-root", "", "an unpacked image that holds the Tau binary with its loader and libraries")
 	f.DurationVar(&m.TauStartDeadline, "tau-start-deadline", config.DefaultTauStartDeadline, "how long the Tau binary may take to start")
@@ -76,8 +86,20 @@ func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 				err = fmt.Errorf("%s: expected a value of type %s, as for --%s", variable(f), f.Value.Type(), f.Name)
 			}
 		})
-		return err
+		a.fileGiven = flags.Changed("config") || a.file != defaultManifest
+		return errors.Join(err, a.readLedgerVariable())
 	}
+}
+
+// readLedgerVariable reads where a pod's ledger is. On a host, the variable is left over from a
+// version that had --ledger-dir, and ignoring it would abandon that ledger.
+func (a *agentFlags) readLedgerVariable() error {
+	dir := os.Getenv(agentspec.EnvLedgerDir)
+	if dir != "" && !a.machine.Admitted {
+		return fmt.Errorf("%s is no longer read: unset it, and move %s to NAME/MODE-MARKET/ledger in the data folder", agentspec.EnvLedgerDir, dir)
+	}
+	a.machine.LedgerDir = dir
+	return nil
 }
 
 // programArgs accepts n arguments, optionally followed by -- and the strategy's program.
@@ -94,6 +116,3 @@ func programArgs(n int) cobra.PositionalArgs {
 
 // load reads and validates the manifest.
 func (a *agentFlags) load() (*config.Config, error) { return manifest.Load(a.file, a.machine) }
-
-// locate returns the agent's folders and address without validating its manifest.
-func (a *agentFlags) locate() (config.Machine, error) { return manifest.Locate(a.file, a.machine) }

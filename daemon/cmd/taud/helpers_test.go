@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
 )
 
@@ -38,4 +41,19 @@ func prices(t *testing.T) string {
 	}))
 	t.Cleanup(s.Close)
 	return s.URL
+}
+
+// agentIn returns the agent that the manifest agent.yaml in dir names.
+func agentIn(t *testing.T, dir string) *state.Agent {
+	t.Helper()
+	m, id, err := manifest.Locate(filepath.Join(dir, "agent.yaml"), config.Machine{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return state.Find(&m, id)
+}
+
+func ledgerOf(t *testing.T, dir string) string {
+	t.Helper()
+	return agentIn(t, dir).LedgerDir
 }

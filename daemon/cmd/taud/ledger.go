@@ -19,8 +19,10 @@ import (
 
 func ledgerCommand() *cobra.Command {
 	c := &cobra.Command{Use: "ledger", Short: "Verify, inspect, prove, export, back up and repair a ledger"}
-	c.AddCommand(verifyCommand(), showCommand(), proveCommand(), verifyProofCommand(), exportCommand(), repairCommand(), backupCommand(),
-		restoreCommand(), rotateKeyCommand())
+	c.AddCommand(onLedger(verifyCommand(), 1, 0), onLedger(showCommand(), 1, 0), onLedger(repairCommand(), 1, 0),
+		onLedger(rotateKeyCommand(), 1, 0), onLedger(exportCommand(), 2, 0), onLedger(backupCommand(), 2, 0), onLedger(restoreCommand(), 2, 1))
+	// prove needs its LEDGER: config/policy/who-may-go-live.yaml rules out --out by counting arguments.
+	c.AddCommand(proveCommand(), verifyProofCommand())
 	return c
 }
 

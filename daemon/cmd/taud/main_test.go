@@ -174,7 +174,7 @@ func TestAKernelThatTheLanguageRefusesIsShownWithItsPlace(t *testing.T) {
 // on the daemon's ledger, whole and damaged.
 func TestARunIsVerifiedReplayedAndFoundOut(t *testing.T) {
 	dir := folder(t)
-	ledgerDir := filepath.Join(dir, "data", "ledger")
+	ledgerDir := ledgerOf(t, dir)
 	segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
 	for range 2 { // the second run goes on with the ledger of the first
 		go func() {

@@ -1,19 +1,22 @@
 package main
 
 import (
+	"cmp"
+	"fmt"
 	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/report/mcp"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
 )
 
 // proposalWait is how long a proposal waits for its tick. MCP clients commonly time out after 60 s.
 const proposalWait = 20 * time.Second
 
 func mcpCommand() *cobra.Command {
+	var a agentFlags
 	o := mcp.Options{Wait: proposalWait, Version: fullVersion()}
 	c := &cobra.Command{
 		Use: "mcp", Short: "Serve the Model Context Protocol on stdio, so that an AI agent can be the strategy", Args: cobra.NoArgs,
@@ -21,6 +24,9 @@ func mcpCommand() *cobra.Command {
 			"\nThe tools read its status, candles and explanations, and propose long or flat." +
 			"\nNo tool places an order, changes a limit or releases a quarantine.",
 		RunE: func(c *cobra.Command, _ []string) error {
+			if err := a.findInbox(&o); err != nil {
+				return err
+			}
 			server, err := mcp.New(o)
 			if err != nil {
 				return err
@@ -31,9 +37,30 @@ func mcpCommand() *cobra.Command {
 			return nil // a signal is how a client stops its server
 		},
 	}
-	c.Flags().StringVar(&o.StatusURL, "status-url", "http://"+config.DefaultListen, "the URL of the agent's status port")
-	c.Flags().StringVar(&o.InboxURL, "inbox-url", "http://"+config.DefaultInboxListen, "the URL of the agent's inbox")
-	c.Flags().StringVar((*string)(&o.Token), "token-file", "", "the file that holds the inbox's token")
-	_ = c.MarkFlagRequired("token-file")
+	c.Flags().StringVar(&o.StatusURL, "status-url", "", "instead of --config, for an agent elsewhere: the URL of its status port")
+	c.Flags().StringVar(&o.InboxURL, "inbox-url", "", "with --status-url: the URL of its inbox")
+	c.Flags().StringVar((*string)(&o.Token), "token-file", "", "the file that holds the inbox's token (default: the agent's own)")
+	a.addTo(c, selectionFlags)
+	c.MarkFlagsRequiredTogether("status-url", "inbox-url")
+	c.MarkFlagsMutuallyExclusive("status-url", "config")
+	c.MarkFlagsMutuallyExclusive("status-url", "agent")
 	return c
+}
+
+// findInbox completes o with the addresses of the agent that the command names, unless it has URLs.
+func (a *agentFlags) findInbox(o *mcp.Options) error {
+	if o.StatusURL != "" {
+		return nil
+	}
+	named, err := a.locate()
+	if err != nil {
+		return fmt.Errorf("%w\ntaud mcp needs --config with the path of the agent's manifest, or --status-url and --inbox-url", err)
+	}
+	d := &named.Daemon
+	if d.TokenFile == "" {
+		return fmt.Errorf("%s: expected an agent that has run with spec.strategy.inbox; start it with taud run first", named.Identity)
+	}
+	o.StatusURL, o.InboxURL, o.AgentID = localURL(d.Listen), localURL(d.InboxListen), d.ID
+	o.Token = cmp.Or(o.Token, credential.File(d.TokenFile))
+	return nil
 }

@@ -25,7 +25,7 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	put(t, filepath.Join(dir, "secrets", "inbox"), "token", token)
 	put(t, empty, "token", token)
 	config := filepath.Join(dir, "agent.yaml")
-	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", addresses[0], "--inbox-listen", addresses[1])
+	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"), "--listen", addresses[0], "--inbox-listen", addresses[1])
 
 	server := taud(t, "mcp", "--status-url", "http://"+addresses[0], "--inbox-url", "http://"+addresses[1], "--token-file", "token")
 	server.Dir, server.Env = empty, server.Env[len(server.Env)-2:] // only what makes the test binary run as taud

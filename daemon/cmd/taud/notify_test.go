@@ -28,7 +28,7 @@ func TestAHaltIsNotifiedOnceHoweverOftenTheDaemonIsStarted(t *testing.T) {
 	put(t, secretOf(dir), credential.NotifyURL, service.URL)
 	config := filepath.Join(dir, "agent.yaml")
 	runAndHalt := func() {
-		end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
+		end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 		exited(t, taud(t, "halt", "--config", config))
 		end()
 	}

@@ -34,7 +34,7 @@ func ledgerFiles(t *testing.T, dir string) map[string]string {
 
 func TestALedgerFromBeforeTheBooksVerifiesButIsNeitherReplayedNorChanged(t *testing.T) {
 	dir := folder(t)
-	ledgerDir := filepath.Join(dir, "data", "ledger")
+	ledgerDir := ledgerOf(t, dir)
 	if err := os.CopyFS(ledgerDir, os.DirFS(olderLedger)); err != nil {
 		t.Fatal(err)
 	}

@@ -42,5 +42,5 @@ func replayCommand() *cobra.Command {
 		},
 	}
 	jsonFlag(c, &asJSON)
-	return c
+	return onLedger(c, 1, 0)
 }

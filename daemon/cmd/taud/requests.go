@@ -7,20 +7,23 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/core"
 	"github.com/taudaemon/taudaemon/daemon/explain"
 	"github.com/taudaemon/taudaemon/daemon/fixed"
-	"github.com/taudaemon/taudaemon/daemon/lease"
 	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 )
 
-const requestHelp = "\n\nThe request is queued in the agent's data folder, where the daemon picks it up. In a pod, run:\n" +
+const requestHelp = "\n\nThe request is queued in the agent's state folder, where the daemon picks it up. In a pod, run:\n" +
 	"  kubectl exec NAME-taud-0 -- /taud %s\n" +
 	"The daemon's response is printed on one line. Exit code 0: done. 1: not done; the response has the reason.\n" +
 	"2: no daemon or no response in time; the request stays queued until the daemon next starts."
@@ -32,9 +35,10 @@ func verbCommands() (all []*cobra.Command) {
 		r := requests.Request{Pause: verb.Name == v1alpha1.VerbPause, Flatten: verb.Name == v1alpha1.VerbFlatten, Release: verb.Name == v1alpha1.VerbResume}
 		c := &cobra.Command{
 			Use: verb.Name, Short: verb.Short, Long: verb.Long + fmt.Sprintf(requestHelp, verb.Name), Args: cobra.NoArgs,
-			RunE: func(c *cobra.Command, _ []string) error { return f.give(c.Context(), c.OutOrStdout(), r) },
+			RunE: func(c *cobra.Command, _ []string) error { return f.give(c, r) },
 		}
 		f.flags(c)
+		f.addAll(c)
 		switch verb.Name {
 		case v1alpha1.VerbHalt:
 			c.Flags().StringVar(&r.Halt, verb.Flag, verb.Default, verb.Usage)
@@ -67,7 +71,7 @@ func resolveCommand() *cobra.Command {
 			if notExecuted == (total.Qty > 0) {
 				return fmt.Errorf("expected --not-executed or a --quantity above 0, found the quantity %s", total.Qty)
 			}
-			return f.give(c.Context(), c.OutOrStdout(), requests.Request{Resolve: core.Resolution{ID: args[0], By: by, Total: total}})
+			return f.give(c, requests.Request{Resolve: core.Resolution{ID: args[0], By: by, Total: total}})
 		},
 	}
 	f.flags(c)
@@ -96,45 +100,71 @@ type requestFlags struct {
 }
 
 func (f *requestFlags) flags(c *cobra.Command) {
-	f.addTo(c)
+	f.addTo(c, selectionFlags)
 	c.Flags().DurationVar(&f.wait, "wait", 30*time.Second, "how long to wait for the daemon's response")
 	c.Flags().BoolVar(&f.json, "json", false, "print the response as JSON")
 }
 
-// give submits the request and prints the daemon's response.
-func (f *requestFlags) give(ctx context.Context, out io.Writer, r requests.Request) error {
-	m, err := f.locate()
-	if err != nil {
-		return err
+// give gives the request to the agents that the command names, and prints their responses. All are
+// asked at once, so that one that hangs delays no other's exit.
+func (f *requestFlags) give(c *cobra.Command, r requests.Request) error {
+	agents, err := f.agents()
+	responses, failures := make([]requests.Response, len(agents)), make([]error, len(agents))
+	var asked sync.WaitGroup
+	for i, to := range agents {
+		asked.Go(func() { responses[i], failures[i] = f.ask(c.Context(), to, r) })
 	}
-	given, err := requests.Submit(m.DataDir, r)
-	if err != nil {
-		return err
+	asked.Wait()
+	for i, to := range agents {
+		if failures[i] == nil {
+			failures[i] = f.print(c.OutOrStdout(), to, responses[i])
+		}
+		if failures[i] != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", to.Identity, failures[i]))
+		}
 	}
-	// In a pod, a daemon is always restarted.
-	if os.Getenv(lease.EnvPodUID) == "" && !requests.DaemonRuns(m.DataDir) {
-		return fmt.Errorf("no daemon is running on %s: the request is queued for the next taud run; delete %s to cancel it",
-			m.DataDir, given.Path())
+	if len(agents) == 1 {
+		return f.withStrays(c, err, agents[0].LedgerDir)
+	}
+	return f.withStrays(c, err, "")
+}
+
+// ask submits the request to one agent, and waits for its daemon's response.
+func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Request) (none requests.Response, _ error) {
+	running := inPod() || to.Running() // in a pod, a daemon is always restarted
+	given, err := requests.Submit(to.Dir, r)
+	if errors.Is(err, fs.ErrNotExist) {
+		return none, fmt.Errorf("it has never run here, so nothing was done: %w", err)
+	}
+	if err != nil {
+		return none, err
+	}
+	if !running {
+		return none, fmt.Errorf("no daemon is running: the request is queued for the next taud run; delete %s to cancel it", given.Path())
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.wait)
 	defer cancel()
 	response, err := given.Wait(ctx)
-	switch {
-	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
-		return fmt.Errorf("no response within %v: no daemon is ticking on %s, or it is halted for another reason; the request is queued "+
-			"for its next start in %s; delete that file to cancel it",
-			f.wait, m.DataDir, given.Path())
-	case err != nil:
-		return err
-	case !response.Done:
-		err = wrongError{errors.New(response.Text)}
-		if !f.json {
-			return err
-		}
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return none, fmt.Errorf("no response within %v: no daemon is ticking, or it is halted for another reason; the request is queued "+
+			"for its next start in %s; delete that file to cancel it", f.wait, given.Path())
+	}
+	return response, err
+}
+
+// print prints a response. It returns a wrongError if the request did not take effect.
+func (f *requestFlags) print(out io.Writer, from *state.Agent, r requests.Response) (err error) {
+	if !r.Done {
+		err = wrongError{errors.New(r.Text)}
 	}
 	if f.json {
-		return errors.Join(err, json.NewEncoder(out).Encode(response))
+		return errors.Join(err, json.NewEncoder(out).Encode(struct {
+			agentspec.Identity
+			requests.Response
+		}{from.Identity, r}))
 	}
-	_, err = fmt.Fprintln(out, response.Text)
+	if r.Done {
+		_, err = fmt.Fprintf(out, "%s: %s\n", from.Identity, r.Text)
+	}
 	return err
 }

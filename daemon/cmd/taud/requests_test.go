@@ -87,7 +87,7 @@ func running(t *testing.T, config, segment string, flags ...string) (end func() 
 func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	t.Parallel()
 	dir := folder(t)
-	config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
+	config, ledgerDir := filepath.Join(dir, "agent.yaml"), ledgerOf(t, dir)
 	segment := filepath.Join(ledgerDir, strings.Repeat("0", 20)+".log")
 	want := func(what string, c *exec.Cmd, code int, stdout, stderr string) {
 		t.Helper()
@@ -97,7 +97,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 		}
 	}
 	want("a daemon that never ran", taud(t, "halt", "--config", config), 2, "",
-		"the daemon's data folder is not accessible: "+filepath.Join(dir, "data"))
+		"test, paper: it has never run here, so nothing was done")
 
 	end := running(t, config, segment)
 	want("nothing to release", taud(t, "resume", "--config", config), 1, "", "nothing to resume: there is no pause, flatten, halt or quarantine")
@@ -106,7 +106,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 	}
 	want("nothing to resolve", resolve("--quantity", "2", "--price", "100", "--fee", "0"), 1, "", "no order has an unknown status")
 	want("no outcome", resolve(), 2, "", "expected --not-executed or a --quantity above 0")
-	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0, "halted after tick ", "")
+	want("halt", taud(t, "halt", "--config", config, "--reason", "maintenance"), 0, "test, paper: halted after tick ", "")
 	if code, out := end(); code != 0 || !strings.Contains(out, "halted manually") {
 		t.Fatalf("expected the daemon to end in order, found exit %d: %s", code, out)
 	}
@@ -118,7 +118,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
 	}
-	want("a release that nobody hears", taud(t, "resume", "--config", config), 2, "", "no daemon is running on ")
+	want("a release that nobody hears", taud(t, "resume", "--config", config), 2, "", "test, paper: no daemon is running")
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))

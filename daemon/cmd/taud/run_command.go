@@ -21,6 +21,7 @@ func runCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, _ []string) error {
 			// Without this, a write to a log pipe whose reader has exited would kill the daemon.
 			signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+			o.Manifest = a.file
 			err := agent.Run(c.Context(), o)
 			if errors.As(err, new(*loop.HaltError)) {
 				return found(err)

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/daemon/ledger"
-	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 	"github.com/taudaemon/taudaemon/hack/test/harness/race"
 	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
 )
@@ -172,7 +171,7 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 	t.Parallel()
 	dir := folder(t, tradesAtOnce, faultyVenue, "venue: {paper: {partialBps: 5000, rejectBps: 2500, ambiguousBps: 2000}}",
 		"quarantine: {clearTicks: 2}", "oracle: {sources: [{name: a, simulated: {seed: 3, stepBps: 5}}]}")
-	config, ledgerDir := filepath.Join(dir, "agent.yaml"), filepath.Join(dir, "data", "ledger")
+	config, ledgerDir := filepath.Join(dir, "agent.yaml"), ledgerOf(t, dir)
 	deadline := time.Now().Add(2 * time.Minute)
 	missing := func() (left []string) {
 		all := strings.Join(lines(t, ledgerDir), "\n")
@@ -196,7 +195,7 @@ func TestALedgerMadeLiveOnAFaultyVenueReplaysToTheSameBytes(t *testing.T) {
 		}
 		ended := make(chan struct{})
 		go func() { _ = c.Wait(); close(ended) }()
-		for !requests.DaemonRuns(filepath.Join(dir, "data")) && time.Now().Before(deadline) {
+		for !agentIn(t, dir).Running() && time.Now().Before(deadline) {
 			time.Sleep(10 * time.Millisecond)
 		}
 		for range 10 {

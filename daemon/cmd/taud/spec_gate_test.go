@@ -88,7 +88,7 @@ quarantine: {failHoldTicks: 2, clearTicks: 2}
 			// Only the timeout of go test bounds that.
 			for ; saved == nil; time.Sleep(100 * time.Millisecond) {
 				orders := exchange.Orders()
-				if saved, _ = filepath.Glob(filepath.Join(dir, "data", "proof-*.json")); saved == nil && len(orders) > 0 {
+				if saved, _ = filepath.Glob(filepath.Join(dir, "data", "*", "*", "proof-*.json")); saved == nil && len(orders) > 0 {
 					t.Fatalf("expected no order before the proof, found %+v", orders)
 				}
 			}

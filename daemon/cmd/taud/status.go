@@ -1,23 +1,25 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
 	"github.com/taudaemon/taudaemon/daemon/explain"
-	"github.com/taudaemon/taudaemon/daemon/ledger"
 	"github.com/taudaemon/taudaemon/daemon/report"
+	"github.com/taudaemon/taudaemon/daemon/sys/httpx"
 )
 
 func statusCommand() *cobra.Command {
@@ -25,56 +27,92 @@ func statusCommand() *cobra.Command {
 	var asJSON bool
 	c := &cobra.Command{
 		Use: "status", Short: "Show the status of the local daemon", Args: cobra.NoArgs,
-		Long: "Show the status of the local daemon, by querying its listen address. Exit code 1: no daemon is running with this configuration.",
+		Long: "Show the status of an agent's daemon on this machine. Exit code 1: it is not running, or does not respond.",
 		RunE: func(c *cobra.Command, _ []string) error {
-			f, err := manifest.Read(a.file, a.machine)
-			if err != nil {
-				return err
+			agents, err := a.agents()
+			for _, each := range agents {
+				if failed := a.showStatus(c, each, asJSON); failed != nil {
+					err = errors.Join(err, fmt.Errorf("%s: %w", each.Identity, failed))
+				}
 			}
-			body, err := askStatus(c.Context(), f.Machine.Listen)
-			if err != nil {
-				return wrongError{fmt.Errorf("%w; start one with taud run --config %s, or see the last decision with taud why", err, a.file)}
-			}
-			if asJSON {
-				_, err := c.OutOrStdout().Write(body)
-				return err
-			}
-			var s report.Status
-			if err := json.Unmarshal(body, &s); err != nil {
-				return fmt.Errorf("response from %s: %w", f.Machine.Listen, err)
-			}
-			return printStatus(c.OutOrStdout(), f, &s)
+			return a.withStrays(c, err, "")
 		},
 	}
-	a.addTo(c)
+	a.addTo(c, selectionFlags)
+	a.addAll(c)
 	jsonFlag(c, &asJSON)
 	return c
 }
 
-// askStatus returns the /statusz response of the daemon that listens on addr.
-func askStatus(ctx context.Context, addr string) ([]byte, error) {
-	host, port, err := net.SplitHostPort(addr)
-	if err != nil {
-		return nil, err
+// showStatus asks one agent's daemon for its status, and prints it.
+func (a *agentFlags) showStatus(c *cobra.Command, of *state.Agent, asJSON bool) error {
+	file, out := cmp.Or(of.Daemon.Manifest, a.file), c.OutOrStdout()
+	body, err := askStatus(c.Context(), of, a.machine.Listen)
+	if errors.Is(err, errNotRunning) {
+		err = fmt.Errorf("%w; start one with taud run --config %s, or see the last decision with taud why", err, file)
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host = "localhost"
+	if err != nil {
+		return wrongError{err}
+	}
+	if asJSON {
+		_, err := out.Write(body)
+		return err
+	}
+	var s report.Status
+	if err := json.Unmarshal(body, &s); err != nil {
+		return fmt.Errorf("the daemon's response: %w", err)
+	}
+	var td *v1alpha1.TauDaemon
+	if f, err := manifest.Read(file, a.machine); err == nil {
+		td, _ = f.Unvalidated() // a bad edit must not hide the status
+	}
+	fmt.Fprintf(out, "%s: ", of.Identity)
+	if err := printStatus(out, td, &s); err != nil || !a.all {
+		return err
+	}
+	_, err = fmt.Fprintln(out)
+	return err
+}
+
+var errNotRunning = errors.New("no daemon is running")
+
+// askStatus returns the /statusz response of an agent's daemon, and never that of another. A daemon
+// on a host has recorded its address. In a pod it is podAddress.
+func askStatus(ctx context.Context, of *state.Agent, podAddress string) ([]byte, error) {
+	addr := of.Daemon.Listen
+	switch {
+	case inPod():
+		addr = podAddress
+	case !of.Running():
+		return nil, errNotRunning
+	case addr == "":
+		return nil, fmt.Errorf("its daemon is starting, or has no address that this user can read in %s", of.Dir)
 	}
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+net.JoinHostPort(host, port)+"/statusz", nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, localURL(addr)+"/statusz", nil)
 	if err != nil {
 		return nil, err
 	}
+	request.Header.Set(httpx.AgentHeader, of.Daemon.ID)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return nil, fmt.Errorf("no daemon at --listen: %w", err)
+		return nil, fmt.Errorf("its daemon does not respond: %w", err)
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("no daemon at --listen: the server there responded with %s", response.Status)
+		return nil, fmt.Errorf("another agent or program has its address %s, and responded with %s", addr, response.Status)
 	}
 	return io.ReadAll(io.LimitReader(response.Body, 1<<20))
+}
+
+// localURL returns the URL at which this machine reaches one of its listen addresses.
+func localURL(addr string) string {
+	host, port, _ := net.SplitHostPort(addr) // a malformed address gives a URL that fails
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = "localhost"
+	}
+	return "http://" + net.JoinHostPort(host, port)
 }
 
 // headline returns the daemon's phase, unless something blocks the buys of a running one.
@@ -90,11 +128,8 @@ func headline(r *v1alpha1.Report) string {
 	return "Not buying"
 }
 
-func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
-	td, err := f.Unvalidated()
-	if err != nil {
-		return err
-	}
+// printStatus prints a daemon's status. td is its manifest, or nil if that is invalid or gone.
+func printStatus(out io.Writer, td *v1alpha1.TauDaemon, s *report.Status) error {
 	p := &printer{w: out}
 	if s.NotReady != "" {
 		p.line("not ready: %s", s.NotReady)
@@ -102,11 +137,6 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	r := s.Report
 	if r == nil {
 		return p.err
-	}
-	key, err := ledger.FolderKey(f.Machine.LedgerDir)
-	if origin, _, _ := strings.Cut(key, "+"); err == nil && origin != "" && r.Ledger != nil && origin != r.Ledger.Origin {
-		return wrongError{fmt.Errorf("the daemon at --listen, %s, uses a different ledger than this configuration: give each "+
-			"daemon its own address", f.Machine.Listen)}
 	}
 	p.line("%s; tick %d was %v ago; equity %s", headline(r), r.Tick, time.Duration(s.TickAgeMillis)*time.Millisecond, explain.Amount(s.Equity))
 	for _, b := range r.Blocks {
@@ -140,7 +170,10 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 		p.line("the position has no exchange stop")
 	}
 	if q := &r.Quarantine; q.Active {
-		ends := fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
+		ends := fmt.Sprintf("%d clean ticks so far", q.CleanTicks)
+		if td != nil {
+			ends = fmt.Sprintf("it ends after %d clean ticks, %d so far", td.Spec.Quarantine.ClearTicks, q.CleanTicks)
+		}
 		if q.Release == v1alpha1.ReleaseManual {
 			ends = "review it, then run taud resume"
 		}
@@ -149,7 +182,9 @@ func printStatus(out io.Writer, f *manifest.File, s *report.Status) error {
 	if s.Why != "" {
 		p.line("%s", s.Why)
 	}
-	if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+config.Digest(td) {
+	if td == nil {
+		p.line("the manifest is invalid or gone, so the daemon could not start again: see taud check")
+	} else if r.ConfigDigest != "" && r.ConfigDigest != "sha256:"+config.Digest(td) {
 		p.line("the manifest has changed since startup: restart taud run to apply it")
 	}
 	return p.err

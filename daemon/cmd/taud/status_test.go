@@ -7,20 +7,18 @@ import (
 	"time"
 
 	"github.com/taudaemon/taudaemon/api/v1alpha1"
-	"github.com/taudaemon/taudaemon/hack/test/harness/port"
 )
 
 // TestAnAccountThatCannotPayIsToldByLogStatusAndWhy runs a daemon that has too little money for a
 // buy.
 func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	t.Parallel()
-	free := port.Free(t)
 	dir := folder(t, `economics: {capital: "5"}`)
 	config := filepath.Join(dir, "agent.yaml")
-	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
+	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 
 	const why = "insufficient funds: the balance is 5"
-	for _, args := range [][]string{{"status", "--config", config, "--listen", free}, {"why", "--config", config}} {
+	for _, args := range [][]string{{"status", "--config", config}, {"why", "--config", config}} {
 		code, out, stderr := exited(t, taud(t, args...))
 		for begun := time.Now(); !strings.Contains(out, why) && time.Since(begun) < 30*time.Second; { // until the first tick
 			code, out, stderr = exited(t, taud(t, args...))
@@ -35,19 +33,18 @@ func TestAnAccountThatCannotPayIsToldByLogStatusAndWhy(t *testing.T) {
 	if _, log := end(); !strings.Contains(log, `"level":"WARN","msg":"the account can't pay for a buy"`) {
 		t.Errorf("expected a warning in the log, found %s", log)
 	}
-	if code, _, stderr := exited(t, taud(t, "status", "--config", config, "--listen", free)); code != 1 || !strings.Contains(stderr, "taud run --config") {
+	if code, _, stderr := exited(t, taud(t, "status", "--config", config)); code != 1 || !strings.Contains(stderr, "taud run --config") {
 		t.Errorf("without a daemon: expected exit 1 and what to do, found exit %d, %s", code, stderr)
 	}
 }
 
 func TestStatusReportsAStrategyThatKeepsMissingResponses(t *testing.T) {
 	t.Parallel()
-	free := port.Free(t)
 	dir := folder(t, "strategy: {signal: null, http: {url: 'http://127.0.0.1:1/'}}")
 	config := filepath.Join(dir, "agent.yaml")
-	end := running(t, config, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"), "--listen", free)
+	end := running(t, config, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
 	waitFor(t, "a strategy that is down", func() bool {
-		_, out, _ := command(t, "status", "--config", config, "--listen", free)
+		_, out, _ := command(t, "status", "--config", config)
 		return strings.Contains(out, "the strategy is down: it missed") && strings.Contains(out, "in a row: the service could not be reached")
 	})
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {

@@ -28,12 +28,16 @@ func whyCommand() *cobra.Command {
 			"\nEach step between it and the next tick follows on a line of its own." +
 			"\nIt reads only the ledger, and can run while the daemon is running.",
 		RunE: func(c *cobra.Command, _ []string) error {
+			prefix := ""
 			if dir == "" {
-				m, err := a.locate()
+				named, err := a.locate()
 				if err != nil {
 					return err
 				}
-				dir = m.LedgerDir
+				dir = named.LedgerDir
+				if !inPod() { // kubectl tau why names the agent itself
+					prefix = named.String() + ": "
+				}
 			}
 			// In a pod this runs in the daemon's container, and garbage must not take the daemon's memory.
 			defer debug.SetGCPercent(debug.SetGCPercent(10))
@@ -45,13 +49,13 @@ func whyCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if _, err := fmt.Fprintln(c.OutOrStdout(), terminal.Line(explain.Tick(found))); err != nil {
+			if _, err := fmt.Fprintln(c.OutOrStdout(), prefix+terminal.Line(explain.Tick(found))); err != nil {
 				return err
 			}
 			return explainSteps(c.OutOrStdout(), dir, rec.Seq+1)
 		},
 	}
-	a.addTo(c)
+	a.addTo(c, selectionFlags)
 	c.Flags().StringVar(&dir, "ledger", "", "a ledger's folder, to read it without a manifest")
 	c.Flags().Uint64Var(&tick, "tick", 0, "the tick's number (default: the last one)")
 	return c

@@ -193,13 +193,10 @@ func TestAnAdmittedManifestIsNeitherDefaultedNorValidatedByTheCRD(t *testing.T) 
 	}
 }
 
-func TestLocateWorksWithABrokenManifestButNotWithoutOne(t *testing.T) {
+func TestLocateFindsTheDataFolderOfABrokenManifest(t *testing.T) {
 	path := write(t, "a.yaml", "{")
-	if m, err := manifest.Locate(path, config.Machine{}); err != nil || m.DataDir != filepath.Join(filepath.Dir(path), "data") {
-		t.Errorf("expected the data folder next to the manifest, found %q, %v", m.DataDir, err)
-	}
-	if _, err := manifest.Locate(path+".gone", config.Machine{}); err == nil {
-		t.Error("expected an error for a missing manifest")
+	if m, _, err := manifest.Locate(path, config.Machine{}); err == nil || m.DataDir != filepath.Join(filepath.Dir(path), "data") {
+		t.Errorf("expected an error and the data folder next to the manifest, found %q, %v", m.DataDir, err)
 	}
 }
 
@@ -290,7 +287,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 		{c.Tick, config.Tick{Interval: 250 * time.Millisecond, Deadline: time.Second, StopCheck: 10 * time.Second}},
 		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau", KernelSpec: dir + "/specs/kernel/v35_integrated.tau", SpecsRoot: dir + "/specs",
 			SecretsDir: dir + "/secrets",
-			DataDir:    "/flag", LedgerDir: dir + "/data/ledger"}},
+			DataRoot:   "/flag", StateDir: "/flag", LedgerDir: dir + "/data/ledger"}},
 		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second, Listen: "127.0.0.1:8080"}},
 		{c.Venue, config.Venue{Kind: "paper"}},
 		{c.Engine.Type, config.EngineAuto}, {c.Name, "taud"}, {c.Oracle.Sources[2].Name, "simulated-3"}, {c.Oracle.Sources[2].Simulated, walk},

@@ -72,23 +72,23 @@ func Read(path string, m config.Machine) (*File, error) {
 	return f, nil
 }
 
-// Locate returns m with the folders and addresses of the agent whose manifest is at path. It works
-// even if the manifest is invalid, so that a bad edit cannot disable the kill switch.
-func Locate(path string, m config.Machine) (config.Machine, error) {
-	if filepath.Ext(path) == ".toml" { // it names its own folders
-		f, err := Read(path, m)
-		if err != nil {
-			return m, err
-		}
-		return f.Machine, nil
+// Locate returns m with its defaults, and the identity of the agent whose manifest is at path. It
+// skips the CRD's rules. If the identity can't be read, it still returns the machine with the error.
+func Locate(path string, m config.Machine) (config.Machine, agentspec.Identity, error) {
+	f, err := Read(path, m)
+	if err != nil {
+		dir, unknown := filepath.Abs(filepath.Dir(path))
+		return m.WithDefaults(dir), agentspec.Identity{}, errors.Join(err, unknown)
 	}
-	if m.DataDir == "" { // a wrong path must not silently select another data folder
-		if _, err := readFile(path); err != nil {
-			return m, err
-		}
+	td, err := f.Unvalidated()
+	if err != nil {
+		return f.Machine, agentspec.Identity{}, err
 	}
-	dir, err := filepath.Abs(filepath.Dir(path))
-	return m.WithDefaults(dir), err
+	id, ok := agentspec.ParseIdentity(agentspec.IdentityOf(td).Path())
+	if !ok {
+		return f.Machine, id, fmt.Errorf("%s: metadata.name, spec.mode or spec.market is invalid: see taud check", path)
+	}
+	return f.Machine, id, nil
 }
 
 func readFile(path string) ([]byte, error) {

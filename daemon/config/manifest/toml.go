@@ -188,10 +188,13 @@ func FromTOML(path string) ([]byte, error) {
 		return nil, err
 	}
 	var out []byte
-	for _, flag := range [][2]string{{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}, {"ledger-dir", m.LedgerDir}} {
+	for _, flag := range [][2]string{{"kernel", m.Kernel}, {"specs-dir", m.SpecsDir}, {"data-dir", m.DataDir}} {
 		if flag[1] != "" {
 			out = fmt.Appendf(out, "# Run with --%s %q\n", flag[0], flag[1])
 		}
+	}
+	if m.LedgerDir != "" {
+		out = fmt.Appendf(out, "# To continue the ledger %q, move it to taud/paper/ledger in the data folder\n", m.LedgerDir)
 	}
 	if m.TauBin != "" {
 		out = fmt.Appendf(out, "# To use the Tau binary, set spec.engine and run with --tau-bin %q\n", m.TauBin)

@@ -90,13 +90,7 @@ func TestAnOrderWaitsForADaemonThatDoesNotRun(t *testing.T) {
 	if _, err := os.Stat(g.Path()); err != nil {
 		t.Fatalf("the request is gone: %v", err)
 	}
-	if DaemonRuns(dir) {
-		t.Error("expected no daemon, found one")
-	}
 	i := open(t, dir)
-	if !DaemonRuns(dir) {
-		t.Error("expected a daemon, found none")
-	}
 	requests := pending(t, i)
 	if len(requests) != 1 || requests[0].Incident != "q4" || !i.Released() {
 		t.Fatalf("expected the release, found %+v", requests)

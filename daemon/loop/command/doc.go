@@ -1,7 +1,7 @@
 // Package command delivers manual requests to a daemon on the same machine, or in the same pod via
 // kubectl exec. They are the verbs pause, flatten, halt and resume, and resolve.
 //
-// A request is a file in the "commands" subfolder of the daemon's data folder, which only the
+// A request is a file in the "commands" subfolder of the daemon's state folder, which only the
 // daemon's user can access. The file is created atomically, by a rename. If no daemon is running,
 // the request stays queued.
 //
@@ -13,6 +13,6 @@
 //
 // # Limitations
 //
-// Anyone with write access to the data folder can make requests. Requests never expire. The daemon
+// Anyone with write access to the state folder can make requests. Requests never expire. The daemon
 // ignores pipes, folders and files with other extensions, so that they cannot block a tick.
 package command

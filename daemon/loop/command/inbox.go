@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/taudaemon/taudaemon/daemon/sys/bounded"
 )
 
@@ -23,24 +21,16 @@ const abandonedAfter = time.Hour
 // Inbox is the folder in which the daemon finds its requests.
 type Inbox struct {
 	dir string
-	// open holds a shared lock on the folder, which DaemonRuns probes. It is closed when the
-	// process exits.
-	open *os.File
 }
 
 // Open creates the folder if needed, restricts it to the current user, and removes abandoned
 // responses. Recent ones are kept, because the user may not have read them before the daemon
 // restarted.
-func Open(dataDir string) (*Inbox, error) {
-	i := &Inbox{dir: filepath.Join(dataDir, folder)}
-	if err := makeFolder(dataDir); err != nil {
+func Open(stateDir string) (*Inbox, error) {
+	i := &Inbox{dir: filepath.Join(stateDir, folder)}
+	if err := makeFolder(stateDir); err != nil {
 		return nil, err
 	}
-	var err error
-	if i.open, err = os.Open(i.dir); err != nil {
-		return nil, fmt.Errorf("commands: %w", err)
-	}
-	_ = unix.Flock(int(i.open.Fd()), unix.LOCK_SH) // without lock support, DaemonRuns's probe fails too
 	entries, err := os.ReadDir(i.dir)
 	if err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
@@ -57,20 +47,9 @@ func Open(dataDir string) (*Inbox, error) {
 	return i, nil
 }
 
-// DaemonRuns reports whether a daemon is serving requests from dataDir. It returns true if that
-// cannot be determined.
-func DaemonRuns(dataDir string) bool {
-	f, err := os.Open(filepath.Join(dataDir, folder))
-	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist)
-	}
-	defer f.Close()
-	return unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil
-}
-
-// makeFolder creates the commands folder in the data folder.
-func makeFolder(dataDir string) error {
-	dir := filepath.Join(dataDir, folder)
+// makeFolder creates the commands folder in the state folder.
+func makeFolder(stateDir string) error {
+	dir := filepath.Join(stateDir, folder)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("commands folder: %w", err)
 	}

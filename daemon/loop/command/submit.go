@@ -21,18 +21,18 @@ const poll = 50 * time.Millisecond
 // Submitted is a request that has been queued for the daemon.
 type Submitted struct{ path string }
 
-// Submit queues a request for the daemon that uses dataDir, whether or not it is running. It fails
+// Submit queues a request for the daemon that uses stateDir, whether or not it is running. It fails
 // if the folder does not exist, because no daemon would ever read a mistyped path.
-func Submit(dataDir string, o Request) (*Submitted, error) {
+func Submit(stateDir string, o Request) (*Submitted, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	if info, err := os.Stat(dataDir); err != nil {
-		return nil, fmt.Errorf("the daemon's data folder is not accessible: %w", err)
+	if info, err := os.Stat(stateDir); err != nil {
+		return nil, fmt.Errorf("the daemon's state folder is not accessible: %w", err)
 	} else if !info.IsDir() {
-		return nil, fmt.Errorf("the daemon's data folder is a file: %s", dataDir)
+		return nil, fmt.Errorf("the daemon's state folder is a file: %s", stateDir)
 	}
-	if err := makeFolder(dataDir); err != nil {
+	if err := makeFolder(stateDir); err != nil {
 		return nil, err
 	}
 	b, err := json.Marshal(o)
@@ -43,14 +43,14 @@ func Submit(dataDir string, o Request) (*Submitted, error) {
 	if _, err := rand.Read(random[:]); err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(dataDir, folder)
+	dir := filepath.Join(stateDir, folder)
 	g := &Submitted{filepath.Join(dir, fmt.Sprintf("%020d-%s", time.Now().UnixNano(), hex.EncodeToString(random[:])))}
 	temp := g.path + tempEnd
 	if err := os.WriteFile(temp, b, 0o600); err != nil {
 		return nil, fmt.Errorf("commands: %w", err)
 	}
 	for _, path := range []string{dir, temp} {
-		if err := chownToOwner(path, dataDir); err != nil {
+		if err := chownToOwner(path, stateDir); err != nil {
 			return nil, err
 		}
 	}
@@ -60,15 +60,15 @@ func Submit(dataDir string, o Request) (*Submitted, error) {
 	return g, nil
 }
 
-// chownToOwner chowns path to the owner of the data folder when running as root, so that the daemon
+// chownToOwner chowns path to the owner of the state folder when running as root, so that the daemon
 // can read the request.
-func chownToOwner(path, dataDir string) error {
+func chownToOwner(path, stateDir string) error {
 	if os.Geteuid() != 0 {
 		return nil
 	}
 	var owner unix.Stat_t
-	if err := unix.Stat(dataDir, &owner); err != nil {
-		return fmt.Errorf("the owner of %s: %w", dataDir, err)
+	if err := unix.Stat(stateDir, &owner); err != nil {
+		return fmt.Errorf("the owner of %s: %w", stateDir, err)
 	}
 	return os.Lchown(path, int(owner.Uid), int(owner.Gid))
 }

@@ -30,6 +30,8 @@ const (
 type Options struct {
 	// StatusURL and InboxURL are the addresses of the agent's two ports.
 	StatusURL, InboxURL string
+	// AgentID, if set, is sent as httpx.AgentHeader, so that no other agent at those addresses responds.
+	AgentID string
 	// Token is the file of the inbox's token. It is read for each proposal, so it may be rotated.
 	Token credential.File
 	// Wait is how long propose waits for the tick that decides a proposal.
@@ -88,11 +90,17 @@ func (a *agent) do(ctx context.Context, method, address string, header http.Head
 		return 0, nil, httpx.Cause(err)
 	}
 	request.Header = header
+	if a.AgentID != "" {
+		request.Header.Set(httpx.AgentHeader, a.AgentID)
+	}
 	response, err := a.client.Do(request)
 	if err != nil {
 		return 0, nil, httpx.Cause(err)
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusMisdirectedRequest {
+		return 0, nil, errors.New("another agent has this address now; taud mcp must be restarted")
+	}
 	if body, err = io.ReadAll(io.LimitReader(response.Body, maxResponse)); err != nil {
 		return 0, nil, httpx.Cause(err)
 	}

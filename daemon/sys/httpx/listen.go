@@ -25,9 +25,9 @@ type Listener struct {
 	err   error
 }
 
-// Listen binds the address if it can, and logs the error otherwise. It fails only for a malformed
-// address.
-func Listen(address string, log logr.Logger) (*Listener, error) {
+// Listen binds the address, or else the first of the fallbacks that is free. If it can bind none, it
+// logs the error. It fails only for a malformed address.
+func Listen(address string, log logr.Logger, fallbacks ...string) (*Listener, error) {
 	_, port, err := net.SplitHostPort(address)
 	if err == nil {
 		_, err = net.DefaultResolver.LookupPort(context.Background(), "tcp", port)
@@ -37,6 +37,9 @@ func Listen(address string, log logr.Logger) (*Listener, error) {
 	}
 	l := &Listener{address: address, log: log, closed: make(chan struct{})}
 	l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", address)
+	for i := 0; l.err != nil && i < len(fallbacks); i++ {
+		l.bound, l.err = new(net.ListenConfig).Listen(context.Background(), "tcp", fallbacks[i])
+	}
 	if l.err != nil {
 		log.Error(l.err, "can't listen: the daemon runs without this address, and keeps trying; is another taud listening there?")
 	}

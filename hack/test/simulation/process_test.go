@@ -72,7 +72,10 @@ func (w *world) supervise() {
 
 // runProcess runs the daemon until it exits. It returns errDead if it was killed.
 func (w *world) runProcess() error {
-	machine := config.Machine{DataDir: w.dataDir(), SecretsDir: filepath.Join(w.dir, "secrets"), Listen: takenAddress, SegmentBytes: segmentBytes}
+	machine := config.Machine{
+		DataDir: w.dataDir(), LedgerDir: w.ledgerDir(), SecretsDir: filepath.Join(w.dir, "secrets"),
+		Listen: takenAddress, SegmentBytes: segmentBytes,
+	}
 	p := &process{world: w, config: configtest.New(w.t, machine, w.manifest...)}
 	p.life, p.kill = context.WithCancel(context.Background())
 	defer p.kill()

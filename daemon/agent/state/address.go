@@ -1,0 +1,38 @@
+package state
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The first agent of a host gets these ports, the second one those that are portStep higher, and so on.
+const (
+	dashboardPort, inboxPort = 8080, 8081
+	portStep, portCount      = 10, 100
+	loopback                 = "127.0.0.1:"
+)
+
+// Addresses returns the addresses that the agent's dashboard and inbox should try, best first: the
+// one of its last run, and then those that no other agent in the data folder root has used. So
+// bookmarks and webhooks keep working, in whatever order the agents start. All are on loopback.
+func (a *Agent) Addresses(root string) (dashboard, inbox []string) {
+	all, _ := List(root) // an agent that can't be read reserves nothing
+	var reserved []string
+	for _, other := range all {
+		reserved = append(reserved, other.Daemon.Listen, other.Daemon.InboxListen)
+	}
+	return candidates(a.Daemon.Listen, dashboardPort, reserved), candidates(a.Daemon.InboxListen, inboxPort, reserved)
+}
+
+func candidates(last string, firstPort int, reserved []string) (all []string) {
+	if strings.HasPrefix(last, loopback) {
+		all = append(all, last)
+	}
+	for i := range portCount {
+		if address := loopback + strconv.Itoa(firstPort+i*portStep); !slices.Contains(reserved, address) {
+			all = append(all, address)
+		}
+	}
+	return append(all, loopback+"0")
+}

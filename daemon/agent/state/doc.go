@@ -1,0 +1,16 @@
+// Package state manages the state folders of the agents that share a data folder on a host.
+//
+// An agent is a name, a mode and a market. Its state folder is DATA/NAME/MODE-MARKET, and holds all
+// that it writes: the ledger with its key, queued commands, and the record agent.json, which tells
+// other commands where its daemon listens.
+//
+// # Guarantees
+//
+// One daemon holds a state folder at a time, by a lock that ends with its process. No new ledger is
+// begun while the data folder has a ledger of the old layout, or real money that no daemon guards.
+//
+// # Limitations
+//
+// Agents in different data folders do not see each other. A pod's volume belongs to one resource,
+// so it is the state folder of all its modes and markets, and the Lease takes the place of the lock.
+package state

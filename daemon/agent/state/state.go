@@ -1,0 +1,177 @@
+package state
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/sys/durable"
+)
+
+const recordName = "agent.json"
+
+// Agent is an agent's place on this host. Its folders may not exist yet.
+type Agent struct {
+	agentspec.Identity
+	// Dir is the state folder.
+	Dir       string `json:"-"`
+	LedgerDir string `json:"ledgerDir"`
+	// Daemon is the one that runs or ran last; zero if none has.
+	Daemon Daemon `json:"daemon"`
+}
+
+// Daemon is what a daemon records about itself.
+type Daemon struct {
+	PID int `json:"pid"`
+	// Manifest is the [Canonical] path of the file that it was started with.
+	Manifest string `json:"manifest"`
+	// ID is what a client sends as httpx.AgentHeader. It stays the same across restarts.
+	ID          string `json:"id"`
+	Listen      string `json:"listen"`
+	InboxListen string `json:"inboxListen,omitempty"`
+	// TokenFile is the path of the inbox's token.
+	TokenFile string `json:"tokenFile,omitempty"`
+}
+
+// Find returns the agent of an identity on machine m.
+func Find(m *config.Machine, id agentspec.Identity) *Agent {
+	dir, ledgerDir := m.Folders(id)
+	return &Agent{Identity: id, Dir: dir, LedgerDir: ledgerDir, Daemon: readRecord(dir).Daemon}
+}
+
+// Of returns the agent of a configuration.
+func Of(c *config.Config) *Agent {
+	dir := c.Paths.StateDir
+	return &Agent{Identity: agentspec.IdentityOf(c.Resource), Dir: dir, LedgerDir: c.Paths.LedgerDir, Daemon: readRecord(dir).Daemon}
+}
+
+// readRecord returns the record in a state folder. One that is missing or damaged is empty: it only
+// helps to find a daemon, and must not keep one from starting.
+func readRecord(dir string) *Agent {
+	a := &Agent{Dir: dir}
+	text, err := os.ReadFile(filepath.Join(dir, recordName))
+	if err != nil || json.Unmarshal(text, a) != nil {
+		return &Agent{Dir: dir}
+	}
+	return a
+}
+
+// List returns the agents that have a state folder in the data folder root, sorted by path. If it
+// can't read a folder, it returns the error with the other agents.
+func List(root string) (all []*Agent, err error) {
+	if a := readRecord(root); a.Name != "" { // the mission's TOML uses the data folder itself
+		all = append(all, a)
+	}
+	names, err := folders(root)
+	for _, name := range names {
+		inner, unreadable := folders(filepath.Join(root, name))
+		err = errors.Join(err, unreadable)
+		for _, folder := range inner {
+			if id, ok := agentspec.ParseIdentity(name + "/" + folder); ok {
+				all = append(all, Find(&config.Machine{DataDir: root}, id))
+			}
+		}
+	}
+	return all, err
+}
+
+// folders returns the names of the folders in dir, and of the links to folders.
+func folders(dir string) (names []string, err error) {
+	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	for _, e := range entries {
+		info, err := os.Stat(filepath.Join(dir, e.Name()))
+		if err == nil && info.IsDir() && e.Name() != "lost+found" { // only root can read that one
+			names = append(names, e.Name())
+		}
+	}
+	return names, err
+}
+
+// Canonical returns the absolute path of a file, with the links to its folder resolved. The file
+// itself may be missing.
+func Canonical(path string) string {
+	if absolute, err := filepath.Abs(path); err == nil {
+		path = absolute
+	}
+	if dir, err := filepath.EvalSymlinks(filepath.Dir(path)); err == nil {
+		return filepath.Join(dir, filepath.Base(path))
+	}
+	return path
+}
+
+// Running reports whether a daemon holds the state folder. It returns true if that cannot be
+// determined.
+func (a *Agent) Running() bool {
+	f, err := os.Open(a.Dir)
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	defer unlock(f)
+	return unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil
+}
+
+// unlock releases f's lock and closes it. Closing alone leaves the lock to a child that has forked,
+// and has not yet executed its program.
+func unlock(f *os.File) {
+	_ = unix.Flock(int(f.Fd()), unix.LOCK_UN)
+	_ = f.Close()
+}
+
+// Hold creates the state folder, and locks it until release is called or the process ends. It fails
+// if another daemon holds it.
+func (a *Agent) Hold() (release func(), err error) {
+	if err := os.MkdirAll(a.Dir, 0o750); err != nil {
+		return nil, fmt.Errorf("--data-dir: expected a folder that this user may write to: %w", err)
+	}
+	f, err := os.Open(a.Dir)
+	if err != nil {
+		return nil, err
+	}
+	// A call of Running holds a shared lock for a moment, and must not fail a start.
+	for range 1000 {
+		err = unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+		if err == nil {
+			return func() { unlock(f) }, nil
+		}
+		if a.Running() {
+			break
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	unlock(f)
+	if !errors.Is(err, unix.EWOULDBLOCK) {
+		return nil, &fs.PathError{Op: "flock", Path: a.Dir, Err: err}
+	}
+	first := readRecord(a.Dir).Daemon
+	return nil, fmt.Errorf("%s is already running: process %d, started with %s, holds %s; stop it, or give this agent another metadata.name",
+		a.Identity, first.PID, first.Manifest, a.Dir)
+}
+
+// Record writes a.Daemon to the state folder, with this process's PID and the agent's ID. The caller
+// must hold the folder.
+func (a *Agent) Record() error {
+	a.Daemon.PID = os.Getpid()
+	a.Daemon.ID = fmt.Sprintf("%.8x", sha256.Sum256([]byte(Canonical(a.Dir))))
+	if a.Daemon == readRecord(a.Dir).Daemon {
+		return nil
+	}
+	record := *a
+	record.LedgerDir = Canonical(a.LedgerDir)
+	text, err := json.MarshalIndent(record, "", "  ")
+	if err != nil {
+		return err
+	}
+	return durable.Replace(filepath.Join(a.Dir, recordName), append(text, '\n'))
+}

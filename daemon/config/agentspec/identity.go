@@ -1,0 +1,64 @@
+package agentspec
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/taudaemon/taudaemon/api/v1alpha1"
+)
+
+// The modes of an Identity. A testnet counts as a mode, because it has a position of its own.
+const (
+	Paper   = "paper"
+	Live    = "live"
+	Testnet = "live-testnet"
+)
+
+// EnvLedgerDir is the variable in which the operator names the ledger's folder on a pod's volume.
+const EnvLedgerDir = "TAUD_LEDGER_DIR"
+
+// Identity tells agents apart. Each has its own ledger, because a paper position does not exist at
+// the venue and a live one must not be lost.
+type Identity struct {
+	Name string `json:"name"`
+	// Mode is Paper, Live or Testnet.
+	Mode   string          `json:"mode"`
+	Market v1alpha1.Market `json:"market,omitempty"`
+}
+
+// IdentityOf returns the identity of a resource that has the CRD's defaults.
+func IdentityOf(td *v1alpha1.TauDaemon) Identity {
+	id := Identity{Name: td.Name, Mode: strings.ToLower(string(td.Spec.Mode)), Market: td.Spec.Market}
+	if e := td.Spec.Venue.Exchange(); e != nil && e.Testnet && id.Mode == Live {
+		id.Mode = Testnet
+	}
+	return id
+}
+
+// Folder returns the mode and market as the name of a folder, such as paper-ETH-USD. A market is in
+// uppercase, so it is never taken for a part of the mode.
+func (id Identity) Folder() string {
+	if id.Market == "" {
+		return id.Mode
+	}
+	return id.Mode + "-" + strings.ReplaceAll(string(id.Market), "/", "-")
+}
+
+// Path returns NAME/FOLDER, which is unique on a host.
+func (id Identity) Path() string { return id.Name + "/" + id.Folder() }
+
+var identityPath = regexp.MustCompile(`^([a-z0-9][a-z0-9.-]*)/(paper|live|live-testnet)(?:-([A-Z0-9.]+-[A-Z0-9.]+))?$`)
+
+// ParseIdentity is the inverse of Path. It reports false for what no valid manifest has.
+func ParseIdentity(path string) (Identity, bool) {
+	parts := identityPath.FindStringSubmatch(path)
+	if parts == nil {
+		return Identity{}, false
+	}
+	return Identity{Name: parts[1], Mode: parts[2], Market: v1alpha1.Market(strings.Replace(parts[3], "-", "/", 1))}, true
+}
+
+// String returns the identity for the user, such as "eth, live, ETH/USD".
+func (id Identity) String() string {
+	return strings.TrimSuffix(id.Name+", "+id.Mode+", "+string(id.Market), ", ")
+}
