@@ -67,8 +67,8 @@ func TestADaemonWhosePortIsTakenTradesAndASecondOneIsRefused(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- Run(ctx, o) }()
 	waitFor(t, "a sell", func() bool { return len(ended) > 0 || countRecords(dir, soldRecord) > 0 })
-	if halt, ok := errors.AsType[*loop.HaltError](Run(ctx, o)); !ok || halt.Reason != loop.HaltLedgerLocked {
-		t.Errorf("want a second daemon on the folder to be refused, got %v", halt)
+	if err := Run(ctx, o); err == nil || !strings.Contains(err.Error(), "test, paper is already running") {
+		t.Errorf("want a second daemon on the folder to be refused, got %v", err)
 	}
 	stop()
 	if err := <-ended; err != nil {

@@ -18,7 +18,7 @@ import (
 // withOwnSpecs returns a Live daemon whose spec 08 is not the bundled one.
 func withOwnSpecs(t *testing.T, dir string) *daemon {
 	t.Helper()
-	c := configtest.New(t, config.Machine{DataDir: dir}, configtest.Simulated, fmt.Sprintf(krakenVenue, "https://api.kraken.com"),
+	c := configtest.New(t, config.Machine{DataDir: dir, LedgerDir: dir}, configtest.Simulated, fmt.Sprintf(krakenVenue, "https://api.kraken.com"),
 		"oracle: {sources: [{name: feed, http: {url: 'https://feed.example/', price: $.p}}]}")
 	texts, err := ReadSpecs(c)
 	if err != nil {

@@ -7,6 +7,8 @@ import (
 )
 
 func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
+	used := t.TempDir()
+	put(t, filepath.Join(used, "test", "paper", "ledger"), "LOCK", "")
 	const fast = "tick: {interval: 250ms}\n"
 	for name, c := range map[string]struct {
 		spec, want string
@@ -18,7 +20,7 @@ func TestCheckEstimatesWhenTheVolumeIsFull(t *testing.T) {
 		"a larger volume":      {spec: fast + "ledger: {volume: {size: 100Gi}}", want: "a volume of 100Gi in about 5 years\n"},
 		"a short retention":    {spec: fast + "ledger: {retention: 2160h}", want: "retention keeps about 4.8 GiB, which fits in a volume of 10Gi\n"},
 		"a long retention":     {spec: fast + "ledger: {retention: 8760h}", want: "in about 190 days, before retention deletes anything\n"},
-		"a folder that exists": {spec: fast, flags: []string{"--ledger-dir", t.TempDir()}, want: " free on its disk in "},
+		"a folder that exists": {spec: fast, flags: []string{"--data-dir", used}, want: " free on its disk in "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := command(t, append([]string{"check", "--config", filepath.Join(folder(t, c.spec), "agent.yaml")}, c.flags...)...)

@@ -198,7 +198,7 @@ func TestTheMissionsFileRunsAndConverts(t *testing.T) {
 	if code, out, stderr := command(t, "init", "--from", file); err != nil || code != 0 || out != string(want) {
 		t.Errorf("init --from: exit %d, %s%s, %v", code, out, stderr, err)
 	}
-	end := running(t, file, filepath.Join(ledgerOf(t, dir), strings.Repeat("0", 20)+".log"))
+	end := running(t, file, filepath.Join(dir, "data", "ledger", strings.Repeat("0", 20)+".log"))
 	if code, out, stderr := command(t, "halt", "--config", file); code != 0 {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}

@@ -49,6 +49,15 @@ func TestMCPNeedsOnlyTheURLsAndTheToken(t *testing.T) {
 	if !strings.Contains(got, `"status":"filled"`) && !strings.Contains(got, `"outcome":"denied"`) {
 		t.Errorf("want propose to wait for the decision, got %s", got)
 	}
+	byManifest := &sdk.CommandTransport{Command: taud(t, "mcp", "--config", config)}
+	second, err := sdk.NewClient(&sdk.Implementation{Name: "test"}, nil).Connect(t.Context(), byManifest, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = second.Close() }()
+	if result, err := second.CallTool(t.Context(), &sdk.CallToolParams{Name: "get_status"}); err != nil || result.IsError {
+		t.Errorf("want the manifest to be enough too, got %+v, %v", result, err)
+	}
 	if code, out, stderr := exited(t, taud(t, "halt", "--config", config)); code != 0 {
 		t.Fatalf("halt: exit %d, %s%s", code, out, stderr)
 	}

@@ -64,7 +64,7 @@ func (s *strategist) orders(side string) int {
 	return strings.Count(strings.Join(lines(s.t, s.ledger()), "\n"), `"act":{"side":"`+side+`"`)
 }
 
-func (s *strategist) ledger() string { return filepath.Join(s.dir, "data", "ledger") }
+func (s *strategist) ledger() string { return filepath.Join(s.dir, "data", "test", "paper", "ledger") }
 
 // until pushes until there is one more order of a side. One push may come while a guard blocks.
 func (s *strategist) until(what, side string, push func()) {

@@ -1,0 +1,26 @@
+package agent
+
+import (
+	"testing"
+
+	"github.com/go-logr/logr"
+
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+)
+
+func TestAProcessThatStartsOverRemainsTheSameAgent(t *testing.T) {
+	m := config.Machine{DataDir: t.TempDir()}
+	first := configtest.New(t, m, configtest.Simulated, "market: ETH/USD")
+	d := &daemon{Setup: &Setup{Config: first}, home: &home{}, log: logr.Discard()}
+	if err := d.moveIn("agent.yaml"); err != nil {
+		t.Fatal(err)
+	}
+	defer d.home.leave()
+	if edited := configtest.New(t, m, configtest.Simulated, "market: ETH/USD\nlogLevel: debug"); d.sameAgent(edited) != edited {
+		t.Error("expected an edit of the same agent to apply")
+	}
+	if other := configtest.New(t, m, configtest.Simulated, "market: BTC/USD"); d.sameAgent(other) != first {
+		t.Error("expected the process to keep its market")
+	}
+}

@@ -1,0 +1,66 @@
+package state_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+)
+
+func find(root, name string) *state.Agent {
+	return state.Find(&config.Machine{DataDir: root}, agentspec.Identity{Name: name, Mode: agentspec.Live, Market: "ETH/USD"})
+}
+
+// start holds an agent's folder, as the daemon d.
+func start(t *testing.T, a *state.Agent, d state.Daemon) (stop func()) {
+	t.Helper()
+	stop, err := a.Hold()
+	if err != nil {
+		t.Fatal(err)
+	}
+	a.Daemon = d
+	if err := a.Record(); err != nil {
+		t.Fatal(err)
+	}
+	return stop
+}
+
+func TestOneDaemonHoldsAFolderAndASecondIsToldWhich(t *testing.T) {
+	root := filepath.Join(t.TempDir(), strings.Repeat("long [path] ", 20))
+	stop := start(t, find(root, "eth"), state.Daemon{Manifest: "/first.yaml"})
+	want := fmt.Sprintf("eth, live, ETH/USD is already running: process %d, started with /first.yaml", os.Getpid())
+	if _, err := find(root, "eth").Hold(); err == nil || !strings.HasPrefix(err.Error(), want) {
+		t.Errorf("expected %q, found %v", want, err)
+	}
+	if all, err := state.List(root); err != nil || len(all) != 1 || !all[0].Running() || find(root, "btc").Running() {
+		t.Errorf("expected eth alone to run, found %v, %v", all, err)
+	}
+	stop()
+	if find(root, "eth").Running() {
+		t.Error("expected no daemon after the release")
+	}
+	start(t, find(root, "eth"), state.Daemon{})()
+}
+
+func TestAnAgentKeepsItsAddressesAndOnlyOnLoopback(t *testing.T) {
+	root := t.TempDir()
+	start(t, find(root, "first"), state.Daemon{Listen: "127.0.0.1:8080", InboxListen: "127.0.0.1:8081"})()
+	start(t, find(root, "third"), state.Daemon{Listen: "127.0.0.1:8100"})()
+	start(t, find(root, "public"), state.Daemon{Listen: "[::]:9000", InboxListen: "10.0.0.1:9001"})()
+	for name, want := range map[string]string{
+		"first":  "[127.0.0.1:8080 127.0.0.1:8090] 127.0.0.1:8081",
+		"third":  "[127.0.0.1:8100 127.0.0.1:8090] 127.0.0.1:8091",
+		"new":    "[127.0.0.1:8090 127.0.0.1:8110] 127.0.0.1:8091",
+		"public": "[127.0.0.1:8090 127.0.0.1:8110] 127.0.0.1:8091",
+	} {
+		dashboard, inbox := find(root, name).Addresses(root)
+		if got := fmt.Sprint(dashboard[:2], " ", inbox[0]); got != want {
+			t.Errorf("%s: expected %s, found %s", name, want, got)
+		}
+	}
+}

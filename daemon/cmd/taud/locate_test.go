@@ -1,0 +1,292 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/taudaemon/taudaemon/daemon/agent/state"
+	"github.com/taudaemon/taudaemon/daemon/config"
+	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
+	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/sys/credential"
+	"github.com/taudaemon/taudaemon/daemon/venue/kraken/krakentest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/configtest"
+	"github.com/taudaemon/taudaemon/hack/test/harness/tier"
+)
+
+// manifestOf returns a manifest for an identity's path.
+func manifestOf(path string) string {
+	id, _ := agentspec.ParseIdentity(path)
+	spec := []string{fastSpec}
+	if id.Market != "" {
+		spec = append(spec, "market: "+string(id.Market))
+	}
+	if id.Mode != agentspec.Paper {
+		spec = append(spec, configtest.Live, fmt.Sprintf("venue: {binance: {testnet: %t, secretRef: {name: a}}}", id.Mode == agentspec.Testnet))
+	}
+	return strings.Replace(configtest.Manifest(spec...), "name: test\n", "name: "+id.Name+"\n", 1)
+}
+
+// standIn holds an agent's state folder as a daemon that was started with file does.
+func standIn(t rapid.TB, file, path string) (a *state.Agent, stop func()) {
+	t.Helper()
+	id, _ := agentspec.ParseIdentity(path)
+	a = state.Find(&config.Machine{DataDir: filepath.Join(filepath.Dir(file), "data")}, id)
+	stop, err := a.Hold()
+	a.Daemon.Manifest = state.Canonical(file)
+	if err := errors.Join(err, a.Record()); err != nil {
+		t.Fatal(err)
+	}
+	return a, stop
+}
+
+// asked returns the paths of the agents in dir that have a request queued.
+func asked(dir string) (paths []string) {
+	files, _ := filepath.Glob(filepath.Join(dir, "data", "*", "*", "commands", "*.json"))
+	for _, file := range files {
+		path, _ := filepath.Rel(filepath.Join(dir, "data"), filepath.Dir(filepath.Dir(file)))
+		paths = append(paths, path)
+	}
+	return paths
+}
+
+func TestWhichAgentACommandNames(t *testing.T) {
+	const paper, live = "eth/paper", "eth/live-ETH-USD"
+	for name, c := range map[string]struct {
+		liveFile   string // the text of live.yaml after its start, or "" if it is deleted
+		stopPaper  bool
+		args       string
+		want, says string
+	}{
+		"a manifest":            {liveFile: manifestOf(live), args: "--config live.yaml", want: live, says: "eth, live, ETH/USD: "},
+		"no YAML":               {liveFile: "{", args: "--config live.yaml", want: live},
+		"a mistyped mode":       {liveFile: strings.Replace(manifestOf(live), "Live", "Liev", 1), args: "--config live.yaml", want: live},
+		"a mistyped field":      {liveFile: strings.Replace(manifestOf(live), "mode:", "mod:", 1), args: "--config live.yaml", want: live},
+		"a deleted manifest":    {args: "--config live.yaml", want: live},
+		"a mistyped file":       {stopPaper: true, args: "--config liev.yaml", says: "liev.yaml: expected a manifest"},
+		"edited into the other": {liveFile: manifestOf(paper), args: "--config live.yaml", says: "--agent eth/live-ETH-USD  (running)"},
+		"none of two":           {says: "--agent eth/paper  (running)"},
+		"none of one that runs": {stopPaper: true, want: live},
+		"a name of two":         {stopPaper: true, args: "--agent eth", says: `to match "eth", found 2`},
+		"a state folder":        {args: "--agent " + live, want: live},
+		"all, and one is down":  {stopPaper: true, args: "--all", want: live + " " + paper, says: "eth, paper: no daemon is running"},
+		"the flag that is gone": {args: "--ledger-dir data/live", says: "ledger-dir"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			t.Chdir(dir)
+			_, stopLive := standIn(t, "live.yaml", live)
+			defer stopLive()
+			_, stopPaper := standIn(t, "paper.yaml", paper)
+			defer stopPaper()
+			if c.stopPaper {
+				stopPaper()
+			}
+			if c.liveFile != "" {
+				put(t, dir, "live.yaml", c.liveFile)
+			}
+			code, _, stderr := command(t, append([]string{"flatten", "--wait", "0s"}, strings.Fields(c.args)...)...)
+			if got := strings.Join(asked(dir), " "); got != c.want || code == 0 || !strings.Contains(stderr, c.says) {
+				t.Errorf("expected a request for %q and %q, found one for %q, exit %d, %s", c.want, c.says, got, code, stderr)
+			}
+		})
+	}
+}
+
+// A daemon writes a command to its ledger only if it is queued in its state folder, so the daemons
+// here are stand-ins. TestThreeAgentsInOneFolder has real ones.
+func TestWithAnyAgentsACommandReachesOnlyTheOneThatItNames(t *testing.T) {
+	tier.Long(t)
+	var paths []string
+	for _, name := range []string{"eth", "eth-live", "ledger"} {
+		for _, folder := range []string{"paper", "paper-ETH-USD", "paper-BTC-USD", "live-ETH-USD", "live-testnet-ETH-USD"} {
+			paths = append(paths, name+"/"+folder)
+		}
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		dir := t.TempDir()
+		agents := rapid.SliceOfNDistinct(rapid.SampledFrom(paths), 1, 5, rapid.ID).Draw(rt, "agents")
+		for i, path := range agents {
+			file := fmt.Sprint(i, ".yaml")
+			put(t, dir, file, manifestOf(path))
+			_, stop := standIn(rt, filepath.Join(dir, file), path)
+			defer stop()
+			if rapid.Bool().Draw(rt, "stopped") {
+				stop()
+			}
+		}
+		// The command names the first agent.
+		args := []string{rapid.SampledFrom([]string{"pause", "flatten", "halt", "resume"}).Draw(rt, "verb"), "--wait", "0s"}
+		file := filepath.Join(dir, "0.yaml")
+		switch rapid.SampledFrom([]string{"valid", "broken", "deleted", "folder"}).Draw(rt, "named by") {
+		case "broken":
+			put(t, dir, "0.yaml", "{")
+		case "deleted":
+			_ = os.Remove(file)
+		case "folder":
+			file, args = filepath.Join(dir, "1.yaml"), append(args, "--agent", agents[0])
+		}
+		_, _, stderr := command(t, append(args, "--config", file)...)
+		id, _ := agentspec.ParseIdentity(agents[0])
+		if got := asked(dir); !slices.Equal(got, agents[:1]) || !strings.HasPrefix(stderr, id.String()+": ") {
+			rt.Fatalf("expected a request for %s alone, and its name first; found %v, %s", agents[0], got, stderr)
+		}
+	})
+}
+
+func TestALedgerOfTheOldLayoutIsNeverLeftBehind(t *testing.T) {
+	dir := folder(t)
+	if err := os.CopyFS(filepath.Join(dir, "data", "ledger"), os.DirFS(olderLedger)); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	for _, verb := range []string{"run", "status", "flatten"} {
+		if code, _, stderr := command(t, verb); code == 0 || !strings.Contains(stderr, "data/ledger is a ledger outside any state folder") {
+			t.Errorf("%s: expected it to fail and name the ledger, found exit %d, %s", verb, code, stderr)
+		}
+	}
+	t.Setenv(agentspec.EnvLedgerDir, "elsewhere")
+	if code, _, stderr := command(t, "run"); code == 0 || !strings.Contains(stderr, "move elsewhere to ") {
+		t.Errorf("expected the variable to be refused, found exit %d, %s", code, stderr)
+	}
+}
+
+// host is a folder with several agents, whose daemons are real processes.
+type host struct {
+	*testing.T
+	dir string
+}
+
+func (h host) taud(args ...string) *exec.Cmd {
+	c := taud(h.T, args...)
+	c.Dir, c.Env = h.dir, append(c.Env, "TAUD_LISTEN=", "TAUD_ADMITTED=true")
+	return c
+}
+
+// expect runs a command, and checks its exit code and output.
+func (h host) expect(line string, code int, parts ...string) string {
+	h.Helper()
+	got, stdout, stderr := exited(h.T, h.taud(strings.Fields(line)...))
+	if got != code || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(stdout+stderr, part) }) {
+		h.Fatalf("%s: expected exit %d and %q, found exit %d, %s%s", line, code, parts, got, stdout, stderr)
+	}
+	return stdout + stderr
+}
+
+// run starts a daemon, and waits until it holds a position.
+func (h host) run(file string) (stop func()) {
+	h.Helper()
+	var log bytes.Buffer
+	daemon := h.taud("run", "--config", file)
+	daemon.Stderr = &log
+	if err := daemon.Start(); err != nil {
+		h.Fatal(err)
+	}
+	waitFor(h.T, "a position of "+file, func() bool {
+		_, status, _ := exited(h.T, h.taud("status", "--config", file))
+		return strings.Contains(status, "position 1;")
+	})
+	return func() {
+		if err := errors.Join(daemon.Process.Signal(syscall.SIGTERM), daemon.Wait()); err != nil {
+			h.Fatalf("%v: %s", err, &log)
+		}
+	}
+}
+
+// commands returns the number of commands in the ledger of each manifest.
+func (h host) commands(files ...string) (counts []int) {
+	h.Helper()
+	for _, file := range files {
+		counts = append(counts, strings.Count(h.expect("ledger show --kind command --json --config "+file, 0), `"local":true`))
+	}
+	return counts
+}
+
+func TestThreeAgentsInOneFolder(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	h := host{t, t.TempDir()}
+	exchange := krakentest.New(krakentest.Options{
+		Key: apiKey, Secret: apiSecret, Pair: "XETHZUSD", Base: "XETH", Quote: "ZUSD", LotDecimals: 8, PairDecimals: 2, FeeBps: 30,
+		Balances: map[string]fixed.Value{"ZUSD": 100_000 * fixed.One},
+	})
+	level := []krakentest.Level{{Price: 2000 * fixed.One, Qty: 50 * fixed.One}}
+	exchange.SetBook(level, level)
+	server := httptest.NewServer(exchange)
+	t.Cleanup(server.Close)
+	put(t, secretOf(h.dir), credential.APIKey, apiKey)
+	put(t, secretOf(h.dir), credential.PrivateKey, apiSecret)
+	put(t, secretOf(h.dir), credential.AllowedHosts, "127.0.0.1")
+	spec := configtest.Eager + fmt.Sprintf(`
+tick: {interval: 250ms, deadline: 20s}
+oracle: {maxAge: 1m, sources: [{name: feed, http: {url: %q, price: $.p}}]}
+economics: {tradeQuantity: "1"}
+risk: {maxPositionTicks: 100000}
+`, prices(t))
+	live := configtest.Admitted(fmt.Sprintf(krakenVenue, server.URL), spec)
+	put(t, h.dir, "live.yaml", live)
+	put(t, h.dir, "eth.yaml", configtest.Admitted(spec, "market: ETH/USD"))
+	put(t, h.dir, "btc.yaml", configtest.Admitted(spec, "market: BTC/USD"))
+	stopLive, stopETH, stopBTC := h.run("live.yaml"), h.run("eth.yaml"), h.run("btc.yaml")
+
+	h.expect("run --config live.yaml", 2, "test, live, ETH/USD is already running: process ", "live.yaml")
+	h.expect("status --all", 0, "test, live, ETH/USD: ", "test, paper, ETH/USD: ", "test, paper, BTC/USD: ")
+	h.expect("flatten --config eth.yaml", 0, "test, paper, ETH/USD: ")
+	h.expect("resume --config btc.yaml", 1, "test, paper, BTC/USD: nothing to resume")
+	put(t, h.dir, "live.yaml", "{")
+	h.expect("status --config live.yaml", 0, "test, live, ETH/USD: ", "position 1;", "the manifest is invalid")
+	h.expect("pause --json --config live.yaml", 0, `{"name":"test","mode":"live","market":"ETH/USD","done":true`)
+	h.expect("pause --config eth.yaml --agent test/live-ETH-USD", 0, "test, live, ETH/USD: ")
+	if got := h.commands("live.yaml", "eth.yaml"); !slices.Equal(got, []int{2, 1}) {
+		t.Errorf("expected two commands in the live ledger and one on paper, found %v", got)
+	}
+
+	// Another agent's address is no way to its status.
+	stopBTC()
+	agents, _ := state.List(filepath.Join(h.dir, "data"))
+	btc, eth := agents[1], agents[2]
+	busy := h.taud("run", "--config", "btc.yaml", "--listen", eth.Daemon.Listen)
+	if err := busy.Start(); err != nil {
+		t.Fatal(err)
+	}
+	waitFor(t, "the wrong agent to refuse", func() bool {
+		_, _, stderr := exited(t, h.taud("status", "--agent", btc.Path()))
+		return strings.Contains(stderr, "another agent or program has its address")
+	})
+	if err := busy.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	_ = busy.Wait()
+
+	// A live position that an edit leaves behind is reported, and no new ledger is begun.
+	stopLive()
+	const unguarded = "test, live, ETH/USD holds a position of 1, and no daemon guards it"
+	put(t, h.dir, "live.yaml", strings.Replace(live, "name: test\n", "name: renamed\n", 1))
+	h.expect("run --config live.yaml", 2, "no new ledger is begun", unguarded)
+	h.expect("status --all", 1, "test, live, ETH/USD: no daemon is running", "test, paper, ETH/USD: Paused", unguarded)
+	stopETH()
+
+	// The command that the error suggests moves a ledger of the old layout to where it is found.
+	put(t, h.dir, "live.yaml", live)
+	if err := errors.Join(os.Rename(agents[0].LedgerDir, filepath.Join(h.dir, "data", "live")), os.RemoveAll(agents[0].Dir)); err != nil {
+		t.Fatal(err)
+	}
+	_, remedy, _ := strings.Cut(h.expect("run --config live.yaml", 2, "outside any state folder"), "to continue it, run: ")
+	if out, err := exec.Command("sh", "-c", remedy).CombinedOutput(); err != nil || remedy == "" {
+		t.Fatalf("%q: %v, %s", remedy, err, out)
+	}
+	h.expect("why --config live.yaml", 0, "test, live, ETH/USD: tick ")
+	h.expect("replay --config live.yaml", 0, "every verdict, decision and byte is the same")
+}
