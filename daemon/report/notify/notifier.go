@@ -58,7 +58,7 @@ func New(c *config.Config, log logr.Logger) *Notifier {
 	spec := &c.Resource.Spec
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &Notifier{
-		cancel: cancel, haltFile: filepath.Join(c.Paths.DataDir, "notified-halt"),
+		cancel: cancel, haltFile: filepath.Join(c.Paths.StateDir, "notified-halt"),
 		about: Notification{Agent: c.Name, Mode: string(spec.Mode), Market: string(spec.Market)},
 	}
 	if e := spec.Venue.Exchange(); e != nil && e.Testnet { // Resource has no exchange in mode Paper
