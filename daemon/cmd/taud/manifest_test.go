@@ -124,6 +124,9 @@ func TestAPodAndThisMachineDeriveTheSameConfiguration(t *testing.T) {
 			put(t, dir, name, rendered.ConfigMap.Data[name])
 			pod := configFor(t, "--config", filepath.Join(dir, name))
 			parts := func(c *config.Config) []any {
+				if c.Venue.Live != nil { // the state folders differ
+					reflect.ValueOf(c.Venue.Live).Elem().FieldByName("BuysFile").SetString("")
+				}
 				return []any{c.Params, c.Digest, c.Tick, c.Oracle, c.Venue.Live, c.Strategy.Kind(), c.Report.LeaseDuration, fmt.Sprint(c.Hours)}
 			}
 			if !reflect.DeepEqual(parts(pod), parts(local)) {
