@@ -41,7 +41,7 @@ func TestALiveAgentOnEachVenueIsReadWithItsDefaults(t *testing.T) {
 		RPCURL: "https://node.example", ChainID: 1, Router: "0x7a250d5630B4cF539739dF2C5dAcb4c659F2488D",
 		Base: "0x2222222222222222222222222222222222222222", Quote: "0x3333333333333333333333333333333333333333",
 		Account: "0xAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAaAa", Secret: dir, Confirmations: 12, GasMarginBps: 15000, MaxGasPriceGwei: 100,
-		BuysFile: "/agent/data/test/live-ETH-USD/buys.json",
+		BuysFile: "/agent/data/test/live/buys.json",
 	}
 	tuned := pair
 	tuned.Router, tuned.BurnAddress, tuned.NativePrice = "0x11", "0xdEaD", fixed.MustParse("2500")

@@ -68,6 +68,7 @@ func checkCommand() *cobra.Command {
 			for _, line := range meaning(c.Context(), s) {
 				p.line("%-15s %s", line[0], line[1])
 			}
+			p.line("%-15s %s", "state folder", cfg.Paths.StateDir)
 			p.line("%-15s %s", "ledger", ledgerGrowth(cfg, &td.Spec.Ledger))
 			if policy != nil {
 				p.line("%-15s %s", "risk policy", "valid, and not violated; it binds only agents in mode Live, and only in a cluster")
@@ -75,7 +76,7 @@ func checkCommand() *cobra.Command {
 			if atVenue {
 				return checkVenue(c.Context(), p, s)
 			}
-			return p.err
+			return a.withStrays(c, p.err, cfg.Paths.LedgerDir)
 		},
 	}
 	a.addTo(c, inputFlags, daemonFlags)

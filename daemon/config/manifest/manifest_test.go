@@ -288,7 +288,7 @@ func TestTheMissionsFileLoadsUnchanged(t *testing.T) {
 		{c.Paths, config.Paths{TauBin: "/usr/local/bin/tau", KernelSpec: dir + "/specs/kernel/v35_integrated.tau", SpecsRoot: dir + "/specs",
 			SecretsDir: dir + "/secrets",
 			DataRoot:   "/flag", StateDir: "/flag", LedgerDir: dir + "/data/ledger"}},
-		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second, Listen: "127.0.0.1:8080"}},
+		{c.Report, config.Report{Interval: 10 * time.Second, LeaseDuration: 30 * time.Second}},
 		{c.Venue, config.Venue{Kind: "paper"}},
 		{c.Engine.Type, config.EngineAuto}, {c.Name, "taud"}, {c.Oracle.Sources[2].Name, "simulated-3"}, {c.Oracle.Sources[2].Simulated, walk},
 	} {
