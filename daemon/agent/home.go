@@ -33,7 +33,7 @@ func (h *home) id() string {
 // sameAgent returns c, unless the manifest was edited to name another agent than the one that this
 // process runs. Starting over as that one would leave this one's position unguarded.
 func (d *daemon) sameAgent(c *config.Config) *config.Config {
-	h := d.home
+	h := &d.home
 	if h.agent == nil || c.Paths.StateDir == h.agent.Dir {
 		return c
 	}
@@ -44,7 +44,7 @@ func (d *daemon) sameAgent(c *config.Config) *config.Config {
 
 // moveIn takes the agent's state folder, unless this process has it or runs in a pod.
 func (d *daemon) moveIn(manifest string) error {
-	h := d.home
+	h := &d.home
 	h.config = d.Config
 	if h.agent != nil || d.podUID != "" {
 		return nil

@@ -12,7 +12,7 @@ import (
 func TestAProcessThatStartsOverRemainsTheSameAgent(t *testing.T) {
 	m := config.Machine{DataDir: t.TempDir()}
 	first := configtest.New(t, m, configtest.Simulated, "market: ETH/USD")
-	d := &daemon{Setup: &Setup{Config: first}, home: &home{}, log: logr.Discard()}
+	d := &daemon{Setup: &Setup{Config: first}, log: logr.Discard()}
 	if err := d.moveIn("agent.yaml"); err != nil {
 		t.Fatal(err)
 	}

@@ -24,9 +24,9 @@ func labels[T ~string](values ...T) []string {
 	return all
 }
 
-func (d *daemon) listen(ctx context.Context, addresses []string, tick config.Tick) (err error) {
+func (d *daemon) listen(ctx context.Context, addr string, tick config.Tick, fallbacks ...string) (err error) {
 	options := report.Options{
-		Listen: addresses[0], Fallbacks: addresses[1:], AgentID: d.home.id(),
+		Listen: addr, Fallbacks: fallbacks, AgentID: d.home.id(),
 		Interval: tick.Interval, Deadline: tick.Deadline, Version: d.version, Log: d.log.WithName("http"),
 		DroppedLogLines: d.logQueue.Dropped,
 		Anomalies:       labels(core.Codes()...), Sides: labels(core.Buy, core.Sell, core.Burn), Results: labels(core.Results()...),

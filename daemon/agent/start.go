@@ -38,7 +38,7 @@ import (
 type daemon struct {
 	*Setup      // nil until the configuration was read
 	load        func() (*config.Config, error)
-	home        *home
+	home        home
 	version     string
 	host        Host
 	log         logr.Logger
@@ -114,12 +114,14 @@ func Run(ctx context.Context, o Options) error {
 	defer held.leave()
 	for {
 		d := &daemon{
-			load: o.Load, home: &held, version: o.Version, host: o.Host, logQueue: logQueue, level: new(slog.LevelVar),
+			load: o.Load, home: held, version: o.Version, host: o.Host, logQueue: logQueue, level: new(slog.LevelVar),
 			bootID: lease.NewBootID(), podUID: os.Getenv(lease.EnvPodUID),
 		}
 		d.noSandbox = sandbox.Check()
 		d.known.report = retried // in a pod, the Lease's report replaces it
-		if err := d.run(ctx, &o); !errors.Is(err, errRestart) {
+		err := d.run(ctx, &o)
+		held = d.home
+		if !errors.Is(err, errRestart) {
 			return err
 		}
 		retried = d.retried
@@ -165,7 +167,7 @@ func (d *daemon) run(ctx context.Context, o *Options) error {
 		logging.Warn(d.log, w)
 	}
 	dashboard, inbox := d.addresses()
-	if err := d.listen(ctx, dashboard, s.Config.Tick); err != nil {
+	if err := d.listen(ctx, dashboard[0], s.Config.Tick, dashboard[1:]...); err != nil {
 		return err
 	}
 	if i := s.Config.Strategy.Inbox; i != nil {

@@ -57,7 +57,7 @@ func (d *daemon) refuse(ctx context.Context, reason loop.HaltReason, err error) 
 	if d.podUID == "" {
 		return err
 	}
-	if listenErr := d.listen(ctx, []string{defaultListen}, config.Tick{Interval: time.Second}); listenErr != nil {
+	if listenErr := d.listen(ctx, defaultListen, config.Tick{Interval: time.Second}); listenErr != nil {
 		return errors.Join(err, listenErr)
 	}
 	return d.end(ctx, nil, &loop.HaltError{Reason: reason, Err: err})

@@ -158,6 +158,4 @@ func TestGoingLiveWithAPreflightAtEachStep(t *testing.T) {
 	}
 	stop()
 	n.check(exitGood, "in cash that trading has left of the capital of 200")
-	n.write(live, "market: ETH/EUR")
-	n.check(exitWrong, "failed ledger", "test, live, ETH/USD holds a position of 0.02, and no daemon guards it")
 }

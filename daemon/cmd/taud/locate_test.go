@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -228,12 +229,15 @@ func TestThreeAgentsInOneFolder(t *testing.T) {
 	put(t, secretOf(h.dir), credential.APIKey, apiKey)
 	put(t, secretOf(h.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(h.dir), credential.AllowedHosts, "127.0.0.1")
-	spec := configtest.Eager + fmt.Sprintf(`
+	alwaysLong := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"want":"long"}`) }))
+	t.Cleanup(alwaysLong.Close)
+	spec := fmt.Sprintf(`
+strategy: {signal: null, http: {url: %q}}
 tick: {interval: 250ms, deadline: 20s}
 oracle: {maxAge: 1m, sources: [{name: feed, http: {url: %q, price: $.p}}]}
 economics: {tradeQuantity: "1"}
-risk: {maxPositionTicks: 100000}
-`, prices(t))
+risk: {maxPositionTicks: 100000, cooldownTicks: 0}
+`, alwaysLong.URL, prices(t))
 	live := configtest.Admitted(fmt.Sprintf(krakenVenue, server.URL), spec)
 	put(t, h.dir, "live.yaml", live)
 	put(t, h.dir, "eth.yaml", configtest.Admitted(spec, "market: ETH/USD"))
@@ -274,6 +278,7 @@ risk: {maxPositionTicks: 100000}
 	const unguarded = "test, live, ETH/USD holds a position of 1, and no daemon guards it"
 	put(t, h.dir, "live.yaml", strings.Replace(live, "name: test\n", "name: renamed\n", 1))
 	h.expect("run --config live.yaml", 2, "no new ledger is begun", unguarded)
+	h.expect("check --venue --config live.yaml", 1, "no new ledger is begun", unguarded)
 	h.expect("status --all", 1, "test, live, ETH/USD: no daemon is running", "test, paper, ETH/USD: Paused", unguarded)
 	stopETH()
 
