@@ -17,6 +17,7 @@ const (
 	Agreement
 	Watch
 	Stops
+	Approval
 
 	disciplines
 )
@@ -74,6 +75,11 @@ var statements = [disciplines]struct {
 			"while the venue fills orders and the Lease holds; after a stop, the strategy buys only on a new signal; its stop never falls; an " +
 			"exchange stop is cancelled only if an order can follow",
 		StopSale,
+	},
+	Approval: {
+		"approval", "with risk.approval, a buy is submitted only once for each approved request, before it lapses, within its band and " +
+			"its quantity; no sell waits",
+		always, // its own exploration finds out whether it is vacuous
 	},
 }
 

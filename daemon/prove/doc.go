@@ -85,6 +85,9 @@
 // A correct kernel violates nothing, so it cannot show that 04 and 05 would detect a violation.
 // Both are therefore also explored in isolation, with every input row.
 //
+// All of this runs without approvals. The discipline for those has a smaller exploration of its own,
+// with the shortest limits, a few kinds of trouble and a venue that responds at once: see approval.go.
+//
 // A discipline can hold merely because its event never happens. The report then marks it as
 // vacuous, and lists the events that were reached. With shortened limits, an event counts as
 // reached if any abstract run reaches it.

@@ -98,7 +98,9 @@ func Prove(ctx context.Context, set [SpecCount]core.Spec, l Limits, o Options) (
 			return nil, fmt.Errorf("%s: %w", d, err)
 		}
 		about := statements[d].about
-		v.Vacuous = v.Proven && o.Only == nil && about != always && !x.happened.has(about)
+		if v.Proven && o.Only == nil && about != always {
+			v.Vacuous = !x.happened.has(about)
+		}
 		p.report.Verdicts = append(p.report.Verdicts, v)
 	}
 	return &p.report, nil
@@ -157,7 +159,7 @@ func (p *prover) explore(ctx context.Context, only *Discipline, whole bool) (*ex
 func (p *prover) verdict(ctx context.Context, x *explorer, d Discipline) (Verdict, error) {
 	v, err := x.verdict(ctx, d)
 	switch {
-	case err != nil || v.Proven || d == Watch:
+	case err != nil || v.Proven || d == Watch || d == Approval:
 		return v, err
 	case !x.whole && (d == Burned && x.automata.burned >= 0 || d == Stops && x.refuted[d] != nil):
 		if x, err = p.explore(ctx, &d, true); err != nil {
@@ -212,6 +214,8 @@ func (x *explorer) verdict(ctx context.Context, d Discipline) (v Verdict, err er
 		}
 	case Watch:
 		err = x.watch(&v)
+	case Approval:
+		err = x.approve(ctx, &v)
 	}
 	return v, err
 }

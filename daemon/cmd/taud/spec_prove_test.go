@@ -53,7 +53,7 @@ func TestSpecProvePrintsStatesTransitionsTimeAndAVerdictADiscipline(t *testing.T
 		"proven    freshness ", "proven    profit ", "proven    failure echo ", "proven    nonce ", "proven    timeout ",
 		"proven    exclusivity ",
 		"proven    monotonic has_burned ", "proven    no position is trapped ", "proven    quarantine ends ",
-		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ",
+		"proven    witnesses agree ", "proven    monitors see ", "vacuous   stops ", "proven    approval ",
 	} {
 		if !strings.Contains(stdout, want) {
 			t.Errorf("expected %q, found\n%s", want, stdout)

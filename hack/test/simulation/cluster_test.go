@@ -70,7 +70,7 @@ func (w *world) storeLease(l *coordinationv1.Lease) {
 // operate replaces the operator's commands.
 func (w *world) operate(name string) {
 	c := v1alpha1.Commands{Flatten: name == "flatten", ReduceOnly: name == "reduceonly"}
-	c.Verb = w.cluster.commands.Verb
+	c.Verb, c.Approve = w.cluster.commands.Verb, w.cluster.commands.Approve
 	switch name {
 	case "halt":
 		c.Halt = "the ledger is being examined"
@@ -79,6 +79,11 @@ func (w *world) operate(name string) {
 	case "oldverb":
 		c.Verb = w.cluster.firstVerb
 	}
+	w.setCommands(c)
+}
+
+// setCommands writes the operator's commands to the Lease.
+func (w *world) setCommands(c v1alpha1.Commands) {
 	w.cluster.commands = c
 	l := w.cluster.lease.DeepCopy()
 	l.Annotations[v1alpha1.AnnotationCommands] = string(must(json.Marshal(c)))

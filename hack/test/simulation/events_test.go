@@ -21,8 +21,8 @@ type kind struct {
 	weight int
 	// live kinds need an exchange, and cluster kinds a Lease. Without that they do nothing.
 	live, cluster bool
-	// streams kinds need the trait of that name.
-	streams bool
+	// streams and approval kinds need the trait of that name.
+	streams, approval bool
 	// harmless kinds give the agent no reason to sell.
 	harmless bool
 	apply    func(w *world, arg string)
@@ -100,6 +100,10 @@ var kinds = []kind{
 	{name: "release", weight: 1, harmless: true, apply: func(w *world, _ string) { w.request(command.Request{Release: true}) }},
 	{name: "resolve", live: true, apply: func(w *world, _ string) { w.resolve() }},
 
+	// The owner, who otherwise approves every request within a second.
+	lasting(ownerAway, kind{args: "5s 20s 90s", approval: true, harmless: true}),
+	{name: "oldapproval", args: "file lease", approval: true, harmless: true, apply: (*world).repeatApproval},
+
 	// The cluster.
 	lasting(noAPI, kind{args: "8s 25s 1m", cluster: true, harmless: true}),
 	{name: "takeover", cluster: true, apply: func(w *world, _ string) {
@@ -138,6 +142,7 @@ const (
 	diskFull   condition = "diskfull"   // free space is below the threshold to stop
 	diskSlow   condition = "diskslow"   // a commit takes two seconds
 	diskBroken condition = "diskbroken" // every commit fails; follows diskfail, diskkept and diskhang
+	ownerAway  condition = "away"       // nobody approves a buy
 	noAPI      condition = "noapi"      // the API server does not respond
 )
 
@@ -173,7 +178,8 @@ func kindOf(name string) *kind {
 }
 
 func (k *kind) fits(s *script) bool {
-	return (!k.live || s.venue != "paper") && (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams"))
+	hasTraits := (!k.cluster || s.has("cluster")) && (!k.streams || s.has("streams")) && (!k.approval || s.has("approval"))
+	return hasTraits && (!k.live || s.venue != "paper")
 }
 
 func duration(text string) time.Duration { return must(time.ParseDuration(text)) }

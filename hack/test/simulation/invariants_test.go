@@ -50,6 +50,7 @@ var invariants = []invariant{
 	{name: "sends no order ID twice", submit: usesANewID, always: hasNoIDTwice},
 	{name: "sends nothing without the Lease", submit: holdsTheLease},
 	{name: "buys only when it may", submit: mayBuy},
+	{name: "buys only with an approval", submit: wasApproved},
 	{name: "keeps its position when nothing is wrong", submit: hasAReasonToSell},
 	{name: "never sells into a wick", always: sellsAboveTheFloor},
 	{name: "sells in time", always: sellsInTime},

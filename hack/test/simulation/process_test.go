@@ -276,7 +276,8 @@ func (d disk) Commit(kind ledger.Kind, ms int64, epoch uint64, body []byte) (led
 		check(json.Unmarshal(body, &struct {
 			Act        **core.Action
 			Quarantine *core.Quarantine
-		}{&decision.Act, &decision.Quarantine}))
+			Request    **core.BuyRequest
+		}{&decision.Act, &decision.Quarantine, &decision.Request}))
 	}
 	fault := w.commitFault.take(decision.Act != nil)
 	if fault != "" {
@@ -310,6 +311,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 	}
 	if kind == ledger.KindTick {
 		w.quarantine = decision.Quarantine
+		w.owner.see(decision.Request)
 	}
 	if kind == ledger.KindCommand {
 		var c core.Command

@@ -43,6 +43,7 @@ var traits = []trait{
 	{name: "allin", spec: "economics: {capital: '202'}\nrisk: {maxDailyLossBps: 200}"}, // never drawn: see TestMarks
 	{name: "notify", spec: notifySpec},                                                 // never drawn: see TestNotifications
 	{name: "streams"},                                                                  // the sources are exchanges: see addStreams
+	{name: "approval", spec: "risk: {approval: {timeout: 1m}}"},                        // see addApproval
 	{name: "cluster", percent: 50},                                                     // in a pod, with a Lease and a RiskPolicy
 	{name: "foreign", percent: 60, venues: "kraken binance"},                           // the account has coins of its owner
 	{name: "lowtier", percent: 30, venues: "kraken"},                                   // the lowest rate limit
@@ -113,6 +114,9 @@ func draw(seed uint64) script {
 	}
 	if seed%streamsEvery == 0 {
 		s.addStreams(r)
+	}
+	if seed%approvalEvery == 1 {
+		s.addApproval(r)
 	}
 	return s
 }

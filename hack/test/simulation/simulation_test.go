@@ -112,6 +112,20 @@ func TestRegressions(t *testing.T) {
 	}
 }
 
+// TestApprovals runs scripts in which a request outlasts a fault, or an approval its request.
+func TestApprovals(t *testing.T) {
+	for _, text := range []string{
+		"kraken 5s cluster approval: hold away=90s fall=700 wait=30s oldapproval=lease wait=20s oldapproval=file wait=20s",
+		"binance 5m approval: away=20s wait=10s crash=torn hold oldapproval=file",
+		"paper 10s approval: dieafter=0 hold away=90s restart oldapproval=file wait=1m",
+	} {
+		s := must(parse(text))
+		if f := run(t, s, nil).failure; f != nil {
+			t.Errorf("%s\n%s", f, s.command())
+		}
+	}
+}
+
 func TestShrinkKeepsOnlyWhatFails(t *testing.T) {
 	s := must(parse("kraken 5s stop foreign cluster: hold wait=1s silence rise=20 wait=5s fall=700 release"))
 	got := shrink(s, func(less script) bool {

@@ -64,6 +64,7 @@ type world struct {
 	// halted, flattened and paused are what the user has requested, and not resumed.
 	halted, flattened, paused bool
 	quarantine                core.Quarantine // as of the last tick
+	owner                     owner
 
 	owner owner
 	evidence
@@ -211,6 +212,7 @@ func (w *world) pass(d time.Duration) {
 		w.sleep(min(d, time.Second))
 		w.judge()
 		w.restartIfNeeded()
+		w.approveIfAsked()
 	}
 }
 
