@@ -64,6 +64,30 @@ func TestAReleaseReachesTheLeaseAndLeavesTheDaemonsPartAlone(t *testing.T) {
 	}
 }
 
+func TestAnApprovalTravelsBesideAVerb(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	report := w.goodReport(w.running(nil))
+	report.BuyRequest = &v1alpha1.BuyRequest{ID: "3f9c", Quantity: "0.5", Price: "2000", WorstPrice: "2020", Expires: report.Time()}
+	w.report(report)
+	w.annotate(v1alpha1.AnnotationApprove, "3f9c ada")
+	w.annotate(v1alpha1.AnnotationVerb, "7 resume q1")
+	w.settle()
+	if got := w.lease().Annotations[v1alpha1.AnnotationCommands]; got != `{"verb":"7 resume q1","approve":"3f9c ada"}` {
+		t.Errorf("expected the verb and the approval, found %q", got)
+	}
+	if got := w.resource().Status.BuyRequest; got == nil || got.ID != "3f9c" || got.WorstPrice != "2020" {
+		t.Errorf("expected the request in status, found %+v", got)
+	}
+
+	report.BuyRequest, report.Approval = nil, v1alpha1.ApprovalReport{ID: "3f9c", Response: "bought", Done: true}
+	w.report(report)
+	w.settle()
+	if s := w.resource().Status; s.BuyRequest != nil || s.Approval != report.Approval {
+		t.Errorf("expected the response in place of the request, found %+v and %+v", s.Approval, s.BuyRequest)
+	}
+}
+
 func TestStaleReportTurnsReadyToUnknownWithoutAnEvent(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

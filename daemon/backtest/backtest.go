@@ -199,6 +199,9 @@ func run(ctx context.Context, o *Options, specs *engine.Set, led loop.Ledger, re
 	}
 	s.Notes, s.Data.TickMS = append(s.Notes, notes...), c.Tick.Interval.Milliseconds()
 	s.Notes = append(s.Notes, stopNotes(c, o.Data, book.hadLevels)...)
+	if o.Config.Params.Approval.Required() {
+		s.Notes = append(s.Notes, IgnoresApproval)
+	}
 	return s, nil
 }
 
@@ -243,6 +246,9 @@ func hold(ctx context.Context, c *config.Config, d *Data) (Hold, error) {
 	h.Net = v.Account(ctx).Quote - fixed.Max/2
 	return h, nil
 }
+
+// IgnoresApproval is the caveat for an agent with risk.approval.
+const IgnoresApproval = "risk.approval is ignored: every buy is made at its signal, without the wait for you"
 
 // notes returns the caveats that apply to every result.
 var notes = []string{

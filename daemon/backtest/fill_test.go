@@ -2,6 +2,7 @@ package backtest_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -107,6 +108,15 @@ func TestADrawdownLimitEndsTheRunOrIsReleased(t *testing.T) {
 		if s.Ended != "" || s.Ticks != 300 || s.Releases < 2 || !strings.Contains(out.String(), "released manually") {
 			t.Errorf("expected a run to the end with releases, found %q after %d ticks, %d releases", s.Ended, s.Ticks, s.Releases)
 		}
+	}
+}
+
+func TestABacktestIgnoresApprovalAndSaysSo(t *testing.T) {
+	const capital = `economics: {capital: "5000"}`
+	without := run(t, buyer(t, capital), falling(t, 50), t.TempDir())
+	with := run(t, buyer(t, capital, "risk: {approval: {}}"), falling(t, 50), t.TempDir())
+	if with.Buys == 0 || with.Buys != without.Buys || !slices.Equal(with.Notes, append(without.Notes, backtest.IgnoresApproval)) {
+		t.Errorf("expected %d buys and one more note, found %d and %q", without.Buys, with.Buys, with.Notes)
 	}
 }
 

@@ -1,75 +1,43 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 
-	"github.com/taudaemon/taudaemon/daemon/agent"
-	"github.com/taudaemon/taudaemon/daemon/config"
-	"github.com/taudaemon/taudaemon/daemon/fixed"
+	"github.com/taudaemon/taudaemon/daemon/explain"
+	requests "github.com/taudaemon/taudaemon/daemon/loop/command"
 )
 
-// approveCommand returns the command that must run before the first trade on a Uniswap V2 venue.
-// The router can spend only tokens for which it has an allowance.
+// approveCommand takes an ID and has no --all, so that nobody approves a buy that they have not seen.
 func approveCommand() *cobra.Command {
-	var a agentFlags
-	var base, quote string
+	var f requestFlags
+	var by string
 	c := &cobra.Command{
-		Use: "approve", Short: "Approve the Uniswap V2 router to spend the account's tokens",
-		Long: "Set the token allowances of the router in spec.venue.uniswapV2, and wait until the transactions are final.\n" +
-			"Every swap counts against the allowance; 0 revokes it. This uses the account's next nonce, so run it only while no daemon " +
-			"trades on the account.",
-		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			cfg, err := a.load()
-			if err != nil {
-				return err
+		Use: "approve ID", Short: explain.ApproveShort,
+		Long: explain.ApproveLong + "\n\nExit code 0: it is bought, ordered, or waits for the price. 1: nothing was bought; the response has the reason.\n" +
+			"2: no daemon or no response in time. A request lapses when its daemon stops.",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 1 || args[0] == "" {
+				return fmt.Errorf("expected the ID that taud status shows for the waiting buy, found %q", args)
 			}
-			uniswap, ok := cfg.Venue.Live.(*config.UniswapV2Venue)
-			if !ok {
-				return fmt.Errorf("%s: expected mode Live with spec.venue.uniswapV2, found the %s venue, which needs no approval", a.file, cfg.Venue.Kind)
-			}
-			if err := cfg.CheckFiles(); err != nil {
-				return err
-			}
-			baseAmount, err := amountFlag("base", base)
-			if err != nil {
-				return err
-			}
-			quoteAmount, err := amountFlag("quote", quote)
-			if err != nil {
-				return err
-			}
-			if baseAmount == nil && quoteAmount == nil {
-				return errors.New("--base, --quote or both are required")
-			}
-			v, err := agent.UniswapV2Venue(uniswap, &cfg.Params)
-			if err != nil {
-				return err
-			}
-			progress := func(line string) { fmt.Fprintln(c.OutOrStdout(), line) }
-			return v.Approve(c.Context(), baseAmount, quoteAmount, progress)
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			return f.give(c, requests.Request{Approve: args[0], By: by})
 		},
 	}
-	a.addTo(c, inputFlags)
-	c.Flags().StringVar(&base, "base", "", "allowance of the base token, for sells, such as 10")
-	c.Flags().StringVar(&quote, "quote", "", "allowance of the quote token, for buys, such as 25000")
+	f.flags(c)
+	c.Flags().StringVar(&by, "by", localUser(), "who approves, for the ledger")
+	for _, old := range []string{"base", "quote"} {
+		c.Flags().Func(old, "", func(string) error { return errors.New("a Uniswap router's allowance is now set by taud allowance") })
+		c.Flag(old).Hidden = true
+	}
 	return c
 }
 
-// amountFlag reads an amount. It returns nil if the flag is not given.
-func amountFlag(name, text string) (*fixed.Value, error) {
-	if text == "" {
-		return nil, nil //nolint:nilnil // no amount is none
-	}
-	v, err := fixed.Parse(text)
-	if err == nil && v < 0 {
-		err = fmt.Errorf("expected at least 0, found %s", v)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("--%s %s: %w", name, text, err)
-	}
-	return &v, nil
-}
+// localUser returns the name that the user claims in the ledger by default.
+func localUser() string { return cmp.Or(os.Getenv("USER"), fmt.Sprint("uid ", os.Getuid())) }

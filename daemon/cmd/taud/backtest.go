@@ -107,6 +107,9 @@ func runBacktest(ctx context.Context, out, warn io.Writer, f *backtestFlags) err
 		fmt.Fprintln(warn, "warning: a backtest runs the specs in the embedded engine, regardless of spec.engine.type")
 	}
 	if grid.Len() > 1 {
+		if c.Params.Approval.Required() { // a single run has the note in its summary
+			fmt.Fprintln(warn, "note:", backtest.IgnoresApproval)
+		}
 		return search(ctx, out, warn, f, file, grid, data)
 	}
 	for _, warning := range tinyLimits(&c.Params, buyWorthAt(&c.Params, data.Rows[data.LeadIn].Price)) {

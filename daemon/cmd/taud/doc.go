@@ -9,7 +9,8 @@
 //	taud flatten   sell the position now, and buy nothing until taud resume
 //	taud pause    buy nothing until a resume
 //	taud resume   end a pause, flatten or halt, and a quarantine
-//	taud approve   let a Uniswap V2 router spend the account's tokens, before the first trade there
+//	taud approve   approve the buy that waits under an ID
+//	taud allowance let a Uniswap V2 router spend the account's tokens, before the first trade there
 //	taud download  download an exchange's candles for a backtest
 //	taud backtest  run a recording through the loop, print the results
 //	taud replay    run core and specs again from a ledger's records, compare every byte

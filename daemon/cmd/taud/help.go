@@ -47,7 +47,7 @@ var examples = map[string][]string{
 	"halt":    {"halt", "halt --reason maintenance"},
 	"resume":  {"resume", "resume --config live.yaml"},
 	"resolve": {"resolve ORDER-ID --not-executed", "resolve ORDER-ID --quantity 0.5 --price 2000 --fee 4"},
-	"approve": {"approve --base 10 --quote 25000"},
+	"approve": {"approve ID", "approve ID --config live.yaml"},
 	"replay":  {"replay"},
 	"version": {"version"},
 
@@ -61,6 +61,8 @@ var examples = map[string][]string{
 	"ledger backup":       {"ledger backup /mnt/backup"},
 	"ledger restore":      {"ledger restore /mnt/backup"},
 	"ledger rotate-key":   {"ledger rotate-key"},
+
+	"allowance": {"allowance --base 10 --quote 25000"},
 
 	"spec":       {"spec prove specs"},
 	"spec check": {"spec check kernel.tau"},

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"sync"
 	"time"
 
@@ -85,7 +83,7 @@ func resolveCommand() *cobra.Command {
 		})
 	}
 	c.Flags().BoolVar(&notExecuted, "not-executed", false, "nothing was filled, and the order is not open")
-	c.Flags().StringVar(&by, "by", cmp.Or(os.Getenv("USER"), fmt.Sprint("uid ", os.Getuid())), "who states it, for the ledger")
+	c.Flags().StringVar(&by, "by", localUser(), "who states it, for the ledger")
 	c.MarkFlagsRequiredTogether("quantity", "price", "fee")
 	c.MarkFlagsMutuallyExclusive("not-executed", "quantity")
 	c.MarkFlagsMutuallyExclusive("not-executed", "base-fee")

@@ -151,6 +151,11 @@ func printStatus(out io.Writer, td *v1alpha1.TauDaemon, s *report.Status) error 
 	if o := r.UnresolvedOrder; o != nil {
 		p.line("a %s; if that lasts, state its outcome with taud resolve", o.Describe(time.Now()))
 	}
+	if request := r.BuyRequest; request != nil && request.Approved {
+		p.line("%s", request)
+	} else if request != nil {
+		p.line("%s: run taud approve %s", request, request.ID)
+	}
 	if r.Preflight != "" {
 		p.line("preflight %s: %s", r.Preflight, r.PreflightFindings)
 	}

@@ -76,11 +76,14 @@ const (
 	Ordered Outcome = "ordered"
 	// Denied means that a long bought nothing. It is not retried.
 	Denied Outcome = "denied"
+	// AwaitingApproval means that a long waits for the owner. It becomes Ordered or Denied.
+	AwaitingApproval Outcome = "awaiting_approval"
 	// ExitPending means that a flat is in effect, but that this tick could not order the sell.
 	ExitPending Outcome = "exit_pending"
 	// NoChange means that there was nothing to do.
 	NoChange Outcome = "no_change"
-	// Superseded means that another proposal decided the tick, or that the ID was used before.
+	// Superseded means that another proposal decided the tick or waits for approval, or that the ID
+	// was used before.
 	Superseded Outcome = "superseded"
 )
 
@@ -92,6 +95,8 @@ type Proposal struct {
 	Outcome Outcome     `json:"outcome"`
 	Reason  reason.Code `json:"reason,omitempty"`
 	Message string      `json:"message,omitempty"`
+	// OrderTick is the later tick that has the order of an approved long, or 0.
+	OrderTick uint64 `json:"orderTick,omitzero"`
 }
 
 // Order is a tick's order. The jsonschema tags describe it to the clients of taud mcp.
@@ -113,14 +118,18 @@ type Fill struct {
 // Log holds the last MaxTicks ticks. Give it the records in the ledger's order. It is safe for
 // concurrent use.
 type Log struct {
+	// Now is the daemon's clock, by which a request for approval expires.
+	Now func() time.Time
+
 	agent Agent
 
-	mu    sync.Mutex
-	ticks []Tick
+	mu      sync.Mutex
+	ticks   []Tick
+	waiting *waiting // nil without an open request
 }
 
 // New returns an empty Log.
-func New(a Agent) *Log { return &Log{agent: a} }
+func New(a Agent) *Log { return &Log{Now: time.Now, agent: a} }
 
 // Tick adds the tick record with the sequence number seq. t.Obs.MS must be the record's time.
 func (l *Log) Tick(seq uint64, t *core.Tick) {
@@ -143,6 +152,7 @@ func (l *Log) Tick(seq uint64, t *core.Tick) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.follow(t)
 	l.ticks = append(last(l.ticks, MaxTicks-1), next)
 }
 
@@ -158,6 +168,10 @@ func outcomeOf(t *core.Tick, p *core.Proposal) (Outcome, reason.Code) {
 		return ExitPending, t.Denied
 	case p.Want != core.Long:
 		return NoChange, ""
+	case opensRequest(t):
+		return AwaitingApproval, reason.AwaitingApproval
+	case t.Request != nil: // that of an earlier long, whose terms stay
+		return Superseded, ""
 	case t.Position > 0:
 		return Denied, reason.PositionOpen
 	case ordered(core.Burn):
@@ -215,6 +229,9 @@ func (l *Log) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	l.mu.Lock()
 	response := Response{Agent: l.agent, Ticks: append([]Tick{}, last(l.ticks, int(min(n, MaxTicks)))...)}
+	if w := l.waiting; w != nil && !l.Now().Before(w.expires) { // the next tick may be hours away
+		w.settle(response.Ticks, 0)
+	}
 	l.mu.Unlock()
 	response.Ticks = slices.DeleteFunc(response.Ticks, func(t Tick) bool { return t.Tick < from })
 	w.Header().Set("Content-Type", "application/json")

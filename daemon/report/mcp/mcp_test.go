@@ -131,7 +131,7 @@ func (r *rig) decide(target, id string, want ...string) {
 }
 
 // TestTheOnlyToolThatWritesIsPropose pins the tools. A new one must not place an order, change a
-// limit or release a quarantine.
+// limit, approve a buy or release a quarantine.
 func TestTheOnlyToolThatWritesIsPropose(t *testing.T) {
 	r := newRig(t)
 	list, err := r.session.ListTools(t.Context(), nil)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
@@ -34,7 +35,7 @@ type proposeInput struct {
 type proposal struct {
 	ID      string          `json:"id"`
 	Want    core.Want       `json:"want"`
-	Outcome history.Outcome `json:"outcome" jsonschema:"pending (not decided yet), ordered, denied, exit_pending, no_change or superseded"`
+	Outcome history.Outcome `json:"outcome" jsonschema:"pending (not decided yet), awaiting_approval (by the owner), ordered, denied, exit_pending, no_change or superseded"`
 	Tick    uint64          `json:"tick" jsonschema:"the tick that decided; while pending, the earliest that can"`
 	Time    *time.Time      `json:"time,omitempty" jsonschema:"the time of the decision"`
 	Reason  reason.Code     `json:"reason,omitempty" jsonschema:"the reason code of a denial, such as PositionOpen or Cooldown"`
@@ -57,12 +58,18 @@ func find(h *history.Response, id string) *proposal {
 			switch p.Outcome {
 			case history.Ordered:
 				out.Order = t.Order
+				if i := slices.IndexFunc(h.Ticks, func(t history.Tick) bool { return t.Tick == p.OrderTick }); i >= 0 {
+					bought := &h.Ticks[i]
+					out.Tick, out.Time, out.Message, out.Order = bought.Tick, &bought.Time, bought.Why, bought.Order
+				}
+			case history.AwaitingApproval:
+				out.Message += "; only the owner can approve it, and a flat withdraws it; do not propose it again, but call get_proposal later"
 			case history.Denied:
 				out.Message = "nothing was bought: " + p.Message
 			case history.ExitPending:
 				out.Message += "; the flat stays in effect until the position is sold"
 			case history.Superseded:
-				out.Message = "it had no effect, because a flat or a newer proposal took priority, or its id was used before (" + t.Why + ")"
+				out.Message = "it had no effect, because a flat or a newer proposal took priority, an earlier long waits for approval, or its id was used before (" + t.Why + ")"
 			}
 			return out
 		}

@@ -42,8 +42,18 @@ type status struct {
 	CanBuy bool             `json:"canBuy" jsonschema:"false while a block of kind Pause or Limit applies"`
 	Blocks []v1alpha1.Block `json:"blocks,omitempty" jsonschema:"everything that blocks a buy now; kind Trade is part of every trade"`
 
+	BuyRequest *buyRequest `json:"buyRequest,omitempty" jsonschema:"the buy that waits for the owner's approval; no tool can give that"`
+
 	Warnings   []string                   `json:"warnings,omitempty"`
 	Quarantine *v1alpha1.QuarantineReport `json:"quarantine,omitempty" jsonschema:"present while buys are denied; only the user can do a Manual release"`
+}
+
+// buyRequest is a v1alpha1.BuyRequest without its ID, which only the owner needs.
+type buyRequest struct {
+	Quantity string    `json:"quantity"`
+	Price    string    `json:"price"`
+	Expires  time.Time `json:"expires"`
+	Approved bool      `json:"approved" jsonschema:"true if it waits only for the price to return"`
 }
 
 func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{}) (*sdk.CallToolResult, *status, error) {
@@ -62,6 +72,9 @@ func (a *agent) getStatus(ctx context.Context, _ *sdk.CallToolRequest, _ struct{
 	}
 	if price := h.Ticks[0].Price; price > 0 && r.OracleFresh {
 		out.Price = price.String()
+	}
+	if b := r.BuyRequest; b != nil {
+		out.BuyRequest = &buyRequest{Quantity: b.Quantity, Price: b.Price, Expires: b.Expires.UTC(), Approved: b.Approved}
 	}
 	if r.Quarantine.Active {
 		out.Quarantine = &r.Quarantine

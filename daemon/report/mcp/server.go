@@ -46,7 +46,7 @@ func New(o Options) (*sdk.Server, error) {
 	}, a.explainTick)
 	sdk.AddTool(s, &sdk.Tool{
 		Name: "get_proposal", Title: "Get a proposal's outcome", Annotations: readOnly,
-		Description: "Returns the outcome of an earlier proposal, and the status of its order. Use it after propose returned pending.",
+		Description: "Returns the outcome of an earlier proposal, and the status of its order. Use it after propose returned pending or awaiting_approval.",
 		InputSchema: object(`"id": {"type": "string", "minLength": 1, "description": "the id that was given to propose"}`, "id"),
 	}, a.getProposal)
 	sdk.AddTool(s, &sdk.Tool{

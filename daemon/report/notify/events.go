@@ -23,6 +23,8 @@ const (
 	Bought     Event = "bought"
 	Sold       Event = "sold"
 	WrittenOff Event = "written-off"
+	Approval   Event = "approval"
+	Lapsed     Event = "lapsed"
 	Problem    Event = "problem"
 	Resolved   Event = "resolved"
 	Started    Event = "started"
@@ -44,7 +46,9 @@ type Notification struct {
 	Market string `json:"market,omitempty"`
 	// Reason is the code of an order's cause, of a problem or of a halt.
 	Reason string `json:"reason,omitempty"`
-	// Quantity, average Price and Value, before fees, are those of a trade.
+	// Request is the ID of a buy that waits for approval.
+	Request string `json:"request,omitempty"`
+	// Quantity, average Price and Value, before fees, are those of a trade. A request has the first two.
 	Quantity string `json:"quantity,omitempty"`
 	Price    string `json:"price,omitempty"`
 	Value    string `json:"value,omitempty"`
@@ -128,6 +132,32 @@ func (n *Notifier) withResult(m Notification, s *core.State) Notification {
 		m.Text += "; still " + n.holding(s)
 	}
 	return m
+}
+
+// announceRequest announces a new request for approval, and the end of an approved one that bought
+// nothing. An owner who has not approved knows the expiry already.
+func (n *Notifier) announceRequest(s loop.Status) {
+	before, now := n.request, s.Request
+	n.request = now
+	if before != nil && now != nil && before.ID == now.ID {
+		return
+	}
+	if before != nil && before.Approved && !s.State.Holds() {
+		n.post(Notification{Event: Lapsed, Request: before.ID, Text: "the approved request " + before.ID + " has ended without a buy"})
+	}
+	if now == nil {
+		return
+	}
+	text := fmt.Sprintf("wants to buy %s at about %s (at most %s)", n.coins(now.Qty), n.money(now.Ask), n.money(now.WorstPrice(&s.Boot.Params)))
+	if now.Stop > 0 {
+		text += ", with a stop at " + n.money(now.Stop)
+	}
+	command := "taud approve " + now.ID
+	if s.Boot.PodUID != "" {
+		command = "kubectl tau approve " + n.about.Agent + " " + now.ID
+	}
+	text += "; before " + time.UnixMilli(now.Expires).UTC().Format("2006-01-02 15:04:05 UTC") + ", run: " + command
+	n.post(Notification{Event: Approval, Request: now.ID, Quantity: now.Qty.String(), Price: now.Ask.String(), Text: text})
 }
 
 // announceDay sends the summary of a UTC day at the first tick of a later one. The ledger has both

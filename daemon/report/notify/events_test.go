@@ -92,6 +92,31 @@ func TestEachTradeIsAnnounced(t *testing.T) {
 	r.expect("wrote off 0.001 ETH, which could not be sold; the trade's PnL is -2 USD")
 }
 
+func TestARequestIsAnnouncedOnceAndSoIsAnApprovalThatLapses(t *testing.T) {
+	r := newRecorder(t)
+	boot := &core.Boot{Params: core.Params{Approval: core.ApprovalParams{TimeoutMS: 1, BandBps: 50}}}
+	see := func(s core.State, id string, approved bool) {
+		status := loop.Status{State: &s, Boot: boot}
+		if id != "" {
+			status.Request = &core.BuyRequest{ID: id, Qty: fixed.One / 2, Ask: 2000 * fixed.One, Expires: 1_700_000_000_000, Approved: approved}
+		}
+		r.Observe(status, &v1alpha1.Report{})
+	}
+	const wants = "wants to buy 0.5 ETH at about 2,000 USD (at most 2,010 USD); before 2023-11-14 22:13:20 UTC, run: "
+	see(core.State{}, "a1", false)
+	see(core.State{}, "a1", false)
+	see(core.State{}, "b2", false)
+	see(core.State{}, "b2", true)
+	see(core.State{}, "", false)
+	r.expect(wants+"taud approve a1", wants+"taud approve b2", "the approved request b2 has ended without a buy")
+
+	boot.PodUID = "pod"
+	see(core.State{}, "c3", false)
+	see(core.State{}, "c3", true)
+	see(held("0.5"), "", false)
+	r.expect(wants + "kubectl tau approve eth c3")
+}
+
 func TestADayIsSummedUpOnceAlsoAcrossARestart(t *testing.T) {
 	day := func(day int64, start, cash fixed.Value) core.State {
 		return core.State{Tick: 1, Capital: 1000 * fixed.One, Cash: cash * fixed.One, DayStart: core.DayStart{Day: day, Equity: start * fixed.One}}

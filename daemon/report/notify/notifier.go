@@ -37,8 +37,9 @@ type Notifier struct {
 	about       Notification
 	base, quote string
 
-	last     core.State // as last seen
-	trades   []trade    // since then
+	last     core.State       // as last seen
+	trades   []trade          // since then
+	request  *core.BuyRequest // as last seen
 	problems []*problem
 	lastBeat time.Time
 	// started and ended are set by Started and Stopped.
@@ -111,6 +112,7 @@ func (n *Notifier) Observe(s loop.Status, r *v1alpha1.Report) {
 	}
 	n.announceWriteOff(s.State)
 	n.announceTrades(s.State)
+	n.announceRequest(s)
 	n.announceProblems(r, time.Now())
 	n.announceDay(s, r)
 	n.last = *s.State

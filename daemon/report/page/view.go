@@ -171,6 +171,10 @@ func state(s *report.Status) (level, text string) {
 		return "warn", "Paused: " + plain(r.Blocked().Message)
 	case r.Blocked().Code != "":
 		return "warn", "Not buying: " + plain(r.Blocked().Message)
+	case r.BuyRequest != nil && r.BuyRequest.Approved:
+		return "wait", "Waiting: " + r.BuyRequest.String()
+	case r.BuyRequest != nil:
+		return "warn", "Waiting for you: " + r.BuyRequest.String() + "; run approve with that ID"
 	case r.StrategyDown != "":
 		return "warn", "The strategy is down: it " + plain(r.StrategyDown)
 	case !r.Ticked():

@@ -56,8 +56,8 @@ func (v *Venue) Inspect(ctx context.Context, probe venue.Order) venue.Facts {
 	f.Reserves = []venue.Reserve{
 		{Name: "gas balance", Have: amountOf(func() (*big.Int, error) { return native.ToInt(), gas.Err }, nativeDecimals), Need: needGas,
 			Remedy: "send the native coin to the account, or lower spec.venue.uniswapV2.maxGasPriceGwei"},
-		{Name: "quote allowance", Have: amountOf(quote.Uint, m.quoteDecimals), Need: needQuote, Remedy: "run taud approve --quote AMOUNT"},
-		{Name: "base allowance", Have: amountOf(base.Uint, m.baseDecimals), Need: probe.Qty, Remedy: "run taud approve --base AMOUNT"},
+		{Name: "quote allowance", Have: amountOf(quote.Uint, m.quoteDecimals), Need: needQuote, Remedy: "run taud allowance --quote AMOUNT"},
+		{Name: "base allowance", Have: amountOf(base.Uint, m.baseDecimals), Need: probe.Qty, Remedy: "run taud allowance --base AMOUNT"},
 	}
 	return f
 }

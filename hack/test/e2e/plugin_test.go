@@ -20,7 +20,7 @@ import (
 func TestThePluginForKubectl(t *testing.T) {
 	t.Parallel()
 	const name = "plugin"
-	create(t, name)
+	create(t, name, "cooldownTicks: 0", "cooldownTicks: 0, approval: {timeout: 15s, bandBps: 1000}")
 	eventually(t, name, 2*time.Minute, "ticks", func(td v1alpha1.TauDaemon) bool { return td.Status.Tick > 10 && td.Status.Decision != "" })
 	// The daemon can report before the kubelet does, and a Pending pod has no logs.
 	kubectl(t, "-n", namespace, "wait", "pod", name+"-taud-0", "--for=condition=Ready", "--timeout=1m")
@@ -65,6 +65,18 @@ func TestThePluginForKubectl(t *testing.T) {
 		}
 	}
 	page(t, command("open", name))
+
+	// A request may lapse on a busy cluster, or the price may have left its band. The agent then asks again.
+	var response []byte
+	until(t, 2*time.Minute, "an approved buy", func() bool {
+		request := agent(t, name).Status.BuyRequest
+		if request == nil || request.Approved {
+			return false
+		}
+		response, _ = command("approve", name, request.ID).CombinedOutput() // the text decides
+		return strings.Contains(string(response), name+": approved, and bought 2 at ")
+	}, func() string { return string(response) })
+	says(`"via":"lease"`, "ledger", "show", name, "-o", "json", "--", "--kind", "command")
 
 	says("paused with a position", "pause", name)
 	says("nothing is held", "flatten", name)

@@ -1,0 +1,59 @@
+package history
+
+import (
+	"slices"
+	"time"
+
+	"github.com/taudaemon/taudaemon/daemon/core"
+	"github.com/taudaemon/taudaemon/daemon/core/reason"
+)
+
+// This file follows a pushed long that waits for approval. It stays in the tick that counted it, and
+// gets its final outcome when its request ends.
+
+// waiting is the request that a pushed long has opened.
+type waiting struct {
+	id      string
+	tick    uint64
+	expires time.Time
+}
+
+// opensRequest reports whether t has opened a request for approval.
+func opensRequest(t *core.Tick) bool { return t.Request != nil && t.Request.ID == t.Obs.RequestID }
+
+// follow settles the waiting long if t ends its request, and notes the request that t opens.
+func (l *Log) follow(t *core.Tick) {
+	w := l.waiting
+	goesOn := w == nil || t.Request != nil && t.Request.ID == w.id
+	if !goesOn {
+		var orderTick uint64
+		if t.Facts.Approved == w.id && t.Act != nil {
+			orderTick = t.Tick
+		}
+		w.settle(l.ticks, orderTick)
+		l.waiting = nil
+	}
+	if opensRequest(t) {
+		l.waiting = &waiting{id: t.Request.ID, tick: t.Tick, expires: time.UnixMilli(t.Request.Expires)}
+	}
+}
+
+// settle gives the long in ticks its final outcome. orderTick is the tick that ordered the buy, or 0 if
+// the request has lapsed.
+func (w *waiting) settle(ticks []Tick, orderTick uint64) {
+	at := slices.IndexFunc(ticks, func(t Tick) bool { return t.Tick == w.tick })
+	if at < 0 {
+		return
+	}
+	proposals := slices.Clone(ticks[at].Proposals) // a response in flight may hold the old ones
+	for i := range proposals {
+		switch p := &proposals[i]; {
+		case p.Outcome != AwaitingApproval:
+		case orderTick > 0:
+			p.Outcome, p.Reason, p.Message, p.OrderTick = Ordered, "", "", orderTick
+		default:
+			p.Outcome, p.Reason, p.Message = Denied, reason.AwaitingApproval, "its request for approval has lapsed"
+		}
+	}
+	ticks[at].Proposals = proposals
+}
