@@ -18,8 +18,8 @@ const (
 	approvalTimeout = time.Minute
 )
 
-// owner is the user who approves buys.
-type owner struct {
+// approver is the owner, who approves buys.
+type approver struct {
 	// waiting is the request after the last tick, or nil. asked is the last one that any tick had.
 	waiting, asked *core.BuyRequest
 	askedAt        time.Time
@@ -38,7 +38,7 @@ func (s *script) addApproval(r *rand.Rand) {
 }
 
 // see shows the owner the request of a tick, which may be nil.
-func (o *owner) see(r *core.BuyRequest) {
+func (o *approver) see(r *core.BuyRequest) {
 	o.waiting = r
 	if r != nil && (o.asked == nil || o.asked.ID != r.ID) {
 		o.asked, o.askedAt = r, time.Now()
@@ -47,7 +47,7 @@ func (o *owner) see(r *core.BuyRequest) {
 
 // approveIfAsked approves each request once, unless the owner is away.
 func (w *world) approveIfAsked() {
-	o := &w.owner
+	o := &w.approver
 	if o.waiting == nil || slices.Contains(o.approvals, o.waiting.ID) || w.during(ownerAway) {
 		return
 	}
@@ -57,8 +57,8 @@ func (w *world) approveIfAsked() {
 
 // repeatApproval delivers the owner's first approval again, as GitOps or a restored folder would.
 func (w *world) repeatApproval(via string) {
-	if len(w.owner.approvals) > 0 {
-		w.deliverApproval(w.owner.approvals[0], w.has("cluster") && via == "lease")
+	if len(w.approver.approvals) > 0 {
+		w.deliverApproval(w.approver.approvals[0], w.has("cluster") && via == "lease")
 	}
 }
 
@@ -78,7 +78,7 @@ func wasApproved(w *world, s *submission) error {
 	if s.side != core.Buy || !w.has("approval") {
 		return nil
 	}
-	o := &w.owner
+	o := &w.approver
 	covered, age := o.asked != nil && o.unspent == o.asked.ID, time.Since(o.askedAt)
 	o.unspent = ""
 	return cmp.Or(

@@ -311,7 +311,7 @@ func (w *world) observe(kind ledger.Kind, body []byte, decision *core.Tick, id s
 	}
 	if kind == ledger.KindTick {
 		w.quarantine = decision.Quarantine
-		w.owner.see(decision.Request)
+		w.approver.see(decision.Request)
 	}
 	if kind == ledger.KindCommand {
 		var c core.Command

@@ -64,7 +64,7 @@ type world struct {
 	// halted, flattened and paused are what the user has requested, and not resumed.
 	halted, flattened, paused bool
 	quarantine                core.Quarantine // as of the last tick
-	owner                     owner
+	approver                  approver
 
 	owner owner
 	evidence
