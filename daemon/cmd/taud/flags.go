@@ -12,6 +12,7 @@ import (
 	"github.com/taudaemon/taudaemon/daemon/config"
 	"github.com/taudaemon/taudaemon/daemon/config/agentspec"
 	"github.com/taudaemon/taudaemon/daemon/config/manifest"
+	"github.com/taudaemon/taudaemon/daemon/sys/usage"
 )
 
 // defaultManifest is the file that taud init writes, and that --config names by default.
@@ -33,7 +34,7 @@ type flagGroup func(*agentFlags, *pflag.FlagSet)
 // locationFlags locate an agent that may be running.
 func locationFlags(a *agentFlags, f *pflag.FlagSet) {
 	m := &a.machine
-	f.StringVar(&a.file, "config", defaultManifest, "the TauDaemon manifest")
+	f.StringVarP(&a.file, "config", "c", defaultManifest, "the TauDaemon manifest")
 	f.StringVar(&m.DataDir, "data-dir", "", "the folder with each agent's state (default: data, next to the manifest)")
 	f.StringVar(&m.Listen, "listen", "", "where taud run serves the dashboard and the metrics (default: a port of 127.0.0.1, from 8080 on)")
 	f.BoolVar(&m.Admitted, "admitted", false, "the API server has defaulted and validated the manifest; set by the operator")
@@ -83,7 +84,7 @@ func (a *agentFlags) addTo(c *cobra.Command, more ...flagGroup) {
 		a.machine.Program = args[len(beforeDash(c, args)):]
 		flags.VisitAll(func(f *pflag.Flag) {
 			if value := os.Getenv(variable(f)); value != "" && !f.Changed && f.Value.Set(value) != nil {
-				err = fmt.Errorf("%s: expected a value of type %s, as for --%s", variable(f), f.Value.Type(), f.Name)
+				err = fmt.Errorf("%s: expected %s, as for --%s", variable(f), usage.Expected(f), f.Name)
 			}
 		})
 		a.fileGiven = flags.Changed("config") || a.file != defaultManifest

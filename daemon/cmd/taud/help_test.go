@@ -69,7 +69,7 @@ func TestAMistakeOnTheCommandLineGetsOneLineThatSaysWhatWasMeant(t *testing.T) {
 		"pause --wait 5":                `--wait: expected a duration in s, m or h, such as 30s or 24h, found "5"`,
 		"resolve a --quantity 1":        "missing --fee and --price; for example:",
 		"spec check gone.tau":           "gone.tau: no such file or directory",
-		"backtest -f FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",
+		"backtest -c FILE --data sp500": "--data: found no file sp500; did you mean sp500-daily?",
 		"backtest -f FILE --data sp500-daily --from 2030-01-01":   "--from and --to: expected a period within the data, which is from 2000-01-03",
 		"resolve a --quantity 1 --price 1 --fee 0 --not-executed": "use only one of --not-executed and --quantity",
 	} {

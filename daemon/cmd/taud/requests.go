@@ -24,7 +24,8 @@ import (
 const requestHelp = "\n\nThe request is queued in the agent's state folder, where the daemon picks it up. In a pod, run:\n" +
 	"  kubectl exec NAME-taud-0 -- /taud %s\n" +
 	"The daemon's response is printed on one line. Exit code 0: done. 1: not done; the response has the reason.\n" +
-	"2: no daemon or no response in time; the request stays queued until the daemon next starts."
+	"2: no daemon or no response in time; the request stays queued until the daemon next starts.\n" +
+	"A resume without a daemon succeeds, and takes effect at that start."
 
 // verbCommands returns pause, flatten, halt and resume, and the word that resume has replaced.
 func verbCommands() (all []*cobra.Command) {
@@ -136,6 +137,9 @@ func (f *requestFlags) ask(ctx context.Context, to *state.Agent, r requests.Requ
 	}
 	if err != nil {
 		return none, err
+	}
+	if !running && r.Release { // nothing is lost while a resume waits, and a halted daemon has exited
+		return requests.Response{Done: true, Text: "no daemon is running; the next taud run resumes"}, nil
 	}
 	if !running {
 		return none, fmt.Errorf("no daemon is running: the request is queued for the next taud run; delete %s to cancel it", given.Path())

@@ -119,7 +119,7 @@ func TestHaltAndReleaseOfARunningDaemon(t *testing.T) {
 			t.Fatalf("a start against the halt: exit %d, %d bytes written: %s %s", code, size(segment)-before, out, stderr)
 		}
 	}
-	want("a release that nobody hears", taud(t, "resume", "--config", config), 2, "", "test, paper: no daemon is running")
+	want("a resume after the halted daemon has exited", taud(t, "resume", "--config", config), 0, "test, paper: no daemon is running; the next taud run resumes", "")
 
 	end = running(t, config, segment)
 	code, out, stderr := exited(t, taud(t, "halt", "--config", config, "--json"))

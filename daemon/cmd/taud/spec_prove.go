@@ -91,7 +91,7 @@ func specProveCommand() *cobra.Command {
 	}
 	f := c.Flags()
 	f.StringVar(&kernel, "kernel", "", "the kernel's file; by default kernel/v35_integrated.tau in SPECS_DIR")
-	f.StringVar(&file, "config", "", "take the limits from this manifest; a program after -- is not run, but counts as your own strategy")
+	f.StringVarP(&file, "config", "c", "", "take the limits from this manifest; a program after -- is not run, but counts as your own strategy")
 	f.Uint64Var(&set.FailHoldTicks, "fail-hold-ticks", 0, "overrides spec.quarantine.failHoldTicks")
 	f.Uint64Var(&set.ClearTicks, "clear-ticks", 0, "overrides spec.quarantine.clearTicks")
 	f.Uint64Var(&set.CooldownTicks, "cooldown-ticks", 0, "overrides spec.risk.cooldownTicks; 0 for none")
