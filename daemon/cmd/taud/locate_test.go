@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -229,7 +230,11 @@ func TestThreeAgentsInOneFolder(t *testing.T) {
 	put(t, secretOf(h.dir), credential.APIKey, apiKey)
 	put(t, secretOf(h.dir), credential.PrivateKey, apiSecret)
 	put(t, secretOf(h.dir), credential.AllowedHosts, "127.0.0.1")
-	alwaysLong := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"want":"long"}`) }))
+	alwaysLong := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var request struct{ Tick uint64 }
+		_ = json.NewDecoder(r.Body).Decode(&request) // the daemon rejects a response for another tick
+		fmt.Fprintf(w, `{"tick":%d,"want":"long"}`, request.Tick)
+	}))
 	t.Cleanup(alwaysLong.Close)
 	spec := fmt.Sprintf(`
 strategy: {signal: null, http: {url: %q}}
